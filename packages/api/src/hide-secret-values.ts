@@ -23,19 +23,19 @@ export function isSecret(object: unknown): object is Tree {
 
 /** Returns a secret with placeholders instead of its values, and any other object as it is. */
 export function hideSecretValues<T>(object: T): T {
-  return isSecret(object) ? (hidden(object, undefined, "") as T) : object; // Only values have changed.
+  return isSecret(object) ? (withPlaceholders(object, undefined, "") as T) : object; // Only values have changed.
 }
 
 /** Hides the values of two versions of an object. Changed ones become `*** (before)` and `*** (after)`. */
 export function hideChangedValues<B, A>(before: B, after: A): { before: B; after: A } {
   if (!isSecret(before) && !isSecret(after)) return { before, after };
   return {
-    before: (isTree(before) ? hidden(before, after, " (before)") : before) as B, // Only values have changed.
-    after: (isTree(after) ? hidden(after, before, " (after)") : after) as A,
+    before: (isTree(before) ? withPlaceholders(before, after, " (before)") : before) as B, // Only values have changed.
+    after: (isTree(after) ? withPlaceholders(after, before, " (after)") : after) as A,
   };
 }
 
-function hidden(secret: Tree, other: unknown, mark: string): Tree {
+function withPlaceholders(secret: Tree, other: unknown, mark: string): Tree {
   const { stringData, ...shown }: Record<string, unknown> = secret;
   const hide = (own: Tree, others: Tree): Tree =>
     mapValues(own, (value, key) =>

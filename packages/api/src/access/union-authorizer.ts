@@ -41,12 +41,12 @@ export class UnionAuthorizer implements Authorizer {
         const before = reasons;
         return decision.then((settled) =>
           settled.verdict === "none"
-            ? this.#decideFrom(i + 1, joined(before, settled.reason), question)
+            ? this.#decideFrom(i + 1, joinReasons(before, settled.reason), question)
             : settled,
         );
       }
       if (decision.verdict !== "none") return decision;
-      reasons = joined(reasons, decision.reason);
+      reasons = joinReasons(reasons, decision.reason);
     }
     return reasons === "" ? UNDECIDED : { verdict: "none", reason: reasons };
   }
@@ -68,6 +68,6 @@ interface Question {
   readonly asked: AccessAttributes;
 }
 
-function joined(before: string, reason: string): string {
+function joinReasons(before: string, reason: string): string {
   return before === "" || reason === "" ? before + reason : `${before}\n${reason}`;
 }

@@ -73,7 +73,7 @@ export function writeEnvironment(known: WriteEnvironment): Environment {
   const { hasParams, object = DYN, params = DYN, types } = known;
   return extend(kubernetesEnvironment(), {
     functions: ACCESS_CHECKS,
-    types: types ? either(BASE_TYPES, types) : BASE_TYPES,
+    types: types ? combineProviders(BASE_TYPES, types) : BASE_TYPES,
     variables: {
       object: { type: object },
       oldObject: { type: object },
@@ -104,7 +104,7 @@ export function composed(
 ): ComposedEnvironment {
   const variables = new Map<string, Compiled>();
   const fields = new Map<string, CelType>();
-  const types = either(base.types, {
+  const types = combineProviders(base.types, {
     ...base.types,
     find: (name) => (name === VARIABLES ? structType(VARIABLES) : undefined),
     fieldType: (type, field) => (type === VARIABLES ? fields.get(field) : undefined),
@@ -130,7 +130,7 @@ export function compileForWrite(
   return compileExpression(text, types, { environment, maxCost: MAX_EXPRESSION_COST });
 }
 
-function either(first: TypeProvider, second: TypeProvider): TypeProvider {
+function combineProviders(first: TypeProvider, second: TypeProvider): TypeProvider {
   return {
     find: (name) => first.find(name) ?? second.find(name),
     fieldType: (type, field) => first.fieldType(type, field) ?? second.fieldType(type, field),

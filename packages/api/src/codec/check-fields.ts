@@ -85,7 +85,7 @@ class Walker {
   type(name: string, value: unknown, place: Place): unknown {
     const facts = this.#schema.typeOf(name);
     if (!facts) return this.#scalar(name, value, place);
-    if (!facts.fields) return this.#opaque({ ...facts, name: shortName(name) }, value, place);
+    if (!facts.fields) return this.#checkOpaque({ ...facts, name: shortName(name) }, value, place);
     if (!isTree(value))
       throw mismatch(value, `struct`, { ...place, owner: place.owner || shortName(name) });
     if (++this.#depth > MAX_DEPTH)
@@ -182,7 +182,11 @@ class Walker {
   }
 
   /** Checks types that are a single value in JSON and parse it themselves. */
-  #opaque(facts: TypeFacts & { readonly name: string }, value: unknown, place: Place): unknown {
+  #checkOpaque(
+    facts: TypeFacts & { readonly name: string },
+    value: unknown,
+    place: Place,
+  ): unknown {
     if (facts.name === "JSONSchemaPropsOrBool" && !isTree(value) && typeof value !== "boolean")
       throw new FieldTypeError(`boolean or JSON schema expected in ${place.path}`);
     if (facts.name.startsWith("JSONSchemaPropsOr") && isTree(value))

@@ -159,10 +159,10 @@ class Decoder {
       if (known) this.#field(tree, known, tag);
       else if (inner && (tag & 7) === 2) {
         const length = reader.length();
-        this.#fields(tree, this.#bounded(length, end), inner);
+        this.#fields(tree, this.#checkedEnd(length, end), inner);
       } else reader.skip(tag);
     }
-    this.#close(end);
+    this.#checkMessageEnd(end);
   }
 
   #field(tree: Tree, { name, facts }: LaidField, tag: number): void {
@@ -191,23 +191,23 @@ class Decoder {
 
   #mapEntry(type: TypeRef, entryTag: number): [string, unknown] {
     expectWireType(entryTag, 2, "a map");
-    const end = this.#open();
+    const end = this.#enterMessage();
     let key = "";
     let value: unknown;
-    this.#each(end, (number, tag) => {
+    this.#forEachField(end, (number, tag) => {
       if (tag === 10) key = this.#reader.string();
       else if (number === 2) value = this.#value(type, tag);
       else return false;
       return true;
     });
-    return [key, value ?? this.#zero(type) ?? null];
+    return [key, value ?? this.#zeroValue(type) ?? null];
   }
 
   /**
    * Returns the default for a map entry without a value. A single zero byte encodes both the number
    * 0 and an empty message.
    */
-  #zero(type: TypeRef): unknown {
+  #zeroValue(type: TypeRef): unknown {
     return new Decoder(this.#schema, new Reader(Uint8Array.of(0)), false).#value(
       type,
       isVarint(type) ? 0 : 2,
@@ -219,10 +219,13 @@ class Decoder {
     if (typeof type !== "string") {
       // A list inside a map is wrapped in its own message, as field 1 (`extra` in authentication).
       expectWireType(tag, 2, "a list");
-      const end = this.#open();
+      const end = this.#enterMessage();
       const items: unknown[] = [];
       const item = isListType(type) ? type[0] : "string";
-      this.#each(end, (number, inner) => number === 1 && items.push(this.#value(item, inner)) > 0);
+      this.#forEachField(
+        end,
+        (number, inner) => number === 1 && items.push(this.#value(item, inner)) > 0,
+      );
       return items;
     }
     expectWireType(tag, wireTypeOf(type), type);
@@ -241,13 +244,13 @@ class Decoder {
       case "number:double":
         return reader.double();
       default:
-        return this.#named(type);
+        return this.#readNamedType(type);
     }
   }
 
-  #named(type: string): unknown {
+  #readNamedType(type: string): unknown {
     const short = shortName(type);
-    const end = this.#open();
+    const end = this.#enterMessage();
     switch (short) {
       case "Quantity":
         return this.#scalars(end, "string")[1] ?? "0";
@@ -282,15 +285,15 @@ class Decoder {
       }
       default: {
         const alternative = ALTERNATIVES.get(short);
-        return alternative ? this.#alternative(alternative, end) : this.message(type, end);
+        return alternative ? this.#readAlternative(alternative, end) : this.message(type, end);
       }
     }
   }
 
-  #alternative(layout: AlternativeLayout, end: number): unknown {
+  #readAlternative(layout: AlternativeLayout, end: number): unknown {
     const items: unknown[] = [];
     let [schema, allows]: unknown[] = [];
-    this.#each(end, (number, tag) => {
+    this.#forEachField(end, (number, tag) => {
       if (number === layout.schema) schema = this.#value(layout.schemaType, tag);
       else if (number === layout.allows) allows = this.#value("boolean", tag);
       else if (number === layout.items) items.push(this.#value(layout.itemType ?? "", tag));
@@ -303,7 +306,7 @@ class Decoder {
   /** Reads the scalar fields of a small message, by field number. */
   #scalars(end: number, kind: "string" | "number" | "mixed"): Record<number, string | number> {
     const fields: Record<number, string | number> = {};
-    this.#each(end, (number, tag) => {
+    this.#forEachField(end, (number, tag) => {
       // Field 2 is the number of an IntOrString, or the nanoseconds of a time. Both are int32.
       if ((tag & 7) === 0 && kind !== "string")
         fields[number] = number === 2 ? this.#reader.int32() : this.#reader.int64();
@@ -316,26 +319,26 @@ class Decoder {
   }
 
   /** Calls `take` for each field up to `end`. Fields for which it returns false are skipped. */
-  #each(end: number, take: (number: number, tag: number) => boolean): void {
+  #forEachField(end: number, take: (number: number, tag: number) => boolean): void {
     const reader = this.#reader;
     while (reader.position < end) {
       const tag = reader.tag();
       if (!take(tag >>> 3, tag)) reader.skip(tag);
     }
-    this.#close(end);
+    this.#checkMessageEnd(end);
   }
 
-  #close(end: number): void {
+  #checkMessageEnd(end: number): void {
     if (this.#reader.position > end)
       throw new MessageDecodeError("a field passes its message's end");
   }
 
-  #open(): number {
+  #enterMessage(): number {
     const length = this.#reader.length();
-    return this.#bounded(length, this.#reader.position + this.#reader.remaining);
+    return this.#checkedEnd(length, this.#reader.position + this.#reader.remaining);
   }
 
-  #bounded(length: number, end: number): number {
+  #checkedEnd(length: number, end: number): number {
     const own = this.#reader.position + length;
     if (own > end)
       throw new MessageDecodeError(`a field of ${length} bytes passes its message's end`);

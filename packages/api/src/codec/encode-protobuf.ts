@@ -85,42 +85,43 @@ class Encoder {
       const number = numbers.get(name);
       if (number !== undefined) {
         const type = byNumber.get(number)?.facts.type;
-        if (type !== undefined) this.#field(number, type, value);
+        if (type !== undefined) this.#writeField(number, type, value);
         continue;
       }
       const holder = dissolvedIn.get(name);
       if (holder !== undefined) (inner ??= new Set()).add(holder);
     }
     for (const number of inner ?? [])
-      this.#nested(number, () => this.fields(dissolved.get(number), tree));
+      this.#writeNested(number, () => this.fields(dissolved.get(number), tree));
   }
 
-  #field(number: number, type: TypeRef, value: unknown): void {
-    if (typeof type === "string") return this.#one(number, type, value);
+  #writeField(number: number, type: TypeRef, value: unknown): void {
+    if (typeof type === "string") return this.#writeValue(number, type, value);
     if (isListType(type)) {
       // The schema declares a list.
-      for (const item of value as readonly unknown[]) this.#one(number, type[0], item ?? {});
+      for (const item of value as readonly unknown[]) this.#writeValue(number, type[0], item ?? {});
       return;
     }
     const map = value as Tree; // The schema declares a map.
     for (const key of Object.keys(map)) {
-      this.#nested(number, () => {
-        this.#one(1, "string", key);
+      this.#writeNested(number, () => {
+        this.#writeValue(1, "string", key);
         const entry = map[key];
-        if (entry !== undefined && entry !== null) this.#one(2, type["*"], entry);
+        if (entry !== undefined && entry !== null) this.#writeValue(2, type["*"], entry);
       });
     }
   }
 
-  #nested(number: number, write: () => void): void {
+  #writeNested(number: number, write: () => void): void {
     this.#writer.uint32(tagOf(number, 2));
     this.#writer.packed(write);
   }
 
-  #one(number: number, type: TypeRef, value: unknown): void {
+  #writeValue(number: number, type: TypeRef, value: unknown): void {
     const writer = this.#writer;
     // A list inside a map is wrapped in its own message, as field 1 (`extra` in authentication).
-    if (typeof type !== "string") return this.#nested(number, () => this.#field(1, type, value));
+    if (typeof type !== "string")
+      return this.#writeNested(number, () => this.#writeField(1, type, value));
     switch (type) {
       case "string":
         writer.uint32(tagOf(number, 2));
@@ -140,49 +141,50 @@ class Encoder {
         writer.uint32(tagOf(number, 1));
         return writer.double(Number(value));
       default:
-        return this.#nested(number, () => this.#named(type, value));
+        return this.#writeNested(number, () => this.#writeNamedType(type, value));
     }
   }
 
   /** Writes a value of a named type. Some of these are scalars in JSON, or can be any JSON. */
-  #named(type: string, value: unknown): void {
+  #writeNamedType(type: string, value: unknown): void {
     const short = shortName(type);
     switch (short) {
       case "Quantity":
-        return this.#one(1, "string", value);
+        return this.#writeValue(1, "string", value);
       case "IntOrString": {
         const isText = typeof value === "string";
-        this.#one(1, "integer", isText ? 1 : 0);
-        return this.#one(isText ? 3 : 2, isText ? "string" : "integer", value);
+        this.#writeValue(1, "integer", isText ? 1 : 0);
+        return this.#writeValue(isText ? 3 : 2, isText ? "string" : "integer", value);
       }
       case "Time":
       case "MicroTime": {
         const text = String(value);
-        this.#one(1, "integer", Math.floor(Date.parse(text) / 1_000));
+        this.#writeValue(1, "integer", Math.floor(Date.parse(text) / 1_000));
         const [, fraction] = /\.(\d+)/.exec(text) ?? [];
-        if (fraction) this.#one(2, "integer", Number(fraction.slice(0, 9).padEnd(9, "0")));
+        if (fraction) this.#writeValue(2, "integer", Number(fraction.slice(0, 9).padEnd(9, "0")));
         return;
       }
       case "FieldsV1":
       case "JSON":
       case "RawExtension":
         // Clients compare the data of a controller revision byte for byte with Go's output.
-        return this.#one(1, "string", escaped(writeJson(value)));
+        return this.#writeValue(1, "string", escaped(writeJson(value)));
       default: {
         const alternative = ALTERNATIVES.get(short);
-        if (alternative) return this.#alternative(alternative, value);
+        if (alternative) return this.#writeAlternative(alternative, value);
         this.fields(layoutOf(this.#schema, type), value as Tree); // The schema declares a message.
       }
     }
   }
 
-  #alternative(layout: AlternativeLayout, value: unknown): void {
+  #writeAlternative(layout: AlternativeLayout, value: unknown): void {
     const { schema, schemaType, allows, items, itemType } = layout;
     const isSchema = typeof value === "object" && !Array.isArray(value);
     // A schema implies `allows: true`.
-    if (allows !== undefined) this.#one(allows, "boolean", isSchema || value);
-    if (isSchema) this.#one(schema, schemaType, value);
-    else if (items !== undefined && itemType !== undefined) this.#field(items, [itemType], value);
+    if (allows !== undefined) this.#writeValue(allows, "boolean", isSchema || value);
+    if (isSchema) this.#writeValue(schema, schemaType, value);
+    else if (items !== undefined && itemType !== undefined)
+      this.#writeField(items, [itemType], value);
   }
 }
 

@@ -22,7 +22,7 @@ export function withExactStrings(tags: Tags): Tags {
     const usual = tag.stringify;
     const stringify: ScalarTag["stringify"] = (item, ...rest) => {
       const text = String(item.value);
-      return usual && !needsEscapes(text) ? usual(item, ...rest) : quoted(text);
+      return usual && !needsEscapes(text) ? usual(item, ...rest) : doubleQuote(text);
     };
     return { ...tag, stringify };
   });
@@ -32,7 +32,7 @@ function needsEscapes(text: string): boolean {
   return escapeText(text) !== text || text.search(FORBIDDEN) >= 0 || UNFIT_FOR_BLOCK.test(text);
 }
 
-function quoted(text: string): string {
+function doubleQuote(text: string): string {
   const json = escapeLine(JSON.stringify(text));
   return json.replace(FORBIDDEN, (character) => `\\u${character.charCodeAt(0).toString(16)}`);
 }

@@ -52,40 +52,40 @@ export class JsonParser {
 
   document(): ParsedJson {
     const value = this.#value();
-    this.#space();
-    if (this.#at < this.#text.length) throw this.#unexpected("after top-level value");
+    this.#skipSpace();
+    if (this.#at < this.#text.length) throw this.#unexpectedError("after top-level value");
     return { value, occurrences: this.#occurrences, wholeFloats: this.#wholeFloats };
   }
 
   #value(): unknown {
-    this.#space();
+    this.#skipSpace();
     const char = this.#text[this.#at];
     if (char === "{") return this.#object();
     if (char === "[") return this.#array();
     if (char === '"') return this.#string();
     if (char === "-" || (char !== undefined && char >= "0" && char <= "9")) return this.#number();
     for (const [word, value] of LITERALS) if (char === word[0]) return this.#literal(word, value);
-    throw this.#unexpected("looking for beginning of value");
+    throw this.#unexpectedError("looking for beginning of value");
   }
 
   #object(): unknown {
     const entries: [string, unknown][] = [];
     this.#enter();
-    this.#space();
+    this.#skipSpace();
     if (this.#text[this.#at] === "}") return this.#leave({});
     for (;;) {
-      this.#space();
+      this.#skipSpace();
       if (this.#text[this.#at] !== '"')
-        throw this.#unexpected("looking for beginning of object key string");
+        throw this.#unexpectedError("looking for beginning of object key string");
       const key = this.#string();
       if (key === "__proto__") throw refusedKey();
-      this.#space();
-      if (this.#text[this.#at] !== ":") throw this.#unexpected("after object key");
+      this.#skipSpace();
+      if (this.#text[this.#at] !== ":") throw this.#unexpectedError("after object key");
       this.#at++;
-      entries.push([key, this.#inner(key)]);
-      this.#space();
+      entries.push([key, this.#parseChild(key)]);
+      this.#skipSpace();
       const char = this.#text[this.#at];
-      if (char !== "," && char !== "}") throw this.#unexpected("after object key:value pair");
+      if (char !== "," && char !== "}") throw this.#unexpectedError("after object key:value pair");
       if (char === "}") break;
       this.#at++;
     }
@@ -97,19 +97,19 @@ export class JsonParser {
   #array(): unknown {
     const items: unknown[] = [];
     this.#enter();
-    this.#space();
+    this.#skipSpace();
     if (this.#text[this.#at] === "]") return this.#leave(items);
     for (;;) {
-      items.push(this.#inner(items.length));
-      this.#space();
+      items.push(this.#parseChild(items.length));
+      this.#skipSpace();
       const char = this.#text[this.#at];
-      if (char !== "," && char !== "]") throw this.#unexpected("after array element");
+      if (char !== "," && char !== "]") throw this.#unexpectedError("after array element");
       if (char === "]") return this.#leave(items);
       this.#at++;
     }
   }
 
-  #inner(step: string | number): unknown {
+  #parseChild(step: string | number): unknown {
     const outer = this.#path;
     this.#path = pathBelow(outer, step);
     const value = this.#value();
@@ -136,7 +136,7 @@ export class JsonParser {
       this.#at = PLAIN_TEXT.lastIndex;
       const char = this.#text[this.#at];
       if (char === '"') break;
-      if (char === undefined || char < " ") throw this.#unexpected("in string literal");
+      if (char === undefined || char < " ") throw this.#unexpectedError("in string literal");
       this.#at++;
       if (char === "\\") this.#escape();
     }
@@ -148,11 +148,11 @@ export class JsonParser {
   #escape(): void {
     const char = this.#text[this.#at];
     if (char === undefined || !'"\\/bfnrtu'.includes(char))
-      throw this.#unexpected("in string escape code");
+      throw this.#unexpectedError("in string escape code");
     this.#at++;
     for (let i = 0; char === "u" && i < 4; i++, this.#at++) {
       if (!/^[0-9a-fA-F]$/.test(this.#text[this.#at] ?? ""))
-        throw this.#unexpected("in \\u hexadecimal character escape");
+        throw this.#unexpectedError("in \\u hexadecimal character escape");
     }
   }
 
@@ -189,26 +189,28 @@ export class JsonParser {
   #digits(where: string): void {
     const start = this.#at;
     while (isDigit(this.#text.charCodeAt(this.#at))) this.#at++;
-    if (this.#at === start) throw this.#unexpected(where);
+    if (this.#at === start) throw this.#unexpectedError(where);
   }
 
   #literal<T>(word: string, value: T): T {
     for (const char of word) {
       if (this.#text[this.#at] !== char)
-        throw this.#unexpected(`in literal ${word} (expecting ${quoted(char)})`);
+        throw this.#unexpectedError(`in literal ${word} (expecting ${quoteCharacter(char)})`);
       this.#at++;
     }
     return value;
   }
 
-  #space(): void {
+  #skipSpace(): void {
     while (isSpace(this.#text.charCodeAt(this.#at))) this.#at++;
   }
 
-  #unexpected(where: string): JsonSyntaxError {
+  #unexpectedError(where: string): JsonSyntaxError {
     const code = this.#text.codePointAt(this.#at);
     if (code === undefined) return new JsonSyntaxError("unexpected end of JSON input");
-    return new JsonSyntaxError(`invalid character ${quoted(String.fromCodePoint(code))} ${where}`);
+    return new JsonSyntaxError(
+      `invalid character ${quoteCharacter(String.fromCodePoint(code))} ${where}`,
+    );
   }
 }
 
@@ -230,7 +232,7 @@ export function refusedKey(): JsonSyntaxError {
 }
 
 /** Quotes a character like Go does. */
-function quoted(char: string): string {
+function quoteCharacter(char: string): string {
   if (char === "'") return `'\\''`;
   if (char === '"') return `'"'`;
   return `'${JSON.stringify(char).slice(1, -1)}'`;

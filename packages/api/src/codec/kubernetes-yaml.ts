@@ -64,7 +64,7 @@ function kubernetesTags(tags: Tags): Tags {
   const known = withExactStrings(tags).filter((tag) => typeof tag !== "string");
   const kept = known.filter(({ tag }) => KEPT.includes(tag));
   const merge = known.find(({ tag }) => tag === `${TAG}merge`) as ScalarTag; // Always part of YAML 1.1.
-  return [...kept, INTEGER, FLOAT, NOT_FINITE, BINARY, overriding(merge)];
+  return [...kept, INTEGER, FLOAT, NOT_FINITE, BINARY, withOverridingMerge(merge)];
 }
 
 function integerValue(text: string): Integer {
@@ -84,7 +84,7 @@ type MapLike = Map<unknown, unknown> | Record<string, unknown>;
  * Lets merged fields replace earlier ones. In the YAML specification a map's own fields always win;
  * in go-yaml 2 only the ones after `<<` do.
  */
-function overriding(merge: ScalarTag): ScalarTag {
+function withOverridingMerge(merge: ScalarTag): ScalarTag {
   const resolve: ScalarTag["resolve"] = (...text) => {
     const key = merge.resolve(...text) as MergeKey; // See the library's yaml-1.1/merge.ts.
     const addToJSMap: MergeKey["addToJSMap"] = (context, map, source) => {

@@ -34,7 +34,7 @@ export function layoutOf(schema: Schema, typeName: string): MessageLayout | unde
     if (proto === undefined) return [];
     return [{ name, facts: field, path: typeof proto === "number" ? [proto] : proto }];
   });
-  const layout = laidOut(placed);
+  const layout = buildLayout(placed);
   layouts.set(typeName, layout);
   return layout;
 }
@@ -43,7 +43,7 @@ interface PlacedField extends LaidField {
   readonly path: readonly number[];
 }
 
-function laidOut(fields: readonly PlacedField[]): MessageLayout {
+function buildLayout(fields: readonly PlacedField[]): MessageLayout {
   const byNumber = new Map<number, LaidField>();
   const numbers = new Map<string, number>();
   const dissolvedIn = new Map<string, number>();
@@ -58,7 +58,7 @@ function laidOut(fields: readonly PlacedField[]): MessageLayout {
     dissolvedIn.set(name, number);
     addToGroup(inner, number, { name, facts, path: rest });
   }
-  const dissolved = new Map([...inner].map(([number, own]) => [number, laidOut(own)]));
+  const dissolved = new Map([...inner].map(([number, own]) => [number, buildLayout(own)]));
   return { byNumber, numbers, dissolved, dissolvedIn };
 }
 

@@ -27,7 +27,8 @@ export function parseJson(text: string): ParsedJson {
       if (!(error instanceof SyntaxError)) throw error;
       return new JsonParser(text).document(); // Throws Go's message.
     }
-    if (inTree(value) === inText) return { value, occurrences: NONE, wholeFloats: NO_FLOATS };
+    if (countTreeKeys(value) === inText)
+      return { value, occurrences: NONE, wholeFloats: NO_FLOATS };
   }
   return new JsonParser(text).document();
 }
@@ -107,14 +108,15 @@ function endOfDigits(text: string, start: number): number {
   return end;
 }
 
-function inTree(value: unknown): number {
+function countTreeKeys(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
-  if (Array.isArray(value)) return value.reduce((sum: number, item) => sum + inTree(item), 0);
+  if (Array.isArray(value))
+    return value.reduce((sum: number, item) => sum + countTreeKeys(item), 0);
   let keys = 0;
   const tree = value as Readonly<Record<string, unknown>>; // Parsed JSON has only string keys.
   for (const key of Object.keys(tree)) {
     if (key === "__proto__") throw refusedKey();
-    keys += 1 + inTree(tree[key]);
+    keys += 1 + countTreeKeys(tree[key]);
   }
   return keys;
 }

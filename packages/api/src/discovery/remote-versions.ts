@@ -48,7 +48,7 @@ export function withRemoteVersions<T>(
   const ordered = [...groups.values()]
     .map(({ metadata, versions }) => ({
       metadata,
-      versions: inOrder(metadata.name, versions, priorities),
+      versions: sortByPriority(metadata.name, versions, priorities),
     }))
     .toSorted((a, b) => priorities.ofGroup(b.metadata.name) - priorities.ofGroup(a.metadata.name));
   return { ...discovery, items: ordered };
@@ -76,7 +76,7 @@ function metadataOf(name: string): DiscoveryGroup["metadata"] {
   return { name, creationTimestamp: null } as { name: string }; // Go writes a missing time as null.
 }
 
-function inOrder<T extends { readonly version: string }>(
+function sortByPriority<T extends { readonly version: string }>(
   group: string,
   versions: readonly T[],
   priorities: ApiPriorities,

@@ -66,12 +66,12 @@ function walk(path: JsonPath, scope: Scope): readonly unknown[] {
 }
 
 function visit(step: Step, value: unknown, scope: Scope): readonly unknown[] {
-  const found = take(step, value, scope);
+  const found = applyStep(step, value, scope);
   scope.budget.spend(1 + found.length);
   return found;
 }
 
-function take(step: Step, value: unknown, scope: Scope): readonly unknown[] {
+function applyStep(step: Step, value: unknown, scope: Scope): readonly unknown[] {
   switch (step.kind) {
     case "field":
       return isTree(value) && Object.hasOwn(value, step.name) && value[step.name] !== undefined
@@ -94,7 +94,9 @@ function take(step: Step, value: unknown, scope: Scope): readonly unknown[] {
     case "union":
       return step.of.flatMap((one) => visit(one, value, scope));
     case "filter":
-      return childrenOf(value).filter((current) => holds(step.filter, { ...scope, current }));
+      return childrenOf(value).filter((current) =>
+        matchesFilter(step.filter, { ...scope, current }),
+      );
   }
 }
 
@@ -109,7 +111,7 @@ function descendants(value: unknown, found: unknown[] = []): readonly unknown[] 
   return found;
 }
 
-function holds({ left, operator, right }: Filter, scope: Scope): boolean {
+function matchesFilter({ left, operator, right }: Filter, scope: Scope): boolean {
   const lefts = operandValues(left, scope);
   if (operator === "exists") return lefts.length > 0;
   const rights = right ? operandValues(right, scope) : [];
@@ -118,14 +120,14 @@ function holds({ left, operator, right }: Filter, scope: Scope): boolean {
   if (lefts.length === 0 || rights.length === 0) return operator === "!=" && lefts.length > 0;
   if (operator === "==") return a === b;
   if (operator === "!=") return a !== b;
-  if (isNumber(a) && isNumber(b)) return compares(operator, compareIntegers(a, b));
+  if (isNumber(a) && isNumber(b)) return satisfiesOperator(operator, compareIntegers(a, b));
   if (typeof a === "string" && typeof b === "string") {
-    return compares(operator, compareText(a, b));
+    return satisfiesOperator(operator, compareText(a, b));
   }
   return false;
 }
 
-function compares(operator: "<" | "<=" | ">" | ">=", difference: number): boolean {
+function satisfiesOperator(operator: "<" | "<=" | ">" | ">=", difference: number): boolean {
   switch (operator) {
     case "<":
       return difference < 0;

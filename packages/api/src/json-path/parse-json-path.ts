@@ -106,19 +106,20 @@ class Parser {
   #action(depth: number): readonly TemplateNode[] | "end" {
     const nodes: TemplateNode[] = [];
     for (;;) {
-      this.#blanks();
+      this.#skipBlanks();
       if (this.#take("}")) return nodes;
       if (this.#at >= this.#text.length) throw this.#error("unclosed action");
       const next = this.#peek();
-      if (next === '"' || next === "'") nodes.push({ kind: "text", text: this.#quoted() });
+      if (next === '"' || next === "'")
+        nodes.push({ kind: "text", text: this.#parseQuotedString() });
       else if (this.#word("range")) {
-        this.#blanks();
+        this.#skipBlanks();
         const path = this.#path();
-        this.#blanks();
+        this.#skipBlanks();
         if (!this.#take("}")) throw this.#error("expected } behind the path of a range");
         return [...nodes, { kind: "range", path, body: this.#nodes(depth + 1) }];
       } else if (this.#word("end")) {
-        this.#blanks();
+        this.#skipBlanks();
         if (!this.#take("}")) throw this.#error("expected } behind end");
         return "end";
       } else nodes.push({ kind: "path", path: this.#path() });
@@ -161,7 +162,7 @@ class Parser {
   }
 
   #bracket(): Step {
-    this.#blanks();
+    this.#skipBlanks();
     if (this.#take("?(")) {
       if (++this.#filters > MAX_NESTING)
         throw this.#error(`filters nested over ${MAX_NESTING} deep`);
@@ -173,9 +174,9 @@ class Parser {
     }
     const of: Step[] = [];
     do {
-      this.#blanks();
+      this.#skipBlanks();
       of.push(this.#element());
-      this.#blanks();
+      this.#skipBlanks();
     } while (this.#take(","));
     this.#close();
     const [only] = of;
@@ -185,7 +186,7 @@ class Parser {
   #element(): Step {
     if (this.#take("*")) return { kind: "wildcard" };
     if (this.#peek() === "'" || this.#peek() === '"')
-      return { kind: "field", name: this.#quoted() };
+      return { kind: "field", name: this.#parseQuotedString() };
     const match = /^(-?\d+)?(?:(:)(-?\d+)?(?::(-?\d+))?)?/.exec(this.#text.slice(this.#at));
     const [whole = "", from, colon, to, by] = match ?? [];
     if (whole === "")
@@ -204,7 +205,7 @@ class Parser {
 
   #filter(): Filter {
     const left = this.#operand();
-    this.#blanks();
+    this.#skipBlanks();
     for (const operator of ["==", "!=", "<=", ">=", "<", ">"] as const) {
       if (this.#take(operator)) return { left, operator, right: this.#operand() };
     }
@@ -212,10 +213,10 @@ class Parser {
   }
 
   #operand(): Operand {
-    this.#blanks();
+    this.#skipBlanks();
     if (this.#peek() === "'" || this.#peek() === '"') {
-      const operand: Operand = { kind: "value", value: this.#quoted() };
-      this.#blanks();
+      const operand: Operand = { kind: "value", value: this.#parseQuotedString() };
+      this.#skipBlanks();
       return operand;
     }
     for (const value of [true, false]) {
@@ -224,20 +225,20 @@ class Parser {
     const number = NUMBER.exec(this.#text.slice(this.#at))?.[0];
     if (number !== undefined) {
       this.#at += number.length;
-      this.#blanks();
+      this.#skipBlanks();
       return { kind: "value", value: numberOf(number) };
     }
     const path = this.#path();
-    this.#blanks();
+    this.#skipBlanks();
     return { kind: "path", path };
   }
 
   #close(): void {
-    this.#blanks();
+    this.#skipBlanks();
     if (!this.#take("]")) throw this.#error("unterminated array: expected ]");
   }
 
-  #quoted(): string {
+  #parseQuotedString(): string {
     const quote = this.#next();
     let text = "";
     while (this.#at < this.#text.length) {
@@ -266,7 +267,7 @@ class Parser {
     return true;
   }
 
-  #blanks(): void {
+  #skipBlanks(): void {
     while (/\s/.test(this.#peek())) this.#at++;
   }
 

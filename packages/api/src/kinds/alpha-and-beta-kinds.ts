@@ -95,44 +95,54 @@ export const ALPHA_AND_BETA_KINDS: readonly KindDefinition[] = [
   inVersion(MUTATING_ADMISSION_POLICY, "v1beta1"),
   inVersion(MUTATING_ADMISSION_POLICY_BINDING, "v1beta1"),
   inVersion(MUTATING_ADMISSION_POLICY, "v1alpha1", {
-    deprecation: deprecated(MUTATING_ADMISSION_POLICY, "v1alpha1", 35),
+    deprecation: deprecationWarning(MUTATING_ADMISSION_POLICY, "v1alpha1", 35),
   }),
   inVersion(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", {
-    deprecation: deprecated(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", 35),
+    deprecation: deprecationWarning(MUTATING_ADMISSION_POLICY_BINDING, "v1alpha1", 35),
   }),
-  inVersion(IP_ADDRESS, "v1beta1", { deprecation: replaced(IP_ADDRESS, "v1beta1", 34) }),
-  inVersion(SERVICE_CIDR, "v1beta1", { deprecation: replaced(SERVICE_CIDR, "v1beta1", 34) }),
+  inVersion(IP_ADDRESS, "v1beta1", { deprecation: replacementWarning(IP_ADDRESS, "v1beta1", 34) }),
+  inVersion(SERVICE_CIDR, "v1beta1", {
+    deprecation: replacementWarning(SERVICE_CIDR, "v1beta1", 34),
+  }),
   inVersion(VOLUME_ATTRIBUTES_CLASS, "v1beta1", {
-    deprecation: replaced(VOLUME_ATTRIBUTES_CLASS, "v1beta1", 34),
+    deprecation: replacementWarning(VOLUME_ATTRIBUTES_CLASS, "v1beta1", 34),
   }),
-  inVersion(DEVICE_CLASS, "v1beta2", { deprecation: replaced(DEVICE_CLASS, "v1beta2", 36) }),
-  inVersion(RESOURCE_CLAIM, "v1beta2", { deprecation: replaced(RESOURCE_CLAIM, "v1beta2", 36) }),
+  inVersion(DEVICE_CLASS, "v1beta2", {
+    deprecation: replacementWarning(DEVICE_CLASS, "v1beta2", 36),
+  }),
+  inVersion(RESOURCE_CLAIM, "v1beta2", {
+    deprecation: replacementWarning(RESOURCE_CLAIM, "v1beta2", 36),
+  }),
   inVersion(RESOURCE_CLAIM_TEMPLATE, "v1beta2", {
-    deprecation: replaced(RESOURCE_CLAIM_TEMPLATE, "v1beta2", 36),
+    deprecation: replacementWarning(RESOURCE_CLAIM_TEMPLATE, "v1beta2", 36),
   }),
-  inVersion(RESOURCE_SLICE, "v1beta2", { deprecation: replaced(RESOURCE_SLICE, "v1beta2", 36) }),
-  inVersion(DEVICE_CLASS, "v1beta1", { deprecation: replaced(DEVICE_CLASS, "v1beta1", 35) }),
+  inVersion(RESOURCE_SLICE, "v1beta2", {
+    deprecation: replacementWarning(RESOURCE_SLICE, "v1beta2", 36),
+  }),
+  inVersion(DEVICE_CLASS, "v1beta1", {
+    deprecation: replacementWarning(DEVICE_CLASS, "v1beta1", 35),
+  }),
   inVersion(RESOURCE_CLAIM, "v1beta1", {
-    deprecation: replaced(RESOURCE_CLAIM, "v1beta1", 35),
+    deprecation: replacementWarning(RESOURCE_CLAIM, "v1beta1", 35),
     form: FIRST_BETA_CLAIM,
   }),
   inVersion(RESOURCE_CLAIM_TEMPLATE, "v1beta1", {
-    deprecation: replaced(RESOURCE_CLAIM_TEMPLATE, "v1beta1", 35),
+    deprecation: replacementWarning(RESOURCE_CLAIM_TEMPLATE, "v1beta1", 35),
     form: FIRST_BETA_TEMPLATE,
   }),
   inVersion(RESOURCE_SLICE, "v1beta1", {
-    deprecation: replaced(RESOURCE_SLICE, "v1beta1", 35),
+    deprecation: replacementWarning(RESOURCE_SLICE, "v1beta1", 35),
     form: FIRST_BETA_SLICE,
   }),
   ...STORED.flatMap(storedKinds),
 ];
 
-function replaced(resource: Resource, beta: string, minor: number): string {
+function replacementWarning(resource: Resource, beta: string, minor: number): string {
   const { group, version, kind } = resource;
-  return `${deprecated(resource, beta, minor)}; use ${group}/${version} ${kind}`;
+  return `${deprecationWarning(resource, beta, minor)}; use ${group}/${version} ${kind}`;
 }
 
-function deprecated({ group, kind }: Resource, version: string, minor: number): string {
+function deprecationWarning({ group, kind }: Resource, version: string, minor: number): string {
   return `${group}/${version} ${kind} is deprecated in v1.${minor}+, unavailable in v1.${minor + MINORS_LEFT}+`;
 }
 

@@ -118,7 +118,7 @@ function checkSourceFields(
     return { value: named, strictErrors: [] };
   const sent = {
     value: named,
-    occurrences: renamed(occurrences, { from: tree, to: named }),
+    occurrences: copyOccurrences(occurrences, { from: tree, to: named }),
     wholeFloats,
     done: patched,
   };
@@ -126,7 +126,7 @@ function checkSourceFields(
 }
 
 /** Carries the duplicate keys of the root object over to the copy that was made to set its kind. */
-function renamed(
+function copyOccurrences(
   occurrences: Occurrences,
   { from, to }: { readonly from: object; readonly to: Tree },
 ): Occurrences {

@@ -9,31 +9,31 @@ import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { type ItemList, itemStep } from "./list-items.js";
 
 export function mergeApplied<T extends object>(shape: FieldShape, live: T, applied: T): T {
-  return merged(shape, live, applied) as T; // The result has the type of both.
+  return mergeValues(shape, live, applied) as T; // The result has the type of both.
 }
 
-function merged(given: FieldShape, live: unknown, applied: unknown): unknown {
+function mergeValues(given: FieldShape, live: unknown, applied: unknown): unknown {
   if (applied === undefined) return live;
   if (live === undefined) return applied;
   const shape = shapeOfValue(given, applied);
   if (shape.type === "struct" && isTree(live) && isTree(applied)) {
     const result: Record<string, unknown> = { ...live, ...applied };
     for (const { name, shape: inner } of shape.fields)
-      if (applied[name] !== undefined) result[name] = merged(inner, live[name], applied[name]);
+      if (applied[name] !== undefined) result[name] = mergeValues(inner, live[name], applied[name]);
     return result;
   }
   if (shape.type === "map" && isTree(live) && isTree(applied)) {
     const result: Record<string, unknown> = { ...live };
     for (const name of Object.keys(applied))
-      result[name] = merged(shape.items, fieldOf(live, name), applied[name]);
+      result[name] = mergeValues(shape.items, fieldOf(live, name), applied[name]);
     return result;
   }
   if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(live))
-    return Array.isArray(applied) ? mergedLists(shape, live, applied) : applied;
+    return Array.isArray(applied) ? mergeLists(shape, live, applied) : applied;
   return applied;
 }
 
-function mergedLists(
+function mergeLists(
   list: ItemList,
   live: readonly unknown[],
   applied: readonly unknown[],
@@ -63,7 +63,7 @@ function mergedLists(
     for (const one of added) result.push(one);
     added = [];
     // Duplicates in the live list cannot be distinguished. The applied item replaces them.
-    result.push(repeated.has(step) ? item : merged(shape, live[place], item));
+    result.push(repeated.has(step) ? item : mergeValues(shape, live[place], item));
   }
   takeOthers(live.length);
   return [...result, ...added];

@@ -6,11 +6,11 @@ import { itemStep } from "./list-items.js";
 import { fieldStep } from "./path-element.js";
 
 export function removeFields<T extends object>(shape: FieldShape, object: T, gone: FieldSet): T {
-  return without(shape, object, gone) as T; // Never empty: the object's name has no owner.
+  return removeFromValue(shape, object, gone) as T; // Never empty: the object's name has no owner.
 }
 
 /** The rest of the value. Undefined if a struct, map or list has become empty. */
-function without(given: FieldShape, value: unknown, gone: FieldSet): unknown {
+function removeFromValue(given: FieldShape, value: unknown, gone: FieldSet): unknown {
   const shape = shapeOfValue(given, value);
   if ((shape.type === "struct" || shape.type === "map") && isTree(value)) {
     const left: Record<string, unknown> = {};
@@ -20,7 +20,11 @@ function without(given: FieldShape, value: unknown, gone: FieldSet): unknown {
       const below = gone[fieldStep(name)];
       const inner = shape.type === "map" ? shape.items : (shape.byName.get(name)?.shape ?? WHOLE);
       const rest =
-        below === undefined ? item : hasItself(below) ? undefined : without(inner, item, below);
+        below === undefined
+          ? item
+          : hasItself(below)
+            ? undefined
+            : removeFromValue(inner, item, below);
       changed ||= rest !== item;
       if (rest !== undefined) left[name] = rest;
     }
@@ -32,7 +36,7 @@ function without(given: FieldShape, value: unknown, gone: FieldSet): unknown {
     const left = value.flatMap((item: unknown) => {
       const below = gone[itemStep(shape, item) ?? ""];
       if (below === undefined) return [item];
-      return hasItself(below) ? [] : [without(items, item, below) ?? {}];
+      return hasItself(below) ? [] : [removeFromValue(items, item, below) ?? {}];
     });
     return left.length === 0 ? undefined : left;
   }

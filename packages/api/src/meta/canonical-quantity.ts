@@ -65,18 +65,22 @@ function quantityText(nano: bigint, form: Form): string {
   if (form === "binary" && units >= 1_024n && units * NANO_PER_UNIT === value)
     return withSuffix(units, 1_024n, BINARY);
   if (form !== "exponent") return withSuffix(value, 1_000n, DECIMAL);
-  const [number, thousands] = reduced(value, 1_000n, DECIMAL.length - 1);
+  const [number, thousands] = divideWhileExact(value, 1_000n, DECIMAL.length - 1);
   const exponent = thousands * 3 - 9;
   return exponent === 0 ? String(number) : `${number}e${exponent}`;
 }
 
 function withSuffix(value: bigint, base: bigint, suffixes: readonly string[]): string {
-  const [number, times] = reduced(value, base, suffixes.length - 1);
+  const [number, times] = divideWhileExact(value, base, suffixes.length - 1);
   return `${number}${suffixes[times]}`;
 }
 
 /** Divides by `base` as often as there is no remainder. Returns the result and the number of divisions. */
-function reduced(value: bigint, base: bigint, maxTimes: number): readonly [bigint, number] {
+function divideWhileExact(
+  value: bigint,
+  base: bigint,
+  maxTimes: number,
+): readonly [bigint, number] {
   let number = value;
   let times = 0;
   while (times < maxTimes && number % base === 0n) {

@@ -27,14 +27,14 @@ const HORIZON_MS = 5 * 366 * DAY_MS;
  */
 export function cronTimes(text: string, timeZone = "UTC"): CronTimes {
   const parsed = parseCronSchedule(text);
-  if (parsed.type === "every") return every(parsed.interval);
+  if (parsed.type === "every") return intervalTimes(parsed.interval);
   const zone = zoneIn(text) ?? timeZone;
   const nextMs: CronTimes["nextMs"] = (afterMs) => nextMinute(parsed.schedule, zone, afterMs);
   return { nextMs, lastMs: (afterMs, untilMs) => lastOf(nextMs, afterMs, untilMs) };
 }
 
 /** An interval in whole seconds, at least one. */
-function every(interval: string): CronTimes {
+function intervalTimes(interval: string): CronTimes {
   const seconds = Math.floor((parseDurationMs(interval) ?? 0) / 1_000);
   const intervalMs = Math.max(1, seconds) * 1_000;
   return {

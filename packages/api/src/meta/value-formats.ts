@@ -22,10 +22,12 @@ const MAX_SHORT_NAME = 63;
 const MAX_LONG_NAME = 253;
 
 const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
-  ["bsonobjectid", form(/^[0-9a-f]{24}$/i)],
+  ["bsonobjectid", patternCheck(/^[0-9a-f]{24}$/i)],
   [
     "byte",
-    form(/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=|[A-Za-z0-9+/]{4})$/),
+    patternCheck(
+      /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=|[A-Za-z0-9+/]{4})$/,
+    ),
   ],
   ["cidr", (text) => parseRange(withoutZeros(text)) !== undefined],
   ["creditcard", isCardNumber],
@@ -33,19 +35,22 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
   ["datetime", isDateTime],
   ["duration", isDuration],
   ["email", isEmail],
-  ["hexcolor", form(/^#?(?:[0-9a-fA-F]{3}|[0-9a-fA-F]{6})$/)],
+  ["hexcolor", patternCheck(/^#?(?:[0-9a-fA-F]{3}|[0-9a-fA-F]{6})$/)],
   ["hostname", isHostname],
   ["ipv4", (text) => ipFamilyOf(withoutZeros(text)) === "IPv4"],
   ["ipv6", (text) => ipFamilyOf(text) === "IPv6"],
   ["isbn", (text) => isIsbn10(text) || isIsbn13(text)],
   ["isbn10", isIsbn10],
   ["isbn13", isIsbn13],
-  ["k8slongname", sized(new RegExp(`^${SHORT_NAME}(?:\\.${SHORT_NAME})*$`), MAX_LONG_NAME)],
-  ["k8sshortname", sized(new RegExp(`^${SHORT_NAME}$`), MAX_SHORT_NAME)],
+  [
+    "k8slongname",
+    patternAndLengthCheck(new RegExp(`^${SHORT_NAME}(?:\\.${SHORT_NAME})*$`), MAX_LONG_NAME),
+  ],
+  ["k8sshortname", patternAndLengthCheck(new RegExp(`^${SHORT_NAME}$`), MAX_SHORT_NAME)],
   ["mac", isMac],
   ["password", () => true],
-  ["rgbcolor", form(new RegExp(`^rgb\\(${COLOR_PART},${COLOR_PART},${COLOR_PART}\\)$`))],
-  ["ssn", form(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/)],
+  ["rgbcolor", patternCheck(new RegExp(`^rgb\\(${COLOR_PART},${COLOR_PART},${COLOR_PART}\\)$`))],
+  ["ssn", patternCheck(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/)],
   ["uri", (text) => requestUriError(text) === undefined],
   ["uuid", uuid("[0-9a-f]", "[0-9a-f]")],
   ["uuid3", uuid("3", "[0-9a-f]")],
@@ -53,16 +58,16 @@ const CHECKS: ReadonlyMap<string, Check> = new Map<string, Check>([
   ["uuid5", uuid("5", "[89ab]")],
 ]);
 
-function form(expression: RegExp): Check {
+function patternCheck(expression: RegExp): Check {
   return (text) => expression.test(text);
 }
 
-function sized(expression: RegExp, most: number): Check {
+function patternAndLengthCheck(expression: RegExp, most: number): Check {
   return (text) => text.length <= most && expression.test(text);
 }
 
 function uuid(version: string, variant: string): Check {
-  return form(new RegExp(`^${UUID.replace("V", version).replace("W", variant)}$`, "i"));
+  return patternCheck(new RegExp(`^${UUID.replace("V", version).replace("W", variant)}$`, "i"));
 }
 
 /** Removes leading zeros in IPv4 addresses, which Go accepts here. */

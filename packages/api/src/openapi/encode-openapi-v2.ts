@@ -50,34 +50,34 @@ const number: Write = (writer, field, value) => {
 
 /** Any JSON value. The message holds it as YAML. */
 const any: Write = (writer, field, value) =>
-  nested(writer, field, () => text(writer, 2, writeJson(value)));
+  writeNested(writer, field, () => text(writer, 2, writeJson(value)));
 
 const texts: Write = (writer, field, value) => {
   for (const item of listOf(value)) text(writer, field, item);
 };
 
-function one(message: Message): Write {
+function messageWriter(message: Message): Write {
   return (writer, field, value) =>
-    nested(writer, field, () => writeFields(writer, message, treeOf(value)));
+    writeNested(writer, field, () => writeFields(writer, message, treeOf(value)));
 }
 
-function many(write: Write): Write {
+function listWriter(write: Write): Write {
   return (writer, field, value) => {
     for (const item of listOf(value)) write(writer, field, item);
   };
 }
 
 /** Wraps a value in a message with a single field, `inner`. */
-function within(inner: number, write: Write): Write {
-  return (writer, field, value) => nested(writer, field, () => write(writer, inner, value));
+function wrapperWriter(inner: number, write: Write): Write {
+  return (writer, field, value) => writeNested(writer, field, () => write(writer, inner, value));
 }
 
 /** Encodes a JSON object as a message whose field `inner` repeats pairs of name and value. */
-function named(inner: number, write: Write): Write {
+function mapWriter(inner: number, write: Write): Write {
   return (writer, field, value) =>
-    nested(writer, field, () => {
+    writeNested(writer, field, () => {
       for (const [name, item] of Object.entries(treeOf(value))) {
-        nested(writer, inner, () => {
+        writeNested(writer, inner, () => {
           text(writer, 1, name);
           write(writer, 2, item);
         });
@@ -90,23 +90,25 @@ const parameter: Write = (writer, field, value) => {
   const where = treeOf(value)["in"];
   const write =
     where === "body"
-      ? within(1, one(BODY_PARAMETER))
-      : within(
+      ? wrapperWriter(1, messageWriter(BODY_PARAMETER))
+      : wrapperWriter(
           2,
-          where === "path" ? within(4, one(PATH_PARAMETER)) : within(3, one(QUERY_PARAMETER)),
+          where === "path"
+            ? wrapperWriter(4, messageWriter(PATH_PARAMETER))
+            : wrapperWriter(3, messageWriter(QUERY_PARAMETER)),
         );
-  nested(writer, field, () => write(writer, 1, value));
+  writeNested(writer, field, () => write(writer, 1, value));
 };
 
-const schema: Write = (writer, field, value) => one(SCHEMA)(writer, field, value);
-const operation: Write = (writer, field, value) => one(OPERATION)(writer, field, value);
+const schema: Write = (writer, field, value) => messageWriter(SCHEMA)(writer, field, value);
+const operation: Write = (writer, field, value) => messageWriter(OPERATION)(writer, field, value);
 
 const DOCUMENT: Message = {
   fields: () => ({
     swagger: [1, text],
-    info: [2, one({ fields: () => ({ title: [1, text], version: [2, text] }) })],
-    paths: [8, named(2, one(PATH_ITEM))],
-    definitions: [9, named(1, schema)],
+    info: [2, messageWriter({ fields: () => ({ title: [1, text], version: [2, text] }) })],
+    paths: [8, mapWriter(2, messageWriter(PATH_ITEM))],
+    definitions: [9, mapWriter(1, schema)],
   }),
 };
 
@@ -117,7 +119,7 @@ const PATH_ITEM: Message = {
     post: [4, operation],
     delete: [5, operation],
     patch: [8, operation],
-    parameters: [9, many(parameter)],
+    parameters: [9, listWriter(parameter)],
   }),
 };
 
@@ -125,14 +127,14 @@ const OPERATION: Message = {
   fields: () => ({
     produces: [6, texts],
     consumes: [7, texts],
-    parameters: [8, many(parameter)],
-    responses: [9, named(1, within(1, one(RESPONSE)))],
+    parameters: [8, listWriter(parameter)],
+    responses: [9, mapWriter(1, wrapperWriter(1, messageWriter(RESPONSE)))],
   }),
   extensions: 13,
 };
 
 const RESPONSE: Message = {
-  fields: () => ({ description: [1, text], schema: [2, within(1, schema)] }),
+  fields: () => ({ description: [1, text], schema: [2, wrapperWriter(1, schema)] }),
 };
 
 const BODY_PARAMETER: Message = {
@@ -154,7 +156,11 @@ const PATH_PARAMETER: Message = {
 };
 
 const schemaOrFlag: Write = (writer, field, value) =>
-  (typeof value === "boolean" ? within(2, flag) : within(1, schema))(writer, field, value);
+  (typeof value === "boolean" ? wrapperWriter(2, flag) : wrapperWriter(1, schema))(
+    writer,
+    field,
+    value,
+  );
 
 const SCHEMA: Message = {
   fields: () => ({
@@ -177,11 +183,11 @@ const SCHEMA: Message = {
     maxProperties: [17, integer],
     minProperties: [18, integer],
     required: [19, texts],
-    enum: [20, many(any)],
+    enum: [20, listWriter(any)],
     additionalProperties: [21, schemaOrFlag],
-    type: [22, within(1, text)],
-    items: [23, within(1, schema)],
-    properties: [25, named(1, schema)],
+    type: [22, wrapperWriter(1, text)],
+    items: [23, wrapperWriter(1, schema)],
+    properties: [25, mapWriter(1, schema)],
   }),
   extensions: 31,
 };
@@ -203,13 +209,13 @@ function extension(
   field: number,
   { name, value }: { readonly name: string; readonly value: unknown },
 ): void {
-  nested(writer, field, () => {
+  writeNested(writer, field, () => {
     text(writer, 1, name);
     any(writer, 2, value);
   });
 }
 
-function nested(writer: Writer, field: number, write: () => void): void {
+function writeNested(writer: Writer, field: number, write: () => void): void {
   writer.uint32((field << 3) | LENGTH);
   writer.packed(write);
 }

@@ -62,10 +62,10 @@ function addType(collector: Collector, name: string): void {
   const facts = schema.typeOf(name);
   if (!facts) return;
   documents[name] = {}; // Set first, because types can refer to themselves.
-  documents[name] = { ...described(name), ...typeDocument(collector, facts, name) };
+  documents[name] = { ...descriptionProperty(name), ...typeDocument(collector, facts, name) };
 }
 
-function described(type: string, field?: string): Document {
+function descriptionProperty(type: string, field?: string): Document {
   const description = descriptionOf(type, field);
   return description === undefined ? {} : { description };
 }
@@ -79,7 +79,7 @@ function typeDocument(collector: Collector, facts: TypeFacts, name: string): Doc
     properties: Object.fromEntries(
       fields.map(([field, one]) => [
         field,
-        { ...described(name, field), ...fieldDocument(collector, one) },
+        { ...descriptionProperty(name, field), ...fieldDocument(collector, one) },
       ]),
     ),
     ...(required.length > 0 ? { required } : {}),

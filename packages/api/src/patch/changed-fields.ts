@@ -67,7 +67,7 @@ interface Part {
 /** Pairs of the parts to compare. Undefined if the two values must be compared as a whole. */
 function partsOf(before: unknown, after: unknown): readonly Part[] | undefined {
   if (isTree(before) && isTree(after)) return pairs(before, after, (key) => key);
-  const [was, is] = [named(before), named(after)];
+  const [was, is] = [keyByName(before), keyByName(after)];
   return was && is ? pairs(was, is, (key) => `[${key}]`) : undefined;
 }
 
@@ -80,7 +80,7 @@ function pairs(before: Tree, after: Tree, label: (key: string) => string): reado
  * Converts a list whose items all have names (containers, volumes, variables) to an object with
  * these names as keys.
  */
-function named(value: unknown): Tree | undefined {
+function keyByName(value: unknown): Tree | undefined {
   if (!Array.isArray(value) || value.length === 0) return undefined;
   const items = value.filter(isTree);
   const names = new Set(

@@ -19,14 +19,14 @@ export function fieldChangeText(change: FieldChange, maxLength: number = MAX_LEN
   const field = escapeLine(change.field);
   if (isHidden)
     return `${field}: ${before === undefined ? "new" : after === undefined ? "gone" : "changed"}`;
-  if (before === undefined) return `${field}: ${beginning(lineOf(after), maxLength)} (new)`;
-  if (after === undefined) return `${field}: ${beginning(lineOf(before), maxLength)} (gone)`;
+  if (before === undefined) return `${field}: ${truncate(lineOf(after), maxLength)} (new)`;
+  if (after === undefined) return `${field}: ${truncate(lineOf(before), maxLength)} (gone)`;
   const [old, now] = [lineOf(before), lineOf(after)];
   if (Math.max(old.length, now.length) <= maxLength) return `${field}: ${old} → ${now}`;
-  const differences = joined(textDifferences(old, now), maxLength);
+  const differences = joinNearby(textDifferences(old, now), maxLength);
   const shown = differences
     .slice(0, MAX_DIFFERENCES)
-    .map((one) => `${part(old, one.before, maxLength)} → ${part(now, one.after, maxLength)}`);
+    .map((one) => `${excerpt(old, one.before, maxLength)} → ${excerpt(now, one.after, maxLength)}`);
   const more = differences.length - shown.length;
   if (more > 0) shown.push(`and ${counted(more, "more difference")}`);
   return `${field}: ${shown.join("; ")}`;
@@ -37,12 +37,12 @@ function lineOf(value: unknown): string {
   return escapeLine(text);
 }
 
-function beginning(line: string, maxLength: number): string {
+function truncate(line: string, maxLength: number): string {
   return line.length <= maxLength ? line : `${line.slice(0, maxLength - 1)}…`;
 }
 
 /** Joins differences that are so close together that their contexts would overlap. */
-function joined(
+function joinNearby(
   differences: readonly TextDifference[],
   maxLength: number,
 ): readonly TextDifference[] {
@@ -65,7 +65,7 @@ const lengthOf = ({ start, end }: TextRange): number => end - start;
  * Returns a range of the line with its context. Characters that do not fit are replaced by their
  * count.
  */
-function part(line: string, range: TextRange, maxLength: number): string {
+function excerpt(line: string, range: TextRange, maxLength: number): string {
   const start = Math.max(0, range.start - CONTEXT_LENGTH);
   const left = start > 0 ? "…" : "";
   const hidden = lengthOf(range) - maxLength;

@@ -79,7 +79,7 @@ export class JsonDraft {
 
   #copyOf(value: unknown, path: JsonPath): Container {
     if (this.#copies.has(value)) return value as Container; // Only containers are added below.
-    if (!Array.isArray(value) && !isTree(value)) throw missing(path);
+    if (!Array.isArray(value) && !isTree(value)) throw missingPathError(path);
     const copy: Container = Array.isArray(value) ? value.slice() : { ...value };
     this.#copies.add(copy);
     return copy;
@@ -89,7 +89,7 @@ export class JsonDraft {
 function childOf(parent: unknown, step: string, path: JsonPath): unknown {
   if (Array.isArray(parent)) return parent[indexOf(step, parent.length - 1, path)];
   const child = isTree(parent) && Object.hasOwn(parent, step) ? fieldOf(parent, step) : undefined;
-  if (child === undefined) throw missing(path);
+  if (child === undefined) throw missingPathError(path);
   return child;
 }
 
@@ -108,11 +108,11 @@ const ORDINARY = { enumerable: true, writable: true, configurable: true } as con
 
 function indexOf(step: string, max: number, path: JsonPath): number {
   const index = /^(0|[1-9]\d*)$/.test(step) ? Number(step) : -1;
-  if (index < 0 || index > max) throw missing(path);
+  if (index < 0 || index > max) throw missingPathError(path);
   return index;
 }
 
-function missing(path: JsonPath): ApiError {
+function missingPathError(path: JsonPath): ApiError {
   return new ApiError(
     "Invalid",
     `the server rejected our request due to an error in our request: the path /${path.join("/")} does not exist`,

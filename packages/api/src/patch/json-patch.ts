@@ -54,7 +54,7 @@ function apply(draft: JsonDraft, operation: unknown, budget: CopyBudget): void {
     case "move":
       return draft.add(path, draft.remove(pointer(operation["from"])));
     case "copy":
-      return draft.add(path, copied(draft.read(pointer(operation["from"])), budget));
+      return draft.add(path, copyWithinBudget(draft.read(pointer(operation["from"])), budget));
     case "test":
       if (equalTrees(draft.read(path), value)) return;
       throw new ApiError(
@@ -67,7 +67,7 @@ function apply(draft: JsonDraft, operation: unknown, budget: CopyBudget): void {
 }
 
 /** A deep copy, because the draft changes its own parts in place. */
-function copied(value: unknown, budget: CopyBudget): unknown {
+function copyWithinBudget(value: unknown, budget: CopyBudget): unknown {
   checkTree(value, "the copied value");
   budget.left -= writeJson(value)?.length ?? 0;
   if (budget.left >= 0) return copyTree(value);

@@ -44,8 +44,8 @@ class Merger {
   }
 
   merge(type: TypeRef | undefined, document: Tree, patch: Tree): Tree {
-    if (patch["$patch"] !== undefined) return replaced(patch);
-    const result = retained(document, patch);
+    if (patch["$patch"] !== undefined) return applyPatchDirective(patch);
+    const result = copyRetainedKeys(document, patch);
     const fieldOf = (key: string): PatchField => patchFieldOf(this.#schema, type, key);
     const set = (key: string, value: unknown): void => {
       if (value === undefined) delete result[key];
@@ -54,13 +54,13 @@ class Merger {
     const keys = Object.keys(patch);
     for (const key of keys) {
       if (isDirective(key) || Object.hasOwn(patch, `${ORDER}${key}`)) continue;
-      set(key, this.#merged(fieldOf(key), result[key], patch[key]));
+      set(key, this.#mergeField(fieldOf(key), result[key], patch[key]));
     }
     for (const directive of keys) {
       if (!directive.startsWith(ORDER)) continue;
       const key = directive.slice(ORDER.length);
       const lists = { live: result[key], patch: patch[key], order: patch[directive] };
-      set(key, this.#ordered(fieldOf(key), key, lists));
+      set(key, this.#mergeWithOrder(fieldOf(key), key, lists));
     }
     for (const directive of keys) {
       if (!directive.startsWith(DELETE_SCALARS)) continue;
@@ -79,7 +79,7 @@ class Merger {
   }
 
   /** The field after `value` is merged into it. Undefined if it is removed. */
-  #merged(field: PatchField, live: unknown, value: unknown): unknown {
+  #mergeField(field: PatchField, live: unknown, value: unknown): unknown {
     if (value === null) return undefined;
     if (isTree(live) && isTree(value)) {
       return field.strategy === "replace" ? value : this.merge(field.type, live, value);
@@ -87,7 +87,7 @@ class Merger {
     if (Array.isArray(live) && Array.isArray(value)) {
       return field.strategy === "merge" ? this.#mergeList(field, live, value) : value;
     }
-    return added(value);
+    return withoutNullsAndDirectives(value);
   }
 
   #mergeList(
@@ -99,12 +99,12 @@ class Merger {
     return mergeKeyed(live, patch, {
       mergeKey,
       merge: (item, change) => this.merge(type, item, change),
-      added,
+      added: withoutNullsAndDirectives,
       onRepeated: (entry) => this.#countRepetition(entry),
     });
   }
 
-  #ordered(
+  #mergeWithOrder(
     field: PatchField,
     key: string,
     lists: { readonly live: unknown; readonly patch: unknown; readonly order: unknown },
@@ -114,7 +114,7 @@ class Merger {
     const live = lists.live === undefined ? undefined : listOf(key, lists.live);
     const patch = lists.patch === undefined ? undefined : listOf(key, lists.patch);
     withinOrder(patch ?? [], order, field.mergeKey);
-    const merged = patch === undefined ? live : this.#merged(field, live, patch);
+    const merged = patch === undefined ? live : this.#mergeField(field, live, patch);
     if (!Array.isArray(merged)) return merged;
     const keyOf = (item: unknown): unknown => keyOfItem(item, field.mergeKey);
     return inOrder(merged, keyOf, {
@@ -128,14 +128,14 @@ function isDirective(key: string): boolean {
   return key === RETAIN || key.startsWith(ORDER) || key.startsWith(DELETE_SCALARS);
 }
 
-function replaced({ $patch: directive, ...rest }: Tree): Tree {
+function applyPatchDirective({ $patch: directive, ...rest }: Tree): Tree {
   if (directive === "replace") return rest;
   if (directive === "delete") return {};
   throw plainError(`unknown patch type: ${writeJson(directive)} in map: ${writeJson(rest)}`);
 }
 
 /** A copy of the document. With `$retainKeys`, only these fields are copied. */
-function retained(document: Tree, patch: Tree): Record<string, unknown> {
+function copyRetainedKeys(document: Tree, patch: Tree): Record<string, unknown> {
   const keys = patch[RETAIN];
   if (keys === undefined) return { ...document };
   const names = new Set<unknown>(Array.isArray(keys) ? keys : []);
@@ -150,13 +150,14 @@ function retained(document: Tree, patch: Tree): Record<string, unknown> {
 }
 
 /** The value for a field that did not exist, without nulls and directives. */
-function added(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(added).filter((item) => item !== undefined);
+function withoutNullsAndDirectives(value: unknown): unknown {
+  if (Array.isArray(value))
+    return value.map(withoutNullsAndDirectives).filter((item) => item !== undefined);
   if (!isTree(value)) return value;
   if (value["$patch"] !== undefined) return undefined;
   const fields = Object.entries(value)
     .filter(([key, one]) => one !== null && !isDirective(key))
-    .map(([key, one]) => [key, added(one)] as const);
+    .map(([key, one]) => [key, withoutNullsAndDirectives(one)] as const);
   return Object.fromEntries(fields.filter(([, one]) => one !== undefined));
 }
 

@@ -31,11 +31,11 @@ export const POD_COUNTER: QuotaCounter<Pod> = {
   usageOf: (pod, nowMs) => {
     if (!pod.spec || hasEnded(pod) || isOverdue(pod, nowMs)) return { "count/pods": "1" };
     const { overhead = {} } = pod.spec;
-    const limits = podTotals(pod.spec, "limits", held(pod, "limits"));
+    const limits = podTotals(pod.spec, "limits", containerUsageReader(pod, "limits"));
     const limitless = Object.keys(overhead).filter((name) => amountOf(limits[name]) === 0n);
     const ofLimits = Object.entries(overhead).filter(([name]) => !limitless.includes(name));
     const usage = usageOf(
-      sumOf([podTotals(pod.spec, "requests", held(pod, "requests")), overhead]),
+      sumOf([podTotals(pod.spec, "requests", containerUsageReader(pod, "requests")), overhead]),
       sumOf([limits, Object.fromEntries(ofLimits)]),
     );
     return { "count/pods": "1", pods: "1", ...usage };
@@ -103,7 +103,7 @@ function usageOf(requests: ResourceList = {}, limits: ResourceList = {}): Resour
  * The resources that a container uses. During a resize, the larger of the requested and the current
  * values (KEP-1287).
  */
-function held(
+function containerUsageReader(
   { status }: Pod,
   list: "limits" | "requests",
 ): (container: Container) => ResourceList {

@@ -75,10 +75,10 @@ function parseTerm(term: string, selector: string): Term {
   const match = /^(.*?)(!=|==|=)(.*)$/s.exec(term);
   if (!match) throw badRequest(`invalid selector: '${selector}'; can't understand '${term}'`);
   const [, name = "", operator, value = ""] = match;
-  return { name, value: unescaped(value), isEqual: operator !== "!=" };
+  return { name, value: unescapeValue(value), isEqual: operator !== "!=" };
 }
 
-function unescaped(value: string): string {
+function unescapeValue(value: string): string {
   return value.replaceAll(/\\(.?)|=/gsu, (sequence: string, char: string | undefined) => {
     if (char === undefined) {
       // The message shows the character's code, as Go's does.

@@ -9,13 +9,18 @@ export function matchesTerm(
 ): boolean {
   if (matchExpressions.length + matchFields.length === 0) return false;
   return (
-    matchExpressions.every((one) => holds(one, metadata.labels?.[one.key])) &&
+    matchExpressions.every((one) => matchesRequirement(one, metadata.labels?.[one.key])) &&
     // The API accepts only the field metadata.name here.
-    matchFields.every((one) => one.key === "metadata.name" && holds(one, metadata.name))
+    matchFields.every(
+      (one) => one.key === "metadata.name" && matchesRequirement(one, metadata.name),
+    )
   );
 }
 
-function holds({ operator, values = [] }: NodeSelectorRequirement, value?: string): boolean {
+function matchesRequirement(
+  { operator, values = [] }: NodeSelectorRequirement,
+  value?: string,
+): boolean {
   switch (operator) {
     case "In":
       return value !== undefined && values.includes(value);

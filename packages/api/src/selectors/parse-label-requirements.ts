@@ -43,10 +43,11 @@ class Parser {
     const found: LabelRequirement[] = [];
     let expected = "!, identifier, or 'end of string'";
     while (found.length > 0 || this.#peek() !== END) {
-      if (this.#peek() !== "!" && !isIdentifier(this.#peek())) throw this.#unexpected(expected);
+      if (this.#peek() !== "!" && !isIdentifier(this.#peek()))
+        throw this.#unexpectedTokenError(expected);
       found.push(this.#requirement());
       if (this.#peek() === END) break;
-      if (this.#peek() !== ",") throw this.#unexpected("',' or 'end of string'");
+      if (this.#peek() !== ",") throw this.#unexpectedTokenError("',' or 'end of string'");
       this.#next();
       expected = "identifier after ','";
     }
@@ -59,13 +60,14 @@ class Parser {
     const key = this.#identifier();
     const errors = qualifiedNameErrors(key);
     // Kubernetes' message has `<nil>` in place of a field here.
-    if (errors.length > 0) throw refused(invalid("<nil>", key, errors.join("; ")));
+    if (errors.length > 0)
+      throw requirementError(invalidValueText("<nil>", key, errors.join("; ")));
     if (isNegated) return { key, operator: "!", values: [] };
     if (this.#peek() === END || this.#peek() === ",")
       return { key, operator: "exists", values: [] };
     const sign = this.#peek();
     const operator = Object.hasOwn(OPERATORS, sign) ? OPERATORS[sign] : undefined;
-    if (!operator) throw this.#unexpected("in, notin, =, ==, !=, gt, lt", REQUIREMENT);
+    if (!operator) throw this.#unexpectedTokenError("in, notin, =, ==, !=, gt, lt", REQUIREMENT);
     this.#next();
     const values = sign === "in" || sign === "notin" ? this.#values() : [this.#value()];
     checkValues({ key, operator, values });
@@ -78,7 +80,7 @@ class Parser {
   }
 
   #values(): readonly string[] {
-    if (this.#peek() !== "(") throw refused(`found '${this.#peek()}' expected: '('`);
+    if (this.#peek() !== "(") throw requirementError(`found '${this.#peek()}' expected: '('`);
     this.#next();
     const values = new Set<string>();
     let expected = "',', ')' or identifier";
@@ -87,7 +89,7 @@ class Parser {
       values.add(hasValue ? this.#next() : "");
       if (this.#peek() === ")") break;
       if (hasValue) expected = "',' or ')'";
-      if (this.#peek() !== ",") throw this.#unexpected(expected, REQUIREMENT);
+      if (this.#peek() !== ",") throw this.#unexpectedTokenError(expected, REQUIREMENT);
       this.#next();
       expected = "',', or identifier";
     }
@@ -96,7 +98,7 @@ class Parser {
   }
 
   #identifier(): string {
-    if (!isIdentifier(this.#peek())) throw this.#unexpected("identifier", REQUIREMENT);
+    if (!isIdentifier(this.#peek())) throw this.#unexpectedTokenError("identifier", REQUIREMENT);
     return this.#next();
   }
 
@@ -110,14 +112,14 @@ class Parser {
     return token;
   }
 
-  #unexpected(expected: string, context = ""): Error {
+  #unexpectedTokenError(expected: string, context = ""): Error {
     return badRequest(`${context}found '${this.#peek()}', expected: ${expected}`);
   }
 }
 
 const REQUIREMENT = "unable to parse requirement: ";
 
-function refused(why: string): Error {
+function requirementError(why: string): Error {
   return badRequest(`${REQUIREMENT}${why}`);
 }
 
@@ -130,15 +132,17 @@ function checkValues({ key, operator, values }: LabelRequirement): void {
   for (const [i, value] of values.entries()) {
     if ((operator === "gt" || operator === "lt") && parseInt64(value) === undefined) {
       const why = "for 'Gt', 'Lt' operators, the value must be an integer";
-      errors.push(invalid(`values[${i}]`, value, why));
+      errors.push(invalidValueText(`values[${i}]`, value, why));
     }
     const why = labelValueErrors(value);
-    if (why.length > 0) errors.push(invalid(`values[${i}][${key}]`, value, why.join("; ")));
+    if (why.length > 0)
+      errors.push(invalidValueText(`values[${i}][${key}]`, value, why.join("; ")));
   }
   const [first, ...others] = errors;
-  if (first !== undefined) throw refused(others.length === 0 ? first : `[${errors.join(", ")}]`);
+  if (first !== undefined)
+    throw requirementError(others.length === 0 ? first : `[${errors.join(", ")}]`);
 }
 
-function invalid(field: string, value: string, why: string): string {
+function invalidValueText(field: string, value: string, why: string): string {
   return `${field}: Invalid value: ${JSON.stringify(value)}: ${why}`;
 }

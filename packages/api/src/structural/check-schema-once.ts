@@ -16,7 +16,7 @@ const MAX_LATEST = 4;
 
 /** Checks the schema. `path` is its place: `spec.versions[0].schema.openAPIV3Schema`. */
 export function checkCustomSchema(props: JSONSchemaProps, path: string, errors: FieldErrors): void {
-  if (isSound(props)) return;
+  if (isKnownValid(props)) return;
   const before = errors.causes.length;
   const steps = schemaRules().checkSchema(props, path, errors);
   while (!steps.next().done);
@@ -31,7 +31,7 @@ export async function checkInTurns(
   props: JSONSchemaProps,
   nextTurn: () => Promise<unknown>,
 ): Promise<void> {
-  if (isSound(props)) return;
+  if (isKnownValid(props)) return;
   const errors = new FieldErrors();
   const steps = schemaRules().checkSchema(props, "", errors);
   // Yields first, because parsing the schema has already used this turn of the event loop.
@@ -40,7 +40,7 @@ export async function checkInTurns(
   if (errors.causes.length === 0) remember(props);
 }
 
-function isSound(props: JSONSchemaProps): boolean {
+function isKnownValid(props: JSONSchemaProps): boolean {
   if (sound.has(props)) return true;
   if (!latest.some((one) => equalTrees(one, props))) return false;
   sound.add(props);

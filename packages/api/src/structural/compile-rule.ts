@@ -56,7 +56,7 @@ export class RuleCompiler {
       program,
       error,
       cost,
-      usesOldSelf: program !== undefined && names(program, "oldSelf"),
+      usesOldSelf: program !== undefined && usesVariable(program, "oldSelf"),
       message:
         messageExpression === ""
           ? undefined
@@ -89,7 +89,7 @@ export class RuleCompiler {
   }
 }
 
-function names({ checked }: Program, variable: string): boolean {
+function usesVariable({ checked }: Program, variable: string): boolean {
   return [...checked.references.values()].some(
     (reference) => reference.kind === "variable" && reference.name === variable,
   );

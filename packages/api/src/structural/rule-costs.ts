@@ -103,7 +103,8 @@ export class RuleCosts {
 
   #count(cost: number, path: string, name: string): void {
     this.#costs.push({ path, cost });
-    if (cost > MAX_RULE_COST) this.#errors.forbidden(path, exceeds(name, cost / MAX_RULE_COST));
+    if (cost > MAX_RULE_COST)
+      this.#errors.forbidden(path, overBudgetText(name, cost / MAX_RULE_COST));
   }
 
   #total(path: string): void {
@@ -116,11 +117,11 @@ export class RuleCosts {
       "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema";
     for (const one of dear.slice(0, NAMED)) this.#errors.forbidden(one.path, why);
     const name = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";
-    this.#errors.forbidden(path, exceeds(name, total / MAX_TOTAL_COST));
+    this.#errors.forbidden(path, overBudgetText(name, total / MAX_TOTAL_COST));
   }
 }
 
-function exceeds(name: string, factor: number): string {
+function overBudgetText(name: string, factor: number): string {
   const times = factor > 100 ? "more than 100x" : `${factor.toFixed(factor < 1.5 ? 6 : 1)}x`;
   return `${name} exceeds budget by factor of ${times} (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)`;
 }

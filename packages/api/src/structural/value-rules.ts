@@ -274,7 +274,7 @@ function checkSchemas(value: unknown, rules: ValueRules, { place, result }: Walk
     const results = tried(rules.anyOf);
     const right = results.find(isValid);
     if (!right) result.add(ofSchemas(`${at} must validate at least one schema (anyOf)`));
-    result.merge(right ?? nearest(results));
+    result.merge(right ?? bestMatch(results));
   }
   if (rules.oneOf.length > 0) {
     const results = tried(rules.oneOf);
@@ -284,7 +284,7 @@ function checkSchemas(value: unknown, rules: ValueRules, { place, result }: Walk
       const text = `${at} must validate one and only one schema (oneOf). Found ${found}`;
       result.add(ofSchemas(text));
     }
-    result.merge(right.length === 0 ? nearest(results) : (right[0] ?? new ValueResult()));
+    result.merge(right.length === 0 ? bestMatch(results) : (right[0] ?? new ValueResult()));
   }
   if (rules.allOf.length > 0) {
     const results = tried(rules.allOf);
@@ -303,6 +303,6 @@ function isValid({ errors }: ValueResult): boolean {
   return errors.length === 0;
 }
 
-function nearest(results: readonly ValueResult[]): ValueResult {
+function bestMatch(results: readonly ValueResult[]): ValueResult {
   return results.reduce((best, one) => (one.matches > best.matches ? one : best));
 }

@@ -43,14 +43,14 @@ function checkOne({ value, valueFrom }: EnvVar, at: string, errors: FieldErrors)
 }
 
 function sourceError(source: EnvVarSource, value: string | undefined): string | undefined {
-  const count = givenIn(source);
+  const count = countSetFields(source);
   if (count === 0)
     return "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`";
   if (value) return "may not be specified when `value` is not empty";
   return count > 1 ? TOO_MANY : undefined;
 }
 
-function givenIn(source: object): number {
+function countSetFields(source: object): number {
   return Object.values(source).filter((one) => one !== undefined).length;
 }
 
@@ -63,7 +63,7 @@ export const checkVariableSources: Check<readonly EnvFromSource[]> = (sources, a
   for (const [i, source] of sources.entries()) {
     FROM(source, `${at}[${i}]`, errors);
     const { prefix: _prefix, ...maps } = source;
-    const count = givenIn(maps);
+    const count = countSetFields(maps);
     if (count === 0) errors.invalid(at, "", "must specify one of: `configMapRef` or `secretRef`");
     if (count > 1) errors.invalid(at, "", TOO_MANY);
   }

@@ -68,7 +68,7 @@ class Walk {
     for (const [key, fieldType] of this.#schema.fieldsTowards(type, this.#wanted)) {
       const inner = message[key];
       if (inner === undefined) continue;
-      const next = this.part(fieldType, inner, within(where, key));
+      const next = this.part(fieldType, inner, childPlace(where, key));
       if (next !== inner) (changed ??= { ...message })[key] = next;
     }
     return changed ?? message;
@@ -79,7 +79,7 @@ class Walk {
     const list: readonly unknown[] = value;
     let changed: unknown[] | undefined;
     for (const [i, item] of list.entries()) {
-      const next = this.part(type, item, within(where, i));
+      const next = this.part(type, item, childPlace(where, i));
       if (next !== item) (changed ??= [...list])[i] = next;
     }
     return changed ?? list;
@@ -92,7 +92,7 @@ class Walk {
     let changed: Record<string, unknown> | undefined;
     for (const key of Object.keys(map)) {
       const inner = map[key];
-      const next = this.part(type, inner, within(where, key));
+      const next = this.part(type, inner, childPlace(where, key));
       if (next !== inner) (changed ??= { ...map })[key] = next;
     }
     return changed ?? map;
@@ -105,7 +105,7 @@ interface Where {
   readonly done: unknown;
 }
 
-function within({ at, done }: Where, step: string | number): Where {
+function childPlace({ at, done }: Where, step: string | number): Where {
   // Indexing a scalar gives undefined.
   const parts = done as Readonly<Record<string | number, unknown>> | null | undefined;
   return { at: { parent: at, step }, done: parts?.[step] };

@@ -31,7 +31,7 @@ export function podTotals(
   }
   for (const [name, some] of users) {
     const textOf = (one: Container): string | undefined => lists.get(one)?.[name];
-    const total = togetherIn(some, (one) => amountOf(textOf(one)));
+    const total = peakTotal(some, (one) => amountOf(textOf(one)));
     const texts = [...some.containers, ...some.initContainers].map(textOf);
     totals[name] = quantityLike(total, texts.find((text) => amountOf(text) > 0n) ?? "0");
   }
@@ -42,7 +42,7 @@ export function podTotals(
  * The maximum total at any time. Init containers run one after another before the main containers.
  * Sidecars keep running next to everything that starts after them.
  */
-function togetherIn(
+function peakTotal(
   { containers, initContainers = [] }: PodSpec,
   amount: (container: Container) => bigint,
 ): bigint {

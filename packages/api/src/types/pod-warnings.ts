@@ -21,7 +21,7 @@ export function podWarnings({ metadata, spec }: PodParts, prefix = ""): string[]
     ...nodeLabelWarnings(spec, at),
     ...annotationWarnings(metadata?.annotations ?? {}, prefix),
     ...(spec.volumes ?? []).flatMap((volume, i) => volumeWarnings(volume, `${at}.volumes[${i}]`)),
-    ...repeated(spec.hostAliases ?? [], ({ ip }) => ip).map(
+    ...findDuplicates(spec.hostAliases ?? [], ({ ip }) => ip).map(
       ([i, ip]) => `${at}.hostAliases[${i}].ip: duplicate ip ${JSON.stringify(ip)}`,
     ),
     ...pullSecretWarnings(spec.imagePullSecrets ?? [], `${at}.imagePullSecrets`),
@@ -110,7 +110,7 @@ function pullSecretWarnings(
   secrets: readonly { readonly name?: string | undefined }[],
   at: string,
 ): string[] {
-  const names = repeated(secrets, ({ name = "" }) => name);
+  const names = findDuplicates(secrets, ({ name = "" }) => name);
   return [
     ...names.map(([i, name]) => `${at}[${i}].name: duplicate name ${JSON.stringify(name)}`),
     ...secrets.flatMap(({ name }, i) => (name ? [] : `${at}[${i}].name: invalid empty name ""`)),
@@ -129,7 +129,7 @@ function containerWarnings({ resources, env = [] }: Container, at: string): stri
       return `${at}.resources.${list}[${name}]: fractional byte value ${value} is invalid, must be an integer`;
     }),
   );
-  const hidden = repeated(env, ({ name }) => name).filter(([i, name]) => {
+  const hidden = findDuplicates(env, ({ name }) => name).filter(([i, name]) => {
     const { value = "", valueFrom } = env[i] ?? {};
     // `X="$(X):more"` extends the earlier value. Any other value hides it.
     const reference = `$(${name})`;
@@ -173,7 +173,7 @@ function selectorWarnings(
 }
 
 /** Items with the same key as an earlier item, with their indexes. */
-function repeated<T>(
+function findDuplicates<T>(
   items: readonly T[],
   keyOf: (item: T) => string,
 ): (readonly [index: number, key: string])[] {

@@ -115,7 +115,10 @@ async function adopt<T extends KubeObject, O extends KubeObject>(
   return changeOwners(client, resource, {
     object,
     owners: (present) => [...present, controllerRef(owner, kind)],
-    finalizers: (present) => [...others(present, finalizer), ...(finalizer ? [finalizer] : [])],
+    finalizers: (present) => [
+      ...withoutFinalizer(present, finalizer),
+      ...(finalizer ? [finalizer] : []),
+    ],
   });
 }
 
@@ -127,11 +130,14 @@ async function release<T extends KubeObject, O extends KubeObject>(
   await changeOwners(client, resource, {
     object,
     owners: (present) => present.filter(({ uid }) => uid !== owner.metadata.uid),
-    finalizers: (present) => others(present, finalizer),
+    finalizers: (present) => withoutFinalizer(present, finalizer),
   });
 }
 
-function others(present: readonly string[], finalizer: string | undefined): readonly string[] {
+function withoutFinalizer(
+  present: readonly string[],
+  finalizer: string | undefined,
+): readonly string[] {
   return present.filter((one) => one !== finalizer);
 }
 

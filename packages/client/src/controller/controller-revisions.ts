@@ -99,11 +99,11 @@ export function equalTemplates(
   a: PodTemplateSpec | undefined,
   b: PodTemplateSpec | undefined,
 ): boolean {
-  return equalTrees(comparable(a), comparable(b));
+  return equalTrees(normalizeTemplate(a), normalizeTemplate(b));
 }
 
 /** The template with all pod defaults, and without empty metadata. */
-function comparable(template: PodTemplateSpec = {}): unknown {
+function normalizeTemplate(template: PodTemplateSpec = {}): unknown {
   const { metadata, spec } = completePod(template);
   const volumes = spec?.volumes?.map((volume) => {
     const claim = volume.ephemeral?.volumeClaimTemplate;

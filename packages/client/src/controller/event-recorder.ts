@@ -115,7 +115,7 @@ export class EventRecorder {
 
   record(event: RecordedEvent): void {
     const { key, message } = this.#aggregate(event);
-    const known = this.#continued(key, event) ?? this.#begin(event);
+    const known = this.#findOngoingEvent(key, event) ?? this.#startEvent(event);
     known.count++;
     touch(this.#known, key, known);
     const admitted = this.#throttle(this.#event({ ...event, message }, known));
@@ -153,13 +153,13 @@ export class EventRecorder {
     return { key, message: COMBINED + message };
   }
 
-  #continued(key: string, { sinceMs }: RecordedEvent): Known | undefined {
+  #findOngoingEvent(key: string, { sinceMs }: RecordedEvent): Known | undefined {
     const known = this.#known.get(key);
     const isNew = known && sinceMs !== undefined && timeText(sinceMs) > known.firstTimestamp;
     return isNew ? undefined : known;
   }
 
-  #begin({ about, sinceMs }: RecordedEvent): Known {
+  #startEvent({ about, sinceMs }: RecordedEvent): Known {
     const name = `${about.name}.${this.#nextStampNs().toString(16)}`;
     const firstTimestamp = sinceMs === undefined ? this.#nowText() : timeText(sinceMs);
     return { name, firstTimestamp, count: 0 };
@@ -239,7 +239,7 @@ export class EventRecorder {
   #throttle(event: Event): Event | undefined {
     const { involvedObject, type, reason, count, metadata } = event;
     const { name = "" } = metadata;
-    const budget = this.#budget(
+    const budget = this.#refillBudget(
       `${objectKey(involvedObject)}/${type === "Normal" ? type : reason}`,
     );
     const isAllowed = budget.tokens > 0;
@@ -251,7 +251,7 @@ export class EventRecorder {
     return next?.[1];
   }
 
-  #budget(key: string): Budget {
+  #refillBudget(key: string): Budget {
     const nowMs = this.#dependencies.clock.monotonicMs();
     const budget = this.#budgets.get(key) ?? { tokens: BURST, atMs: nowMs, held: new Map() };
     const refilled = Math.floor((nowMs - budget.atMs) / REFILL_MS);

@@ -68,7 +68,7 @@ export class LeaderElector {
   /** Set while this instance leads. Aborted at the end of the leadership. */
   #lead: AbortController | undefined;
   /** The current or last leadership. Settles after `onStop`. */
-  #served: Promise<void> = Promise.resolve();
+  #leadership: Promise<void> = Promise.resolve();
   #deadline: Timer | undefined;
   #mayHold = false;
   /**
@@ -137,7 +137,7 @@ export class LeaderElector {
     }
     this.#stopWatching();
     this.#stopLeading();
-    await this.#served;
+    await this.#leadership;
     if (this.#mayHold) await this.#release();
   }
 
@@ -145,7 +145,7 @@ export class LeaderElector {
   async #waitForLease(): Promise<void> {
     const { clock, logger, onWait } = this.#dependencies;
     const { signal } = this.#closing;
-    await this.#served;
+    await this.#leadership;
     if (signal.aborted) return;
     onWait?.();
     if (!this.#watch)
@@ -199,9 +199,9 @@ export class LeaderElector {
     this.#stopWatching();
     const lead = new AbortController();
     this.#lead = lead;
-    const before = this.#served;
-    this.#served = this.#runAsLeader(lead, { before, version });
-    this.#tasks.run("lead", () => this.#served);
+    const before = this.#leadership;
+    this.#leadership = this.#runAsLeader(lead, { before, version });
+    this.#tasks.run("lead", () => this.#leadership);
   }
 
   #stopLeading(): void {

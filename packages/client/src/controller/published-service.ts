@@ -139,7 +139,7 @@ export class PublishedService implements Controller {
   async withdraw(): Promise<void> {
     if (!this.#hasStarted || this.#place === undefined || this.service === undefined) return;
     const own = sliceOf(this.service, this.#options, this.#place);
-    if (this.#others(own).length === 0) return;
+    if (this.#otherNodesSlices(own).length === 0) return;
     void this.close(); // Prevents further writes. The owner awaits `close`.
     const { client, clock, logger } = this.#context;
     const endpoints = own.endpoints?.map((endpoint) => ({ ...endpoint, conditions: WITHDRAWN }));
@@ -199,7 +199,7 @@ export class PublishedService implements Controller {
       await client.patch(SERVICES, this.#options, { spec: { ports } }, { type: "merge" });
     }
     const own = sliceOf(known, this.#options, place);
-    await this.#control.sync(this.#options, [own, ...this.#others(own)]);
+    await this.#control.sync(this.#options, [own, ...this.#otherNodesSlices(own)]);
     return true;
   }
 
@@ -207,7 +207,7 @@ export class PublishedService implements Controller {
    * Slices of the same component on other ready nodes. All other slices are deleted, because nobody
    * else would remove the slice of a missing node.
    */
-  #others({ metadata: { name } }: EndpointSlice): readonly EndpointSlice[] {
+  #otherNodesSlices({ metadata: { name } }: EndpointSlice): readonly EndpointSlice[] {
     const nodes = this.#nodes;
     if (!nodes) return [];
     return this.#control.of(this.#options).filter(({ metadata, endpoints }) => {

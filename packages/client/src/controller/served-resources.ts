@@ -47,7 +47,10 @@ export class ServedResources {
 
   async #refresh(): Promise<void> {
     const now = await this.#context.client.resources();
-    const change = { added: without(now, this.#known), removed: without(this.#known, now) };
+    const change = {
+      added: subtractResources(now, this.#known),
+      removed: subtractResources(this.#known, now),
+    };
     this.#known = now;
     if (change.added.length > 0 || change.removed.length > 0) await this.#onChange(change);
     const definitions = this.#context.informer(CUSTOM_RESOURCE_DEFINITIONS).list();
@@ -74,7 +77,10 @@ function isAmong(
 /**
  * Compares resources by group and name. The version in which an object is watched does not matter.
  */
-function without(all: readonly Resource[], others: readonly Resource[]): readonly Resource[] {
+function subtractResources(
+  all: readonly Resource[],
+  others: readonly Resource[],
+): readonly Resource[] {
   const nameOf = ({ group, resource }: Resource): string => `${group}/${resource}`;
   const names = new Set(others.map(nameOf));
   return all.filter((one) => !names.has(nameOf(one)));

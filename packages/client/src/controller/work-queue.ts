@@ -86,7 +86,7 @@ export class WorkQueue {
     if (this.#closed) return;
     this.#metrics?.adds.increment();
     if (this.#processing.has(key)) this.#dirty.add(key);
-    else this.#wait(key);
+    else this.#enqueue(key);
     this.#startSoon();
   }
 
@@ -132,7 +132,7 @@ export class WorkQueue {
     await this.#tasks.settled();
   }
 
-  #wait(key: string): void {
+  #enqueue(key: string): void {
     const nowMs = this.#dependencies.clock.monotonicMs();
     const restMs = (this.#throttledUntilMs.get(key) ?? nowMs) - nowMs;
     if (restMs > 0) return this.addAfter(key, restMs);
@@ -179,7 +179,7 @@ export class WorkQueue {
     const beganMs = this.#processing.get(key) ?? 0;
     this.#metrics?.worked.observe((this.#dependencies.clock.monotonicMs() - beganMs) / 1_000);
     this.#processing.delete(key);
-    if (this.#dirty.delete(key) && !this.#closed) this.#wait(key);
+    if (this.#dirty.delete(key) && !this.#closed) this.#enqueue(key);
     this.#start();
   }
 }

@@ -169,7 +169,7 @@ export class GrpcObjectClient implements ObjectClient {
       }
     } catch (error) {
       options.signal?.throwIfAborted();
-      throw this.#refusal(error);
+      throw this.#translateError(error);
     }
     if (head === undefined) throw new ApiError("InternalError", "Cannot list: the list has no end");
     return { ...(head as Omit<ObjectList<Stored<T>>, "items">), items }; // The service sends the fields of a list.
@@ -200,7 +200,7 @@ export class GrpcObjectClient implements ObjectClient {
       if (signal?.aborted) return;
       // A server that stops or crashes ends its watches.
       if (hasBegun && isBroken(error)) return;
-      throw this.#refusal(error);
+      throw this.#translateError(error);
     }
   }
 
@@ -332,7 +332,7 @@ export class GrpcObjectClient implements ObjectClient {
       return await this.#writes[isUrgent ? "writeNow" : "write"](write, this.#callOptions(options));
     } catch (error) {
       options.signal?.throwIfAborted();
-      throw this.#refusal(error);
+      throw this.#translateError(error);
     }
   }
 
@@ -346,7 +346,7 @@ export class GrpcObjectClient implements ObjectClient {
       return await this.#channel.unary(method, request, this.#callOptions(options));
     } catch (error) {
       options.signal?.throwIfAborted();
-      throw this.#refusal(error);
+      throw this.#translateError(error);
     }
   }
 
@@ -356,7 +356,7 @@ export class GrpcObjectClient implements ObjectClient {
   }
 
   /** The server's own error, or a Kubernetes error that describes the connection's failure. */
-  #refusal(error: unknown): unknown {
+  #translateError(error: unknown): unknown {
     if (!(error instanceof RpcError)) return error;
     const refused = apiErrorOf(error);
     if (refused) return refused;

@@ -43,7 +43,7 @@ export class WriteBatches {
   /** Rejects with `ApiError`, `RpcError`, or the signal's reason. */
   write(write: Write, options: CallOptions): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
-      if (this.#waiting.length === 0) setImmediate(() => this.#leave());
+      if (this.#waiting.length === 0) setImmediate(() => this.#flush());
       this.#waiting.push({ write, options, resolve, reject });
     });
   }
@@ -67,7 +67,7 @@ export class WriteBatches {
     }
   }
 
-  #leave(): void {
+  #flush(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
     let batch: Waiting[] = [];
@@ -92,7 +92,7 @@ export class WriteBatches {
   async #send(batch: readonly Waiting[]): Promise<void> {
     const open = new Map(batch.entries());
     if (batch.length === 1 || !this.#isServed) return this.#sendEach(open);
-    const release = batch.map((one, index) => listen(one, () => open.delete(index)));
+    const release = batch.map((one, index) => rejectOnAbort(one, () => open.delete(index)));
     const writes = batch.map(({ write }) => ObjectWrite.create({ write }));
     const request = WriteObjectsRequest.create({ writes });
     // Aborting a write only ends its own waiting; the others continue.
@@ -126,7 +126,7 @@ export class WriteBatches {
 }
 
 /** Rejects the write when its signal is aborted. Call the returned function when the write is settled. */
-function listen({ options: { signal }, reject }: Waiting, onAbort: () => void): () => void {
+function rejectOnAbort({ options: { signal }, reject }: Waiting, onAbort: () => void): () => void {
   if (!signal) return () => {};
   const abort = (): void => {
     onAbort();

@@ -150,7 +150,9 @@ export class ApiCalls {
     const [first] = parts;
     const last = parts.at(-1);
     if (!first || !last) throw new ConnectionError(`Cannot list ${resource.resource}: no answer`);
-    const items = parts.flatMap((part) => part.items ?? []).map((item) => typed(item, first));
+    const items = parts
+      .flatMap((part) => part.items ?? [])
+      .map((item) => withItemType(item, first));
     return { ...first, metadata: last.metadata, items };
   }
 
@@ -298,7 +300,7 @@ export class ApiCalls {
 }
 
 /** Adds the type to list items, which Kubernetes' API server omits. */
-function typed(item: KubeObject, list: ObjectList): KubeObject {
+function withItemType(item: KubeObject, list: ObjectList): KubeObject {
   if (item.kind !== undefined || !list.kind?.endsWith("List")) return item;
   return { apiVersion: list.apiVersion, kind: list.kind.slice(0, -"List".length), ...item };
 }

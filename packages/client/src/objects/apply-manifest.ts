@@ -42,7 +42,7 @@ export async function applyManifest(
 ): Promise<Applied> {
   checkName(target);
   for (let attempt = 1; ; attempt++) {
-    const current = await existing(session, target);
+    const current = await getExisting(session, target);
     if (!current) return create(session, target, options);
     try {
       return await change(session, { target, current }, options);
@@ -93,7 +93,7 @@ function writeCall({
   return { fieldManager, fieldValidation, dryRun: dryRun === "server" };
 }
 
-async function existing(
+async function getExisting(
   { calls }: ObjectSession,
   target: ManifestTarget,
 ): Promise<KubeObject | undefined> {

@@ -51,7 +51,8 @@ export async function applyTogether(
     } catch (error) {
       // An object was created or changed in the meantime.
       const isRace = isApiError(error, "AlreadyExists", "Conflict");
-      if (!isRace || attempt >= MAX_ATTEMPTS || options.isServerSide) throw told(error, targets);
+      if (!isRace || attempt >= MAX_ATTEMPTS || options.isServerSide)
+        throw withManifestLocation(error, targets);
     }
   }
 }
@@ -71,8 +72,8 @@ async function applyOnce(
     const planning = { ...session, calls: session.calls.taking(take) };
     planned.push(
       await (options.isServerSide
-        ? applyOnServer(planning, target, alone(options))
-        : applyManifest(planning, target, alone(options))),
+        ? applyOnServer(planning, target, withoutServerDryRun(options))
+        : applyManifest(planning, target, withoutServerDryRun(options))),
     );
   }
   if (requests.length === 0) return planned;
@@ -92,7 +93,7 @@ interface Planned {
 }
 
 /** Options for planning. The dry run applies to the whole transaction, not to each object. */
-function alone<O extends ApplyOptions | ServerSideOptions>(options: O): O {
+function withoutServerDryRun<O extends ApplyOptions | ServerSideOptions>(options: O): O {
   return options.dryRun === "server" ? { ...options, dryRun: "none" } : options;
 }
 
@@ -112,14 +113,14 @@ async function send(
     const answer = calls.json({ method: "POST", path, body: { requests } });
     return (await ofSagong(answer)) as Answer; // The server's response format.
   } catch (error) {
-    throw ofManifest(error, planned);
+    throw withManifestIndex(error, planned);
   }
 }
 
 const REQUEST = /^requests\[(\d+)\]$/;
 
 /** Replaces the request index in an error with the index of the request's manifest. */
-function ofManifest(error: unknown, planned: readonly Planned[]): unknown {
+function withManifestIndex(error: unknown, planned: readonly Planned[]): unknown {
   if (!isApiError(error)) return error;
   const causes = error.details?.causes?.map((cause) => {
     const at = REQUEST.exec(cause.field ?? "")?.[1];
@@ -130,7 +131,7 @@ function ofManifest(error: unknown, planned: readonly Planned[]): unknown {
   return new ApiError(reason, message, details && { ...details, causes }, { code });
 }
 
-function told(error: unknown, targets: readonly ManifestTarget[]): unknown {
+function withManifestLocation(error: unknown, targets: readonly ManifestTarget[]): unknown {
   if (!isApiError(error)) return error;
   const fields = error.details?.causes?.map(({ field = "" }) => REQUEST.exec(field)?.[1]) ?? [];
   const at = fields.find((one) => one !== undefined);

@@ -58,7 +58,7 @@ export async function discover(calls: ApiCalls): Promise<ResourceMap> {
     calls.json({ method: "GET", path, accept: AGGREGATED }) as Promise<AggregatedGroups>;
   const [core, groups] = await Promise.all([ask("/api"), ask("/apis")]);
   if (core.kind !== "APIGroupDiscoveryList" || groups.kind !== "APIGroupDiscoveryList") {
-    return new ResourceMap(await legacy(calls, groups));
+    return new ResourceMap(await discoverLegacy(calls, groups));
   }
   return new ResourceMap([...fromAggregated(core), ...fromAggregated(groups)]);
 }
@@ -82,7 +82,7 @@ function fromAggregated(list: AggregatedGroups): ServerResource[] {
   );
 }
 
-async function legacy(calls: ApiCalls, groups: unknown): Promise<ServerResource[]> {
+async function discoverLegacy(calls: ApiCalls, groups: unknown): Promise<ServerResource[]> {
   const { groups: list = [] } = groups as {
     // The format of meta/v1 APIGroupList.
     groups?: readonly {
@@ -191,7 +191,7 @@ export class ResourceMap {
     const byPrefix = this.#resources.filter(
       ({ group }) => suffix !== "" && group.startsWith(suffix),
     );
-    return named(inGroup, name) ?? named(byPrefix, name);
+    return findByName(inGroup, name) ?? findByName(byPrefix, name);
   }
 }
 
@@ -199,7 +199,10 @@ export class ResourceMap {
  * Finds a resource by name. The plural has priority over singular and kind, and these over short
  * names, independent of the order of groups.
  */
-function named(resources: readonly ServerResource[], name: string): ServerResource | undefined {
+function findByName(
+  resources: readonly ServerResource[],
+  name: string,
+): ServerResource | undefined {
   return (
     resources.find(({ resource }) => resource === name) ??
     resources.find(({ singular, kind }) => singular === name || kind.toLowerCase() === name) ??

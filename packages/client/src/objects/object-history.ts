@@ -66,7 +66,10 @@ export function toldChanges({ first, changes }: ObjectHistory): readonly ToldCha
     const manager = managerOf(before, after);
     if (what !== "changed") return { ...change, what, manager, fields: [], status: [] };
     const status = changedFields(statusOf(before), statusOf(after));
-    const fields = changedFields(wanted(before), wanted(after));
+    const fields = changedFields(
+      withoutControllerAnnotations(before),
+      withoutControllerAnnotations(after),
+    );
     return { ...change, what, manager, fields, status };
   });
 }
@@ -82,7 +85,7 @@ export function authorText({ user, manager }: Pick<ToldChange, "user" | "manager
  * The object without the annotations in which controllers record their state, because these belong
  * to the status.
  */
-function wanted(object: KubeObject | undefined): KubeObject | undefined {
+function withoutControllerAnnotations(object: KubeObject | undefined): KubeObject | undefined {
   const annotations = object && annotationsOf(object).wanted;
   return object && { ...object, metadata: { ...object.metadata, annotations } };
 }

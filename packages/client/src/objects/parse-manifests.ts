@@ -29,17 +29,17 @@ export function parseManifests(text: string, source: string): readonly ParsedMan
 
 /** Parses a manifest that a program has created: one object, or a list. */
 export function readManifest(value: unknown, source: string): readonly ParsedManifest[] {
-  return unfold(value, { source, place: "object" });
+  return flattenLists(value, { source, place: "object" });
 }
 
 function manifestsOf(document: Document, place: Place): readonly ParsedManifest[] {
   const value = documentValue(document, place);
   if (value instanceof ObjectError) return [value];
   if (value === null || value === undefined) return [];
-  return unfold(value, place);
+  return flattenLists(value, place);
 }
 
-function unfold(value: unknown, place: Place): readonly ParsedManifest[] {
+function flattenLists(value: unknown, place: Place): readonly ParsedManifest[] {
   const fault = (what: string): readonly ObjectError[] => [
     new ObjectError(`cannot use ${place.source}: ${place.place}: ${what}`),
   ];
@@ -54,7 +54,7 @@ function unfold(value: unknown, place: Place): readonly ParsedManifest[] {
   if (typeof apiVersion !== "string" || typeof kind !== "string") return fault("no type");
   if (kind.endsWith("List") && Array.isArray(items)) {
     return items.flatMap((item: unknown, at) =>
-      unfold(isTree(item) ? withKind(item, { apiVersion, kind }) : item, {
+      flattenLists(isTree(item) ? withKind(item, { apiVersion, kind }) : item, {
         ...place,
         place: `${place.place}, items[${at}]`,
       }),

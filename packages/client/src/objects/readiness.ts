@@ -31,11 +31,11 @@ export function readinessOf(resource: JudgedResource, object: KubeObject): Readi
     case "pods":
       return podReadiness(object as Pod);
     case "deployments.apps":
-      return rolledOut(() => deploymentStatus(object as Deployment));
+      return rolloutReadiness(() => deploymentStatus(object as Deployment));
     case "statefulsets.apps":
-      return rolledOut(() => statefulSetStatus(object as StatefulSet));
+      return rolloutReadiness(() => statefulSetStatus(object as StatefulSet));
     case "daemonsets.apps":
-      return rolledOut(() => daemonSetStatus(object as DaemonSet));
+      return rolloutReadiness(() => daemonSetStatus(object as DaemonSet));
     case "replicasets.apps":
       return replicaSetReadiness(object as ReplicaSet);
     case "endpoints":
@@ -146,7 +146,7 @@ function textOf(value: unknown): string {
  * Converts a text such as `Waiting for deployment "web" rollout to finish: 0 of 2 updated replicas
  * are available...`.
  */
-function rolledOut(statusOf: () => RolloutStatus): Readiness {
+function rolloutReadiness(statusOf: () => RolloutStatus): Readiness {
   try {
     const { isDone, text } = statusOf();
     if (isDone) return READY;

@@ -39,7 +39,7 @@ export function deploymentStatus({ metadata, spec, status }: Deployment): Rollou
 /** Throws `ObjectError` if the update strategy is OnDelete. */
 export function daemonSetStatus({ metadata, spec, status }: DaemonSet): RolloutStatus {
   const name = metadata.name ?? "";
-  checkRolls(spec?.updateStrategy?.type);
+  requireRollingUpdate(spec?.updateStrategy?.type);
   if (!status || (metadata.generation ?? 0) > (status.observedGeneration ?? 0)) {
     return { text: "Waiting for daemon set spec update to be observed...\n", isDone: false };
   }
@@ -61,7 +61,7 @@ export function daemonSetStatus({ metadata, spec, status }: DaemonSet): RolloutS
 
 /** Throws `ObjectError` if the update strategy is OnDelete. */
 export function statefulSetStatus({ metadata, spec, status }: StatefulSet): RolloutStatus {
-  checkRolls(spec?.updateStrategy?.type);
+  requireRollingUpdate(spec?.updateStrategy?.type);
   const observed = status?.observedGeneration ?? 0;
   if (!status || observed === 0 || (metadata.generation ?? 0) > observed) {
     return { text: "Waiting for statefulset spec update to be observed...\n", isDone: false };
@@ -87,7 +87,7 @@ export function statefulSetStatus({ metadata, spec, status }: StatefulSet): Roll
     : { text: `waiting for statefulset rolling update to complete ${at}`, isDone: false };
 }
 
-function checkRolls(strategy: string | undefined): void {
+function requireRollingUpdate(strategy: string | undefined): void {
   if (strategy === undefined || strategy === "RollingUpdate") return;
   throw new ObjectError("rollout status is only available for RollingUpdate strategy type");
 }

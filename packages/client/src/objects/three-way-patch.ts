@@ -102,7 +102,7 @@ class Differ {
     const { mergeKey } = field;
     const original: readonly unknown[] = Array.isArray(list.original) ? list.original : [];
     if (mergeKey === undefined) {
-      this.#primitives(patch, key, { original, modified, current });
+      this.#patchScalarList(patch, key, { original, modified, current });
       return;
     }
     if (!areKeyed(modified, mergeKey)) {
@@ -110,7 +110,7 @@ class Differ {
       if (!equalTrees(modified, current)) patch[key] = modified;
       return;
     }
-    if (hasTwins(modified, mergeKey) || hasTwins(current, mergeKey)) {
+    if (hasDuplicateKeys(modified, mergeKey) || hasDuplicateKeys(current, mergeKey)) {
       // Items with the same key (ports 53/TCP and 53/UDP) cannot be merged, so the list is replaced.
       const same =
         modified.length === current.length &&
@@ -118,10 +118,10 @@ class Differ {
       if (!same) patch[key] = [{ $patch: "replace" }, ...modified];
       return;
     }
-    this.#keyed(patch, key, { field, mergeKey, original, modified, current });
+    this.#patchKeyedList(patch, key, { field, mergeKey, original, modified, current });
   }
 
-  #keyed(patch: Record<string, unknown>, key: string, list: KeyedLists): void {
+  #patchKeyedList(patch: Record<string, unknown>, key: string, list: KeyedLists): void {
     const { field, mergeKey, modified, current } = list;
     const find = (items: readonly unknown[], value: unknown): Item | undefined =>
       items.filter(isTree).find((item) => item[mergeKey] === value);
@@ -151,7 +151,7 @@ class Differ {
     }
   }
 
-  #primitives(
+  #patchScalarList(
     patch: Record<string, unknown>,
     key: string,
     lists: {
@@ -204,7 +204,7 @@ function areKeyed(items: readonly unknown[], mergeKey: string): items is readonl
   return items.every((item) => isTree(item) && item[mergeKey] !== undefined);
 }
 
-function hasTwins(items: readonly unknown[], mergeKey: string): boolean {
+function hasDuplicateKeys(items: readonly unknown[], mergeKey: string): boolean {
   const keys = items.filter(isTree).map((item) => item[mergeKey]);
   return new Set(keys).size < keys.length;
 }

@@ -35,12 +35,12 @@ export async function waitUntilReady(
   const key = keyIn(namespace, { resource, name });
   const sinceMs = session.clock.monotonicMs();
   try {
-    let seen = await lastSeen(session, resource, { key, limit });
+    let seen = await waitForFinalState(session, resource, { key, limit });
     for (;;) {
       const { object, readiness } = seen;
       if (readiness.state !== "ready" || !object) break;
       if (hasEndpoints(resource, object)) {
-        const endpoints = await lastSeen(session, ENDPOINTS, { key, limit });
+        const endpoints = await waitForFinalState(session, ENDPOINTS, { key, limit });
         seen = { object, readiness: endpoints.readiness };
         if (endpoints.readiness.state !== "ready") break;
       }
@@ -49,7 +49,7 @@ export async function waitUntilReady(
       if (why === undefined) return object;
       seen = { object, readiness: { state: "waiting", why } };
       if (limit.hasPassed()) break;
-      const next = await lastSeen(session, resource, { key, limit });
+      const next = await waitForFinalState(session, resource, { key, limit });
       // After the timeout the last result contains no object.
       if (next.object || !limit.hasPassed()) seen = next;
     }
@@ -71,7 +71,7 @@ interface Seen {
 }
 
 /** The last state: when the object is ready, can never become ready, or the timeout is over. */
-async function lastSeen(
+async function waitForFinalState(
   session: ObjectSession,
   resource: JudgedResource,
   { key, limit }: { readonly key: ObjectKey; readonly limit: Deadline },

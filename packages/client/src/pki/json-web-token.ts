@@ -48,7 +48,7 @@ export function signToken(
   claims: SecretTokenClaims | TokenClaims,
   { id, algorithm, key }: ServiceAccountKey,
 ): string {
-  const signed = `${encoded({ alg: algorithm, kid: id })}.${encoded(claims)}`;
+  const signed = `${encodeSegment({ alg: algorithm, kid: id })}.${encodeSegment(claims)}`;
   const signature = sign(hashOf(algorithm), Buffer.from(signed), { key, dsaEncoding: ENCODING });
   return `${signed}.${signature.toString("base64url")}`;
 }
@@ -68,7 +68,7 @@ export function readToken(
     ({ algorithm, key }) =>
       algorithm === alg && verify(hashOf(algorithm), signed, { key, dsaEncoding: ENCODING }, shown),
   );
-  return isSigned ? (decoded(claims) as SecretTokenClaims | TokenClaims) : undefined; // Signed by the server.
+  return isSigned ? (decodeSegment(claims) as SecretTokenClaims | TokenClaims) : undefined; // Signed by the server.
 }
 
 function hashOf(algorithm: string): string {
@@ -78,17 +78,17 @@ function hashOf(algorithm: string): string {
 function headOf(text: string): { readonly alg?: unknown; readonly kid?: unknown } {
   try {
     // The header can be any JSON value.
-    return (decoded(text) as { readonly alg?: unknown } | null) ?? {};
+    return (decodeSegment(text) as { readonly alg?: unknown } | null) ?? {};
   } catch (error) {
     if (error instanceof SyntaxError) return {};
     throw error;
   }
 }
 
-function encoded(value: unknown): string {
+function encodeSegment(value: unknown): string {
   return Buffer.from(JSON.stringify(value)).toString("base64url");
 }
 
-function decoded(text: string): unknown {
+function decodeSegment(text: string): unknown {
   return JSON.parse(Buffer.from(text, "base64url").toString("utf8"));
 }

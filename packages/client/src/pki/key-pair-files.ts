@@ -36,17 +36,20 @@ export function readKey(dir: string, name: string, pair: KeyPair): KeyObject {
   try {
     key = createPrivateKey(pair.key);
   } catch (error) {
-    throw unreadable(path, error);
+    throw unreadableFileError(path, error);
   }
   if (key.asymmetricKeyDetails?.namedCurve === "prime256v1") return key;
-  throw unreadable(path, new Error(`it is of type ${key.asymmetricKeyType}, not ECDSA P-256`));
+  throw unreadableFileError(
+    path,
+    new Error(`it is of type ${key.asymmetricKeyType}, not ECDSA P-256`),
+  );
 }
 
 export function readCertificate(dir: string, name: string, pair: KeyPair): X509Certificate {
   try {
     return new X509Certificate(pair.cert);
   } catch (error) {
-    throw unreadable(join(dir, `${name}.crt`), error);
+    throw unreadableFileError(join(dir, `${name}.crt`), error);
   }
 }
 
@@ -59,7 +62,7 @@ export function isMatchingPair({ cert, key }: KeyPair): boolean {
   }
 }
 
-function unreadable(path: string, error: unknown): PkiError {
+function unreadableFileError(path: string, error: unknown): PkiError {
   return new PkiError(
     `Cannot read ${path}: ${errorText(error)}, expected PEM. Restore the file from a copy, or delete it and its counterpart to create a new pair (clients treat a new CA as another cluster)`,
     { cause: error },

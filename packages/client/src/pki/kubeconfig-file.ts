@@ -48,7 +48,7 @@ export function renewKubeconfig(
   if (!existsSync(path)) return writeKubeconfig(path, file);
   let text: string;
   try {
-    text = renewed(readFileSync(path, "utf8"), file);
+    text = updateKubeconfigText(readFileSync(path, "utf8"), file);
   } catch (error) {
     const aside = `${path}.damaged`;
     renameSync(path, aside);
@@ -63,14 +63,17 @@ export function renewKubeconfig(
 }
 
 /** Throws if `text` is not a kubeconfig. */
-function renewed(text: string, file: KubeconfigFile): string {
+function updateKubeconfigText(text: string, file: KubeconfigFile): string {
   // Treats all scalars as text, so that values such as `0123` and `true` are written back unchanged.
   const document = parseYamlFile(text, { schema: "failsafe" });
   if (!isMap(document.contents)) throw new Error("expected a YAML mapping");
   const { clusters, users, contexts } = entriesOf(file);
-  entry(document, "clusters", clusters.name).set("cluster", document.createNode(clusters.cluster));
-  entry(document, "users", users.name).set("user", document.createNode(users.user));
-  const context = entry(document, "contexts", contexts.name);
+  getOrAddEntry(document, "clusters", clusters.name).set(
+    "cluster",
+    document.createNode(clusters.cluster),
+  );
+  getOrAddEntry(document, "users", users.name).set("user", document.createNode(users.user));
+  const context = getOrAddEntry(document, "contexts", contexts.name);
   const { cluster, user } = contexts.context;
   const settings = context.get("context");
   if (isMap(settings)) {
@@ -87,7 +90,7 @@ function renewed(text: string, file: KubeconfigFile): string {
 }
 
 /** The entry with this name in a list of the file. It is added if it is missing. */
-function entry(document: Document, list: string, name: string): YAMLMap {
+function getOrAddEntry(document: Document, list: string, name: string): YAMLMap {
   const found = entriesIn(document, list).find((one) => one.get("name") === name);
   if (found) return found;
   const added = document.createNode({ name });

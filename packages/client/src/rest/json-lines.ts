@@ -10,7 +10,7 @@ const NEWLINE = 0x0a;
 export async function* jsonLines(body: Readable): AsyncGenerator<unknown> {
   let rest: Buffer[] = [];
   let restBytes = 0;
-  for await (const chunk of unbroken(body)) {
+  for await (const chunk of readUntilBroken(body)) {
     let start = 0;
     for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
       const line = Buffer.concat([...rest, chunk.subarray(start, end)]).toString("utf8");
@@ -31,7 +31,7 @@ export async function* jsonLines(body: Readable): AsyncGenerator<unknown> {
 }
 
 /** The chunks until the stream ends or breaks. */
-async function* unbroken(body: Readable): AsyncGenerator<Buffer> {
+async function* readUntilBroken(body: Readable): AsyncGenerator<Buffer> {
   const chunks: AsyncIterator<Buffer> = body[Symbol.asyncIterator]();
   try {
     for (;;) {

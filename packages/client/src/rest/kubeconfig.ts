@@ -49,25 +49,30 @@ export interface KubeconfigSource {
 export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
   const file = parseFile(source);
   const contextName = source.context ?? text(file["current-context"]);
-  if (!contextName) throw fault(source, "current-context is not set");
-  const context = named(source, { file, list: "contexts", item: "context", name: contextName });
-  const cluster = named(source, {
+  if (!contextName) throw kubeconfigError(source, "current-context is not set");
+  const context = findNamedEntry(source, {
+    file,
+    list: "contexts",
+    item: "context",
+    name: contextName,
+  });
+  const cluster = findNamedEntry(source, {
     file,
     list: "clusters",
     item: "cluster",
     name: text(context["cluster"]) ?? "",
   });
-  const user = named(source, {
+  const user = findNamedEntry(source, {
     file,
     list: "users",
     item: "user",
     name: text(context["user"]) ?? "",
   });
   const server = text(cluster["server"]);
-  if (!server) throw fault(source, `cluster of context "${contextName}" has no server`);
+  if (!server) throw kubeconfigError(source, `cluster of context "${contextName}" has no server`);
   for (const unsupported of ["exec", "auth-provider"]) {
     if (user[unsupported] !== undefined) {
-      throw fault(
+      throw kubeconfigError(
         source,
         `user of context "${contextName}" signs in by ${unsupported}: expected a client certificate or a token`,
       );
@@ -98,13 +103,13 @@ function parseFile(source: KubeconfigSource): Fields {
   try {
     value = parseKubernetesYaml(source.readFile(source.path));
   } catch (error) {
-    throw fault(source, errorText(error));
+    throw kubeconfigError(source, errorText(error));
   }
-  if (!isRecord(value)) throw fault(source, "it is not a YAML mapping");
+  if (!isRecord(value)) throw kubeconfigError(source, "it is not a YAML mapping");
   return value;
 }
 
-function named(
+function findNamedEntry(
   source: KubeconfigSource,
   place: {
     readonly file: Fields;
@@ -118,7 +123,7 @@ function named(
     (entry: unknown) => isRecord(entry) && entry["name"] === place.name,
   ) as Fields | undefined; // `isRecord` was true for this entry.
   const item = found?.[place.item];
-  if (!isRecord(item)) throw fault(source, `${place.list} has no "${place.name}"`);
+  if (!isRecord(item)) throw kubeconfigError(source, `${place.list} has no "${place.name}"`);
   return item;
 }
 
@@ -128,13 +133,16 @@ function impersonatedBy(source: KubeconfigSource, user: Fields): User | undefine
   const uid = text(user["as-uid"]);
   if (name === undefined) {
     if (uid === undefined && groups === undefined && extra === undefined) return undefined;
-    throw fault(source, "users: as-uid, as-groups and as-user-extra expect a user in `as`");
+    throw kubeconfigError(
+      source,
+      "users: as-uid, as-groups and as-user-extra expect a user in `as`",
+    );
   }
   if (groups !== undefined && !isTexts(groups))
-    throw fault(source, "users: as-groups: expected a list of texts");
+    throw kubeconfigError(source, "users: as-groups: expected a list of texts");
   const values = extra ?? {};
   if (!isRecord(values) || !Object.values(values).every(isTexts))
-    throw fault(source, "users: as-user-extra: expected lists of texts by their keys");
+    throw kubeconfigError(source, "users: as-user-extra: expected lists of texts by their keys");
   return {
     name,
     ...(uid === undefined ? {} : { uid }),
@@ -165,7 +173,7 @@ function pathOf(source: KubeconfigSource, value: unknown): string | undefined {
   return path === undefined ? undefined : resolve(dirname(source.path), path);
 }
 
-function fault(source: KubeconfigSource, what: string): KubeconfigError {
+function kubeconfigError(source: KubeconfigSource, what: string): KubeconfigError {
   return new KubeconfigError(`Cannot use kubeconfig ${source.path}: ${what}`);
 }
 

@@ -77,7 +77,7 @@ export class RestConnection {
 
   readonly #currentCertificate: (() => ShownPair) | undefined;
   /** The last result of `#currentCertificate`. */
-  #shown: ShownPair | undefined;
+  #lastCertificate: ShownPair | undefined;
 
   /** `currentCertificate` is called for each request and returns the certificate for new connections. */
   constructor(config: Kubeconfig, currentCertificate?: () => ShownPair) {
@@ -129,7 +129,7 @@ export class RestConnection {
   async stream(request: RestRequest): Promise<IncomingMessage> {
     const response = await this.#send(request);
     const status = response.statusCode ?? 0;
-    if (status < 200 || status >= 300) throw await this.#refusal(response);
+    if (status < 200 || status >= 300) throw await this.#readError(response);
     for (const text of warningsOf(response.headers["warning"])) request.onWarning?.(text);
     return response;
   }
@@ -160,9 +160,9 @@ export class RestConnection {
     const channels = openChannels(socket, { count, encoding: "binary", tellsEnds: true });
     return new Promise((resolve, reject) => {
       socket.once("open", () => resolve({ channels, closed, ping: pingOf(socket) }));
-      socket.once("error", (cause) => reject(this.#unreachable(cause)));
+      socket.once("error", (cause) => reject(this.#unreachableError(cause)));
       socket.once("unexpected-response", (_request, response) => {
-        this.#refusal(response).then(reject, reject);
+        this.#readError(response).then(reject, reject);
       });
     });
   }
@@ -188,9 +188,9 @@ export class RestConnection {
         Buffer?,
       ]; // The argument types of node:http's events.
     } catch (error) {
-      throw this.#unreachable(error);
+      throw this.#unreachableError(error);
     }
-    if (!connection) throw await this.#refusal(response);
+    if (!connection) throw await this.#readError(response);
     if (head && head.length > 0) connection.unshift(head);
     return connection;
   }
@@ -201,8 +201,8 @@ export class RestConnection {
 
   #renew(): void {
     const current = this.#currentCertificate?.();
-    if (current === undefined || current === this.#shown) return;
-    this.#shown = current;
+    if (current === undefined || current === this.#lastCertificate) return;
+    this.#lastCertificate = current;
     this.renewCertificate(current);
   }
 
@@ -221,13 +221,13 @@ export class RestConnection {
     });
   }
 
-  async #refusal(response: IncomingMessage): Promise<ApiError> {
+  async #readError(response: IncomingMessage): Promise<ApiError> {
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk);
     return errorOf(response.statusCode ?? 0, Buffer.concat(chunks).toString("utf8"));
   }
 
-  #unreachable(cause: unknown): ConnectionError {
+  #unreachableError(cause: unknown): ConnectionError {
     const why = errorText(cause);
     return new ConnectionError(`Cannot reach the API server at ${this.#config.server}: ${why}`, {
       cause,
@@ -248,7 +248,7 @@ export class RestConnection {
       // The server has closed an idle connection at the same moment. Requests without side effects are repeated.
       const isSafe = request.method === "GET" && call.reusedSocket;
       if (isSafe && hasCode(error, "ECONNRESET")) return this.#send(request);
-      throw this.#unreachable(error);
+      throw this.#unreachableError(error);
     }
   }
 

@@ -150,7 +150,7 @@ export class RestObjectClient implements ObjectClient {
     return this.#object({
       method: "POST",
       path,
-      body: typed(resource, object),
+      body: withTypeMeta(resource, object),
       signal: options.signal,
     });
   }
@@ -166,7 +166,7 @@ export class RestObjectClient implements ObjectClient {
     return this.#object({
       method: "PUT",
       path,
-      body: typed(resource, object),
+      body: withTypeMeta(resource, object),
       signal: options.signal,
     });
   }
@@ -302,7 +302,7 @@ function writeQuery({
 }
 
 /** Adds the type, which callers may omit. */
-function typed(resource: Resource, object: KubeObject): KubeObject {
+function withTypeMeta(resource: Resource, object: KubeObject): KubeObject {
   return {
     ...object,
     apiVersion: object.apiVersion ?? apiVersionOf(resource),

@@ -18,11 +18,11 @@ export function userHeaders(
   if (uid) headers[`${prefix}uid`] = headerValue(uid);
   if (groups.length > 0) headers[`${prefix}group`] = groups.map(headerValue);
   for (const [key, values] of Object.entries(extra))
-    headers[`${prefix}extra-${escaped(key)}`] = values.map(headerValue);
+    headers[`${prefix}extra-${escapeHeaderKey(key)}`] = values.map(headerValue);
   return headers;
 }
 
-function escaped(key: string): string {
+function escapeHeaderKey(key: string): string {
   return [...Buffer.from(key, "utf8")]
     .map((byte) => {
       const character = String.fromCodePoint(byte);

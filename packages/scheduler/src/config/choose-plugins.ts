@@ -33,7 +33,7 @@ export function choosePlugins(
   const chosen = Object.fromEntries(
     EXTENSION_POINTS.map((point) => [point, atPoint(point, plugins, everywhere)]),
   ) as ChosenPlugins; // The object has an entry for every extension point.
-  checkWhole(chosen, at, errors);
+  checkSupported(chosen, at, errors);
   return chosen;
 }
 
@@ -98,7 +98,7 @@ function atPoint(
 /**
  * Reports combinations that this scheduler does not support, instead of applying them partially.
  */
-function checkWhole(chosen: ChosenPlugins, at: string, errors: FieldErrors): void {
+function checkSupported(chosen: ChosenPlugins, at: string, errors: FieldErrors): void {
   const has = (point: ExtensionPoint, name: string): boolean =>
     chosen[point].some((one) => one.name === name);
   for (const [name, { points, isFixed }] of PLUGINS) {

@@ -70,14 +70,14 @@ function strategyOf({
 }: NonNullable<NodeResourcesFitArgs["scoringStrategy"]>): ScoringStrategy {
   return {
     type: STRATEGIES.find((one) => one === type) ?? "LeastAllocated",
-    resources: (resources.length === 0 ? DEFAULT_RESOURCES : resources).map(weighed),
+    resources: (resources.length === 0 ? DEFAULT_RESOURCES : resources).map(withDefaultWeight),
     shape: (requestedToCapacityRatio?.shape ?? []).map(
       ({ utilization = 0, score = 0 }): ShapePoint => ({ utilization, score }),
     ),
   };
 }
 
-function weighed({ name = "", weight = 0 }: ResourceSpec): WeighedResource {
+function withDefaultWeight({ name = "", weight = 0 }: ResourceSpec): WeighedResource {
   return { name, weight: weight === 0 ? 1 : weight };
 }
 

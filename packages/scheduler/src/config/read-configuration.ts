@@ -58,7 +58,10 @@ export function readSchedulerConfiguration(
   const types = { ...kubernetes.facts.types, ...CONFIG_TYPES };
   const schema = new Schema({ ...kubernetes.facts, types });
   const errors = new FieldErrors();
-  const value = typed("KubeSchedulerConfiguration", documentOf(text, source), { schema, errors });
+  const value = checkAgainstType("KubeSchedulerConfiguration", documentOf(text, source), {
+    schema,
+    errors,
+  });
   const settings = settingsOf(value as SchedulerConfiguration, { schema, errors }); // Guaranteed by the type table.
   const { causes } = errors;
   if (causes.length === 0) return settings;
@@ -87,7 +90,12 @@ function documentOf(text: string, source: string): object {
 }
 
 /** The value without unknown fields. Reports each unknown field. */
-function typed(typeName: string, value: unknown, { schema, errors }: Reading, at = ""): unknown {
+function checkAgainstType(
+  typeName: string,
+  value: unknown,
+  { schema, errors }: Reading,
+  at = "",
+): unknown {
   try {
     const checked = checkFields(schema, typeName, { value });
     for (const error of checked.strictErrors) errors.wrong(at, error);
@@ -195,7 +203,7 @@ function pluginSettings(
     else if (!definition) errors.notSupported(`${path}.name`, name, [...PLUGIN_ARGS.keys()]);
     else if (configs.findIndex((one) => one.name === name) < i) errors.duplicate(path, name);
     else {
-      const value = typed(`${name}Args`, args, reading, `${path}.args`) as object; // Guaranteed by the type table.
+      const value = checkAgainstType(`${name}Args`, args, reading, `${path}.args`) as object; // Guaranteed by the type table.
       definition.check(value, `${path}.args`, errors);
       settings = { ...settings, ...definition.settings(value) };
     }

@@ -34,7 +34,7 @@ export class ExtenderAnswers {
   readonly #refusals = new Map<string, Refusal | "takes">();
   readonly #scores = new Map<string, number>();
   /** Nodes whose pods must not be evicted. */
-  readonly #kept = new Set<string>();
+  readonly #protectedNodes = new Set<string>();
   readonly #isScored: boolean;
   #openNodes = new Map<string, Stored<Node>>();
   #openScores: readonly Stored<Node>[] = [];
@@ -62,7 +62,7 @@ export class ExtenderAnswers {
   }
 
   keepPods(nodeName: string): void {
-    this.#kept.add(nodeName);
+    this.#protectedNodes.add(nodeName);
   }
 
   /** Plugins for one choice. Resets the open nodes of the previous choice. */
@@ -74,7 +74,7 @@ export class ExtenderAnswers {
       ...plugins,
       filters: [...filters, this.#filter()],
       scores: this.#isScored ? [...scores, this.#scorer()] : scores,
-      preemption: this.#kept.size < MAX_KEPT ? preemption : undefined,
+      preemption: this.#protectedNodes.size < MAX_KEPT ? preemption : undefined,
     };
   }
 
@@ -88,7 +88,7 @@ export class ExtenderAnswers {
           const name = nameOf(node);
           const known = this.#refusals.get(name);
           const isWithoutSome = (change?.gone.length ?? 0) > 0;
-          if (isWithoutSome && this.#kept.has(name)) return KEPT;
+          if (isWithoutSome && this.#protectedNodes.has(name)) return KEPT;
           if (known === undefined && !isWithoutSome) this.#openNodes.set(name, node);
           return known === "takes" ? undefined : known;
         },

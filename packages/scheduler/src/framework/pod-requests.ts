@@ -104,7 +104,7 @@ function podLevelRequests(spec: PodSpec | undefined, status: Pod["status"]): Amo
   const limits = Object.entries(amountsOf(spec.resources.limits));
   const implied = Object.fromEntries(limits.filter(([name]) => asked[name] === undefined));
   const wished = amountsOf(spec.resources.requests);
-  const whole = Object.entries({ ...implied, ...wished, ...duringResize(wished, status) });
+  const whole = Object.entries({ ...implied, ...wished, ...requestsDuringResize(wished, status) });
   return Object.fromEntries(whole.filter(([name]) => isPodLevel(name)));
 }
 
@@ -112,7 +112,7 @@ function podLevelRequests(spec: PodSpec | undefined, status: Pod["status"]): Amo
  * Pod-level requests during a resize: the larger of the desired and the reported amounts. If the
  * resize is infeasible, only the reported amounts count.
  */
-function duringResize(wished: Amounts, status: Pod["status"]): Amounts {
+function requestsDuringResize(wished: Amounts, status: Pod["status"]): Amounts {
   if (!status?.resources) return {};
   const { allocatedResources, resources } = status;
   const reported = largest(amountsOf(allocatedResources), amountsOf(resources.requests));

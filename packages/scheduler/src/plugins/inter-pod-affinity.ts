@@ -54,18 +54,18 @@ export const interPodAffinity: FilterPlugin & ScorePlugin = {
   helpedBy: ["node-added", "node-labels", "pod-added", "pod-labels", "pod-removed"],
   weight: 2,
   sign: ({ namespace, classKey, circleKey }) => `${namespace} ${classKey} ${circleKey}`,
-  helps: mayGoBeside,
+  helps: mayChangeHelp,
   filter: (pod, cluster) => {
     const { affinity, antiAffinity } = pod.terms;
     const hasTerms = affinity.length + antiAffinity.length > 0;
     const { podClasses, namespaceLabels } = cluster;
     const classes = hasTerms ? podClasses.all() : [];
-    const all = survey(pod, { classes, circles: podClasses.circles() }, cluster);
+    const all = countNeighbours(pod, { classes, circles: podClasses.circles() }, cluster);
     if (!hasTerms && all.repelling.isEmpty) return undefined;
     const isOwnFriend = affinity.every((term) => term.matches(pod, namespaceLabels));
     return (node, change) => {
-      const less = change && survey(pod, neighboursOn(node, change.gone), cluster);
-      const more = change && survey(pod, neighboursOn(node, change.come), cluster);
+      const less = change && countNeighbours(pod, neighboursOn(node, change.gone), cluster);
+      const more = change && countNeighbours(pod, neighboursOn(node, change.come), cluster);
       const count = (of: keyof Neighbourhood, read: (counts: DomainCounts) => number): number =>
         read(all[of]) - (less ? read(less[of]) : 0) + (more ? read(more[of]) : 0);
       const has = (of: keyof Neighbourhood, topologyKey: string): boolean =>
@@ -106,7 +106,7 @@ export const interPodAffinity: FilterPlugin & ScorePlugin = {
 };
 
 /** Whether a change of a pod or node may have removed the reason for this pod's refusal. */
-function mayGoBeside(
+function mayChangeHelp(
   pod: PodInfo,
   { event, node, pod: now, podBefore, namespaceLabels }: ClusterChange,
 ): boolean {
@@ -126,7 +126,7 @@ function mayGoBeside(
   return isFriend(now) || !podBefore || isFoe(podBefore) || isFriend(podBefore);
 }
 
-function survey(
+function countNeighbours(
   pod: PodInfo,
   { classes, circles }: Neighbours,
   cluster: ClusterView,

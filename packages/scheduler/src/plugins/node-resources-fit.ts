@@ -33,7 +33,7 @@ export const nodeResourcesFit: FilterPlugin & ScorePlugin = {
   },
   filter: ({ requests }) => {
     const asked = Object.entries(requests).filter(([, amount]) => amount > 0);
-    return (node) => insufficient(asked, node);
+    return (node) => checkResources(asked, node);
   },
   score: ({ nonZeroRequests }) => ({ score: (node) => leastAllocated(nonZeroRequests, node) }),
 };
@@ -61,7 +61,7 @@ function isWithin(asked: Amounts, allocatable: Amounts): boolean {
  * The missing resources. Not resolvable by evictions if the pod requests more than the whole node
  * has.
  */
-function insufficient(
+function checkResources(
   asked: readonly (readonly [name: string, amount: number])[],
   { allocatable, requested, podCount }: CandidateNode,
 ): Refusal | undefined {

@@ -171,10 +171,10 @@ export class SchedulingQueue {
    */
   addFailed(key: string): void {
     const entry = this.#endAttempt(key);
-    if (entry) this.#waitFailed(key, entry);
+    if (entry) this.#moveToFailed(key, entry);
   }
 
-  #waitFailed(key: string, entry: Entry): void {
+  #moveToFailed(key: string, entry: Entry): void {
     entry.place = "failed";
     this.#failed.set(key, { untilMs: this.#waitsUntilMs(entry), sequence: ++this.#sequence });
     this.#wake?.();
@@ -195,7 +195,7 @@ export class SchedulingQueue {
     const entry = this.#entries.get(key);
     if (entry?.place !== "unschedulable" && entry?.place !== "backoff") return;
     this.#dequeue(key);
-    this.#waitFailed(key, entry);
+    this.#moveToFailed(key, entry);
   }
 
   onClusterEvent(change: ClusterChange): void {

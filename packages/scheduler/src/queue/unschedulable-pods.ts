@@ -39,7 +39,7 @@ export class UnschedulablePods {
   add(pod: PodInfo, refusers: readonly Refuser[]): void {
     this.delete(pod.key);
     const key = groupKey(pod, refusers);
-    const group = this.#groups.get(key) ?? this.#begin({ key, sample: pod, refusers });
+    const group = this.#groups.get(key) ?? this.#createGroup({ key, sample: pod, refusers });
     group.pods.add(pod.key);
     this.#byPod.set(pod.key, group);
   }
@@ -66,7 +66,7 @@ export class UnschedulablePods {
     return helped;
   }
 
-  #begin(parts: Omit<Group, "pods">): Group {
+  #createGroup(parts: Omit<Group, "pods">): Group {
     const group = { ...parts, pods: new Set<string>() };
     this.#groups.set(group.key, group);
     for (const event of eventsOf(group)) {

@@ -81,7 +81,7 @@ class Checker {
     return type;
   }
 
-  #error(at: number, message: string): CelType {
+  #reportError(at: number, message: string): CelType {
     this.errors.push({ at, message });
     return ERROR;
   }
@@ -91,7 +91,7 @@ class Checker {
       case "literal":
         return typeOf(expr.value);
       case "ident":
-        return this.#named(expr, expr.name) ?? this.#undeclared(expr.at, expr.name);
+        return this.#resolveName(expr, expr.name) ?? this.#reportUndeclared(expr.at, expr.name);
       case "select":
         return this.#select(expr);
       case "call":
@@ -107,13 +107,13 @@ class Checker {
     }
   }
 
-  #undeclared(at: number, name: string): CelType {
+  #reportUndeclared(at: number, name: string): CelType {
     const { container } = this.#environment;
-    return this.#error(at, `undeclared reference to '${name}' (in container '${container}')`);
+    return this.#reportError(at, `undeclared reference to '${name}' (in container '${container}')`);
   }
 
   /** Resolves a name, records the reference and returns its type. Undefined if the name is unknown. */
-  #named(expr: Expr, name: string): CelType | undefined {
+  #resolveName(expr: Expr, name: string): CelType | undefined {
     const local = this.#scope.get(name);
     if (local) {
       this.references.set(expr, { kind: "variable", name });
@@ -146,7 +146,7 @@ class Checker {
     const name = expr.isTest ? undefined : qualifiedName(expr);
     const first = name?.split(".")[0] ?? "";
     const named =
-      name !== undefined && !this.#scope.has(first) ? this.#named(expr, name) : undefined;
+      name !== undefined && !this.#scope.has(first) ? this.#resolveName(expr, name) : undefined;
     if (named) return named;
     const type = this.#field(expr, expr.operand, { name: expr.field, isOptional: false });
     return expr.isTest ? BOOL : this.known.resolve(type);
@@ -167,11 +167,11 @@ class Checker {
     if (type.kind === "map") return type.params[1] ?? DYN;
     if (type.kind === "struct") {
       const found = this.#environment.types.fieldType(type.name, field);
-      return found ?? this.#error(at, `undefined field '${field}'`);
+      return found ?? this.#reportError(at, `undefined field '${field}'`);
     }
     if (type.kind === "param") this.known.accepts(DYN, type);
     else if (!isDyn(type) && type.kind !== "error")
-      this.#error(at, `type '${typeText(type)}' does not support field selection`);
+      this.#reportError(at, `type '${typeText(type)}' does not support field selection`);
     return DYN;
   }
 
@@ -198,10 +198,12 @@ class Checker {
     const full = target ? (path === undefined || isLocal ? undefined : `${path}.${name}`) : name;
     const global = full === undefined ? undefined : this.#function(full, false);
     if (global) return this.#resolve(expr, global, args);
-    if (!target) return this.#undeclared(at, name);
+    if (!target) return this.#reportUndeclared(at, name);
     this.check(target);
     const methods = this.#function(name, true) ?? this.#function(name, false);
-    return methods ? this.#resolve(expr, methods, [target, ...args]) : this.#undeclared(at, name);
+    return methods
+      ? this.#resolve(expr, methods, [target, ...args])
+      : this.#reportUndeclared(at, name);
   }
 
   #function(name: string, isMember: boolean): readonly Overload[] | undefined {
@@ -232,7 +234,10 @@ class Checker {
     const types = given.map((type) => typeText(this.known.resolve(type, true)));
     const shown = isMember ? `${types[0]}.(${types.slice(1).join(", ")})` : `(${types.join(", ")})`;
     const name = overloads[0]?.name ?? expr.name;
-    return this.#error(expr.at, `found no matching overload for '${name}' applied to '${shown}'`);
+    return this.#reportError(
+      expr.at,
+      `found no matching overload for '${name}' applied to '${shown}'`,
+    );
   }
 
   #logic(expr: Call, overloads: readonly Overload[]): CelType {
@@ -243,12 +248,12 @@ class Checker {
 
   #expect(expr: Expr, wanted: CelType): void {
     const type = this.types.get(expr) ?? DYN;
-    if (!this.known.accepts(wanted, type)) this.#mismatch(expr.at, wanted, type);
+    if (!this.known.accepts(wanted, type)) this.#reportMismatch(expr.at, wanted, type);
   }
 
-  #mismatch(at: number, wanted: CelType, found: CelType): CelType {
+  #reportMismatch(at: number, wanted: CelType, found: CelType): CelType {
     const [expected, actual] = [wanted, found].map((type) => typeText(this.known.resolve(type)));
-    return this.#error(at, `expected type '${expected}' but found '${actual}'`);
+    return this.#reportError(at, `expected type '${expected}' but found '${actual}'`);
   }
 
   #item({ value, isOptional }: Item): CelType {
@@ -256,7 +261,7 @@ class Checker {
     if (!isOptional) return type;
     const inside = insideOptional(this.known.resolve(type));
     if (inside) return inside;
-    return isDyn(type) ? type : this.#mismatch(value.at, optionalOf(type), type);
+    return isDyn(type) ? type : this.#reportMismatch(value.at, optionalOf(type), type);
   }
 
   /** The common type of several values. */
@@ -264,7 +269,7 @@ class Checker {
     if (!before) return type;
     if (this.known.accepts(before, type)) return mostGeneral(before, type);
     const isError = this.#environment.isHomogeneous && !this.#isMixed;
-    return isError ? this.#mismatch(at, before, type) : DYN;
+    return isError ? this.#reportMismatch(at, before, type) : DYN;
   }
 
   #list({ items }: ListExpr): CelType {
@@ -288,17 +293,17 @@ class Checker {
     const type = name === undefined ? undefined : types.find(name);
     if (name === undefined || !type) {
       for (const field of expr.fields) this.check(field.value);
-      return this.#undeclared(expr.at, expr.type);
+      return this.#reportUndeclared(expr.at, expr.type);
     }
     this.references.set(expr, { kind: "struct", name });
     for (const field of expr.fields) {
       const given = this.#item(field);
       const wanted = types.fieldType(name, field.name);
-      if (!wanted) this.#error(field.at, `undefined field '${field.name}'`);
+      if (!wanted) this.#reportError(field.at, `undefined field '${field.name}'`);
       else if (!this.known.accepts(wanted, given)) {
         const [expected, actual] = [typeText(wanted), typeText(this.known.resolve(given))];
         const why = `expected type of field '${field.name}' is '${expected}' but provided type is '${actual}'`;
-        this.#error(field.at, why);
+        this.#reportError(field.at, why);
       }
     }
     return type;
@@ -330,7 +335,7 @@ class Checker {
     if (type.kind === "param") this.known.accepts(DYN, type);
     else if (!isDyn(type) && type.kind !== "error") {
       const why = `expression of type '${typeText(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`;
-      this.#error(range.at, why);
+      this.#reportError(range.at, why);
       return [ERROR, ERROR];
     }
     return [DYN, DYN];

@@ -93,7 +93,7 @@ class Estimator {
       case "list": {
         const parts = expr.items.map(({ value }) => this.estimate(value, scope));
         const size = expr.items.length;
-        const items = this.#largest(
+        const items = this.#upperBounds(
           parts,
           expr.items.map(({ value }) => value),
         );
@@ -106,11 +106,11 @@ class Estimator {
         const known = {
           size,
           least: size,
-          keys: this.#largest(
+          keys: this.#upperBounds(
             keys,
             expr.entries.map(({ key }) => key),
           ),
-          items: this.#largest(
+          items: this.#upperBounds(
             values,
             expr.entries.map(({ value }) => value),
           ),
@@ -146,7 +146,7 @@ class Estimator {
         return { cost, known: NOTHING };
       case "_?_:_": {
         const branches = [second, third].flatMap((part) => part ?? []);
-        const known = this.#largest(branches, args.slice(1)) ?? NOTHING;
+        const known = this.#upperBounds(branches, args.slice(1)) ?? NOTHING;
         const worst = Math.max(...branches.map((branch) => branch.cost));
         return { cost: (first?.cost ?? 0) + worst, known };
       }
@@ -167,14 +167,14 @@ class Estimator {
     }
     const extents = parts.map(({ known }, i) => this.#extent(known, args[i]));
     const overloads = reference?.kind === "function" ? reference.overloads : [];
-    const costs = overloads.map((overload) => saturated(overload.estimate(...extents)));
-    const sizes = overloads.flatMap(({ size }) => (size ? [saturated(size(...extents))] : []));
+    const costs = overloads.map((overload) => capCost(overload.estimate(...extents)));
+    const sizes = overloads.flatMap(({ size }) => (size ? [capCost(size(...extents))] : []));
     const known = {
       size: sizes.length === 0 ? undefined : Math.max(...sizes),
       // A concatenation contains the items of its parts.
       items:
         expr.name === "_+_"
-          ? this.#largest(
+          ? this.#upperBounds(
               parts.map(({ known: { items } }) => ({ cost: 0, known: items ?? NOTHING })),
               [],
             )
@@ -245,7 +245,7 @@ class Estimator {
   }
 
   /** The limits that hold for each of several possible values. */
-  #largest(parts: readonly Estimate[], exprs: readonly Expr[]): Known | undefined {
+  #upperBounds(parts: readonly Estimate[], exprs: readonly Expr[]): Known | undefined {
     const [first, ...others] = parts;
     if (!first) return undefined;
     if (others.length === 0) return first.known;
@@ -259,7 +259,7 @@ class Estimator {
       items:
         items.length === 0
           ? undefined
-          : this.#largest(
+          : this.#upperBounds(
               items.map((known) => ({ cost: 0, known })),
               [],
             ),
@@ -271,7 +271,7 @@ function total(parts: readonly Estimate[]): number {
   return parts.reduce((sum, { cost }) => sum + cost, 0);
 }
 
-function saturated(cost: number): number {
+function capCost(cost: number): number {
   return Math.min(cost, MAX_COST);
 }
 

@@ -112,7 +112,7 @@ const QUANTIFIERS: readonly (readonly [string, Quantifier])[] = [
 ];
 
 /** Declares a macro that loops over its target. The first arguments name the loop variables. */
-function walk(
+function loopMacro(
   name: string,
   { variables, count }: { readonly variables: 1 | 2; readonly count: number },
   make: (builder: Builder, args: readonly Expr[]) => Pick<Fold, "start" | "step"> & Partial<Fold>,
@@ -144,7 +144,7 @@ export function variableName(arg: Expr, error: string): string {
 }
 
 /** The step, executed only for elements that pass the optional filter. */
-function filtered(builder: Builder, filter: Expr | undefined, step: Expr): Expr {
+function applyFilter(builder: Builder, filter: Expr | undefined, step: Expr): Expr {
   return filter ? builder.call("_?_:_", filter, step, builder.grown) : step;
 }
 
@@ -157,7 +157,7 @@ function collect(builder: Builder, args: readonly Expr[]): Pick<Fold, "start" | 
   const step = builder.call("_+_", builder.grown, builder.list(transform));
   return {
     start: builder.list(),
-    step: filtered(builder, args.length > 2 ? args[1] : undefined, step),
+    step: applyFilter(builder, args.length > 2 ? args[1] : undefined, step),
   };
 }
 
@@ -174,18 +174,22 @@ export const STANDARD_MACROS: readonly Macro[] = [
     },
   },
   ...QUANTIFIERS.map(([name, quantifier]) =>
-    walk(name, { variables: 1, count: 2 }, (builder, [, predicate = builder.grown]) =>
+    loopMacro(name, { variables: 1, count: 2 }, (builder, [, predicate = builder.grown]) =>
       quantifier(builder, predicate),
     ),
   ),
-  walk("map", { variables: 1, count: 2 }, collect, NO_NAME),
-  walk("map", { variables: 1, count: 3 }, collect, NO_NAME),
-  walk(
+  loopMacro("map", { variables: 1, count: 2 }, collect, NO_NAME),
+  loopMacro("map", { variables: 1, count: 3 }, collect, NO_NAME),
+  loopMacro(
     "filter",
     { variables: 1, count: 2 },
     (builder, [element = builder.grown, predicate]) => ({
       start: builder.list(),
-      step: filtered(builder, predicate, builder.call("_+_", builder.grown, builder.list(element))),
+      step: applyFilter(
+        builder,
+        predicate,
+        builder.call("_+_", builder.grown, builder.list(element)),
+      ),
     }),
     NO_NAME,
   ),
@@ -194,12 +198,12 @@ export const STANDARD_MACROS: readonly Macro[] = [
 /** Macros with two loop variables: index and element, or key and value. */
 export const TWO_VARIABLE_MACROS: readonly Macro[] = [
   ...QUANTIFIERS.map(([name, quantifier]) =>
-    walk(name, { variables: 2, count: 3 }, (builder, [, predicate = builder.grown]) =>
+    loopMacro(name, { variables: 2, count: 3 }, (builder, [, predicate = builder.grown]) =>
       quantifier(builder, predicate),
     ),
   ),
-  walk("transformList", { variables: 2, count: 3 }, collect),
-  walk("transformList", { variables: 2, count: 4 }, collect),
+  loopMacro("transformList", { variables: 2, count: 3 }, collect),
+  loopMacro("transformList", { variables: 2, count: 4 }, collect),
   ...[3, 4].flatMap((count) => [
     transformMap("transformMap", count, (call) => [call.args[0], call.args.at(-1)]),
     transformMap("transformMapEntry", count, (call) => [call.args.at(-1)]),
@@ -216,11 +220,11 @@ function transformMap(
     count,
     isMember: true,
     expand: (call) =>
-      walk(name, { variables: 2, count }, (builder) => {
+      loopMacro(name, { variables: 2, count }, (builder) => {
         const parts = inserted(call).flatMap((part) => part ?? []);
         const step = builder.call("cel.@mapInsert", builder.grown, ...parts);
         const start: Expr = { kind: "map", entries: [], at: call.at };
-        return { start, step: filtered(builder, count === 4 ? call.args[2] : undefined, step) };
+        return { start, step: applyFilter(builder, count === 4 ? call.args[2] : undefined, step) };
       }).expand(call),
   };
 }

@@ -224,7 +224,7 @@ class Parser {
       case "null":
         return { kind: "literal", value: null, at };
       case "-":
-        return this.#negative(at);
+        return this.#parseNegativeNumber(at);
       case "(": {
         const expr = this.#expr();
         this.#expect(")");
@@ -236,7 +236,7 @@ class Parser {
         return { kind: "map", entries: this.#list("}", () => this.#entry()), at };
       case ".":
       case "word":
-        return this.#named(kind === "." ? `.${this.#expect("word").text}` : text, at);
+        return this.#parseAfterName(kind === "." ? `.${this.#expect("word").text}` : text, at);
       default:
         throw new ExpressionSyntaxError(
           at,
@@ -245,7 +245,7 @@ class Parser {
     }
   }
 
-  #negative(at: number): Expr {
+  #parseNegativeNumber(at: number): Expr {
     const { value } = this.#expect("number");
     if (typeof value === "bigint") return wholeNumber(-value, at);
     if (typeof value === "number") return { kind: "literal", value: -value, at };
@@ -272,8 +272,8 @@ class Parser {
   }
 
   /** Parses what follows a name: a variable, a function call, or a new object of a type. */
-  #named(name: string, at: number): Expr {
-    const type = this.#typeBefore("{");
+  #parseAfterName(name: string, at: number): Expr {
+    const type = this.#takeTypeNameBefore("{");
     if (type !== undefined) {
       const open = this.#expect("{");
       const fields = this.#list("}", () => this.#field());
@@ -289,7 +289,7 @@ class Parser {
   }
 
   /** For `a.b.C{` returns `.b.C` and consumes it. Undefined if no brace follows the names. */
-  #typeBefore(brace: string): string | undefined {
+  #takeTypeNameBefore(brace: string): string | undefined {
     let ahead = 0;
     while (this.#peek(ahead).kind === "." && this.#peek(ahead + 1).kind === "word") ahead += 2;
     if (this.#peek(ahead).kind !== brace) return undefined;

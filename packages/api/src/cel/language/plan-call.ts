@@ -19,7 +19,7 @@ export function planCall(
       if (value instanceof CelError) return value;
       values.push(value);
     }
-    const overload = fitting.find((one) => takes(one, values));
+    const overload = fitting.find((one) => acceptsArguments(one, values));
     if (!overload) return NO_OVERLOAD;
     if (overload.cost === ONE) {
       run.spend(1);
@@ -38,7 +38,7 @@ function isObject(value: Value): boolean {
   return typeof value === "object";
 }
 
-function takes({ params }: Overload, values: readonly Value[]): boolean {
+function acceptsArguments({ params }: Overload, values: readonly Value[]): boolean {
   for (const [i, type] of params.entries()) if (!isOfType(values[i] ?? null, type)) return false;
   return true;
 }

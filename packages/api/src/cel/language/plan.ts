@@ -94,10 +94,10 @@ class Planner {
           return value !== false;
         };
       case "_[_]":
-        return priced(first, second, itemAt);
+        return planBinaryStep(first, second, itemAt);
       case "_?._":
       case "_[?_]":
-        return priced(first, second, optionalItem);
+        return planBinaryStep(first, second, optionalItem);
       default:
     }
     if ((expr.name === "or" || expr.name === "orValue") && expr.target && steps.length === 2)
@@ -105,7 +105,7 @@ class Planner {
     // Only the fold can see its accumulator, so the list can grow in place.
     const [grown, added] = args;
     const isGrowth = grown?.kind === "ident" && grown.name === GROWN && added?.kind === "list";
-    if (expr.name === "_+_" && isGrowth) return priced(first, second, grow);
+    if (expr.name === "_+_" && isGrowth) return planBinaryStep(first, second, grow);
     return planCall(expr.name, reference?.kind === "function" ? reference.overloads : [], steps);
   }
 
@@ -117,7 +117,7 @@ class Planner {
         const value = step(run);
         if (value instanceof CelError) return value;
         if (!items[i]?.isOptional) values.push(value);
-        else if (!(value instanceof Optional)) return notOptional("list element", "", value);
+        else if (!(value instanceof Optional)) return notOptionalError("list element", "", value);
         else if (value.value !== undefined) values.push(value.value);
       }
       run.spend(STEP_COSTS.list);
@@ -140,7 +140,7 @@ class Planner {
         if (value instanceof CelError) return value;
         if (!step.isOptional) made.push([key, value]);
         else if (!(value instanceof Optional))
-          return notOptional("entry", ` '${String(keyOf(key))}'`, value);
+          return notOptionalError("entry", ` '${String(keyOf(key))}'`, value);
         else if (value.value !== undefined) made.push([key, value.value]);
       }
       run.spend(STEP_COSTS.map);
@@ -158,7 +158,8 @@ class Planner {
         const value = steps[i]?.(run) ?? null;
         if (value instanceof CelError) return value;
         if (!isOptional) made.set(name, value);
-        else if (!(value instanceof Optional)) return notOptional("entry", ` '${name}'`, value);
+        else if (!(value instanceof Optional))
+          return notOptionalError("entry", ` '${name}'`, value);
         else if (value.value !== undefined) made.set(name, value.value);
       }
       run.spend(STEP_COSTS.struct);
@@ -216,15 +217,15 @@ function variable(name: string, slot: number | undefined): Step {
   }
   return (run) => {
     run.spend(STEP_COSTS.read);
-    return run.inputs[name] ?? (name in run.inputs ? null : noAttribute(name));
+    return run.inputs[name] ?? (name in run.inputs ? null : noAttributeError(name));
   };
 }
 
-function noAttribute(name: string): CelError {
+function noAttributeError(name: string): CelError {
   return new CelError(`no such attribute(s): ${name}`);
 }
 
-function notOptional(what: string, name: string, value: Value): CelError {
+function notOptionalError(what: string, name: string, value: Value): CelError {
   const shown = typeof value === "object" ? "" : ` ${String(value)}`;
   return new CelError(`cannot initialize optional ${what}${name} from non-optional value${shown}`);
 }
@@ -260,7 +261,7 @@ function conditional(condition: Step, yes: Step, no: Step): Step {
   };
 }
 
-function priced(first: Step, second: Step, give: (a: Value, b: Value) => Value): Step {
+function planBinaryStep(first: Step, second: Step, give: (a: Value, b: Value) => Value): Step {
   return (run) => {
     const a = first(run);
     if (a instanceof CelError) return a;

@@ -13,11 +13,11 @@ const MAX_DEPTH = 1_000;
 export class Substitution {
   readonly #known = new Map<string, CelType>();
   readonly #budget = new TypeBudget();
-  #fresh = 0;
+  #unknownCount = 0;
 
   /** Creates a type parameter about which nothing is known yet. */
   unknown(): CelType {
-    return { kind: "param", name: `_var${this.#fresh++}`, params: [] };
+    return { kind: "param", name: `_var${this.#unknownCount++}`, params: [] };
   }
 
   /** A function's types, with a new unknown type in place of each type parameter. */
@@ -70,7 +70,7 @@ export class Substitution {
 /** Records what one check finds out about unknown types, and can undo it. */
 class Trial {
   readonly #known: Map<string, CelType>;
-  readonly #before: (readonly [string, CelType | undefined])[] = [];
+  readonly #undoLog: (readonly [string, CelType | undefined])[] = [];
 
   readonly #budget: TypeBudget;
 
@@ -80,14 +80,14 @@ class Trial {
   }
 
   undo(): void {
-    for (const [name, type] of this.#before.toReversed()) {
+    for (const [name, type] of this.#undoLog.toReversed()) {
       if (type) this.#known.set(name, type);
       else this.#known.delete(name);
     }
   }
 
   #bind(name: string, type: CelType): void {
-    this.#before.push([name, this.#known.get(name)]);
+    this.#undoLog.push([name, this.#known.get(name)]);
     this.#known.set(name, type);
   }
 

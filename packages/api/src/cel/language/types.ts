@@ -30,23 +30,23 @@ export interface CelType {
 
 const NONE: readonly CelType[] = [];
 
-function plain(kind: TypeKind, name: string = kind): CelType {
+function simpleType(kind: TypeKind, name: string = kind): CelType {
   return { kind, name, params: NONE };
 }
 
-export const ANY: CelType = plain("any", "google.protobuf.Any");
-export const BOOL: CelType = plain("bool");
-export const BYTES: CelType = plain("bytes");
-export const DOUBLE: CelType = plain("double");
-export const DURATION: CelType = plain("duration", "google.protobuf.Duration");
-export const DYN: CelType = plain("dyn");
-export const ERROR: CelType = plain("error", "!error!");
-export const INT: CelType = plain("int");
-export const NULL: CelType = plain("null", "null_type");
-export const STRING: CelType = plain("string");
-export const TIMESTAMP: CelType = plain("timestamp", "google.protobuf.Timestamp");
-export const TYPE: CelType = plain("type");
-export const UINT: CelType = plain("uint");
+export const ANY: CelType = simpleType("any", "google.protobuf.Any");
+export const BOOL: CelType = simpleType("bool");
+export const BYTES: CelType = simpleType("bytes");
+export const DOUBLE: CelType = simpleType("double");
+export const DURATION: CelType = simpleType("duration", "google.protobuf.Duration");
+export const DYN: CelType = simpleType("dyn");
+export const ERROR: CelType = simpleType("error", "!error!");
+export const INT: CelType = simpleType("int");
+export const NULL: CelType = simpleType("null", "null_type");
+export const STRING: CelType = simpleType("string");
+export const TIMESTAMP: CelType = simpleType("timestamp", "google.protobuf.Timestamp");
+export const TYPE: CelType = simpleType("type");
+export const UINT: CelType = simpleType("uint");
 
 export function listOf(item: CelType): CelType {
   return { kind: "list", name: "list", params: [item] };
@@ -61,7 +61,7 @@ export function typeOfType(type: CelType): CelType {
 }
 
 export function structType(name: string): CelType {
-  return plain("struct", name);
+  return simpleType("struct", name);
 }
 
 export function opaqueType(name: string, params: readonly CelType[] = NONE): CelType {
@@ -69,7 +69,7 @@ export function opaqueType(name: string, params: readonly CelType[] = NONE): Cel
 }
 
 export function typeParam(name: string): CelType {
-  return plain("param", name);
+  return simpleType("param", name);
 }
 
 export function nullable(type: CelType): CelType {

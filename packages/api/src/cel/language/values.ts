@@ -57,11 +57,14 @@ export class TypeValue {
 
   /** Types are compared by name only, without their parameters: `type([1]) == list`. */
   equals(other: TypeValue): boolean {
-    return this.type.name === other.type.name && isSameType(bare(this.type), bare(other.type));
+    return (
+      this.type.name === other.type.name &&
+      isSameType(withoutParams(this.type), withoutParams(other.type))
+    );
   }
 }
 
-function bare({ kind, name }: CelType): CelType {
+function withoutParams({ kind, name }: CelType): CelType {
   return { kind, name, params: [] };
 }
 

@@ -57,7 +57,7 @@ function ipOf(text: string): Ip | CelError {
     return new CelError(
       `IP Address ${JSON.stringify(text)} parse error during conversion from string: ParseAddr(${JSON.stringify(text)}): unable to parse IP`,
     );
-  return isMapped(address) ? mapped(text) : new Ip(address);
+  return isMapped(address) ? mappedAddressError(text) : new Ip(address);
 }
 
 function cidrOf(text: string): Cidr | CelError {
@@ -65,14 +65,14 @@ function cidrOf(text: string): Cidr | CelError {
   const before = "network address parse error during conversion from string: ";
   if (!range)
     return new CelError(`${before}${before}netip.ParsePrefix(${JSON.stringify(text)}): no '/'`);
-  return isMapped(range.address) ? mapped(text) : new Cidr(range);
+  return isMapped(range.address) ? mappedAddressError(text) : new Cidr(range);
 }
 
 function isMapped({ family, value }: IpAddress): boolean {
   return family === "IPv6" && value >> 32n === 0xffffn;
 }
 
-function mapped(text: string): CelError {
+function mappedAddressError(text: string): CelError {
   return new CelError(`IPv4-mapped IPv6 address ${JSON.stringify(text)} is not allowed`);
 }
 

@@ -20,7 +20,7 @@ export const SPECIFIED_STYLE: Style = {
   scalar: scalarText,
   item: scalarText,
   colon: ": ",
-  fixed,
+  fixed: formatFixed,
   scientific: (value, precision) => value.toExponential(precision).replace(/(?<=e[+-])\d$/, "0$&"),
 };
 
@@ -31,7 +31,7 @@ export const KUBERNETES_STYLE: Style = {
   colon: ":",
   // Adding 0 removes the sign of a negative zero.
   fixed: (value, precision) =>
-    fixed(value + 0, precision)
+    formatFixed(value + 0, precision)
       .replace(/\d+/, (whole) => BigInt(whole).toLocaleString("en-US"))
       .replace("Infinity", "∞"),
   // The precision is used as the width.
@@ -49,16 +49,16 @@ function scalarText(value: Value): string | undefined {
 }
 
 function literalText(value: Value): string | undefined {
-  if (typeof value === "string") return quoted(value);
+  if (typeof value === "string") return quoteLikeGo(value);
   if (typeof value === "number")
-    return Number.isFinite(value) ? fixed(value, 6) : quoted(formatDouble(value));
-  if (value instanceof Uint8Array) return `b${quoted(decodeUtf8(value))}`;
+    return Number.isFinite(value) ? formatFixed(value, 6) : quoteLikeGo(formatDouble(value));
+  if (value instanceof Uint8Array) return `b${quoteLikeGo(decodeUtf8(value))}`;
   if (value instanceof Timestamp) return `timestamp("${timestampText(value)}")`;
   return value instanceof Duration ? `duration("${durationText(value)}")` : scalarText(value);
 }
 
 /** Quotes a string like Go's `%q`. */
-function quoted(text: string): string {
+function quoteLikeGo(text: string): string {
   const escaped = text.replaceAll(/["\\]|[^ \p{L}\p{M}\p{N}\p{P}\p{S}]/gu, (char) => {
     const code = char.codePointAt(0) ?? 0;
     if (char === '"' || char === "\\") return `\\${char}`;
@@ -73,10 +73,10 @@ function quoted(text: string): string {
 const EXPONENT_FROM = 1e21;
 
 /** Rounds a half to the even digit, like Go. JavaScript rounds it up. */
-function fixed(value: number, precision: number): string {
-  if (Object.is(value, -0)) return `-${fixed(0, precision)}`;
+function formatFixed(value: number, precision: number): string {
+  if (Object.is(value, -0)) return `-${formatFixed(0, precision)}`;
   if (Number.isFinite(value) && Math.abs(value) >= EXPONENT_FROM)
-    return `${BigInt(value)}${fixed(0, precision).slice(1)}`;
+    return `${BigInt(value)}${formatFixed(0, precision).slice(1)}`;
   const scale = 10 ** precision;
   const scaled = value * scale;
   const isHalf = Math.abs(scaled % 1) === 0.5 && scaled / scale === value;

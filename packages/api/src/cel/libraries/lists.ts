@@ -43,12 +43,12 @@ const OF_KUBERNETES: readonly Overload[] = [
     method(`list<${type}>.isSorted(): bool`, isSorted, walked),
     method(
       `list<${type}>.max(): ${type}`,
-      (list: List) => best(list, "max", (is) => is > 0),
+      (list: List) => findBest(list, "max", (is) => is > 0),
       walked,
     ),
     method(
       `list<${type}>.min(): ${type}`,
-      (list: List) => best(list, "min", (is) => is < 0),
+      (list: List) => findBest(list, "min", (is) => is < 0),
       walked,
     ),
   ]),
@@ -133,7 +133,7 @@ function isSorted(list: List): Value {
   return true;
 }
 
-function best(list: List, name: string, isBetter: (order: number) => boolean): Value {
+function findBest(list: List, name: string, isBetter: (order: number) => boolean): Value {
   if (list.length === 0) return new CelError(`${name} called on empty list`);
   if (!list.every(isComparable)) return NO_OVERLOAD;
   return list.reduce((found, item) => (isBetter(compare(item, found)) ? item : found));

@@ -33,11 +33,11 @@ class NamedFormat extends OpaqueValue {
 }
 
 /** Checks a prefix of a name. It may end with a dash, because a suffix follows. */
-function ofPrefix(errorsOf: FaultsOf): FaultsOf {
+function prefixCheck(errorsOf: FaultsOf): FaultsOf {
   return (text) => errorsOf(text.replace(/.-$/, "a"));
 }
 
-function known(format: string, error: string): FaultsOf {
+function schemaFormatCheck(format: string, error: string): FaultsOf {
   return (text) => (formatCheck(format)?.(text) ? [] : [error]);
 }
 
@@ -46,18 +46,18 @@ const FORMATS: Readonly<Record<string, FaultsOf>> = {
   dns1123Subdomain: dnsSubdomainErrors,
   dns1035Label: dnsLetterLabelErrors,
   qualifiedName: qualifiedNameErrors,
-  dns1123LabelPrefix: ofPrefix(dnsLabelErrors),
-  dns1123SubdomainPrefix: ofPrefix(dnsSubdomainErrors),
-  dns1035LabelPrefix: ofPrefix(dnsLetterLabelErrors),
+  dns1123LabelPrefix: prefixCheck(dnsLabelErrors),
+  dns1123SubdomainPrefix: prefixCheck(dnsSubdomainErrors),
+  dns1035LabelPrefix: prefixCheck(dnsLetterLabelErrors),
   labelValue: labelValueErrors,
   uri: (text) => {
     const error = requestUriError(text);
     return error === undefined ? [] : [error];
   },
-  uuid: known("uuid", "does not match the UUID format"),
-  byte: known("byte", "invalid base64"),
-  date: known("date", "invalid date"),
-  datetime: known("datetime", "invalid datetime"),
+  uuid: schemaFormatCheck("uuid", "does not match the UUID format"),
+  byte: schemaFormatCheck("byte", "invalid base64"),
+  date: schemaFormatCheck("date", "invalid date"),
+  datetime: schemaFormatCheck("datetime", "invalid datetime"),
 };
 const VALUES: ReadonlyMap<string, NamedFormat> = new Map(
   Object.entries(FORMATS).map(([name, errorsOf]) => [name, new NamedFormat(name, errorsOf)]),

@@ -5,7 +5,7 @@ import type { Value } from "../language/values.js";
 
 type List = readonly Value[];
 
-function compared(times: number): Costs {
+function pairwiseCosts(times: number): Costs {
   return { cost: (a = NO_EXTENT, b = NO_EXTENT) => a.size * b.size * times + 1 };
 }
 
@@ -14,15 +14,15 @@ function contains(list: List, others: List): boolean {
 }
 
 export const SETS: readonly Overload[] = [
-  func("sets.contains(list<T>, list<T>): bool", contains, compared(1)),
+  func("sets.contains(list<T>, list<T>): bool", contains, pairwiseCosts(1)),
   func(
     "sets.equivalent(list<T>, list<T>): bool",
     (a: List, b: List) => contains(a, b) && contains(b, a),
-    compared(2),
+    pairwiseCosts(2),
   ),
   func(
     "sets.intersects(list<T>, list<T>): bool",
     (a: List, b: List) => placesOf(b, a).some((at) => at !== -1),
-    compared(1),
+    pairwiseCosts(1),
   ),
 ];

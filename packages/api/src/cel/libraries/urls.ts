@@ -55,14 +55,14 @@ export const URLS: readonly Overload[] = [
   method("kubernetes.URL.getQuery(): map<string, list<string>>", ({ query }: Url) => {
     const found = new Map<string, string[]>();
     for (const part of query.split("&")) {
-      const [name = "", value = ""] = part.split(/=(.*)/s).map(decoded);
+      const [name = "", value = ""] = part.split(/=(.*)/s).map(decodeQueryPart);
       if (part !== "") found.set(name, [...(found.get(name) ?? []), value]);
     }
     return PlainMap.of(found);
   }),
 ];
 
-function decoded(text: string): string {
+function decodeQueryPart(text: string): string {
   try {
     return decodeURIComponent(text.replaceAll("+", " "));
   } catch {

@@ -30,12 +30,12 @@ export class Semver extends OpaqueValue {
 
 /** Parses a version. `isLoose` also accepts `v1.2` and `01.2.3`. */
 export function semverOf(text: string, isLoose = false): Semver | CelError {
-  const match = FORM.exec(isLoose ? normalized(text) : text);
+  const match = FORM.exec(isLoose ? normalizeVersion(text) : text);
   if (!match) return new CelError(`${JSON.stringify(text)} is not a semantic version`);
   return new Semver(match.slice(1, 4).map(BigInt), match[4]?.split(".") ?? []);
 }
 
-function normalized(text: string): string {
+function normalizeVersion(text: string): string {
   const [, numbers = "", rest = ""] = /^v?([\d.]*)(.*)$/.exec(text) ?? [];
   const parts = numbers.split(".").map((part) => part.replace(/^0+(?=\d)/, ""));
   // Missing numbers are added only if no suffix follows. In `1.2-rc` the suffix would belong to the

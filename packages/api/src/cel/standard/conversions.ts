@@ -26,7 +26,7 @@ const SHORT: Costs = { size: () => 32 };
 
 export const CONVERSIONS: readonly Overload[] = [
   ...["bool", "bytes", "double", "duration", "int", "string", "timestamp", "uint"].map((type) =>
-    func(`${type}(${type}): ${type}`, same),
+    func(`${type}(${type}): ${type}`, identity),
   ),
   func("bool(string): bool", boolOf),
   func("bytes(string): bytes", encodeUtf8, {
@@ -57,11 +57,11 @@ export const CONVERSIONS: readonly Overload[] = [
   func("string(duration): string", durationText, SHORT),
   func("timestamp(int): timestamp", (seconds: bigint) => timestamp(seconds * SECOND)),
   func("timestamp(string): timestamp", parseTimestamp),
-  func("dyn(A): dyn", same),
+  func("dyn(A): dyn", identity),
   func("type(A): type<A>", (value: Value) => new TypeValue(typeOf(value))),
 ];
 
-function same(value: Value): Value {
+function identity(value: Value): Value {
   return value;
 }
 

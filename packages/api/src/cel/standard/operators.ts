@@ -102,15 +102,15 @@ const COLLECTIONS: readonly Overload[] = [
   func("@in(A, map<A, B>): bool", (key: Value, map: MapValue) => map.has(key)),
   func("!_(bool): bool", (is: boolean) => !is),
   // Declared for the type checker only. The planner evaluates these operators itself.
-  func("_[_](list<A>, int): A", unplanned),
-  func("_[_](map<A, B>, A): B", unplanned),
-  func("_&&_(bool, bool): bool", unplanned),
-  func("_||_(bool, bool): bool", unplanned),
-  func("_?_:_(bool, A, A): A", unplanned),
-  func("@not_strictly_false(bool): bool", unplanned),
+  func("_[_](list<A>, int): A", noOverload),
+  func("_[_](map<A, B>, A): B", noOverload),
+  func("_&&_(bool, bool): bool", noOverload),
+  func("_||_(bool, bool): bool", noOverload),
+  func("_?_:_(bool, A, A): A", noOverload),
+  func("@not_strictly_false(bool): bool", noOverload),
 ];
 
-function unplanned(): Value {
+function noOverload(): Value {
   return NO_OVERLOAD;
 }
 

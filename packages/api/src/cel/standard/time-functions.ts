@@ -44,8 +44,8 @@ export const TIME_FUNCTIONS: readonly Overload[] = [
   ...Object.entries(AMOUNTS).map(([name, amount]) =>
     method(`duration.${name}(): int`, ({ nanos }: Duration) => int(amount(nanos))),
   ),
-  func("_+_(timestamp, duration): timestamp", later),
-  func("_+_(duration, timestamp): timestamp", later),
+  func("_+_(timestamp, duration): timestamp", addToTimestamp),
+  func("_+_(duration, timestamp): timestamp", addToTimestamp),
   func("_+_(duration, duration): duration", (a: Duration, b: Duration) =>
     duration(a.nanos + b.nanos),
   ),
@@ -61,6 +61,6 @@ export const TIME_FUNCTIONS: readonly Overload[] = [
   func("-_(duration): duration", ({ nanos }: Duration) => duration(-nanos)),
 ];
 
-function later(a: { readonly nanos: bigint }, b: { readonly nanos: bigint }): Value {
+function addToTimestamp(a: { readonly nanos: bigint }, b: { readonly nanos: bigint }): Value {
   return timestamp(a.nanos + b.nanos);
 }

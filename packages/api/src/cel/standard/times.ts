@@ -66,13 +66,13 @@ export function parseDuration(text: string): Duration | CelError {
   while (amounts !== "0" && part.lastIndex < amounts.length) {
     const [, whole = "", fraction = "", unit = ""] = part.exec(amounts) ?? [];
     const scale = UNITS[unit];
-    if (scale === undefined || `${whole}${fraction}` === "") return noDuration(text);
+    if (scale === undefined || `${whole}${fraction}` === "") return invalidDurationError(text);
     total += BigInt(whole) * scale + (BigInt(fraction) * scale) / 10n ** BigInt(fraction.length);
   }
-  return amounts === "" ? noDuration(text) : duration(sign === "-" ? -total : total);
+  return amounts === "" ? invalidDurationError(text) : duration(sign === "-" ? -total : total);
 }
 
-function noDuration(text: string): CelError {
+function invalidDurationError(text: string): CelError {
   return new CelError(`time: invalid duration "${text}"`);
 }
 

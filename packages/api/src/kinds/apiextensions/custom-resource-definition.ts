@@ -42,7 +42,7 @@ export const CUSTOM_RESOURCE_DEFINITION: KindDefinition<CustomResourceDefinition
     generationOf: ({ spec }) => spec,
     prepareCreate: (definition) => withStoredVersion({ ...definition, status: {} }),
     prepareUpdate: (now, before) => withStoredVersion({ ...now, status: before.status }),
-    prepareDelete: marked,
+    prepareDelete: markForDeletion,
   },
   rules: {
     ...METADATA_ONLY,
@@ -99,7 +99,7 @@ function withStoredVersion(definition: CustomResourceDefinition): CustomResource
   return { ...definition, status: { ...definition.status, storedVersions: versions } };
 }
 
-function marked(definition: CustomResourceDefinition): CustomResourceDefinition {
+function markForDeletion(definition: CustomResourceDefinition): CustomResourceDefinition {
   const { metadata } = definition;
   const { finalizers = [], deletionTimestamp = "" } = metadata;
   const held = finalizers.includes(CLEANUP_FINALIZER)

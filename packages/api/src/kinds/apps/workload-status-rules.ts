@@ -12,9 +12,9 @@ export function validateDeploymentStatus(
   { status: before }: Deployment,
   errors: FieldErrors,
 ): void {
-  notNegative(now, errors);
-  atMostReplicas(now, ["updatedReplicas", "readyReplicas", "availableReplicas"], errors);
-  notFewerCollisions(now, before, errors);
+  checkNotNegative(now, errors);
+  checkAtMostReplicas(now, ["updatedReplicas", "readyReplicas", "availableReplicas"], errors);
+  checkCollisionCount(now, before, errors);
 }
 
 export function validateReplicaSetStatus(
@@ -22,8 +22,8 @@ export function validateReplicaSetStatus(
   _before: unknown,
   errors: FieldErrors,
 ): void {
-  notNegative(now, errors);
-  atMostReplicas(now, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"], errors);
+  checkNotNegative(now, errors);
+  checkAtMostReplicas(now, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"], errors);
 }
 
 export function validateStatefulSetStatus(
@@ -31,7 +31,7 @@ export function validateStatefulSetStatus(
   { status: before }: StatefulSet,
   errors: FieldErrors,
 ): void {
-  notNegative(now, errors);
+  checkNotNegative(now, errors);
   const { readyReplicas = 0, availableReplicas = 0 } = now;
   for (const field of [
     "readyReplicas",
@@ -46,7 +46,7 @@ export function validateStatefulSetStatus(
     const why = "cannot be greater than status.readyReplicas";
     errors.invalid("status.availableReplicas", availableReplicas, why);
   }
-  notFewerCollisions(now, before, errors);
+  checkCollisionCount(now, before, errors);
 }
 
 export function validateDaemonSetStatus(
@@ -54,8 +54,8 @@ export function validateDaemonSetStatus(
   { status: before }: DaemonSet,
   errors: FieldErrors,
 ): void {
-  notNegative(now, errors);
-  notFewerCollisions(now, before, errors);
+  checkNotNegative(now, errors);
+  checkCollisionCount(now, before, errors);
 }
 
 const NOTHING: NonNullable<DaemonSet["status"]> = {
@@ -69,7 +69,7 @@ interface Collisions {
   readonly collisionCount?: number | undefined;
 }
 
-function notFewerCollisions(
+function checkCollisionCount(
   { collisionCount }: Collisions,
   before: Collisions | undefined,
   errors: FieldErrors,
@@ -79,7 +79,7 @@ function notFewerCollisions(
 }
 
 /** Checks that no number in the status is negative. All of them are counts. */
-function notNegative(status: object, errors: FieldErrors): void {
+function checkNotNegative(status: object, errors: FieldErrors): void {
   for (const [field, value] of Object.entries(status as Counts)) {
     // The entries include fields that are not counts.
     if (typeof value === "number" && value < 0)
@@ -89,7 +89,7 @@ function notNegative(status: object, errors: FieldErrors): void {
 
 type Replicas = "availableReplicas" | "fullyLabeledReplicas" | "readyReplicas" | "updatedReplicas";
 
-function atMostReplicas(
+function checkAtMostReplicas(
   status: { readonly [K in Replicas | "replicas"]?: number | undefined },
   fields: readonly Replicas[],
   errors: FieldErrors,

@@ -19,7 +19,7 @@ export const SUBJECT_ACCESS_REVIEW: ReviewDefinition<SubjectAccessReview> = {
   singular: "subjectaccessreview",
   review: async (object, { authorizer }) => {
     const errors = new FieldErrors();
-    const spec = validated(object.spec, errors);
+    const spec = validateSpec(object.spec, errors);
     refuse(SUBJECT_ACCESS_REVIEW, errors);
     return { ...object, status: await accessStatus(userOf(spec), spec, authorizer) };
   },
@@ -33,7 +33,7 @@ export const LOCAL_SUBJECT_ACCESS_REVIEW: ReviewDefinition<LocalSubjectAccessRev
   singular: "localsubjectaccessreview",
   review: async (object, { authorizer, namespace = "" }) => {
     const errors = new FieldErrors();
-    const spec = validated(object.spec, errors);
+    const spec = validateSpec(object.spec, errors);
     const { resourceAttributes, nonResourceAttributes } = spec;
     if (resourceAttributes && resourceAttributes.namespace !== namespace) {
       const at = "spec.resourceAttributes.namespace";
@@ -53,7 +53,7 @@ function userOf({ user = "", groups = [], uid, extra }: Given<SubjectAccessRevie
   return { name: user, groups, uid, extra };
 }
 
-function validated(
+function validateSpec(
   spec: Given<SubjectAccessReviewSpec> | undefined,
   errors: FieldErrors,
 ): Given<SubjectAccessReviewSpec> {

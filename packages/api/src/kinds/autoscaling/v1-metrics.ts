@@ -53,7 +53,7 @@ export type OldMetric = Metric<OldSource>;
 const NOTHING = "0";
 
 export function oldMetricOf(metric: MetricSpec | MetricStatus): OldMetric {
-  return converted<NewSource, OldSource>(metric, (source, given) => ({
+  return convertSources<NewSource, OldSource>(metric, (source, given) => ({
     ...oldNames(source, given),
     ...(given.target ? oldAmounts(source, given.target, "target") : {}),
     ...(given.current ? oldAmounts(source, given.current, "current") : {}),
@@ -62,7 +62,7 @@ export function oldMetricOf(metric: MetricSpec | MetricStatus): OldMetric {
 
 /** Converts the spec of a metric: the autoscaler's target. */
 export function metricOf(old: OldMetric): MetricSpec {
-  const metric = converted<OldSource, NewSource>(old, (source, given) => ({
+  const metric = convertSources<OldSource, NewSource>(old, (source, given) => ({
     ...newNames(source, given),
     target: targetOf(source, newAmounts(source, given, "target")),
   }));
@@ -71,25 +71,25 @@ export function metricOf(old: OldMetric): MetricSpec {
 
 /** Converts the status of a metric: the measured value. */
 export function statusOf(old: OldMetric): MetricStatus {
-  const metric = converted<OldSource, NewSource>(old, (source, given) => ({
+  const metric = convertSources<OldSource, NewSource>(old, (source, given) => ({
     ...newNames(source, given),
-    current: present(newAmounts(source, given, "current")),
+    current: withoutUndefined(newAmounts(source, given, "current")),
   }));
   return metric as MetricStatus; // Rules report missing fields.
 }
 
-function converted<From, To extends object>(
+function convertSources<From, To extends object>(
   metric: Metric<From>,
   convert: (source: Source, given: From) => To,
 ): Metric<To> {
   const sources = SOURCES.flatMap((source) => {
     const given = metric[source];
-    return given === undefined ? [] : [[source, present(convert(source, given))] as const];
+    return given === undefined ? [] : [[source, withoutUndefined(convert(source, given))] as const];
   });
   return { type: metric.type, ...Object.fromEntries(sources) };
 }
 
-function present<T extends object>(value: T): T {
+function withoutUndefined<T extends object>(value: T): T {
   const entries = Object.entries(value).filter(([, inner]) => inner !== undefined);
   return Object.fromEntries(entries) as T; // These fields are optional.
 }
@@ -104,7 +104,10 @@ function newNames(source: Source, given: OldSource): NewSource {
   const { name, container, metricName, target } = given;
   if (source === "resource" || source === "containerResource") return { name, container };
   const selector = source === "external" ? given.metricSelector : given.selector;
-  return { metric: present({ name: metricName ?? "", selector }), describedObject: target };
+  return {
+    metric: withoutUndefined({ name: metricName ?? "", selector }),
+    describedObject: target,
+  };
 }
 
 type Amounts = Partial<Omit<MetricTarget, "type">>;
@@ -145,7 +148,7 @@ function newAmounts(source: Source, given: OldSource, prefix: "current" | "targe
 function targetOf(source: Source, amounts: Amounts): MetricTarget {
   const { value, averageValue, averageUtilization } = amounts;
   if (averageUtilization !== undefined)
-    return present({ type: "Utilization", averageUtilization, averageValue });
+    return withoutUndefined({ type: "Utilization", averageUtilization, averageValue });
   const isValue = averageValue === undefined && (source === "external" || source === "object");
   return isValue ? { type: "Value", value } : { type: "AverageValue", averageValue };
 }

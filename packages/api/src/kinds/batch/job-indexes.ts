@@ -26,9 +26,9 @@ export function indexRanges(text: string, completions: number): readonly IndexRa
       throw new IndexError(`the fragment ${fragment} violates the requirement that ${rule}`);
     }
     const from = indexOf(first, completions);
-    if (previous >= from) throw notIncreasing(previous, from);
+    if (previous >= from) throw notIncreasingError(previous, from);
     const to = last === undefined ? from : indexOf(last, completions);
-    if (last !== undefined && from >= to) throw notIncreasing(from, to);
+    if (last !== undefined && from >= to) throw notIncreasingError(from, to);
     previous = to;
     return [from, to] as const;
   });
@@ -42,7 +42,7 @@ function indexOf(text: string, completions: number): number {
   return Number(text);
 }
 
-function notIncreasing(previous: number, current: number): IndexError {
+function notIncreasingError(previous: number, current: number): IndexError {
   return new IndexError(`non-increasing order, previous: ${previous}, current: ${current}`);
 }
 

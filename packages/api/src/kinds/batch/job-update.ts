@@ -23,7 +23,7 @@ export function validateJobUpdate(now: Job, before: Job, errors: FieldErrors): v
     spec.suspend === true &&
     (!status?.startTime || hasCondition(status, "Suspended")) &&
     !status?.active;
-  const template = isWaiting ? reassigned(spec.template, now.spec.template) : spec.template;
+  const template = isWaiting ? withAllowedChanges(spec.template, now.spec.template) : spec.template;
   immutable("spec.template", { now: now.spec.template, before: template }, errors);
   for (const field of FIXED)
     immutable(`spec.${field}`, { now: now.spec[field], before: spec[field] }, errors);
@@ -44,7 +44,7 @@ function validateCompletions(now: JobSpec, before: JobSpec, errors: FieldErrors)
  * Returns the old template with the changes that a suspended job allows: scheduling fields
  * (KEP-2926) and container resources (KEP-5440).
  */
-function reassigned(before: PodTemplateSpec, now: PodTemplateSpec): PodTemplateSpec {
+function withAllowedChanges(before: PodTemplateSpec, now: PodTemplateSpec): PodTemplateSpec {
   if (!before.spec || !now.spec) return before;
   const { labels, annotations } = now.metadata ?? {};
   const { nodeSelector, tolerations, schedulingGates } = now.spec;

@@ -38,7 +38,7 @@ const APPROVAL: Part = {
     type: "part",
     read: (request) => request,
     write: (before, given, context) => {
-      const conditions = timed(conditionsOf(given), before, context);
+      const conditions = withConditionTimes(conditionsOf(given), before, context);
       const { metadata } = given;
       return { ...before, metadata, status: { ...before.status, conditions } };
     },
@@ -58,7 +58,7 @@ const STATUS: Part = {
       const kept = conditionsOf(given).map(
         (condition) => findBy(decided, "type", condition.type) ?? condition,
       );
-      const conditions = timed(kept, before, context);
+      const conditions = withConditionTimes(kept, before, context);
       const { metadata, status } = given as CertificateSigningRequest; // Decoded as this kind.
       return { ...before, metadata, status: { ...status, conditions } };
     },
@@ -113,7 +113,7 @@ function conditionsOf(given: KubeObject): readonly CertificateSigningRequestCond
  * Adds missing times to conditions. The transition time is taken from the existing condition with
  * the same type and status, if there is one.
  */
-function timed(
+function withConditionTimes(
   conditions: readonly CertificateSigningRequestCondition[],
   { status: before }: CertificateSigningRequest,
   { nowText }: PartContext,

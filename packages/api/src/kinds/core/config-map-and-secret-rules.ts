@@ -35,9 +35,10 @@ export function validateConfigMapUpdate(
   errors: FieldErrors,
 ): void {
   if (!before.immutable) return;
-  if (!now.immutable) stays("immutable", errors);
-  if (!equalTrees(now.data ?? {}, before.data ?? {})) stays("data", errors);
-  if (!equalTrees(now.binaryData ?? {}, before.binaryData ?? {})) stays("binaryData", errors);
+  if (!now.immutable) reportImmutable("immutable", errors);
+  if (!equalTrees(now.data ?? {}, before.data ?? {})) reportImmutable("data", errors);
+  if (!equalTrees(now.binaryData ?? {}, before.binaryData ?? {}))
+    reportImmutable("binaryData", errors);
 }
 
 const SSH_KEY = "ssh-privatekey";
@@ -85,11 +86,11 @@ export function validateSecret(
 export function validateSecretUpdate(now: Secret, before: Secret, errors: FieldErrors): void {
   if (now.type !== before.type) errors.invalid("type", now.type ?? "", "field is immutable");
   if (!before.immutable) return;
-  if (!now.immutable) stays("immutable", errors);
-  if (!equalTrees(now.data ?? {}, before.data ?? {})) stays("data", errors);
+  if (!now.immutable) reportImmutable("immutable", errors);
+  if (!equalTrees(now.data ?? {}, before.data ?? {})) reportImmutable("data", errors);
 }
 
-function stays(field: string, errors: FieldErrors): void {
+function reportImmutable(field: string, errors: FieldErrors): void {
   errors.forbidden(field, "field is immutable when `immutable` is set");
 }
 

@@ -31,12 +31,12 @@ export function validateCoreEvent(event: Event, errors: FieldErrors): void {
   const error = qualifiedNameError(reportingComponent);
   if (error !== undefined) errors.invalid("reportingController", reportingComponent, error);
   if (reportingInstance === "") errors.required("reportingInstance");
-  atMost(errors, "reportingInstance", reportingInstance, MAX_REPORTING_INSTANCE);
+  checkMaxLength(errors, "reportingInstance", reportingInstance, MAX_REPORTING_INSTANCE);
   if (action === "") errors.required("action");
-  atMost(errors, "action", action, MAX_ACTION);
+  checkMaxLength(errors, "action", action, MAX_ACTION);
   if (reason === "") errors.required("reason");
-  atMost(errors, "reason", reason, MAX_REASON);
-  atMost(errors, "message", event.message ?? "", MAX_NOTE);
+  checkMaxLength(errors, "reason", reason, MAX_REASON);
+  checkMaxLength(errors, "message", event.message ?? "", MAX_NOTE);
 }
 
 /** Additional rules of events.k8s.io/v1 for new events. */
@@ -88,6 +88,6 @@ function validateSeries({ series }: Event, errors: FieldErrors): void {
   if (series.lastObservedTime === undefined) errors.required("series.lastObservedTime");
 }
 
-function atMost(errors: FieldErrors, field: string, value: string, max: number): void {
+function checkMaxLength(errors: FieldErrors, field: string, value: string, max: number): void {
   if (value.length > max) errors.invalid(field, "", `can have at most ${max} characters`);
 }

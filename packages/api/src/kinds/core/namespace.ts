@@ -18,7 +18,7 @@ const FINALIZERS = ["kubernetes"];
 const STRATEGY: Strategy<Namespace> = {
   ...specAndStatus<Namespace>(),
   prepareCreate: (namespace) => ({
-    ...named(namespace),
+    ...withNameLabel(namespace),
     spec: { finalizers: [...new Set([...(finalizersOf(namespace) ?? []), ...FINALIZERS])] },
     status: { phase: "Active" },
   }),
@@ -54,7 +54,7 @@ export const NAMESPACE: KindDefinition<Namespace> = {
   storage: { folder: "namespaces" },
   defaults: (namespace) => {
     const { status: { phase = "Active", ...report } = {} } = namespace;
-    return { ...named(namespace), status: { ...report, phase } };
+    return { ...withNameLabel(namespace), status: { ...report, phase } };
   },
   strategy: STRATEGY,
   rules: {
@@ -76,7 +76,7 @@ export const NAMESPACE: KindDefinition<Namespace> = {
 };
 
 /** Sets the label with the namespace's name, which namespace selectors use. */
-function named(namespace: Namespace): Namespace {
+function withNameLabel(namespace: Namespace): Namespace {
   const { name, labels } = namespace.metadata;
   // With `generateName` there is no name yet.
   if (!name) return namespace;

@@ -20,7 +20,7 @@ export const PERSISTENT_VOLUME_CLAIM: KindDefinition<PersistentVolumeClaim> = {
   storage: { folder: "persistentvolumeclaims" },
   defaults: (claim) => ({
     ...claim,
-    spec: sourced(claim.spec ?? {}),
+    spec: syncDataSources(claim.spec ?? {}),
     status: { phase: "Pending", ...claim.status },
   }),
   strategy: {
@@ -53,7 +53,7 @@ export const PERSISTENT_VOLUME_CLAIM: KindDefinition<PersistentVolumeClaim> = {
  * Keeps `dataSource` and `dataSourceRef` in sync. Only `dataSourceRef` allows sources in other
  * namespaces (KEP-1495).
  */
-function sourced(spec: NonNullable<PersistentVolumeClaim["spec"]>): typeof spec {
+function syncDataSources(spec: NonNullable<PersistentVolumeClaim["spec"]>): typeof spec {
   const { dataSource, dataSourceRef } = spec;
   if (dataSource && !dataSourceRef) return { ...spec, dataSourceRef: dataSource };
   if (!dataSourceRef || dataSource || dataSourceRef.namespace) return spec;

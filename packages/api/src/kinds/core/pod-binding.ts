@@ -11,7 +11,7 @@ export const BINDING: Subresource<Pod> = {
   version: "v1",
   kind: "Binding",
   verbs: ["create"],
-  access: { type: "part", read: (pod) => pod, check, write: bound, rules: "none" },
+  access: { type: "part", read: (pod) => pod, check, write: bindPod, rules: "none" },
 };
 
 function check(given: KubeObject): void {
@@ -25,8 +25,8 @@ function check(given: KubeObject): void {
   if (!target?.name) throw badRequest("target.name: Required value");
 }
 
-function bound(pod: Pod, given: KubeObject, { nowText }: { readonly nowText: string }): Pod {
-  const why = obstacle(pod);
+function bindPod(pod: Pod, given: KubeObject, { nowText }: { readonly nowText: string }): Pod {
+  const why = whyNotBindable(pod);
   const { name = "", annotations, labels } = pod.metadata;
   if (why !== undefined)
     throw conflict({ group: "", resource: "pods/binding" }, name, `pod ${name} ${why}`);
@@ -55,7 +55,7 @@ function bound(pod: Pod, given: KubeObject, { nowText }: { readonly nowText: str
 }
 
 /** The reason why the pod cannot be assigned to a node. Undefined if it can. */
-function obstacle({ metadata, spec }: Pod): string | undefined {
+function whyNotBindable({ metadata, spec }: Pod): string | undefined {
   if (metadata.deletionTimestamp !== undefined)
     return "is being deleted, cannot be assigned to a host";
   if (spec?.nodeName) return `is already assigned to node "${spec.nodeName}"`;

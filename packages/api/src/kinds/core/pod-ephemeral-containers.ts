@@ -17,11 +17,16 @@ export const EPHEMERAL_CONTAINERS: Subresource<Pod> = {
   version: "v1",
   kind: "Pod",
   verbs: ["get", "patch", "update"],
-  access: { type: "part", read: (pod) => pod, write: extended, rules: { update: onlyAdditions } },
+  access: {
+    type: "part",
+    read: (pod) => pod,
+    write: withEphemeralContainers,
+    rules: { update: checkOnlyAdditions },
+  },
 };
 
 /** The pod with the ephemeral containers of `given`. Other fields of `given` are ignored. */
-function extended(pod: Pod, given: KubeObject): Pod {
+function withEphemeralContainers(pod: Pod, given: KubeObject): Pod {
   const { metadata, spec } = given as Pod; // Decoded as this kind.
   if (!pod.spec) return pod;
   const { resourceVersion, uid = pod.metadata.uid } = metadata;
@@ -34,7 +39,7 @@ function extended(pod: Pod, given: KubeObject): Pod {
   };
 }
 
-function onlyAdditions(now: Pod, before: Pod, errors: FieldErrors): void {
+function checkOnlyAdditions(now: Pod, before: Pod, errors: FieldErrors): void {
   if (before.metadata.annotations?.[MIRROR_ANNOTATION] !== undefined)
     return errors.forbidden("", "static pods do not support ephemeral containers");
   const field = "spec.ephemeralContainers";

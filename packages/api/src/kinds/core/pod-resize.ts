@@ -16,13 +16,13 @@ export const RESIZE: Subresource<Pod> = {
   version: "v1",
   kind: "Pod",
   verbs: ["get", "patch", "update"],
-  access: { type: "part", read: (pod) => pod, write: resized, rules: { update: checkResize } },
+  access: { type: "part", read: (pod) => pod, write: resizePod, rules: { update: checkResize } },
 };
 
 const RESIZABLE = ["cpu", "memory"];
 
 /** The pod with the resources of `given`. Other fields of `given` are ignored. */
-function resized(pod: Pod, given: KubeObject): Pod {
+function resizePod(pod: Pod, given: KubeObject): Pod {
   const { metadata, spec: wanted } = given as Pod; // Decoded as this kind.
   if (!pod.spec || !wanted) return pod;
   const { containers, initContainers } = pod.spec;
@@ -30,9 +30,9 @@ function resized(pod: Pod, given: KubeObject): Pod {
   const spec = {
     ...pod.spec,
     resources: wanted.resources,
-    containers: sized(containers, wanted.containers),
+    containers: resizeContainers(containers, wanted.containers),
     ...(initContainers || wanted.initContainers
-      ? { initContainers: sized(initContainers ?? [], wanted.initContainers ?? []) }
+      ? { initContainers: resizeContainers(initContainers ?? [], wanted.initContainers ?? []) }
       : {}),
   };
   return { ...pod, metadata: { ...pod.metadata, resourceVersion, uid }, spec };
@@ -42,7 +42,7 @@ function resized(pod: Pod, given: KubeObject): Pod {
  * Returns the containers with the resources from `wanted`. If the container names differ, returns
  * `wanted` unchanged, and validation refuses it.
  */
-function sized(
+function resizeContainers(
   containers: readonly Container[],
   wanted: readonly Container[],
 ): readonly Container[] {

@@ -62,7 +62,7 @@ export const POD: KindDefinition<Pod> = {
   categories: ["all"],
   verbs: COLLECTION_VERBS,
   subresources: [
-    streams("attach", "PodAttachOptions"),
+    streamSubresource("attach", "PodAttachOptions"),
     BINDING,
     EPHEMERAL_CONTAINERS,
     {
@@ -73,9 +73,9 @@ export const POD: KindDefinition<Pod> = {
       verbs: ["create"],
       access: { type: "eviction" },
     },
-    streams("exec", "PodExecOptions"),
+    streamSubresource("exec", "PodExecOptions"),
     { name: "log", group: "", version: "v1", kind: "Pod", verbs: ["get"], access: { type: "log" } },
-    streams("portforward", "PodPortForwardOptions"),
+    streamSubresource("portforward", "PodPortForwardOptions"),
     proxy(PODS),
     RESIZE,
     status(PODS),
@@ -121,7 +121,7 @@ export const POD: KindDefinition<Pod> = {
 };
 
 /** Connections to a pod's containers and ports, open as long as the client wants. */
-function streams(name: string, kind: string): Subresource<Pod> {
+function streamSubresource(name: string, kind: string): Subresource<Pod> {
   const verbs = ["create", "get"] as const;
   return { name, group: "", version: "v1", kind, verbs, access: { type: "streams" } };
 }

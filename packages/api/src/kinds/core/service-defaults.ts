@@ -69,9 +69,10 @@ export function withFamilies(
   const isOpen = isOpenToAll(spec);
   const ipFamilyPolicy =
     spec.ipFamilyPolicy ?? before?.ipFamilyPolicy ?? (isOpen ? "RequireDualStack" : "SingleStack");
-  if (before && prefersAsBefore({ ...spec, ipFamilyPolicy }, before))
+  if (before && isUnchangedPreferDualStack({ ...spec, ipFamilyPolicy }, before))
     return { ...spec, ipFamilyPolicy };
-  const held = ipFamilyPolicy === "SingleStack" && before ? withoutSecond(spec, before) : spec;
+  const held =
+    ipFamilyPolicy === "SingleStack" && before ? withoutSecondFamily(spec, before) : spec;
   const known = (held.clusterIPs ?? []).flatMap((ip) => ipFamilyOf(ip) ?? []);
   const named = held.ipFamilies ?? [];
   const said = [...named, ...known.slice(named.length)];
@@ -86,7 +87,7 @@ export function withFamilies(
  * Whether a service with the policy PreferDualStack is unchanged. It then keeps its single family,
  * even if the cluster now has a second one.
  */
-function prefersAsBefore(spec: ServiceSpec, before: ServiceSpec): boolean {
+function isUnchangedPreferDualStack(spec: ServiceSpec, before: ServiceSpec): boolean {
   return (
     [spec, before].every(({ ipFamilyPolicy }) => ipFamilyPolicy === "PreferDualStack") &&
     spec.type === before.type &&
@@ -99,7 +100,7 @@ function prefersAsBefore(spec: ServiceSpec, before: ServiceSpec): boolean {
  * Removes the second address and family when the policy changes to SingleStack. Values that the
  * client changes in the same update are kept.
  */
-function withoutSecond(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
+function withoutSecondFamily(spec: ServiceSpec, before: ServiceSpec): ServiceSpec {
   const [{ clusterIPs, ipFamilies }, old] = [spec, before];
   return {
     ...spec,

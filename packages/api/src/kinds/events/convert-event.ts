@@ -6,7 +6,7 @@ import type { Event as CoreEvent } from "../../gen/core-v1.js";
 import type { Event } from "../../gen/events-v1.js";
 
 /** Removes undefined fields, so that they stay absent. */
-function present<T extends object>(object: T): T {
+function withoutUndefined<T extends object>(object: T): T {
   const entries = Object.entries(object).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as T; // The same fields, except undefined ones.
 }
@@ -24,7 +24,7 @@ export function coreEventOf(event: Event): CoreEvent {
     apiVersion: _apiVersion,
     ...same
   } = event;
-  return present({
+  return withoutUndefined({
     ...same,
     involvedObject: regarding ?? {},
     message: note,
@@ -50,7 +50,7 @@ export function eventsV1Of(event: CoreEvent): Omit<Event, "eventTime" | "series"
     apiVersion: _apiVersion,
     ...same
   } = event;
-  return present({
+  return withoutUndefined({
     ...same,
     regarding: involvedObject,
     note: message,

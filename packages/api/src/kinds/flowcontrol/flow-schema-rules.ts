@@ -95,7 +95,7 @@ const VERBS = [
 
 function validateVerbs(verbs: readonly string[], at: string, errors: FieldErrors): void {
   if (verbs.length === 0) errors.required(at, "verbs must contain at least one value");
-  else if (verbs.includes("*")) validateAlone(verbs, { at, what: "verbs", errors });
+  else if (verbs.includes("*")) validateWildcardAlone(verbs, { at, what: "verbs", errors });
   else if (!verbs.every((verb) => VERBS.includes(verb))) errors.notSupported(at, verbs, VERBS);
 }
 
@@ -105,7 +105,7 @@ interface Listed {
   readonly errors: FieldErrors;
 }
 
-function validateAlone(values: readonly string[], { at, what, errors }: Listed): void {
+function validateWildcardAlone(values: readonly string[], { at, what, errors }: Listed): void {
   if (values.length > 1 && values.includes("*"))
     errors.invalid(at, values, `if '*' is present, must not specify other ${what}`);
 }
@@ -119,17 +119,17 @@ function validateResourceRule(
   validateVerbs(verbs, `${at}.verbs`, errors);
   if (apiGroups.length === 0)
     errors.required(`${at}.apiGroups`, "resource rules must supply at least one api group");
-  validateAlone(apiGroups, { at: `${at}.apiGroups`, what: "api groups", errors });
+  validateWildcardAlone(apiGroups, { at: `${at}.apiGroups`, what: "api groups", errors });
   if (resources.length === 0)
     errors.required(`${at}.resources`, "resource rules must supply at least one resource");
-  validateAlone(resources, { at: `${at}.resources`, what: "resources", errors });
+  validateWildcardAlone(resources, { at: `${at}.resources`, what: "resources", errors });
   const field = `${at}.namespaces`;
   if (namespaces.length === 0 && !rule.clusterScope) {
     const why = "resource rules that are not cluster scoped must supply at least one namespace";
     errors.required(field, why);
   }
   if (namespaces.includes("*"))
-    return validateAlone(namespaces, { at: field, what: "namespaces", errors });
+    return validateWildcardAlone(namespaces, { at: field, what: "namespaces", errors });
   for (const [i, namespace] of namespaces.entries()) {
     const error = dnsLabelError(namespace);
     const why = `each member of this list must be '*' or a DNS-1123 label; ${error}`;
@@ -146,7 +146,7 @@ function validateNonResourceRule(
   const field = `${at}.nonResourceURLs`;
   if (urls.length === 0) errors.required(field, "nonResourceURLs must contain at least one value");
   if (urls.includes("*"))
-    return validateAlone(urls, { at: field, what: "non-resource URLs", errors });
+    return validateWildcardAlone(urls, { at: field, what: "non-resource URLs", errors });
   for (const [i, url] of urls.entries()) {
     const error = urlError(url);
     if (error !== undefined) errors.invalid(`${field}[${i}]`, url, error);

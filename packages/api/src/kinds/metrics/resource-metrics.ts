@@ -29,16 +29,16 @@ export interface PodMetrics extends Measured {
 }
 
 export const NODE_METRICS: KindDefinition<NodeMetrics> = {
-  ...measured<NodeMetrics>("nodes", "NodeMetrics"),
+  ...metricsKind<NodeMetrics>("nodes", "NodeMetrics"),
   namespaced: false,
 };
 
 export const POD_METRICS: KindDefinition<PodMetrics> = {
-  ...measured<PodMetrics>("pods", "PodMetrics"),
+  ...metricsKind<PodMetrics>("pods", "PodMetrics"),
   namespaced: true,
 };
 
-function measured<T extends Measured>(
+function metricsKind<T extends Measured>(
   resource: string,
   kind: string,
 ): Omit<KindDefinition<T>, "namespaced"> {

@@ -24,13 +24,13 @@ export const FIRST_BETA_SLICE: Form<ResourceSlice> = {
 };
 
 export const FIRST_BETA_CLAIM: Form<ResourceClaim> = {
-  toStored: (claim) => ({ ...claim, spec: withRequests(claim.spec, exactly) }),
-  fromStored: (claim) => ({ ...claim, spec: withRequests(claim.spec, beside) }),
+  toStored: (claim) => ({ ...claim, spec: withRequests(claim.spec, toV1Request) }),
+  fromStored: (claim) => ({ ...claim, spec: withRequests(claim.spec, toV1beta1Request) }),
 };
 
 export const FIRST_BETA_TEMPLATE: Form<ResourceClaimTemplate> = {
-  toStored: (template) => withTemplate(template, exactly),
-  fromStored: (template) => withTemplate(template, beside),
+  toStored: (template) => withTemplate(template, toV1Request),
+  fromStored: (template) => withTemplate(template, toV1beta1Request),
 };
 
 function withDevices<From>(
@@ -67,7 +67,7 @@ function withTemplate<From>(
   };
 }
 
-function exactly({ name, firstAvailable, ...wanted }: OldRequest): DeviceRequest {
+function toV1Request({ name, firstAvailable, ...wanted }: OldRequest): DeviceRequest {
   const isExact = Object.values(wanted).some((value) => value !== undefined);
   return {
     name,
@@ -77,6 +77,6 @@ function exactly({ name, firstAvailable, ...wanted }: OldRequest): DeviceRequest
   };
 }
 
-function beside({ exactly: wanted, ...request }: DeviceRequest): OldRequest {
+function toV1beta1Request({ exactly: wanted, ...request }: DeviceRequest): OldRequest {
   return { ...request, ...wanted };
 }

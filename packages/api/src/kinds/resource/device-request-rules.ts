@@ -41,14 +41,14 @@ export function completeClaimSpec(spec: ResourceClaimSpec): ResourceClaimSpec {
     const { exactly, firstAvailable } = request;
     return {
       ...request,
-      ...(exactly ? { exactly: counted(exactly) } : {}),
-      ...(firstAvailable ? { firstAvailable: firstAvailable.map(counted) } : {}),
+      ...(exactly ? { exactly: withDefaultCount(exactly) } : {}),
+      ...(firstAvailable ? { firstAvailable: firstAvailable.map(withDefaultCount) } : {}),
     };
   });
   return { ...spec, devices: { ...devices, requests } };
 }
 
-function counted<T extends DeviceSubRequest | ExactDeviceRequest>(request: T): T {
+function withDefaultCount<T extends DeviceSubRequest | ExactDeviceRequest>(request: T): T {
   const { allocationMode = "ExactCount", count } = request;
   return allocationMode === "ExactCount" && !count
     ? { ...request, allocationMode, count: 1 }

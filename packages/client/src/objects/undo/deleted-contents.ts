@@ -57,7 +57,7 @@ export async function deletedContents(
   const wanted = found.filter((one) => !isMadeByController(one, found));
   const ended = wanted.filter(hasEnded);
   return {
-    objects: inOrder(wanted.filter((one) => !ended.includes(one))),
+    objects: sortForCreation(wanted.filter((one) => !ended.includes(one))),
     notes: [
       ...notes,
       ...ended.map(({ resource, object: { metadata } }) => {
@@ -125,7 +125,7 @@ const FIRST = [
 /** Limits come last, so that they do not affect the restore. */
 const LAST = ["limitranges", "resourcequotas"];
 
-function inOrder(objects: readonly FormerObject[]): readonly FormerObject[] {
+function sortForCreation(objects: readonly FormerObject[]): readonly FormerObject[] {
   const rank = ({ resource }: FormerObject): number => {
     const name = qualifiedResource(resource);
     if (LAST.includes(name)) return FIRST.length + 1;

@@ -36,10 +36,12 @@ export async function undoContents(
 ): Promise<ContentsUndoing> {
   const { contentsAt, object } = undoing;
   const resources = contentsAt === undefined ? [] : kindsWithin(session, undoing);
-  if (contentsAt === undefined || resources.length === 0) return { objects: none(), notes: [] };
+  if (contentsAt === undefined || resources.length === 0)
+    return { objects: emptyGenerator(), notes: [] };
   const isNamespace = qualifiedResource(undoing.resource) === "namespaces";
   if (!isNamespace) {
-    if (dryRun) return { objects: none(), notes: ["its objects are created again after it"] };
+    if (dryRun)
+      return { objects: emptyGenerator(), notes: ["its objects are created again after it"] };
     const { signal } = new AbortController();
     const definition = { resource: undoing.resource, namespace: "", name: undoing.key.name };
     await waitUntilReady(session, definition, { timeoutMs: DEFINITION_TIMEOUT_MS, signal });
@@ -47,10 +49,10 @@ export async function undoContents(
   const past = await pastSession(session, String(contentsAt));
   const namespace = isNamespace ? object.metadata.name : undefined;
   const { objects, notes } = await deletedContents(past, resources, namespace);
-  return { objects: makeAgain(session, objects, dryRun), notes };
+  return { objects: recreateObjects(session, objects, dryRun), notes };
 }
 
-async function* none(): AsyncGenerator<never> {}
+async function* emptyGenerator(): AsyncGenerator<never> {}
 
 function kindsWithin(
   { resources }: ObjectSession,
@@ -71,7 +73,7 @@ function kindsWithin(
   return [{ ...path, ...names, namespaced, verbs: [], subresources: [] }];
 }
 
-async function* makeAgain(
+async function* recreateObjects(
   session: ObjectSession,
   objects: readonly FormerObject[],
   dryRun: boolean,

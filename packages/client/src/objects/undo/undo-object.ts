@@ -60,8 +60,8 @@ export async function planUndo(
   if (now?.metadata.deletionTimestamp !== undefined) {
     throw new ObjectError(`${key.name} is being deleted: undo it when the deletion is complete`);
   }
-  const { former, undone, revision } = await chosen(session, target, options);
-  if (!former) throw nothingBefore(target, { isThere: now !== undefined, isLast: !!undone });
+  const { former, undone, revision } = await chooseState(session, target, options);
+  if (!former) throw noEarlierStateError(target, { isThere: now !== undefined, isLast: !!undone });
   const present = new CurrentObjects(session);
   if (!now) {
     const remade = await restoreObject(resource, former, present);
@@ -84,7 +84,7 @@ const HAS_CONTENTS: ReadonlySet<string> = new Set([
  * The error if the object did not exist before. Undoing would delete it with everything that it
  * owns, so the user must request that explicitly.
  */
-function nothingBefore(
+function noEarlierStateError(
   { resource, key }: Pick<Undoing, "resource" | "key">,
   { isThere, isLast }: { readonly isThere: boolean; readonly isLast: boolean },
 ): ObjectError {
@@ -122,7 +122,7 @@ interface Chosen {
   readonly undone?: ToldChange | undefined;
 }
 
-async function chosen(
+async function chooseState(
   session: ObjectSession,
   { resource, key }: Pick<Undoing, "resource" | "key">,
   { to, at }: UndoOptions,

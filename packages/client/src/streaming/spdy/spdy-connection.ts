@@ -44,12 +44,12 @@ export class SpdyConnection {
   readonly #headerReader = new HeaderReader();
   readonly #headerWriter = new HeaderWriter();
   readonly #streams = new Map<number, SpdyStream>();
-  readonly #full = new Set<SpdyStream>();
+  readonly #fullStreams = new Set<SpdyStream>();
   readonly #waiting: (() => void)[] = [];
   #nextId: number;
-  #lastTheirs = 0;
+  #lastPeerStreamId = 0;
   #nextPing: number;
-  #isGoing = false;
+  #isClosing = false;
 
   constructor(carrier: Duplex, options: SpdyOptions) {
     this.#carrier = carrier;
@@ -61,7 +61,7 @@ export class SpdyConnection {
     carrier.on("error", () => carrier.destroy()); // The other side has disconnected: `close` follows.
     carrier.once("end", () => carrier.end());
     carrier.once("close", () => {
-      this.#isGoing = true;
+      this.#isClosing = true;
       for (const stream of this.#streams.values()) stream.cut();
       this.#wakeWriters();
     });
@@ -76,16 +76,16 @@ export class SpdyConnection {
 
   /** Tests the connection. If it is broken, the write closes it. */
   ping(): void {
-    if (this.#isGoing) return;
+    if (this.#isClosing) return;
     this.#carrier.write(pingFrame(this.#nextPing));
     this.#nextPing = (this.#nextPing + 2) % 0x7fff_ffff;
   }
 
   /** Sends the remaining data, and closes the connection. */
   close(): void {
-    if (this.#isGoing) return;
-    this.#isGoing = true;
-    this.#carrier.end(goawayFrame(this.#lastTheirs));
+    if (this.#isClosing) return;
+    this.#isClosing = true;
+    this.#carrier.end(goawayFrame(this.#lastPeerStreamId));
     this.#carrier.resume(); // Reads the rest, so that the end is noticed even without a reader.
   }
 
@@ -120,11 +120,11 @@ export class SpdyConnection {
   }
 
   #accept(id: number, headers: Headers, isLast: boolean): void {
-    const isTheirs = id % 2 !== this.#nextId % 2 && id > this.#lastTheirs;
+    const isTheirs = id % 2 !== this.#nextId % 2 && id > this.#lastPeerStreamId;
     if (!isTheirs) return void this.#carrier.write(resetFrame(id, "protocolError"));
-    this.#lastTheirs = id;
+    this.#lastPeerStreamId = id;
     const { onStream, accepts = () => true } = this.#options;
-    const hasRoom = !this.#isGoing && this.#streams.size < STREAMS_MAX;
+    const hasRoom = !this.#isClosing && this.#streams.size < STREAMS_MAX;
     if (!onStream || !hasRoom || !accepts(headers)) {
       return void this.#carrier.write(resetFrame(id, "refused"));
     }
@@ -142,7 +142,7 @@ export class SpdyConnection {
       this.#options.onActivity?.();
       stream.beforeEmptyEnd = undefined;
       if (!stream.push(bytes) && !isLast) {
-        this.#full.add(stream);
+        this.#fullStreams.add(stream);
         this.#carrier.pause();
       }
     }
@@ -158,7 +158,7 @@ export class SpdyConnection {
       },
       want: () => this.#onDrained(stream),
       gone: (isWhole) => {
-        if (!isWhole && !this.#isGoing) this.#carrier.write(resetFrame(id, "cancelled"));
+        if (!isWhole && !this.#isClosing) this.#carrier.write(resetFrame(id, "cancelled"));
         this.#streams.delete(id);
         this.#onDrained(stream);
       },
@@ -180,7 +180,7 @@ export class SpdyConnection {
   }
 
   #onDrained(stream: SpdyStream): void {
-    if (this.#full.delete(stream) && this.#full.size === 0) this.#carrier.resume();
+    if (this.#fullStreams.delete(stream) && this.#fullStreams.size === 0) this.#carrier.resume();
   }
 
   #wakeWriters(): void {

@@ -67,7 +67,7 @@ export class DisruptionBudgets {
     if (Object.keys(matchLabels).length + matchExpressions.length === 0) return;
     const budget = { object, selects: selectorMatcher(selector), healthy: 0 };
     this.#budgets.set(key, budget);
-    for (const one of this.#classes.values()) if (covers(budget, one)) join(budget, one);
+    for (const one of this.#classes.values()) if (covers(budget, one)) addToBudget(budget, one);
   }
 
   delete(object: PodDisruptionBudget): void {
@@ -86,9 +86,9 @@ export class DisruptionBudgets {
     const key = isHealthy ? JSON.stringify([namespace, labels]) : undefined;
     const before = this.#healthy.get(name);
     if (key === before) return;
-    if (before !== undefined) this.#leave(name, before);
+    if (before !== undefined) this.#removeHealthyPod(name, before);
     if (key === undefined) return;
-    const found = this.#classes.get(key) ?? this.#begin(key, { namespace, labels });
+    const found = this.#classes.get(key) ?? this.#createClass(key, { namespace, labels });
     this.#healthy.set(name, key);
     found.count++;
     for (const budget of found.budgets) budget.healthy++;
@@ -98,14 +98,14 @@ export class DisruptionBudgets {
     const name = keyText(keyOf(pod));
     this.#evicted.delete(name);
     const key = this.#healthy.get(name);
-    if (key !== undefined) this.#leave(name, key);
+    if (key !== undefined) this.#removeHealthyPod(name, key);
   }
 
   /** Counts the pod as evicted. */
   sendAway(pod: Pod): void {
     const name = keyText(keyOf(pod));
     const key = this.#healthy.get(name);
-    if (key !== undefined) this.#leave(name, key);
+    if (key !== undefined) this.#removeHealthyPod(name, key);
     this.#evicted.add(name);
   }
 
@@ -158,14 +158,15 @@ export class DisruptionBudgets {
     return Math.max(0, disruptionsAllowed - Math.max(0, currentHealthy - now));
   }
 
-  #begin(key: string, identity: Pick<PodClass, "labels" | "namespace">): PodClass {
+  #createClass(key: string, identity: Pick<PodClass, "labels" | "namespace">): PodClass {
     const fresh = { ...identity, budgets: new Set<Budget>(), count: 0 };
     this.#classes.set(key, fresh);
-    for (const budget of this.#budgets.values()) if (covers(budget, fresh)) join(budget, fresh);
+    for (const budget of this.#budgets.values())
+      if (covers(budget, fresh)) addToBudget(budget, fresh);
     return fresh;
   }
 
-  #leave(name: string, key: string): void {
+  #removeHealthyPod(name: string, key: string): void {
     this.#healthy.delete(name);
     const found = this.#classes.get(key);
     if (!found) return;
@@ -182,7 +183,7 @@ function covers(
   return object.metadata.namespace === namespace && selects(labels);
 }
 
-function join(budget: Budget, pods: PodClass): void {
+function addToBudget(budget: Budget, pods: PodClass): void {
   pods.budgets.add(budget);
   budget.healthy += pods.count;
 }

@@ -119,7 +119,7 @@ export function allocateDevices(
     const mine = chosen.flat().filter((one) => one.claim === claim);
     const all = [...mine, ...picked.map((device) => ({ claim, wish, device }))];
     const constraints = claims[claim]?.spec.devices?.constraints ?? [];
-    return all.length <= MAX_DEVICES && constraints.every((one) => isKept(one, all));
+    return all.length <= MAX_DEVICES && constraints.every((one) => satisfiesConstraint(one, all));
   };
   const close = (at: Step): boolean => {
     const { index, claim, wish, picked } = at;
@@ -157,7 +157,7 @@ class PoolError extends Error {}
  * must all have the attribute, either with the same value (matchAttribute) or with different values
  * (distinctAttribute).
  */
-function isKept(
+function satisfiesConstraint(
   { requests = [], matchAttribute, distinctAttribute }: DeviceConstraint,
   chosen: readonly Chosen[],
 ): boolean {

@@ -67,11 +67,12 @@ export function answers({ driver, device }: OfferedDevice, wish: Wish): boolean 
   const closing = (device.taints ?? []).filter(({ effect }) => CLOSING.includes(effect));
   const isOpen = closing.every((taint) => wish.tolerations.some((one) => matchesTaint(one, taint)));
   return (
-    isOpen && wish.deviceSelectors.every((condition) => holds(condition, { driver, device, wish }))
+    isOpen &&
+    wish.deviceSelectors.every((condition) => matchesCondition(condition, { driver, device, wish }))
   );
 }
 
-function holds(
+function matchesCondition(
   condition: string,
   { driver, device, wish }: Pick<OfferedDevice, "driver" | "device"> & { readonly wish: Wish },
 ): boolean {

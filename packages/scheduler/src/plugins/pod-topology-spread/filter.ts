@@ -51,7 +51,7 @@ export function spreadFilter(pod: PodInfo, cluster: ClusterView): NodeFilter | u
   return (node, change) => {
     for (const spread of spreads) {
       const more = change ? difference(pod, spread, { node, change, constraints }) : 0;
-      const refusal = judge(spread, node, more);
+      const refusal = checkSkew(spread, node, more);
       if (refusal) return refusal;
     }
     return undefined;
@@ -75,7 +75,7 @@ export function maySpread(
   );
 }
 
-function judge(
+function checkSkew(
   { constraint, own, counts, domainCount, least }: Spread,
   { node }: CandidateNode,
   more: number,
