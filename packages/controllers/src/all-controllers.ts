@@ -146,10 +146,10 @@ export function firstControllers(
 }
 
 /**
- * Controllers that a cluster can do without while its first pods start. The garbage collector watches
- * every resource, and no first pod needs a signed certificate. `resources`: those that the API server
- * serves. An informer of any other resource would never sync, for example if its API group is disabled
- * (--runtime-config).
+ * Controllers that start after a cluster's first pods. For example, the garbage collector watches
+ * every resource, and no first pod needs a signed certificate. `resources` lists what the API
+ * server serves. An informer for any other resource would never sync, for example if
+ * --runtime-config disables its group.
  */
 export function laterControllers(
   settings: ControllerSettings,

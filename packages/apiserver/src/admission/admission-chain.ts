@@ -25,8 +25,8 @@ export class AdmissionChain {
   readonly #podSecurity: AdmissionPlugin | undefined;
 
   /**
-   * `plugins` are in running order. The checks against escalation of rights are always added.
-   * `names` are all enabled plug-ins, including those that are implemented elsewhere.
+   * `plugins` are in running order. The privilege escalation checks are always added. `names` lists
+   * all enabled plug-ins, including those that are implemented elsewhere.
    */
   constructor(
     plugins: readonly AdmissionPlugin[],

@@ -27,16 +27,15 @@ export interface AdmissionRequest {
   /** User and subresource of the request, and whether it is a dry run. */
   readonly context: WriteContext;
   /**
-   * The new object with its defaults, or for a deletion the current one. It has no name yet if that
-   * is generated from generateName.
+   * The new object with its defaults. For a deletion, the current object. An object with
+   * generateName has no name yet.
    */
   readonly object: KubeObject;
   /** The stored object; undefined for a new one. */
   readonly before: KubeObject | undefined;
   /**
-   * Set if `object` is the body of a request to a subresource such as `Binding` or `Eviction`,
-   * which is not stored. `key` then names the object that the request is for. Resulting changes are
-   * separate writes.
+   * Set if `object` is a request body that is not stored, such as a `Binding` or an `Eviction`.
+   * `key` then names the target object. Any resulting changes are separate writes.
    */
   readonly sent?: true;
   readonly key?: ObjectKey;
@@ -84,13 +83,13 @@ export interface Recalled<T extends KubeObject> extends StorageCondition {
 
 /** Access to other objects, and random numbers for generated names. */
 export interface AdmissionReader {
-  /** Called between the steps of a long check. Default: checks do not take turns. */
+  /** Lets other requests run between the steps of a long check. Default: checks never pause. */
   readonly pause?: Pause;
   readonly random: Random;
   readonly clock: Clock;
   readonly schema: Schema;
   readonly catalogue: ResourceCatalogue;
-  /** Decides about rights, for plug-ins that check them. */
+  /** Checks permissions, for the plug-ins that need it. */
   readonly authorizer: Authorizer;
   /** Reads an object from the store; undefined if it does not exist. */
   read<T extends KubeObject>(resource: Resource<T>, key: ObjectKey): Promise<T | undefined>;

@@ -7,8 +7,8 @@ import type { Container, Pod, ServiceAccount, Volume } from "@sagong/api/gen/cor
 
 const PREFIX = "kube-api-access-";
 /**
- * Lifetime of the token: an hour and seven seconds. By this unusual value the server recognizes
- * that the user did not choose the lifetime (KEP-1205).
+ * Lifetime of the token: an hour and seven seconds. This unusual value tells the server that the
+ * user did not choose the lifetime (KEP-1205).
  */
 const TOKEN_SECONDS = 3_607;
 

@@ -1,7 +1,6 @@
 /**
- * CertificateApproval, CertificateSigning and ClusterTrustBundleAttest: decisions about
- * certificates of a signer require a right for that signer, in addition to the right to write.
- * Change nothing.
+ * CertificateApproval, CertificateSigning and ClusterTrustBundleAttest: a user needs permission for
+ * the signer, in addition to permission to write. These plug-ins change nothing.
  */
 import type { KubeObject } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";

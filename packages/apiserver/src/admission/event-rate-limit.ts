@@ -12,7 +12,7 @@ interface Limit {
   readonly cacheSize?: number;
 }
 
-/** The key whose events are counted together, by type of limit. */
+/** Functions that return the rate limit key of an event, by type of limit. */
 const KEYS = {
   Server: () => "",
   Namespace: ({ object }: AdmissionRequest) => object.metadata.namespace ?? "",
@@ -41,7 +41,7 @@ class Limiter {
     const key = KEYS[type](request);
     const known = this.#buckets.get(key) ?? { tokens: burst, atMs: nowMs };
     const tokens = Math.min(burst, known.tokens + ((nowMs - known.atMs) / 1_000) * qps);
-    // Moves the key to the end, because the first one is dropped.
+    // Moves the key to the end of the map. When the map is full, its first key is dropped.
     this.#buckets.delete(key);
     this.#buckets.set(key, { tokens: tokens < 1 ? tokens : tokens - 1, atMs: nowMs });
     const [oldest] = this.#buckets.keys();

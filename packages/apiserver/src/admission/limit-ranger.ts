@@ -37,8 +37,8 @@ function isPod({ kind }: AdmissionRequest): boolean {
 }
 
 /**
- * The limit ranges that apply to the write. Existing pods are only checked if they are resized, and
- * objects that are being deleted are not checked.
+ * The limit ranges that apply to the write. Existing pods are checked only on a resize. Terminating
+ * objects are not checked.
  */
 async function rangesFor(
   request: AdmissionRequest,

@@ -7,7 +7,7 @@ import type { Container, Pod, ServiceAccount, Volume } from "@sagong/api/gen/cor
 
 /** Annotation of service accounts that enables the limit. */
 const ENFORCED = "kubernetes.io/enforce-mountable-secrets";
-/** Values that Go's ParseBool accepts as true. */
+/** Strings that Go's ParseBool accepts as true. */
 const TRUE: ReadonlySet<string> = new Set(["1", "t", "T", "TRUE", "true", "True"]);
 
 export function limitsSecrets({ metadata }: ServiceAccount): boolean {
@@ -30,7 +30,7 @@ export function secretError({ spec }: Pod, account: ServiceAccount): string | un
   return `imagePullSecrets[${at}].name="${imagePullSecrets[at]?.name}" is not allowed because service account ${account.metadata.name} does not reference that imagePullSecret`;
 }
 
-/** Like `secretError`, for ephemeral containers that are added to a running pod. */
+/** Like `secretError`, but for ephemeral containers that are added to a running pod. */
 export function ephemeralSecretError({ spec }: Pod, account: ServiceAccount): string | undefined {
   const used = (spec?.ephemeralContainers ?? []).flatMap((one) =>
     ofContainer(`ephemeral container ${one.name}`, one),
@@ -40,7 +40,7 @@ export function ephemeralSecretError({ spec }: Pod, account: ServiceAccount): st
 
 interface UsedSecret {
   readonly name: string;
-  /** Description of the use, which precedes the name in the error. */
+  /** Describes how the secret is used. The error has this text before the secret's name. */
   readonly where: string;
 }
 

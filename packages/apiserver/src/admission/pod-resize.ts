@@ -1,6 +1,6 @@
 /**
- * PodResizeValidator and NodeDeclaredFeatureValidator: refuse a resize that the pod's node can never
- * carry out, because it is too small or its agent is too old. Change nothing.
+ * PodResizeValidator and NodeDeclaredFeatureValidator: refuse a resize if the pod's node is too
+ * small or its agent is too old. These plug-ins change nothing.
  */
 import { NODES } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";

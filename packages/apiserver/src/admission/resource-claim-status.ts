@@ -67,7 +67,7 @@ async function checkDevices({ now, before, request, reader, errors }: Change): P
   }
 }
 
-/** Either verb is enough, because admission does not see whether the request is a patch. */
+/** Either verb is enough, because admission cannot tell a patch from an update. */
 const WRITE = ["update", "patch"];
 
 interface Part {

@@ -92,7 +92,7 @@ function withoutOwners({ metadata, ...rest }: KubeObject): unknown {
 }
 
 interface AskedRight {
-  /** Empty for a new role. A right that is limited to certain names does not apply to it. */
+  /** Empty for a new role, because rules with `resourceNames` do not apply to a create. */
   readonly name: string;
   readonly request: AdmissionRequest;
   readonly reader: AdmissionReader;

@@ -16,7 +16,7 @@ export const START_ORDER: AdmissionPlugin = {
     const pod = request.object as Pod; // Type of the resource.
     const text = pod.metadata.annotations?.[WAIT_FOR];
     const { schedulingGates = [], nodeName } = pod.spec ?? {};
-    // A pod with a node, such as a static one, does not pass the scheduler.
+    // A pod that already has a node, such as a static pod, bypasses the scheduler.
     if (text === undefined || !pod.spec || nodeName) return pod;
     try {
       if (parseWaitFor(text).length === 0) return pod;

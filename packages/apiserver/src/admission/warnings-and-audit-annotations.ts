@@ -9,7 +9,7 @@ export class WriteNotes {
   #warnings: Set<string> | undefined;
   #annotations: Map<string, string> | undefined;
 
-  /** Unique warnings: a write may be attempted several times. */
+  /** The warnings without duplicates. A retried write may add the same warning again. */
   get warnings(): readonly string[] {
     return [...(this.#warnings ?? [])];
   }

@@ -10,7 +10,7 @@ export interface WriteContext {
   readonly fieldManager: string;
   /** Whether this is a server-side apply. Then the object already contains the new managed fields. */
   readonly isApply?: boolean;
-  /** Whether everything except the write itself is done. */
+  /** Whether this is a dry run: all steps run, but nothing is stored. */
   readonly dryRun: boolean;
   /** Handling of unknown fields. */
   readonly fieldValidation: FieldValidation;

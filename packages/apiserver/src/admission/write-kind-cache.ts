@@ -9,7 +9,7 @@ export interface KindOfWrite {
 }
 
 export class WriteKindCache<T> {
-  /** Weak, because definitions of custom resources may be replaced. */
+  /** A WeakMap, because definitions of custom resources may be replaced. */
   readonly #cache = new WeakMap<KindDefinition, Map<string, T>>();
   readonly #find: (write: KindOfWrite) => T;
 

@@ -1,8 +1,8 @@
 /**
- * APIs that other servers provide
- * (https://kubernetes.io/docs/concepts/extend-kubernetes/api-extension/apiserver-aggregation/).
- * Follows the APIServices, and regularly checks for each one with a service whether its server
- * answers and what it serves. Without any, there is only a watch of APIServices.
+ * Tracks the APIs that other servers provide
+ * (https://kubernetes.io/docs/concepts/extend-kubernetes/api-extension/apiserver-aggregation/). For
+ * each APIService with a service, checks regularly whether its server answers and what it serves.
+ * Without such APIServices, the only cost is one watch.
  */
 import { isApiError } from "@sagong/api";
 import type { ApiPriorities, RemoteVersion } from "@sagong/api/discovery";
@@ -118,7 +118,10 @@ export class AggregatedApis {
     return this.find(group, version);
   }
 
-  /** Calls `listener` when any of the documents below may have changed. Returns the function that removes it. */
+  /**
+   * Calls `listener` when a discovery or OpenAPI document may have changed. Returns a function that
+   * removes the listener.
+   */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -268,9 +271,9 @@ function isSameServer(a: RemoteApi, b: RemoteApi): boolean {
 }
 
 interface RemoteOpenApi {
-  /** Hash with which clients recognize an unchanged document of version 3. Undefined if there is none. */
+  /** Hash of the OpenAPI v3 document, for clients' caches. Undefined if there is none. */
   readonly hash?: string | undefined;
-  /** The server's own paths and all its definitions, from version 2. */
+  /** The server's own paths and all its definitions, from OpenAPI v2. */
   readonly paths: Readonly<Record<string, unknown>>;
   readonly definitions: Readonly<Record<string, unknown>>;
 }

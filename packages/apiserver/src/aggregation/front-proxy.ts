@@ -24,8 +24,8 @@ const CUSTOMARY = {
 } as const;
 
 /**
- * The operator's certificate if one is configured. Otherwise one is created, and renewed when this
- * is called again.
+ * Returns the configured client certificate, if any. Otherwise creates one, which later calls
+ * renew.
  */
 export function frontProxyOf(
   { requestHeader, proxyClient }: AuthenticationOptions,

@@ -20,7 +20,7 @@ export interface RemoteRequest {
   readonly headers?: OutgoingHttpHeaders;
 }
 
-/** A request whose body and response are handled as a whole. */
+/** A request whose body and response are buffered, not streamed. */
 export interface WholeRequest {
   /** Default: GET. */
   readonly method?: string;
@@ -43,7 +43,7 @@ export interface RemoteClientDependencies {
   readonly proxyClient: KeyPair;
 }
 
-/** The user of requests that do not belong to a user, as in kube-aggregator. */
+/** The user for the aggregator's own requests, as in kube-aggregator. */
 const AGGREGATOR: User = { name: "system:kube-aggregator", groups: ["system:masters"] };
 const ANSWER_LIMIT_MS = 5_000;
 /** Large servers have OpenAPI documents of several megabytes. */
@@ -110,7 +110,8 @@ function answerOf(request: ClientRequest, content: string | undefined): Promise<
         resolve({ code: response.statusCode ?? 0, headers: response.headers, body });
       }, reject);
     });
-    // With a string, Node.js would send the headers in UTF-8 too, and so encode a user's name twice.
+    // With a string body, Node.js would also send the headers as UTF-8. A user's name would then be
+    // encoded twice.
     request.end(content === undefined ? undefined : Buffer.from(content));
   });
 }

@@ -27,7 +27,7 @@ export interface AuditEvent {
 }
 
 export interface AuthenticationMetadata {
-  /** The verb of the constrained right by which the user was impersonated. */
+  /** The verb of the constrained permission that allowed the impersonation. */
   readonly impersonationConstraint: string;
 }
 

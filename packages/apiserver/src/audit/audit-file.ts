@@ -13,8 +13,7 @@ export interface AuditFileSettings {
 }
 
 /**
- * Time during which lines are collected for one write. Separate writes would add a third to the
- * cost of an event.
+ * Time to collect lines for one write. One write per line would make events a third more expensive.
  */
 const TOGETHER_MS = 10;
 /**

@@ -1,7 +1,7 @@
 /**
  * The audit log: who requested what, and with which result. Events are encoded once and sent to a
- * file, a webhook, or both. Requests never wait for them. Events that they cannot accept are lost
- * and counted.
+ * file, a webhook, or both. Requests never wait for these sinks. If a sink cannot accept an event,
+ * the event is dropped and counted.
  */
 import type { Clock, MetricsRegistry } from "@sagong/base";
 import type { AuditEvent } from "./audit-event.js";

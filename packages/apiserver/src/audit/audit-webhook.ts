@@ -23,7 +23,9 @@ export interface AuditWebhookSettings {
   readonly initialBackoffMs: number;
 }
 
-/** Limit in addition to the number of events, because they may contain objects. */
+/**
+ * Size limit of the queue. A count limit is not enough, because events may contain whole objects.
+ */
 const MAX_BUFFER_CHARACTERS = 64 * 1024 * 1024;
 const MAX_BATCH_CHARACTERS = 10 * 1024 * 1024;
 /** The same backoff as client-go's for webhooks. */
@@ -79,7 +81,7 @@ export class AuditWebhook implements AuditSink {
     });
   }
 
-  /** Sends batches until less than one is left. */
+  /** Sends batches until less than a full batch is left. */
   async #sendAll(): Promise<void> {
     do {
       const batch = this.#take();

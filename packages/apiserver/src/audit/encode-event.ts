@@ -17,9 +17,9 @@ type Sender = Pick<
   "impersonatedUser" | "authenticationMetadata" | "sourceIPs" | "userAgent"
 >;
 
-/** The last text about the client, by user. The same user object is used for many requests. */
+/** Cache of the last encoded client fields, by user. Many requests share one user object. */
 const senderTexts = new WeakMap<User, { readonly sender: Sender; readonly text: string }>();
-/** Texts of annotations. All requests that the same rule allows have the same reason. */
+/** Cache of encoded annotations. All requests that one rule allows have the same reason. */
 const noteTexts = new Map<string, string>();
 const MAX_NOTE_TEXTS = 1_000;
 

@@ -17,8 +17,8 @@ export interface AuditStart {
   };
   readonly auditId: string;
   /**
-   * Whether the request lasts as long as its client wants. Then the start of the response is
-   * recorded immediately.
+   * Whether the request is long-running, such as a watch. The start of its response is then
+   * recorded at once.
    */
   readonly isLong: boolean;
 }
@@ -31,7 +31,10 @@ export interface AuditListener {
 
 type Tree = Readonly<Record<string, unknown>>;
 
-/** Created for every request, so its memory allocations are a large part of an event's cost. */
+/**
+ * Audit data of one request. Every request creates one, so its allocations are a large part of an
+ * event's cost.
+ */
 export class RequestAudit implements DecisionListener {
   readonly #start: AuditStart;
   readonly #decision: AuditDecision;
@@ -62,7 +65,10 @@ export class RequestAudit implements DecisionListener {
     this.#emitStage("RequestReceived");
   }
 
-  /** `constraint` is the verb that allowed it, if that was not `impersonate`. */
+  /**
+   * Records the impersonated user. `constraint` is the verb that allowed the impersonation, unless
+   * that verb was `impersonate`.
+   */
   actsFor(user: User, constraint?: string): void {
     this.#impersonated = user;
     if (constraint !== undefined) this.#constraint = { impersonationConstraint: constraint };

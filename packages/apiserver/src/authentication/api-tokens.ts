@@ -1,4 +1,4 @@
-/** Tokens without an audience. They are valid for the API itself, whichever of its names is requested. */
+/** Tokens without an audience. They are valid for any audience of the API itself. */
 import type { User } from "@sagong/api";
 import type { TokenUser } from "@sagong/api/kinds";
 import type { TokenAuthenticator } from "./authenticator.js";

@@ -24,7 +24,7 @@ type Headers = Readonly<Record<string, string | undefined>>;
 
 export interface Impersonation {
   readonly user: User;
-  /** The verb that allowed it, for the audit log. Undefined for legacy rights. */
+  /** The verb that allowed the impersonation, for the audit log. Undefined for legacy rights. */
   readonly constraint?: string | undefined;
 }
 
@@ -137,7 +137,10 @@ const NEVER: Authorizer = {
   decide: () => ({ verdict: "deny", reason: "not allowed with rights for certain requests" }),
 };
 
-/** Values that no constrained right allows: the admins' group, empty ones, and invalid keys. */
+/**
+ * Finds values that constrained impersonation never allows: the admin group, empty values and
+ * invalid keys.
+ */
 function findForbiddenValues({ groups, extra }: Other, verb: string): readonly AccessAttributes[] {
   const common = { verb, group: IDENTITY_GROUP };
   return [

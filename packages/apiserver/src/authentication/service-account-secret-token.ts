@@ -1,8 +1,8 @@
 /**
  * Service account tokens in secrets of type `kubernetes.io/service-account-token`. They never
  * expire, and are valid as long as their secret contains them (k8s.io/kubernetes
- * pkg/serviceaccount/legacy.go). A label of the secret has the day of their last use. Kubernetes'
- * controller manager marks tokens as invalid that nobody has used for a year, and later deletes them.
+ * pkg/serviceaccount/legacy.go). A label on the secret records the day of the last use. Kubernetes'
+ * controller manager invalidates tokens that were unused for a year, and later deletes them.
  */
 import { ifFound, keyOf, SECRETS, SERVICE_ACCOUNTS, type User } from "@sagong/api";
 import { accountUser } from "@sagong/api/access";

@@ -1,8 +1,7 @@
 /**
- * Service account tokens. They are issued through `serviceaccounts/token`, and are valid for their
- * audience until they expire, as long as the account and the object that they are bound to exist
- * (k8s.io/kubernetes pkg/registry/core/serviceaccount, pkg/serviceaccount). Also handles tokens in
- * secrets.
+ * Service account tokens, issued through `serviceaccounts/token`. A token is valid for its audience
+ * until it expires, or until its account or its bound object is gone (k8s.io/kubernetes
+ * pkg/registry/core/serviceaccount, pkg/serviceaccount). Also handles tokens in secrets.
  */
 import type { KeyObject } from "node:crypto";
 import {
@@ -46,9 +45,8 @@ const DEFAULT_SECONDS = 3_600;
 const MIN_SECONDS = 600;
 const MAX_SECONDS = 2 ** 32;
 /**
- * Lifetime that admission requests for pods without their own setting. Older programs may read
- * their token only once, so such a token actually lasts a year, as long as its pod exists
- * (KEP-1205).
+ * Token lifetime that admission requests for pods by default. Older programs may read their token
+ * only once. Such a token therefore lasts a year, as long as its pod exists (KEP-1205).
  */
 const EXTENDED_SECONDS = 3_607;
 const EXTENSION_SECONDS = 31_536_000;
@@ -73,7 +71,7 @@ export interface ServiceAccountSettings {
   readonly keys: readonly KeyObject[];
   /** Maximum lifetime of tokens. Undefined: no limit. */
   readonly maxSeconds: number | undefined;
-  /** Whether tokens that admission requests last a year (`EXTENSION_SECONDS`). */
+  /** Whether the default tokens of pods are extended to a year (`EXTENSION_SECONDS`). */
   readonly extendsTokens: boolean;
   /** Whether a token from a secret is only valid as long as the secret contains it. */
   readonly looksUp: boolean;
@@ -230,7 +228,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
   }
 }
 
-/** Tolerance for differences between the clocks of machines. */
+/** Allowed clock skew between machines. */
 const LEEWAY_SECONDS = 60;
 
 function checkTimes({ exp, nbf, iat }: TokenClaims, now: number): void {

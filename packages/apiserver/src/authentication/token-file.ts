@@ -11,7 +11,7 @@ import type { ApiTokens } from "./api-tokens.js";
 const CSV_FIELD = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r?\n|$)/y;
 
 export class TokenFile implements ApiTokens {
-  /** Users by the token's hash, so that the duration of a lookup does not reveal how much of a token is correct. */
+  /** Users by token hash. Hashing prevents timing attacks on the lookup. */
   readonly #users: ReadonlyMap<string, User>;
 
   private constructor(users: ReadonlyMap<string, User>) {

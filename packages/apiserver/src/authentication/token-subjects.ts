@@ -17,8 +17,8 @@ import type { NamedUid, TokenClaims } from "@sagong/client/pki";
 import { AuthenticationError } from "./authenticator.js";
 
 /**
- * Time after the planned deletion of an object during which its tokens remain valid, so that a pod
- * can finish its work.
+ * Time for which tokens stay valid after their object's deletion timestamp. A pod can then finish
+ * its work.
  */
 const LEEWAY_MS = 60_000;
 

@@ -26,7 +26,7 @@ export interface WebhookAuthorizerDependencies {
   readonly conditions: RequestConditions | undefined;
 }
 
-/** Maximum length of a cached question, because clients choose names and paths. */
+/** Longer requests are not cached, because clients choose the names and paths in them. */
 const MAX_KEPT_CHARACTERS = 10_000;
 const UNDECIDED: Decision = { verdict: "none", reason: "" };
 

@@ -52,7 +52,7 @@ export class CustomResources {
   readonly #dependencies: CustomResourcesDependencies;
   readonly #definitions: Informer<CustomResourceDefinition>;
   readonly #served: ServedDefinitions;
-  /** Processes one definition at a time, so that the first one gets a name. */
+  /** Processes one definition at a time. If two want the same name, the first one gets it. */
   readonly #queue: WorkQueue;
 
   constructor(dependencies: CustomResourcesDependencies) {

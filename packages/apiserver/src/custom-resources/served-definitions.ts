@@ -26,7 +26,7 @@ export interface ServedDefinitionsDependencies extends ConversionWebhookDependen
 }
 
 interface Served {
-  /** The latest version of the definition. It may be in deletion. */
+  /** The latest version of the definition, which may be terminating. */
   definition: CustomResourceDefinition;
   readonly kinds: readonly KindDefinition<WithParts>[];
   /** The storage version of the kind, which is not necessarily served. */

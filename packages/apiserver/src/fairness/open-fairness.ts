@@ -30,7 +30,8 @@ export function openFairness(
   },
 ): OpenedFairness {
   const lists = new CachedLists((kind) => registry.cacheOf(kind));
-  // The stored objects are only used when all defaults exist. An incomplete set would give wrong results.
+  // The stored objects are used only after all defaults exist. An incomplete set would give wrong
+  // results.
   let isWhole = false;
   const stored = (kind: KindDefinition): readonly KubeObject[] => {
     const found = isWhole ? lists.of(kind) : NONE;

@@ -21,7 +21,7 @@ export interface Waiting {
 interface Queue {
   readonly requests: Waiting[];
   /**
-   * Number of seats that this queue has received. When it starts to wait, it begins with the value
+   * Number of seats that this queue has received. A queue that starts waiting begins at the count
    * of the other queues.
    */
   given: number;

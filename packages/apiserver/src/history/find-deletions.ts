@@ -1,6 +1,7 @@
 /**
- * Finds deleted objects that do not exist now. Reads the record twice: first which objects are gone,
- * then only the changes of the latest of them, because the record of a day may be large.
+ * Finds objects that were deleted and not created again. A day of history may be large, so it is
+ * read in two passes. The first finds the deleted objects. The second reads only the changes of the
+ * most recent ones.
  */
 import type { KubeObject } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
@@ -16,7 +17,7 @@ import { rangeInPages, type RecordReader } from "./record-reader.js";
 
 export interface Deletion {
   readonly key: string;
-  /** Revision of the request. Controllers may have removed the object later. */
+  /** Revision of the delete request. Controllers may have removed the object later. */
   readonly version: number;
   readonly ms: number | undefined;
   /** User who requested the deletion. */
@@ -27,7 +28,7 @@ export interface DeletionQuery {
   readonly prefix: string;
   /** Maximum number of deletions. */
   readonly limit: number;
-  /** Earlier deletions are left out. Default: none is. */
+  /** Earlier deletions are omitted. Default: no lower limit. */
   readonly since?: number;
   /** Selects objects by their last state. Default: all. */
   readonly matches?: ((object: KubeObject) => boolean) | undefined;
@@ -47,10 +48,13 @@ interface FindDependencies extends PastDependencies {
 }
 
 const KEYS_AT_ONCE = 1_000;
-/** Each object needs a watch of the store. A request without `limit` opens all of its watches at once. */
+/**
+ * Maximum number of concurrent store watches, one per object. A request without `limit` would
+ * otherwise open all of them at once.
+ */
 const WATCHES_AT_ONCE = 100;
 
-/** Latest first, and by key within one revision. */
+/** Finds the deletions, latest first. Deletions of one revision are sorted by key. */
 export async function findDeletions(
   { prefix, limit, since = 0, matches }: DeletionQuery,
   record: HistoryRecord,
@@ -93,7 +97,7 @@ export async function findDeletions(
   return latest.length === 0 ? [] : describe(new Map(latest), record, { ...dependencies, prefix });
 }
 
-/** `ends`: the last revision of each object. */
+/** Builds a `Deletion` for each key in `ends`, which has the last revision of each object. */
 async function describe(
   ends: ReadonlyMap<string, number>,
   { reader, parts, recorded }: HistoryRecord,
@@ -105,7 +109,7 @@ async function describe(
     const own = (await reader.changesIn(part, prefix)).filter(({ key }) => ends.has(key));
     for (const change of own) changes.get(change.key)?.push(change);
   }
-  /** Drops the changes before the request. Each contains a whole object. */
+  /** Drops the changes before the delete request, because each contains a whole object. */
   const keep = (some: readonly RecordedChange[]): RecordedChange[] => {
     const from = requestOf(onePerRevision(some), decode) ?? 0;
     return some.filter(({ version }) => version >= from);
@@ -126,8 +130,8 @@ async function describe(
 }
 
 /**
- * Revision of the request: a deletion starts with it, and controllers remove the finalizers of the
- * object afterwards.
+ * Finds the revision of the delete request. Later changes, such as the removal of finalizers,
+ * belong to the same deletion.
  */
 function requestOf(
   changes: readonly RecordedChange[],

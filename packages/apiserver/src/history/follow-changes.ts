@@ -1,4 +1,7 @@
-/** Reads the changes that the store still has: a watch that ends at the present. */
+/**
+ * Reads the changes that the store has not compacted, with a watch that stops at the current
+ * revision.
+ */
 import { ApiError } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { CompactedError, EventType } from "@sagong/kv/client";
@@ -13,7 +16,7 @@ const LATE_EVENTS_MS = 250;
 
 export type FollowedKeys =
   | { readonly key: string }
-  /** Only the deletions below a prefix: there may be many other changes. */
+  /** Watches only deletions below a prefix, because there may be many other changes. */
   | { readonly deletedBelow: string };
 
 export interface RevisionRange {

@@ -1,6 +1,6 @@
 /**
- * Keys of the recorded history in the store. They are below Kubernetes' root, which only
- * certificates of the control plane can access, in a folder that no resource uses.
+ * Store keys of the recorded history. They are below Kubernetes' root, which only control plane
+ * certificates can access. No resource uses their folder.
  */
 
 /** Folder below `/registry/`. */
@@ -27,7 +27,10 @@ const ROOT = `/registry/${HISTORY_FOLDER}`;
 
 /** Key of the record's range: first and last revision, with their times. */
 export const STATE_KEY: string = `${ROOT}/state`;
-/** Written at the beginning of a turn. When a watch reports it, it has reported all earlier changes. */
+/**
+ * Key that the recorder writes at the start of each run. Once a watch reports this write, it has
+ * reported all earlier changes.
+ */
 export const TURN_KEY: string = `${ROOT}/turn`;
 export const CHANGES_PREFIX: string = `${ROOT}/changes/`;
 export const NOTES_PREFIX: string = `${ROOT}/notes/`;

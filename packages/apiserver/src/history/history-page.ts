@@ -33,7 +33,7 @@ export function pageOf(changes: readonly RecordedChange[], query: PageQuery): Pa
   return { older: changes[start - 1], steps: changes.slice(start, end), newer: changes[end] };
 }
 
-/** Drops the changes that are not needed for the page, whichever changes follow. */
+/** Drops the changes that the page cannot need, even if more changes are added later. */
 export function neededFor(changes: readonly RecordedChange[], query: PageQuery): RecordedChange[] {
   const { older, steps, newer } = pageOf(changes, query);
   return [...(older ? [older] : []), ...steps, ...(newer ? [newer] : [])];

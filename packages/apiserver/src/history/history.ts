@@ -50,12 +50,12 @@ export class History {
     if (recorder) this.#tasks.run("resume", () => recorder.resume());
   }
 
-  /** Called by the registry after each write. */
+  /** Records the author of a write. The registry calls this after each write. */
   recordAuthor(kind: KindDefinition, version: number, { user }: { readonly user: User }): void {
     this.#notes.note(version, isLeftOut(kind.storage.folder) ? undefined : user.name);
   }
 
-  /** Called by the compactor. Undefined if nothing is recorded. */
+  /** The function that archives changes before a compaction. Undefined if nothing is recorded. */
   get record(): ((restMs: number) => Promise<void>) | undefined {
     const recorder = this.#recorder;
     return recorder && ((restMs) => recorder.turn(restMs));

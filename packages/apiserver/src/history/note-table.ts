@@ -1,11 +1,11 @@
 /**
- * Authors and times of writes in little memory. A busy cluster has hundreds of thousands of them,
- * and a timeline reads them again for each object.
+ * A compact table of the authors and times of writes. A busy cluster has hundreds of thousands of
+ * these notes, and a timeline reads them again for each object.
  */
 import type { WriteNote } from "./record-codec.js";
 
 export class NoteTable {
-  /** In ascending order. */
+  /** Revisions of the notes, in ascending order. */
   readonly #versions: Float64Array;
   readonly #times: Float64Array;
   /** Indexes in `#names`. */
@@ -13,7 +13,7 @@ export class NoteTable {
   readonly #names: readonly (string | undefined)[];
 
   constructor(notes: readonly WriteNote[]) {
-    // A transaction has a note for each of its kinds. Those of leases have no user.
+    // A transaction has one note per kind. Notes for leases have no user.
     const sorted = notes.toSorted(
       (a, b) => a.version - b.version || Number(!a.user) - Number(!b.user),
     );
@@ -33,14 +33,14 @@ export class NoteTable {
     return this.#times.reduce((first, ms) => Math.min(first, ms), Infinity);
   }
 
-  /** The first note of a revision counts. A later one belongs to a write that changed nothing. */
+  /** Finds the first note of a revision. Later notes belong to writes that changed nothing. */
   find(version: number): WriteNote | undefined {
     const at = this.#firstFrom(version);
     if (this.#versions[at] !== version) return undefined;
     return { version, ms: this.#times[at] ?? 0, user: this.#names[this.#users[at] ?? 0] };
   }
 
-  /** The latest revision that was written until `ms`; 0 if there is none. */
+  /** The latest revision that was written at or before `ms`; 0 if there is none. */
   versionAt(ms: number): number {
     for (let at = this.#versions.length - 1; at >= 0; at--) {
       if ((this.#times[at] ?? 0) <= ms) return this.#versions[at] ?? 0;
@@ -54,7 +54,7 @@ export class NoteTable {
     return until.reduce((latest, ms) => Math.max(latest, ms), 0);
   }
 
-  /** Index of the first note from `version` on. */
+  /** Index of the first note at or after `version`. */
   #firstFrom(version: number): number {
     let [from, to] = [0, this.#versions.length];
     while (from < to) {

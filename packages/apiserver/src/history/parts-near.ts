@@ -1,12 +1,15 @@
 import type { PartName } from "./history-keys.js";
 
-/** A server stores its notes some seconds after the write, and at the latest in its own next turn. */
+/**
+ * Number of later recorder runs that may hold a write's note. A server stores its notes a few
+ * seconds after the write, and at the latest in its own next run.
+ */
 const LATER_TURNS = 2;
 
 /**
- * The parts that may have the notes of the changes in `own`, the likeliest first. A turn takes the
- * notes that are in the store at that moment, whichever changes they belong to. All parts of one turn
- * have the same time. `own` is undefined for changes that are not recorded yet.
+ * The parts that may contain the notes for the changes in `own`, most likely first. A recorder run
+ * takes all notes that are in the store, even those for other changes. All parts of one run have
+ * the same time. `own` is undefined for changes that are not recorded yet.
  */
 export function partsNear(
   parts: readonly PartName[],

@@ -28,9 +28,9 @@ export interface PastDependencies {
   readonly notes: Pick<WriteAuthors, "pending">;
   /** Decodes a value like the storage. */
   readonly read: (kv: KeyValue) => StorageEntry;
-  /** The storage's function: older versions of etcd report the progress of a watch too early. */
+  /** Comes from the storage. Older versions of etcd report the progress of a watch too early. */
   readonly supportsProgressRequests: () => Promise<boolean>;
-  /** Called between objects. Default: reads do not take turns. */
+  /** Lets other requests run between objects. Default: reads never pause. */
   readonly pause?: Pause | undefined;
 }
 
@@ -54,12 +54,12 @@ export interface ObjectHistory {
   readonly changes: readonly ObjectChange[];
   /** The value of `before` for the page of older changes. Undefined if there are none. */
   readonly next?: number | undefined;
-  /** Whether the page has fewer changes than its `limit` only because of their size. */
+  /** Whether the size limit ended the page before it reached `limit` changes. */
   readonly isFull?: boolean;
 }
 
 const KEYS_AT_ONCE = 1_000;
-/** Attempts, because the record may be extended and the store compacted during a read. */
+/** Maximum attempts of a read. The record may grow and the store may be compacted while it runs. */
 const MAX_ATTEMPTS = 3;
 
 export class Past {
@@ -142,8 +142,8 @@ export class Past {
   }
 
   /**
-   * The state of the record, unless the store has compacted changes that are not recorded. The store's
-   * changes would not continue such a record, and the next turn deletes it.
+   * The state of the record. Undefined if the store has compacted unrecorded changes: the record
+   * then has a gap, and the next recorder run deletes it.
    */
   async #continuedRecord(): Promise<StoredState | undefined> {
     const stored = await readState(this.#dependencies.store);
@@ -273,7 +273,7 @@ export class Past {
     return revision;
   }
 
-  /** The time of a revision: that of its own note, or of the last one before it. */
+  /** The time of a revision, from its own note or else from the last earlier note. */
   async #timeOf(revision: number, state: RecordState | undefined): Promise<number> {
     const { notes, clock } = this.#dependencies;
     const names = await this.#record.names();
@@ -284,14 +284,17 @@ export class Past {
     return last || (state?.sinceMs ?? clock.wallMs());
   }
 
-  /** The notes in these parts, and those that are in no part yet, because servers write them slightly later. */
+  /**
+   * The notes in these parts, plus the notes that are in no part yet. Servers store notes shortly
+   * after the write.
+   */
   async #notesAround(parts: readonly PartName[]): Promise<readonly NoteTable[]> {
     const loose = await this.#record.looseNotes();
     const noted = await Promise.all(parts.map((name) => this.#record.notesIn(name)));
     return [...loose, ...noted];
   }
 
-  /** The error, which says when the history begins. */
+  /** Builds the Expired error, which says when the history begins. */
   async #forgotten(
     state: RecordState | undefined,
     known: readonly NoteTable[] = [],

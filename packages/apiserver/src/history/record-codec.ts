@@ -55,9 +55,9 @@ const packr = new Packr({ useRecords: false, variableMapSize: true });
 const compress = promisify(brotliCompress);
 const decompress = promisify(brotliDecompress);
 
-/** Twice as fast as the next level, with a result that is a tenth larger. */
+/** Brotli quality. Twice as fast as the next level, and its output is a tenth larger. */
 const QUALITY = 5;
-/** Binary logarithms of brotli's window. With the smaller one, brotli needs a fifth of the memory. */
+/** Brotli window sizes, as powers of two. The smaller window needs a fifth of the memory. */
 const WINDOW_BITS_MIN = 16;
 const WINDOW_BITS_MAX = 22;
 
@@ -84,7 +84,9 @@ export function decodePart(bytes: Uint8Array): PackedPart {
   return packr.unpack(bytes) as PackedPart; // Written by `encodePart`.
 }
 
-/** Changes in one folder, sorted by key and version, and the size of their memory. */
+/**
+ * Decodes the changes of one folder, sorted by key and version. Also returns their size in memory.
+ */
 export async function decodeFolder(part: PackedPart, folder: string): Promise<FolderChanges> {
   const packed = part.folders[folder];
   if (!packed) return NO_CHANGES;

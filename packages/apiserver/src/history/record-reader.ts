@@ -25,10 +25,10 @@ import {
 import { SharedReads } from "./shared-reads.js";
 
 const CALL_LIMIT_MS = 10_000;
-/** A piece has at most 1 MiB, and objects rarely more than 100 KiB. */
+/** Number of pieces per read. A piece has at most 1 MiB, and objects rarely more than 100 KiB. */
 const PIECES_AT_ONCE = 8;
 const KEYS_AT_ONCE = 500;
-/** Maximum sizes of what is kept. One day of a normal cluster has a few MiB of parts. */
+/** Size limits of the caches. One day of a normal cluster has a few MiB of parts. */
 const PARTS_BYTES = 16 * 1024 * 1024;
 const FOLDERS_BYTES = 24 * 1024 * 1024;
 const NOTES_BYTES = 8 * 1024 * 1024;
@@ -88,7 +88,7 @@ export class RecordReader {
     );
   }
 
-  /** Without notes if they were moved to a part in the meantime. */
+  /** Reads the notes at a key. The table is empty if they were moved to a part in the meantime. */
   async #readNotes(key: Uint8Array): Promise<NoteTable> {
     const { kvs } = await this.#store.range({ key }, { timeoutMs: CALL_LIMIT_MS });
     return new NoteTable(kvs[0] ? await decodeNotes(kvs[0].value) : []);

@@ -1,6 +1,6 @@
 /**
- * Results of reads that never change. All who need a result at the same time share one read. The
- * oldest results are dropped when the total size exceeds a limit.
+ * Caches the results of reads that never change. Concurrent callers share one read. The oldest
+ * results are dropped when the total size exceeds a limit.
  */
 export class SharedReads<T> {
   readonly #bytesMax: number;

@@ -1,8 +1,8 @@
 /**
- * Records authors and times of writes, because the store knows neither. Each API server notes its
- * own writes in memory, which is cheap, and stores them every few seconds for the other servers.
- * The notes of the last seconds are lost if a server is killed; the managed fields still name the
- * program that wrote.
+ * Records the authors and times of writes, because the store knows neither. Each API server keeps
+ * notes of its own writes in memory, which is cheap. Every few seconds it stores them for the other
+ * servers. A killed server loses its latest notes, but the managed fields still name the writing
+ * program.
  */
 import {
   type Clock,
@@ -42,7 +42,7 @@ export class WriteAuthors {
   readonly #dependencies: WriteAuthorsDependencies;
   readonly #tasks: TaskGroup;
   #notes: WriteNote[] = [];
-  /** Notes that are being stored and cannot be read there yet. */
+  /** Notes that are being written to the store and are not readable there yet. */
   #leaving: readonly WriteNote[] = [];
   #flushing: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;

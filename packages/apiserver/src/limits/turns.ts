@@ -9,12 +9,15 @@
 import type { Pause } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 
-/** Usual requests take less than a millisecond, so they almost never wait. */
+/**
+ * CPU time after which a request lets others run. Most requests take less than a millisecond, so
+ * they almost never wait.
+ */
 const SLICE_MS = 10;
 
 /**
- * After a step of this length the queue rests for a tenth of the step's time. Other requests can then
- * get their answer from the store, and wait for only one step.
+ * After a step of this length, the queue pauses for a tenth of the step's duration. Other requests
+ * can then receive their store responses, so they wait for only one step.
  */
 const LONG_STEP_MS = 30;
 const REST_SHARE = 0.1;
@@ -22,7 +25,7 @@ const REST_SHARE = 0.1;
 export class Turns {
   readonly #clock: Pick<Clock, "monotonicMs" | "schedule">;
   readonly #cpuMs: () => number;
-  /** First in, first out. The limits of requests in flight bound its length. */
+  /** Paused callers, first in, first out. The in-flight request limits bound their number. */
   readonly #waiters: (() => void)[] = [];
   /** Start of the current slice. Undefined between slices. */
   #startMs: number | undefined;
@@ -69,7 +72,8 @@ export class Turns {
       this.#startSlice();
       this.#resume();
     };
-    // A single immediate would follow the current callback before any connection is read.
+    // A single setImmediate would run right after the current callback, before any connection is
+    // read.
     if (spentMs < LONG_STEP_MS) setImmediate(() => setImmediate(start));
     else
       this.#clock.schedule(Math.min(spentMs * REST_SHARE, LONG_STEP_MS), () => setImmediate(start));
@@ -87,13 +91,15 @@ export class Turns {
   }
 }
 
-/** Includes the other threads, so it is never less than the time of the main thread. */
+/**
+ * CPU time of the process. Includes all threads, so it is never less than that of the main thread.
+ */
 function processCpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }
 
-/** Runs the callback when no reaction to a promise is left, but before the event loop continues. */
+/** Runs the callback after all pending promise callbacks, but before the event loop continues. */
 function afterPromises(callback: () => void): void {
   queueMicrotask(() => process.nextTick(callback));
 }

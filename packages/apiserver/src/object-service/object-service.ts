@@ -70,8 +70,8 @@ import { WriteWindow } from "./write-window.js";
 
 export interface ObjectServiceOptions {
   /**
-   * Returns a client that acts for the user, or for the user that the metadata names, and checks
-   * their rights. Throws or rejects with `ApiError` if impersonation is not allowed.
+   * Returns a client that acts for the user and checks their rights. The metadata may name a user
+   * to impersonate. Throws or rejects with `ApiError` if that is not allowed.
    */
   readonly clientFor: (user: User, metadata: Metadata) => ObjectClient | Promise<ObjectClient>;
   /** The size of a stored object, or undefined if it is not known without a read. */
@@ -303,7 +303,7 @@ class ObjectServer {
     );
   }
 
-  /** Counts as one call, because its size has the same limit. */
+  /** A batch of writes counts as one call, because it has the same size limit. */
   write({ writes }: WriteObjectsRequest, call: ServerCall): AsyncIterable<WriteObjectsAnswers> {
     try {
       userOfCall(call);
@@ -378,7 +378,7 @@ class ObjectServer {
 }
 
 interface PreparedWrite {
-  /** Estimates the work and the answer, from the request and the stored object. */
+  /** Estimated size of the write and its answer, based on the request and the stored object. */
   readonly bytes: number;
   readonly run: () => Promise<ObjectResponse>;
 }

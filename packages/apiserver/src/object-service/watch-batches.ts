@@ -14,7 +14,9 @@ const MAX_BATCH_BYTES = 1024 * 1024;
 
 export interface WatchBatchesOptions {
   readonly signal: AbortSignal;
-  /** Whether the client keeps the objects. Then events of deletions contain only the object's identity. */
+  /**
+   * Whether the client caches the objects. Delete events then contain only the object's identity.
+   */
   readonly keepsObjects?: boolean;
   /** Called once after the back end's watch has ended. */
   readonly onEnd: () => void;

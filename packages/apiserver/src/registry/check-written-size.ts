@@ -3,9 +3,9 @@ import { isApiError, type KubeObject } from "@sagong/api";
 import { checkManagedSize, checkObjectSize } from "@sagong/api/codec";
 
 /**
- * Checks the object before it has managed fields, or only these. Throws `ApiError`, unless the
- * stored object is past a limit too. Earlier releases have stored such objects, and their users must
- * be able to remove a finalizer.
+ * Checks the size of an object without its managed fields, or of the managed fields alone. Throws
+ * `ApiError`, unless the stored object also exceeds a limit. Earlier releases stored such objects,
+ * and users must be able to remove their finalizers.
  */
 export function checkWrittenSize(
   part: "object" | "managedFields",

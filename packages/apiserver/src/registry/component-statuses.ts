@@ -54,7 +54,7 @@ async function findStatuses({ storage, clock, storeProblem }: Dependencies): Pro
     ];
     return { statuses, version };
   } catch (error) {
-    // The error is the result.
+    // A failed check is reported in the status, not thrown.
     const names = [CONTROLLERS.name, STORE, SCHEDULER.name];
     return { statuses: names.map((name) => statusOf(name, errorText(error))), version: 0 };
   }

@@ -121,9 +121,9 @@ async function createOnce(
     const allocated = await allocator.allocate(prepared, { ...dependencies, dryRun });
     if (dryRun) return fromStored(kind, allocated);
     const { ttlSeconds } = kind.storage;
-    // Objects with a TTL (events) are written together, because they come in large numbers and
-    // clients do not depend on their exact versions. Each batch contains only writes of one user,
-    // since the audit trail finds the author by version.
+    // Objects with a TTL (events) are written in batches. There are many of them, and clients do
+    // not depend on their exact versions. A batch has writes of only one user, because the audit
+    // trail finds the author by version.
     const batchKey = ttlSeconds === undefined ? undefined : context.user.name;
     const change = {
       key,
@@ -157,7 +157,7 @@ async function addManagedFields(
     ...write,
     nowText: nowText(dependencies),
   });
-  // The size needs no check: the fields of one manager follow from those of the object.
+  // No size check is needed: a single manager's fields only mirror the fields of the object.
   return { ...object, metadata: { ...object.metadata, managedFields } };
 }
 

@@ -84,7 +84,7 @@ function markDeleted(
   { options, nowMs }: { readonly options: DeleteOptions; readonly nowMs: number },
 ): KubeObject {
   const { metadata } = before;
-  // A negative grace period counts as the shortest one, not as none (rest.BeforeDelete).
+  // A negative grace period means the shortest one, not immediate deletion (rest.BeforeDelete).
   const requestedSeconds = (options.gracePeriodSeconds ?? 0) < 0 ? 1 : options.gracePeriodSeconds;
   const finalizers = finalizersFor(policyOf(strategy, before, options), metadata.finalizers ?? []);
   if (metadata.deletionTimestamp !== undefined)
@@ -144,7 +144,9 @@ const BY_POLICY: ReadonlyMap<string, string> = new Map([
   ["Orphan", "orphan"],
 ]);
 
-/** The finalizers after the deletion. If it has a propagation policy, it replaces that of an earlier deletion. */
+/**
+ * The finalizers after the deletion. A new propagation policy replaces that of an earlier deletion.
+ */
 function finalizersFor(
   policy: string | undefined,
   before: readonly string[],

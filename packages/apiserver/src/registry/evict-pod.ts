@@ -57,7 +57,10 @@ export async function evictPod(
   }
 }
 
-/** Resolves when the pod may be evicted, with whether it must be unchanged for that. Rejects with `ApiError`. */
+/**
+ * Resolves when the pod may be evicted. The result says whether the eviction requires an unchanged
+ * pod. Rejects with `ApiError`.
+ */
 async function reserveDisruption(
   pod: Pod,
   { context: { dryRun } }: WriteSubject,
@@ -117,7 +120,7 @@ async function removePod(
     },
   });
   const { uid, resourceVersion } = marked.metadata;
-  // The client's expected version was that before the condition was added.
+  // The client's precondition names the version from before the condition was added.
   const version = preconditions.resourceVersion === undefined ? {} : { resourceVersion };
   await registry.delete(kind, key, { ...options, uid, ...version }, context);
 }

@@ -1,9 +1,8 @@
 /**
- * Changes stored objects. The first attempt uses the cached object, the next ones that of the
- * store. A write names the version that it is based on, so it succeeds only if that version is
- * current. All other results from a cached object (an error, nothing to change) may be caused by
- * its age, and are therefore ignored. kube-apiserver's GuaranteedUpdate works in the same way.
- * update-object.ts compares the resourceVersion that a client names.
+ * Updates stored objects, like kube-apiserver's GuaranteedUpdate. The first attempt uses the cached
+ * object, and later attempts read the store. A write succeeds only if the version that it is based
+ * on is current. Errors and no-op results from a cached object are ignored, because it may be
+ * stale. update-object.ts checks the client's resourceVersion.
  */
 import {
   conflict,
@@ -33,8 +32,8 @@ export type TryUpdate = (
 ) => Promise<KubeObject | undefined>;
 
 /**
- * Errors from the evaluation of an object. Errors of the store are not included: such a write may
- * have taken effect.
+ * Errors that result from checking an object. Store errors are excluded, because the write may have
+ * taken effect.
  */
 const REFUSALS: readonly StatusReason[] = [
   "BadRequest",

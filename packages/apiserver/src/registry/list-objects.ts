@@ -58,7 +58,7 @@ export function listMetadata({ version, next, remaining }: ListedObjects): ListM
 export interface ListDependencies {
   readonly storage: Storage;
   readonly cache: WatchCache;
-  /** Default: a list does not take turns with other requests. */
+  /** Lets other requests run between steps. Default: a list never pauses. */
   readonly pause?: Pause;
   /** Rejects if the reader may not get objects of this old version. Default: every reader may. */
   readonly checkVisible?: (version: number) => Promise<void>;

@@ -24,7 +24,10 @@ export class ObjectReflector {
   /** The version up to which every change has been reported. */
   #reportedVersion = 0;
   #resolveReady: () => void = () => {};
-  /** Resolves when all existing objects have been reported; never if it is closed before that. */
+  /**
+   * Resolves when all existing objects have been reported. Never resolves if the reflector closes
+   * first.
+   */
   readonly ready: Promise<void> = new Promise((resolve) => {
     this.#resolveReady = resolve;
   });

@@ -11,7 +11,7 @@ export interface RemoteObjects {
     options: ListOptions,
     user: User,
   ): Promise<ObjectList<KubeObject>> | undefined;
-  /** Like `list`. */
+  /** Undefined if the resource does not belong to another server. */
   delete(
     resource: Resource,
     which: { readonly key: ObjectKey; readonly options: DeleteOptions },

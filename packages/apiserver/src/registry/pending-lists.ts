@@ -1,4 +1,7 @@
-/** Lists for the admission of a transaction's writes: cached objects, with its earlier writes applied. */
+/**
+ * Lists that admission sees during a transaction: the cached objects plus the transaction's earlier
+ * writes.
+ */
 import { keyOf, type KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { withResourceVersion } from "../storage/cached-object.js";
@@ -12,8 +15,8 @@ interface MergedList {
 }
 
 /**
- * The webhooks of a transaction are not called by it. Their servers usually come with the same
- * transaction, so they cannot answer yet.
+ * A transaction does not call the webhooks that it creates. It usually also creates their servers,
+ * so they cannot answer yet.
  */
 const NOT_YET: ReadonlySet<string> = new Set([
   "mutatingwebhookconfigurations",
@@ -22,7 +25,10 @@ const NOT_YET: ReadonlySet<string> = new Set([
 
 export class PendingLists {
   readonly #storage: Pick<TransactionStorage, "pendingBelow">;
-  /** By prefix. An unchanged list keeps its array, for which admission caches compiled rules. */
+  /**
+   * Merged lists by prefix. An unchanged list keeps its array, because admission caches compiled
+   * rules per array.
+   */
   readonly #merged = new Map<string, MergedList>();
 
   constructor(storage: Pick<TransactionStorage, "pendingBelow">) {

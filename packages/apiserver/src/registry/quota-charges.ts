@@ -18,7 +18,10 @@ import { withoutResourceVersion } from "../storage/stored-form.js";
 import { type CountDependencies, countPendingQuota } from "./count-pending-quota.js";
 
 export interface QuotaChargesDependencies extends CountDependencies {
-  /** The cached objects of a namespace. In a transaction, with its earlier writes. */
+  /**
+   * Lists the cached objects of a namespace. In a transaction, the list includes its earlier
+   * writes.
+   */
   readonly listOf: (kind: KindDefinition, namespace: string) => Promise<readonly KubeObject[]>;
   /** Whether the admission plug-in ResourceQuota is enabled. */
   readonly isOn: boolean;
@@ -38,7 +41,10 @@ interface Line {
 }
 
 const QUOTAS = RESOURCE_QUOTA as KindDefinition; // The store does not need the type.
-/** Maximum attempts of a write against those of other API servers. After that the client is asked to retry. */
+/**
+ * Maximum attempts of a write that conflicts with other API servers. After that, the client is
+ * asked to retry.
+ */
 const MAX_ATTEMPTS = 20;
 
 export class QuotaCharges {

@@ -1,7 +1,7 @@
 /**
- * Objects of all kinds in one storage: reads, watches, and the basic ways to write, on which
- * `write-object.ts` is based. Everything specific to a kind is in its definition. This module does
- * not depend on HTTP.
+ * Stores objects of all kinds in one storage. Provides reads, watches and the basic writes that
+ * `write-object.ts` uses. Everything specific to a kind is in its definition. This module does not
+ * depend on HTTP.
  */
 import {
   apiVersionOf,
@@ -79,7 +79,7 @@ export interface RegistryDependencies {
   readonly pending?: PendingLists;
   /** Returns the reason if the store refuses writes, for its component status. Default: it accepts them. */
   readonly storeProblem?: () => Promise<string | undefined>;
-  /** Called between the steps of a request. Default: requests do not take turns. */
+  /** Lets other requests run between the steps of a request. Default: requests never pause. */
   readonly pause?: Pause;
 }
 

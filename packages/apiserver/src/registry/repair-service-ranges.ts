@@ -1,6 +1,6 @@
 /**
- * Releases addresses and node ports without a service, and reserves those of services that are not
- * marked as taken. Both happen if a server crashes between two writes (k8s.io/kubernetes
+ * Releases addresses and node ports that no service uses, and reserves used ones that are not
+ * marked as taken. A server crash between two writes can cause either case (k8s.io/kubernetes
  * ipallocator/controller and portallocator/controller).
  */
 import type { Service } from "@sagong/api/gen/core-v1";

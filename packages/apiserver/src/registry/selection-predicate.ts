@@ -61,7 +61,7 @@ export function* selectItems<T extends { readonly object: KubeObject }>(
   return { items, taken };
 }
 
-/** A name that is equal for equal selections, for use as a cache key. */
+/** A cache key for the selection. Equal selections have the same key. */
 export function selectionName(
   resource: KindDefinition,
   { namespace, labelSelector = "", fieldSelector = "" }: ListSelection,

@@ -235,7 +235,7 @@ function keepSystemFields(given: ObjectMeta, before: ObjectMeta): ObjectMeta {
   };
 }
 
-/** Increments the generation if a field changed that counts for it. */
+/** Increments the generation if a relevant field changed. */
 function bumpGeneration(
   { strategy }: KindDefinition,
   now: KubeObject,

@@ -1,7 +1,7 @@
 /**
- * The old versions that a user may read. Rights in a namespace begin with that namespace: an earlier
- * one with the same name may have belonged to others. Reading the earlier one requires the same
- * right cluster-wide.
+ * Limits the old versions that a user may read. Rights in a namespace apply only from its creation,
+ * because an earlier namespace of that name may have belonged to others. Reading the earlier
+ * namespace requires the same right cluster-wide.
  */
 import { type AccessAttributes, expired, type Resource, type User } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
@@ -29,8 +29,8 @@ export class VisibleVersions {
   }
 
   /**
-   * Returns the check for a list or watch that is about to deliver objects of a version. It rejects
-   * with `ApiError` Expired, after which clients list the present.
+   * Returns a check that a list or watch runs before it delivers objects of a version. The check
+   * rejects with `ApiError` Expired, so clients list the current state instead.
    */
   checkOf(
     verb: "list" | "watch",

@@ -39,7 +39,7 @@ export class WatchBookmarks {
     this.#schedule();
   }
 
-  /** Whether a bookmark is due. The next one is then due later. */
+  /** Returns whether a bookmark is due, and clears that flag. */
   take(): boolean {
     const isDue = this.#isDue;
     this.#isDue = false;

@@ -65,7 +65,7 @@ export interface WatchObjectsDependencies {
   readonly cache: WatchCache;
   readonly clock: Clock;
   readonly random: Random;
-  /** Default: a watch does not take turns with other requests. */
+  /** Lets other requests run between steps. Default: a watch never pauses. */
   readonly pause?: Pause;
   /** Current version of the store. */
   readonly currentVersion: () => Promise<number>;

@@ -40,7 +40,10 @@ export interface WriteDependencies extends AdmissionReader {
   readonly newUid: () => string;
 }
 
-/** Maximum attempts of a write against concurrent ones. After that the client is asked to retry. */
+/**
+ * Maximum attempts of a write that conflicts with other writes. After that, the client is asked to
+ * retry.
+ */
 export const MAX_ATTEMPTS = 20;
 
 /** Rejects with `ApiError` NotFound. */

@@ -211,7 +211,10 @@ export async function changeAround(
   return { object: access.read(object), isNew: false, warnings };
 }
 
-/** Throws `ApiError` Invalid if the kind requires the version that is replaced. */
+/**
+ * Throws `ApiError` Invalid if the kind requires a resourceVersion for updates and the object has
+ * none.
+ */
 function checkVersion(kind: KindDefinition, { metadata }: KubeObject): void {
   if (kind.strategy.updatesUnconditionally || metadata.resourceVersion) return;
   const cause = {

@@ -62,7 +62,7 @@ export class AccessControl {
     });
     this.#own = { Node: nodes, RBAC: this.#policy };
     this.#known = this.#buildChain(authorizers);
-    // Admins are decided without any objects. The first roles are written by an admin.
+    // Admins are authorized without reading any objects, because an admin writes the first roles.
     this.authorizer = new UnionAuthorizer([
       ADMIN_ACCESS,
       {

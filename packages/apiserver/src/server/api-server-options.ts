@@ -21,12 +21,12 @@ export interface StartApiServerOptions {
   readonly pkiDir: string;
   /** Whether machines with a suitable token may join the control plane and get the keys in `pkiDir`. */
   readonly sharesKeys?: boolean | undefined;
-  /** Names and addresses that the server's certificate has in addition to its own, such as those of a load balancer. */
+  /** Extra names and addresses for the server's certificate, such as those of a load balancer. */
   readonly certSans?: readonly string[] | undefined;
   /**
-   * File with the CA of the certificates of Kubernetes' kubelets, like kube-apiserver's
+   * CA file for verifying Kubernetes' kubelets, like kube-apiserver's
    * --kubelet-certificate-authority. Default: `kubelet-ca.crt` in `pkiDir`. Without this file, the
-   * server also connects to kubelets that signed their certificates themselves.
+   * server also accepts self-signed kubelet certificates.
    */
   readonly kubeletCertificateAuthority?: string | undefined;
   /** File with further metrics in Prometheus' text format, which /metrics also shows. It may not exist yet. */

@@ -84,7 +84,10 @@ export interface ApiServerListenOptions {
 const FINISH_MS = 5_000;
 /** Time that cancelled requests get to send their response before the server closes. */
 const CLOSE_GRACE_MS = 500;
-/** Pause of a watch after a write, to collect more events: at most 100 writes per second. */
+/**
+ * Pause after each write of a watch response, to collect more events. Allows at most 100 writes per
+ * second.
+ */
 const WATCH_PAUSE_MS = 10;
 /** Maximum length of a client's audit id. Longer ones are truncated. */
 const MAX_AUDIT_ID_CHARACTERS = 1_024;
@@ -125,7 +128,7 @@ export class ApiServer {
     };
     const { authenticator, tokens } = dependencies;
     this.#authenticator = authenticator ?? defaultAuthentication(tokens);
-    // Each request in progress adds a listener, which is removed when it ends.
+    // Each running request adds a listener, and removes it when it ends.
     setMaxListeners(0, this.#leaving.signal, this.#closing.signal);
     this.#metrics = new RequestMetrics(metrics);
     this.#inFlight = new InFlight(

@@ -67,7 +67,7 @@ export class BootstrapObjects {
   readonly #closing = new AbortController();
   readonly #done: Promise<void>;
   #resolveCreated: () => void = () => {};
-  /** Resolves when all objects have been created; never if the server closes before that. */
+  /** Resolves when all objects have been created. Never resolves if the server closes first. */
   readonly made: Promise<void> = new Promise((resolve) => {
     this.#resolveCreated = resolve;
   });
@@ -128,7 +128,7 @@ export class BootstrapObjects {
     await ensure(client, SERVICES, kubernetesService(server.port, kubernetesServiceIp(ranges)));
   }
 
-  /** Created once per start, so that users can delete it in favour of another default class. */
+  /** Runs only once per start, so that users can replace the default storage class. */
   async #ensureStorageClass(): Promise<void> {
     if (this.#hasStorageClass) return;
     const { client } = this.#dependencies;
@@ -143,8 +143,9 @@ export class BootstrapObjects {
   }
 
   /**
-   * Stored once per start. Before that, the defaults apply without being stored; later changes by
-   * admins are kept. The 150 writes would delay a new cluster's nodes by 0.1 to 0.2 s.
+   * Stores the default roles, once per start. Until then, they apply from memory. Later changes by
+   * admins are kept. Storing them earlier (150 writes) would delay a new cluster's nodes by 0.1 to
+   * 0.2 s.
    */
   async #ensureDefaultRoles(): Promise<void> {
     if (this.#hasAccess) return;
@@ -173,7 +174,7 @@ export class BootstrapObjects {
   }
 }
 
-/** kind and minikube name their class `standard`, so that their manifests work unchanged. */
+/** `standard` is the class name in kind and minikube. Manifests written for them work unchanged. */
 const CLASS_NAMES = ["local", "standard"];
 
 /** A storage class whose volumes are folders of nodes. */

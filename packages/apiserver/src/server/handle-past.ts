@@ -71,8 +71,8 @@ export async function handlePast(
 }
 
 /**
- * Handles a revision from before the user's namespace was created. Refuses it only if an earlier
- * namespace of that name existed then.
+ * Checks a read of a revision that is older than the user's namespace. Refuses it only if an
+ * earlier namespace of that name existed then.
  */
 async function refuseEarlierNamespace(
   { info, user }: ResourceCall,
@@ -86,7 +86,7 @@ async function refuseEarlierNamespace(
   );
 }
 
-/** The call with a clock that shows the past time, so that ages in tables are correct. */
+/** A copy of the call whose clock shows the past time, so that ages in tables are correct. */
 function callAt(call: ResourceCall, ms: number): ResourceCall {
   const { request, response, url, info, user, resource, signal, notes } = call;
   const { clock } = call.server;
@@ -150,7 +150,8 @@ async function answerAll(call: ResourceCall, past: Past, revision: number): Prom
 
 async function answerChanges(call: ResourceCall, past: Past, since: number): Promise<void> {
   const { resource: kind, info, request, url } = call;
-  // The answer has whole objects. Of all subresources, only the right to `status` includes them.
+  // The response contains whole objects. `status` is the only subresource whose permission covers
+  // them.
   if (info.subresource !== undefined && info.subresource !== "status") {
     throw noHistoryOf(info.subresource);
   }
@@ -182,7 +183,7 @@ async function answerDeletions(call: ResourceCall, past: Past, since: number): P
   const limit = parseIntegerParameter(url, "limit") || SHOWN_DELETIONS;
   const prefix = resourcePrefix(kind, kind.namespaced ? info.namespace : undefined);
   const root = resourcePrefix(kind);
-  // The selectors may be the reason why the user is allowed to list.
+  // Apply the selectors, because the user's permission to list may depend on them.
   const query = parseListOptions(call);
   const isSelected = Boolean(query.labelSelector) || Boolean(query.fieldSelector);
   const matches = isSelected ? selectionPredicate(kind, query) : undefined;

@@ -78,7 +78,7 @@ function writerOf(
   { query, media }: { readonly query: WatchQuery; readonly media: StreamMedia },
 ): WatchEventWriter | Promise<WatchEventWriter> {
   const { signal, timeoutSeconds = Infinity } = query;
-  // The watch's own timeout if it is shorter. The registry does not notice a client that does not read.
+  // Use the watch's timeout if it is shorter, because the registry cannot detect a stalled client.
   const stallMs = Math.min(MAX_STALL_MS, timeoutSeconds * 1_000);
   if (!isWebSocketRequest(request))
     return new ResponseWriter({ response, media, signal, clock, stallMs });

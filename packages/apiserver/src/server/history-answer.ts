@@ -1,7 +1,7 @@
 /**
- * The answer to `/sagong/history/…/NAME`: the latest changes of an object that fit into one answer.
- * With `?before=latest` or `?before=REVISION`, `next` in the answer is the value of `before` for the
- * page of older changes. Without `before`, an answer that does not fit is refused.
+ * Builds the response for `/sagong/history/…/NAME`: as many of an object's latest changes as fit.
+ * Clients page with `?before=latest` or `?before=REVISION`. `next` in the response is the `before`
+ * value of the next older page. Without `before`, a response that does not fit is refused.
  */
 import type { KubeObject, Pause } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
@@ -48,7 +48,7 @@ export async function historyParts(
   { objectOf, pause }: AnswerDependencies,
 ): Promise<Iterable<Uint8Array>> {
   const budget = new AnswerBudget();
-  /** Latest first. */
+  /** The encoded changes, latest first. */
   const encoded: Uint8Array[] = [];
   let start: ObjectChange | undefined;
   for (const change of changes.toReversed()) {

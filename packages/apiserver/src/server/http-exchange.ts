@@ -51,8 +51,8 @@ export async function sendParts(
 }
 
 /**
- * Like `sendParts()`, for an answer that was built as a whole for one request. Rejects with
- * `ApiError` RequestEntityTooLarge if it exceeds the limit of such answers.
+ * Like `sendParts()`, but for a response that was built completely in memory. Rejects with
+ * `ApiError` RequestEntityTooLarge if the response is too large.
  */
 export async function sendText(
   response: HttpResponse,

@@ -25,7 +25,10 @@ import type { Media, Parts, StreamMedia, Tree } from "./media/media.js";
 interface AnsweredObject {
   /** The object with kind and apiVersion. */
   readonly object: KubeObject;
-  /** Encoded bytes of the object. If others may request the same bytes, they are cached under `name`. */
+  /**
+   * Returns the encoded object. The bytes are cached under `name` if other clients may request
+   * them.
+   */
   bytes(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array;
 }
 
@@ -186,8 +189,8 @@ export class ObjectEncoder {
   }
 
   /**
-   * Encodes a table row. Cells contain ages and are always computed again. The object's metadata
-   * next to them is most of the row, and is cached.
+   * Encodes a table row. Cells contain ages, so they are never cached. The object's metadata is
+   * most of the row and is cached.
    */
   #row(answered: AnsweredObject, options: TableOptions): Uint8Array {
     const { media, accepted } = this.#options;

@@ -6,7 +6,10 @@ export const OWN_PATHS = {
   join: "/join/control-plane",
 } as const;
 
-/** Whether the path is in one of our folders, but not in the table. No handler gets such a request. */
+/**
+ * Whether the path has one of Sagong's own prefixes but is not in `OWN_PATHS`. Such requests reach
+ * no handler.
+ */
 export function isUnlistedOwnPath(path: string): boolean {
   if (!path.startsWith("/sagong/") && !path.startsWith("/join/")) return false;
   return !Object.values(OWN_PATHS).some((own) => path === own || path.startsWith(`${own}/`));

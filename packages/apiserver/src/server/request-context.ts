@@ -10,9 +10,9 @@ export interface RequestEnds {
 }
 
 /**
- * A call whose signal is created on demand. This is a class and not an object literal with a
- * getter, because V8 creates a hidden class for each such object, which would retain the whole
- * request until a collection of the old generation.
+ * A call whose signal is created on demand. This is a class because V8 creates a hidden class for
+ * each object literal with a getter. That hidden class would retain the whole request until the
+ * next old-generation collection.
  */
 export class RequestContext implements ResourceCall<ServedDefinition> {
   readonly request: ResourceCall["request"];

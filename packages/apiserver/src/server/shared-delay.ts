@@ -1,7 +1,7 @@
 /**
- * A short pause that many callers share: a caller that arrives during a pause waits for its end.
- * Watches pause after each write. Thus a busy resource causes one write per watch for many changes,
- * and one system call per connection for many watches.
+ * A short pause that many callers share. A caller that arrives during a pause waits for its end.
+ * Watches pause after each write, so many changes need only one write per watch. Many watches on
+ * one connection need only one system call.
  */
 import type { Clock } from "@sagong/base";
 

@@ -1,6 +1,6 @@
 /**
- * Starts an API server. `openApiServer()` lists its parts in the order in which they open: each uses
- * only those above it. Every part adds the function that closes it to `opened`.
+ * Starts an API server. `openApiServer()` opens the parts in order, and each part uses only earlier
+ * ones. Every part adds its close function to `opened`.
  */
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -44,7 +44,10 @@ export interface RunningApiServer {
   close(): Promise<void>;
 }
 
-/** Rejects with everything closed again, immediately if the store cannot be reached. */
+/**
+ * Starts the server. On failure, closes all opened parts and rejects. Rejects immediately if the
+ * store cannot be reached.
+ */
 export async function startApiServer(
   options: StartApiServerOptions,
   dependencies: StartApiServerDependencies,

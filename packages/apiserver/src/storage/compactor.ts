@@ -17,8 +17,8 @@ export interface CompactorDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /**
-   * Archives the history before it is compacted. `restMs`: a record of another server that is not
-   * older than this is sufficient.
+   * Archives the history before it is compacted. Does nothing if another server did so within the
+   * last `restMs`.
    */
   readonly record?: ((restMs: number) => Promise<void>) | undefined;
 }
@@ -88,7 +88,7 @@ export class Compactor {
         alarms.some(({ alarm }) => alarm === AlarmType.NOSPACE) &&
         findShortage(await store.status({ timeoutMs: CALL_LIMIT_MS })) !== "other-files";
     } catch (error) {
-      // The store does not answer. Clients already get this error with their requests.
+      // Log only at debug level: clients already get this store error with their requests.
       logger.debug("cannot ask the store whether it is full", { error: errorText(error) });
     }
     const isStillFull = isFull && this.#wasFull;

@@ -40,7 +40,7 @@ import type { WriteBatcher } from "./write-batcher.js";
 /** Number of keys per read if there is no limit, so that memory usage is bounded. */
 const PAGE_KEYS = 10_000;
 
-/** Resources that several storages can share. Default: each storage has its own. */
+/** State that several storages can share. Default: each storage has its own. */
 export interface SharedByWrites {
   readonly batcher?: WriteBatcher;
   readonly leases?: LeaseManager;
@@ -293,8 +293,8 @@ function keyOf({ key }: KeyValue): string {
 }
 
 /**
- * Uses Node.js' buffer pool, because a write contains three keys, and a separate array buffer would
- * cost more than the bytes of a key.
+ * Encodes a key with Node.js' buffer pool. A write contains three keys, and a separate ArrayBuffer
+ * would cost more than the key itself.
  */
 function bytesOf(key: string): Uint8Array {
   return Buffer.from(`${STORE_ROOT}${key}`);

@@ -1,7 +1,7 @@
 /**
- * Leases that several objects share. Granting a lease is a write by itself, so each event would
- * need two writes. Objects that live for an hour may live a minute longer, so all objects of that
- * minute use the same lease, like in kube-apiserver's lease manager.
+ * Shares leases among objects, like kube-apiserver's lease manager. Granting a lease is itself a
+ * write, so one lease per event would double the writes. Objects with a TTL of an hour may live a
+ * minute longer, so all objects of that minute share a lease.
  */
 import type { Clock } from "@sagong/base";
 

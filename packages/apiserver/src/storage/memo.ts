@@ -1,6 +1,6 @@
 /**
- * Caches data that is derived from an object under a name. The first caller creates it, and it
- * lives as long as the object.
+ * Caches data derived from an object, by name. The first caller computes the data, which lives as
+ * long as the object.
  */
 export class Memo<Source extends object, Made> {
   readonly #made = new WeakMap<Source, Map<string, Made>>();

@@ -1,4 +1,4 @@
-/** Storage in memory with the same behaviour, for simulations of a cluster and for tests. */
+/** An in-memory `Storage` for cluster simulations and tests. Behaves like the real one. */
 import { ApiError, expired, type KubeObject } from "@sagong/api";
 import { copyTree } from "@sagong/api/codec";
 import { SortedKeys } from "./sorted-keys.js";

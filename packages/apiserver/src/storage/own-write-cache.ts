@@ -11,8 +11,8 @@ import { BusyMap } from "@sagong/base";
  */
 const MAX_KEPT = 1_000;
 /**
- * Maximum size per object. Larger objects are rare and are decoded again. Many of them, of a kind
- * without a watch, would use too much memory.
+ * Maximum size per object. Larger objects are rare and are decoded again. For a kind without a
+ * watch, they would pile up and use too much memory.
  */
 const MAX_BYTES = 32 * 1024;
 

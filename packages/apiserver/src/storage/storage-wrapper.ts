@@ -1,6 +1,9 @@
 import type { Storage, StorageBatch, StorageWatch } from "./storage.js";
 
-/** A storage that changes the objects of another one on their way. Other calls are passed on. */
+/**
+ * Base class for a storage that wraps another one and converts its objects. All other calls are
+ * forwarded.
+ */
 export abstract class StorageWrapper implements Storage {
   protected readonly storage: Storage;
 

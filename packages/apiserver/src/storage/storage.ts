@@ -72,8 +72,8 @@ export interface StorageChange extends StorageCondition {
   /** TTL of a new object. Default: no limit. */
   readonly ttlSeconds?: number | undefined;
   /**
-   * Objects with the same value here that are created at the same time may share one version.
-   * Undefined: the object gets its own version.
+   * Concurrent creates with the same key may share one version. Undefined: the object gets its own
+   * version.
    */
   readonly batchKey?: string | undefined;
 }
@@ -97,9 +97,8 @@ export interface Storage {
   /** Resolves with the new version; undefined if the stored version is not `expected`. */
   delete(key: string, expected: number): Promise<number | undefined>;
   /**
-   * Applies all changes with one version, or none. Undefined if any stored version is not the
-   * expected one: of `changes`, of `others`, which are only checked, or of `removed`, which are
-   * deleted.
+   * Applies all changes at one version, or none. Resolves with undefined if any key does not have
+   * its expected version. Keys in `others` are only checked. Keys in `removed` are deleted.
    */
   commit(
     changes: readonly StorageChange[],

@@ -2,7 +2,7 @@ import { AlarmType, type EtcdClient } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 
 const TIMEOUT_MS = 2_000;
-/** The answer for a user of the store who may not ask for its alarms. */
+/** Used instead of the real alarms if the store user may not read them. */
 const NO_ALARMS = { alarms: [] };
 
 /** Returns the reason if the store answers but refuses writes. */

@@ -25,7 +25,10 @@ export function toStored(
   return typeName === undefined ? stored : normalizeZeroValues(schema, typeName, stored, before);
 }
 
-/** Adds all defaults of the kind and its types to a stored object. Idempotent. `before` as above. */
+/**
+ * Adds all defaults of the kind and its types to a stored object. Idempotent. `before` is the
+ * stored object that this one is based on.
+ */
 export function applyDefaults(
   schema: Schema,
   kind: KindDefinition,

@@ -55,7 +55,7 @@ export class WatchBroadcaster {
   #openBytes = 0;
   #count = 0;
   #bytes = 0;
-  /** Joined batches of the last watcher that took more than one. */
+  /** The last result of joining batches, cached for other watchers. */
   #joined: { readonly from: unknown; readonly to: unknown; readonly changes: CacheChange[] } = {
     from: undefined,
     to: undefined,
@@ -161,7 +161,9 @@ export class WatchBroadcaster {
     }
   }
 
-  /** Joins consecutive batches. If the first and the last one are the same as before, so is the result. */
+  /**
+   * Joins consecutive batches. Reuses the last result if the first and last batch are unchanged.
+   */
   #join(batches: readonly (readonly CacheChange[])[]): readonly CacheChange[] {
     const [from = NO_CHANGES] = batches;
     if (batches.length <= 1) return from;

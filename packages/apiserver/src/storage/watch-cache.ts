@@ -100,7 +100,7 @@ export class WatchCache {
   #ready: Promise<void>;
   #isReady = false;
   #resolveReady: () => void = () => {};
-  /** Runs while the broadcaster has changes that will become old. */
+  /** Timer that expires old changes. Runs only while the broadcaster has changes to expire. */
   #expiry: Timer | undefined;
   readonly #closing = new AbortController();
   readonly #done: Promise<void>;

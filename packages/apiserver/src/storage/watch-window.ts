@@ -16,7 +16,7 @@ export interface CacheChange {
 
 /** Number of changes kept for reconnecting clients. */
 const WINDOW_CHANGES = 4_096;
-/** Maximum size of the kept changes in the store. Half of them remain when it is exceeded. */
+/** Maximum stored size of the kept changes. When it is exceeded, half of them are dropped. */
 const WINDOW_BYTES = 16 * 1024 * 1024;
 /** Changes that are kept regardless of their age. kube-apiserver keeps the same number. */
 const OLD_CHANGES_MAX = 100;
@@ -28,7 +28,9 @@ export class WatchWindow {
   #bytes = 0;
   /** Changes up to this version may be missing. */
   #start = 0;
-  /** Number of changes that the last `expire` has seen. They are the first ones. */
+  /**
+   * Number of changes at the start of the window that already existed at the last `expire` call.
+   */
   #seen = 0;
 
   /** Drops all changes up to `version`. */
@@ -49,8 +51,8 @@ export class WatchWindow {
   }
 
   /**
-   * Drops the changes that the previous call has seen, except a few. Called at an interval, so that
-   * a change is kept for one to two intervals. Returns whether the next call may drop more.
+   * Drops most changes that already existed at the previous call. Called at an interval, so a
+   * change is kept for one to two intervals. Returns whether the next call may drop more.
    */
   expire(): boolean {
     const excess = Math.max(
@@ -75,7 +77,7 @@ export class WatchWindow {
     return { after, missed: this.#changes.filter((change) => change.version > after) };
   }
 
-  /** Number of the first changes without which the window has at most `limitBytes`. */
+  /** Number of oldest changes to drop so that the window has at most `limitBytes`. */
   #countAbove(limitBytes: number): number {
     let bytes = this.#bytes;
     let count = 0;

@@ -44,7 +44,7 @@ const STATUS_WORDS: ReadonlyMap<number, string> = new Map([
     "the server was unable to return a response in the time allotted, but may still be processing the request",
   ],
 ]);
-/** Maximum length of the server's own text. */
+/** Maximum length of the webhook's response text in an error message. */
 const MAX_TOLD_CHARACTERS = 2_048;
 
 /**
@@ -169,7 +169,7 @@ function parsed({ code, body }: Answer): unknown {
 
 const AUTHORITY_UNKNOWN = /^(?:UNABLE_TO_|SELF_SIGNED_|DEPTH_ZERO_)/;
 
-/** The cause of an error, with Go's texts, which administrators know. */
+/** Describes an error in Go's wording, which administrators know. */
 function whyOf(error: unknown, { hostname, port }: URL, signal: AbortSignal): string {
   if (signal.aborted) return "context deadline exceeded";
   const { code = "" } = error as { readonly code?: string }; // Connection errors of Node.js have a code.

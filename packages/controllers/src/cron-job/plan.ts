@@ -45,8 +45,8 @@ export interface CronJobPlan {
 const SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 const MINUTE_MS = 60_000;
 /**
- * Number of missed runs from which on a warning is given. A controller that was down for a few days
- * misses fewer.
+ * Number of missed runs that triggers a warning. A controller that was down for a few days misses
+ * fewer.
  */
 const MANY = 100;
 

@@ -48,7 +48,7 @@ export class CsiAttacher implements Controller {
     this.#attachments.onChange((now, before) => {
       if (!now) return;
       const isSame = isBeingDeleted(now) === (before && isBeingDeleted(before));
-      // A failure that was only written to the status is no reason for an immediate retry.
+      // Writing a failure to the status must not trigger an immediate retry.
       if (!isSame || now.status?.attached !== before?.status?.attached)
         this.#queue.add(now.metadata.name);
     });

@@ -110,7 +110,7 @@ export class CsiProvisioner implements Controller {
       if (now) this.#claimQueue.add(keyText(keyOf(now)));
       // Other claims may be waiting to copy this one.
       if (now?.status?.phase !== before?.status?.phase) tryUnbound();
-      // A deleted source claim may have waited for this copy, the last one.
+      // The source claim may be terminating, and this may have been the last copy that blocked it.
       for (const key of before ? COPIES.keysOf(before) : []) this.#claimQueue.add(key);
     });
     this.#snapshots.onChange(tryUnbound);
@@ -236,7 +236,7 @@ export class CsiProvisioner implements Controller {
     if (!made) throw new DriverError("the driver's answer to CreateVolume has no volume");
     const error = errorOf(made, request);
     if (error !== undefined) {
-      // The driver is asked again for the same name, so the wrong volume must go first.
+      // The retry uses the same volume name, so the wrong volume must be deleted first.
       const { volumeId } = made;
       const { deleteVolume } = ControllerService.methods;
       await this.#drivers.call(driver, deleteVolume, { volumeId, secrets: request.secrets });
@@ -252,8 +252,8 @@ export class CsiProvisioner implements Controller {
   }
 
   /**
-   * The driver on the selected node, or on any other if that one has none. Rejects with `DriverError` if
-   * it cannot create such a volume.
+   * Finds the driver on the selected node, or else on any other node. Rejects with `DriverError` if
+   * the driver cannot create such a volume.
    */
   async #driverFor(
     { storageClass, content }: Wish,

@@ -134,8 +134,8 @@ function fsTypeOf({ parameters = {} }: StorageClass): string {
 }
 
 /**
- * Checks a volume that a driver has created. A driver that does not know a field of the request
- * ignores it, and the volume would be empty or too small.
+ * Checks a volume that a driver has created. Drivers ignore unknown request fields, so the volume
+ * may be empty or too small.
  */
 export function errorOf(
   { capacityBytes, contentSource }: Volume,

@@ -230,8 +230,8 @@ export class DeploymentController implements Controller {
   }
 
   /**
-   * Handles a replica set whose name is already taken. Either it is our own and the informer is
-   * late, or it is foreign and the hash must change.
+   * Handles a replica set name that is already taken. If the replica set is ours, the informer is
+   * only stale. Otherwise the hash must change.
    */
   async #resolveCollision(deployment: Deployment, name: string): Promise<void> {
     const { namespace, uid } = deployment.metadata;

@@ -50,7 +50,8 @@ export function scale(deployment: Deployment, replicaSets: ReplicaSets): Scaling
   const sizeAfter = (one: ReplicaSet): number => scaling.sizes.get(one) ?? sizeOf(one);
   const all = present(fresh, old);
   if (!all.some((one) => sizeAfter(one) > sizeOf(one))) return scaling;
-  // Pods that one replica set still has to delete use the room into which another one grows.
+  // Pods that one replica set has yet to delete still count, so another one cannot grow by that
+  // number yet.
   const pods = sum(all, (one) => Math.max(sizeAfter(one), podsOf(one)));
   return pods > wantedOf(deployment) + resolveFenceposts(deployment).maxSurge ? NO_CHANGE : scaling;
 }
@@ -91,8 +92,8 @@ function proportions(
   const sizes = new Map(ordered.map((replicaSet) => [replicaSet, sizeOf(replicaSet)]));
   const change = (replicaSet: Stored<ReplicaSet>, share: number): void => {
     const size = sizes.get(replicaSet) ?? 0;
-    // A step has the direction of the total change, is not larger than it, and never leads to a
-    // negative size.
+    // Clamps the step. It has the sign of the total change, does not exceed it, and never makes a
+    // size negative.
     const step = left > 0 ? Math.min(Math.max(share, 0), left) : Math.max(Math.min(share, 0), left);
     const next = Math.max(0, size + step);
     sizes.set(replicaSet, next);

@@ -57,8 +57,8 @@ export class StaleTargetController implements Controller {
 }
 
 /**
- * Time at which the condition becomes stale. Undefined if the pod has no such condition or may
- * still take its time.
+ * Time at which the condition becomes stale. Undefined if the pod has no such condition, is not
+ * active, or got it from its kubelet.
  */
 function staleAtMs(pod: Pod): number | undefined {
   const condition = pod.status?.conditions?.find(({ type }) => type === TYPE);

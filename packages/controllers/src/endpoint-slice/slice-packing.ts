@@ -32,7 +32,7 @@ export function packPods(
   const places = present.map(({ metadata: { name }, endpoints }) => {
     const kept = endpoints.flatMap(({ targetRef }) => {
       const pod = left.get(targetRef?.uid);
-      // A late informer can have caused a pod to be in two slices.
+      // A stale informer may have put a pod into two slices.
       left.delete(targetRef?.uid);
       return pod ?? [];
     });

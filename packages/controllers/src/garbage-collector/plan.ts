@@ -45,7 +45,7 @@ export function planCollection({ object, stateOf, dependents }: CollectorInput):
   const isWaitedFor = owners.some((owner) => stateOf(owner) === "waiting");
   const owned = isWaitedFor ? dependents() : [];
   if (owned.length > 0) {
-    // The object's dependents must be deleted before the object, because its owner waits for it.
+    // The owner waits for this object, so this object must in turn wait for its own dependents.
     if (!owned.some(isInForeground)) return { kind: "delete", policy: "Foreground" };
     const unblocked = owners.map((owner) => ({ ...owner, blockOwnerDeletion: false }));
     return { kind: "delete", policy: "Foreground", unblocked };

@@ -80,8 +80,8 @@ export class GarbageCollector implements Controller {
   }
 
   /**
-   * Follows changes of the served resources. The dependents of custom resources are collected even
-   * if the definition was deleted before the informer reported the end of the resources.
+   * Follows changes of the served resources. Dependents of custom objects are collected even if the
+   * definition was deleted before the informer reported the objects' deletion.
    */
   async #resyncMonitors({ added, removed }: ResourcesChange): Promise<void> {
     const others = this.#resources.filter((one) => !removed.includes(one));

@@ -1,7 +1,7 @@
 /**
- * Decides whether a workload stops because nobody uses its Services, or starts because somebody does.
- * With an Object or External metric, the metrics decide instead, as in Kubernetes with the feature gate
- * HPAScaleToZero. Pure.
+ * Decides when to scale a workload to zero because its Services are idle, and when to start it
+ * again. With an Object or External metric, the metrics decide instead, as with Kubernetes' feature
+ * gate HPAScaleToZero. Pure.
  */
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
 import type { ScalingHistory } from "./behavior.js";
@@ -18,7 +18,10 @@ export interface ServiceUse {
 export interface IdleWorkload extends ServiceUse {
   readonly replicas: number;
   readonly maxReplicas: number;
-  /** Time since when the workload has had pods. A new one gets the whole timeout. */
+  /**
+   * Start of the period in which the workload has had pods. A new workload gets the full idle
+   * timeout.
+   */
   readonly runningSinceMs: number;
   readonly timeoutMs: number;
   readonly nowMs: number;
@@ -27,7 +30,7 @@ export interface IdleWorkload extends ServiceUse {
 /** Metrics that have a value when no pod runs. */
 const OUTER_METRICS: readonly string[] = ["External", "Object"];
 
-/** Whether the use of Services decides between zero replicas and one. */
+/** Whether traffic to the Services decides when to scale to and from zero. */
 export function stopsWhenIdle({ minReplicas, metrics = [] }: HorizontalPodAutoscalerSpec): boolean {
   return minReplicas === 0 && !metrics.some(({ type }) => OUTER_METRICS.includes(type));
 }
@@ -60,7 +63,7 @@ export function planByUse(
     const idleMs = idleAtMs(workload);
     if (idleMs !== undefined && nowMs >= idleMs)
       return plan(0, "ServicesIdle", `no traffic to its Services for ${timeoutMs / 1_000}s`);
-    // Metrics have nothing to decide about a single pod, and are often missing.
+    // With at most one replica, metrics cannot change anything. They are also often missing.
     return maxReplicas === 1
       ? plan(1, "ServiceInUse", obstacle ?? "its Services are in use")
       : undefined;

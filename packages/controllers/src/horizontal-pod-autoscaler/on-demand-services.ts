@@ -1,6 +1,6 @@
 /**
- * Follows the use of the Services of workloads that may stop. Marks these Services, so that the proxies
- * hold connections to them and report their use as Events.
+ * Tracks traffic to the Services of workloads that may scale to zero. Marks these Services, so that
+ * the proxies hold their connections and report traffic as Events.
  */
 import {
   EVENTS,
@@ -80,7 +80,8 @@ export class OnDemandServices {
       if (!now) return;
       const { namespace, name = "" } = now.involvedObject;
       const key = keyText({ namespace, name });
-      // A node's clock may be wrong. Only the first sight of an old Event needs its time.
+      // A node's clock may be wrong. Use the Event's own time only when it is seen for the first
+      // time.
       const writtenMs = before ? clock.wallMs() : Date.parse(now.lastTimestamp ?? "");
       const atMs = Math.min(writtenMs || 0, clock.wallMs());
       this.#lastUseMs.set(key, Math.max(atMs, this.#lastUseMs.get(key) ?? 0));
@@ -130,7 +131,7 @@ function selects(
   return wanted.length > 0 && wanted.every(([name, value]) => labels[name] === value);
 }
 
-/** The reason why some traffic to the pods would not be seen or would get around a policy. */
+/** Explains why some traffic to the pods would go unnoticed or would bypass a network policy. */
 function obstacleOf(
   services: readonly Service[],
   policy: KubeObject | undefined,

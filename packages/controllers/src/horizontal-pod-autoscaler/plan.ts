@@ -65,8 +65,7 @@ export function planByMetrics(observation: Observation, history: ScalingHistory)
   const failures = failed.map(({ reason, failure }) => ({ reason, message: failure }));
   const [highest] = proposals.toSorted((a, b) => b.replicas - a.replicas);
   const [first] = failed;
-  // A failed metric might call for more replicas. Therefore the target may only be scaled up
-  // without it.
+  // A failed metric might need more replicas. While it fails, the target may scale up but not down.
   if (!highest || (first && highest.replicas < current)) {
     const plan = { replicas: undefined, reason: "", metrics, history };
     if (!first) return { ...plan, findings: [], failures };

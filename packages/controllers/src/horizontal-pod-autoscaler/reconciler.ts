@@ -65,7 +65,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     this.#autoscalers = context.informer(HORIZONTAL_POD_AUTOSCALERS);
     this.#pods = context.informer(PODS);
     this.#services = new OnDemandServices(context, (key) => {
-      // Other targets run already. Their own timers look at the use again.
+      // Only stopped targets need a check now. Running targets are checked periodically.
       if (!this.#runningSinceMs.has(key)) this.#queue.add(key);
     });
     this.#queue = new WorkQueue(
@@ -144,7 +144,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     const isOnDemand = stopsWhenIdle(wanted);
     const idle = isOnDemand ? await this.#planByUse(autoscaler, target, history) : undefined;
     if (idle) return idle;
-    // The metrics of a workload in use decide about further pods only.
+    // While the workload has traffic, it keeps one pod. Metrics decide only about additional pods.
     const spec = isOnDemand ? { ...wanted, minReplicas: 1 } : wanted;
     const bounded = planByBounds(spec, { replicas, history });
     if (bounded) return bounded;

@@ -45,7 +45,7 @@ export interface JobPlan {
   readonly wakeAtMs: number | undefined;
 }
 
-/** Maximum number of pod UIDs in the status, which take about 20 kB. */
+/** Maximum number of pod UIDs in the status. This many take about 20 kB. */
 const MAX_NAMED = 500;
 const NO_CHANGE: PodChanges = { create: [], drop: [], wakeAtMs: undefined };
 

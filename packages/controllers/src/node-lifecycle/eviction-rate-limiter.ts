@@ -23,7 +23,7 @@ export interface EvictionRates {
   readonly secondaryRatePerSecond: number;
   /** Zones with more nodes than this are large. */
   readonly largeZoneNodes: number;
-  /** Fraction of unready nodes from which on a zone is disrupted. */
+  /** Fraction of unready nodes at which a zone counts as disrupted. */
   readonly disruptedShare: number;
 }
 
@@ -47,8 +47,8 @@ export interface NodeHealth {
 const DISRUPTED_NODES_LEAST = 3;
 /**
  * Minimum time that a node must be unready before its pods are evicted. Leases are renewed every 10
- * s. If one error silences several nodes, their heartbeats are therefore missed within this time
- * and not all at once. No node is judged before the state of the others is known.
+ * s, so nodes that fail together are detected up to 10 s apart. Waiting this long shows the state
+ * of the other nodes first.
  */
 const SETTLE_MS = 10_000;
 
@@ -56,7 +56,8 @@ interface Zone {
   /** Time between two nodes. Infinite if no node may lose its pods. */
   intervalMs: number;
   /**
-   * Saved time, normally at most one interval. This corresponds to the rate limiter's burst of 1.
+   * Accumulated time credit, normally at most one interval. Corresponds to a rate limiter with a
+   * burst of 1.
    */
   savedMs: number;
 }
@@ -111,8 +112,8 @@ export class EvictionRateLimiter {
   }
 
   /**
-   * Sets the rate of a zone. After a change the next node may be admitted immediately only if that
-   * was already possible with the old rate.
+   * Sets the rate of a zone. A rate change admits the next node immediately only if the old rate
+   * already allowed that.
    */
   #setPace(
     name: string,

@@ -13,7 +13,7 @@ interface Heard {
   readonly atMs: number;
 }
 
-/** Number of missed checks that show that this process itself was paused or had no CPU time. */
+/** After this many missed checks, this process counts as having been paused or starved of CPU. */
 const MISSED_LOOKS = 3;
 
 export class NodeHeartbeats {

@@ -26,7 +26,7 @@ const LOST_NODE: PodCondition = {
 };
 
 const PERIOD_MS = 20_000;
-/** Time that a missing node has to register again. */
+/** Time to wait for a missing node to register again. */
 const QUARANTINE_MS = 40_000;
 
 export class PodGarbageCollector implements Controller {

@@ -1,18 +1,22 @@
 /**
- * Delays the successor of a pod, which has the same name. `kubectl delete` first reads the pod, and
- * then watches its name. If the successor appeared in between, kubectl would wait for its end.
+ * Delays the replacement of a deleted pod, which gets the same name. `kubectl delete` first reads
+ * the pod and then watches its name. If the replacement appeared in between, kubectl would wait for
+ * it to be deleted too.
  */
 
-/** Longer than kubectl needs between the two requests, also on a busy machine. */
+/** Longer than the gap between kubectl's read and its watch, even on a busy machine. */
 const DELAY_MS = 500;
 
 export class SuccessorDelay {
-  /** By set and ordinal: the time at which the pod was missed first, or Infinity while it exists. */
+  /**
+   * Time at which each pod was first found missing, by set and ordinal. Infinity while the pod
+   * exists.
+   */
   readonly #goneAtMs = new Map<string, Map<number, number>>();
 
   /**
-   * Returns for how long the pods of `wanted` must not be created yet. Called for each look at the
-   * set. `present`: ordinals that have a pod.
+   * Returns the time to wait before the pods in `wanted` may be created. Call it on every reconcile
+   * of the set. `present` lists the ordinals that have a pod.
    */
   waitMs(
     set: string,

@@ -105,9 +105,9 @@ async function write(
 }
 
 /**
- * The fork gives a new object a uid of its own. A job's selector and labels contain the uid that the
- * other server generated, so the fork must generate them again. The same goes for a service's
- * address, because the fork may not know the range.
+ * Removes values that the fork must generate itself. A job's selector and labels contain the other
+ * server's uid, but the fork assigns a new one. A service's address is removed too, because the
+ * fork may not know its range.
  */
 async function creatable(resource: Resource, object: KubeObject): Promise<KubeObject> {
   const { spec } = object as Service; // Only used if the resource is Service.

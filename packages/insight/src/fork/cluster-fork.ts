@@ -242,7 +242,7 @@ async function serveDefinitions(
   };
 }
 
-/** Plug-ins that refuse a pod whose class they do not find, by the resource of the classes. */
+/** Admission plug-ins that refuse a pod whose class is missing, keyed by the class resource. */
 const PLUGINS_OF_CLASSES: Readonly<Record<string, string>> = {
   priorityclasses: "Priority",
   runtimeclasses: "RuntimeClass",

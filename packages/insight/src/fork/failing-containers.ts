@@ -1,6 +1,6 @@
 /**
- * Containers that currently fail, as an indication for new pods. A fork runs no programs and pulls
- * no images, so it cannot find such failures itself. Pure.
+ * Uses containers that fail now to predict failures of new pods. A fork runs no programs and pulls
+ * no images, so it cannot detect such failures itself. Pure.
  */
 import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";

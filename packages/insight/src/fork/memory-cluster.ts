@@ -42,8 +42,7 @@ export interface MemoryClusterOptions {
   readonly admission?: AdmissionChain;
   readonly authorizer?: Authorizer;
   /**
-   * Range of service addresses. Default: the range of the cluster from which the objects come, or
-   * else the usual one.
+   * Range of service addresses. Default: that of the original cluster, or else the standard range.
    */
   readonly serviceIps?: string;
 }

@@ -28,8 +28,8 @@ export interface Outcome {
   readonly blocked: readonly Answer[];
   readonly workloads: readonly WorkloadOutcome[];
   /**
-   * Explanations for pods that are not ready, but are new or were ready before, and for pods that
-   * could not be created.
+   * Explanations for pods that could not be created, and for unready pods that are new or were
+   * ready before.
    */
   readonly waiting: readonly Answer[];
   /** Disruption budgets that allowed disruptions before the change, but not after it. */

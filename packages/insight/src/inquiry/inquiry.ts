@@ -32,8 +32,8 @@ export interface Explained {
 const LOG_LINES = 200;
 
 /**
- * Number of changes to read. Changes of the status count, too, and a workload has several of them
- * for each change of its template.
+ * Number of changes to read. Status changes count too, and each template change causes several of
+ * them.
  */
 const MAX_CHANGES = 200;
 

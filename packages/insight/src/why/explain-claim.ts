@@ -19,7 +19,7 @@ import { explainDataSource } from "./explain-data-source.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 
-/** Explains a claim. A claim that only waits for its first pod counts as well. */
+/** Explains a claim. A claim that only waits for its first pod counts as healthy. */
 export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>): Answer {
   const about = nameOf("persistentvolumeclaim", claim);
   const { status, spec } = claim;

@@ -199,7 +199,10 @@ function isForbiddenBackend(facts: Facts, ingress: Ingress, { spec }: Service): 
   return namespace !== undefined && !allowsExternalBackends(namespace);
 }
 
-/** A user who may not list the classes knows Sagong's by its usual name. */
+/**
+ * Whether Sagong's ingress controller serves this ingress. If the user may not list ingress
+ * classes, checks for the default class name.
+ */
 function isServed(facts: Facts, ingress: Ingress): boolean {
   const classes = facts.list(INGRESS_CLASSES);
   return classes ? isOurIngress(ingress, classes) : ingress.spec?.ingressClassName === "sagong";

@@ -10,7 +10,7 @@ import { explainPressure } from "./explain-pressure.js";
 import type { Facts } from "./facts.js";
 import { taintHelp, taintText, uncordonHelp } from "./taint-help.js";
 
-/** Smallest difference that is reported. Tokens have less tolerance than that. */
+/** Smallest clock skew that is reported. Tokens tolerate less than this. */
 const MIN_AHEAD_MS = 60_000;
 
 export function explainNode(facts: Facts, node: Stored<Node>): Answer {
@@ -72,8 +72,9 @@ function foreignTaints(node: Stored<Node>): readonly Answer[] {
 }
 
 /**
- * Explains a node whose clock is ahead of that of the machine that asks. If it is behind, its last
- * report only looks old, as if the store took no writes. Then `why` on the node's machine tells.
+ * Explains a node whose clock is ahead of this machine's. A clock that is behind cannot be detected
+ * here: the node's last report just looks old, as if the store took no writes. Running `why` on the
+ * node's machine detects that case.
  */
 function explainClock({ nowMs }: Facts, node: Stored<Node>): Answer | undefined {
   const ready = node.status?.conditions?.find(({ type }) => type === "Ready");

@@ -1,7 +1,7 @@
 /**
- * Data about a cluster that is needed to answer a question. Judges request any data at any time.
- * Missing data is recorded as open. The caller reads it and repeats the judgement. Judges therefore
- * need no I/O, and only relevant data is read. Pure.
+ * Cluster data for explanations. An explanation may request any data at any time. Missing data is
+ * recorded as an open question. The caller reads it and runs the explanation again. Explanations
+ * therefore need no I/O, and only relevant data is read. Pure.
  */
 import {
   keyText,
@@ -202,8 +202,8 @@ export class Facts {
 }
 
 /**
- * Prefix of the latest message if an object has many similar events. Without it, the message has the
- * form of the others.
+ * Prefix of the latest message if an object has many similar events. The rest of the message has
+ * the usual form.
  */
 const COMBINED = "(combined from similar events): ";
 

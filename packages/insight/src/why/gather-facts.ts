@@ -1,14 +1,14 @@
 /**
- * Repeats a judgement until it needs no more data. Missing data is read between two rounds. Pure,
- * except for `read`.
+ * Repeats an explanation until it needs no more data. Missing data is read between two rounds.
+ * Pure, except for `read`.
  */
 import { RESOURCE_SLICES } from "@sagong/api";
 import { loadDeviceSelectors } from "@sagong/api/cel";
 import { Facts, type FactsAbout, type Question, type Reply } from "./facts.js";
 
 /**
- * Maximum number of rounds. Each round reads the objects to which the previous one has led, and
- * such chains are shorter.
+ * Maximum number of rounds. Each round follows the references that the previous one found. Real
+ * chains of references are shorter.
  */
 const MAX_ROUNDS = 20;
 /** Maximum number of concurrent requests. */

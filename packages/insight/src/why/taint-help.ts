@@ -4,7 +4,7 @@
  */
 import type { Taint } from "@sagong/api/gen/core-v1";
 
-/** Taints of programs, which remove them when the node is ready or gone. */
+/** Taints that controllers set. They remove them when the node is ready or gone. */
 const OF_PROGRAMS =
   /not-?ready|uninitialized|unreachable|startup|out-of-service|disrupt|ToBeDeleted|DeletionCandidate/i;
 

@@ -10,7 +10,10 @@ export type Duration = `${number}${"ms" | "s" | "m" | "h"}${string}`;
 
 /** An object as the API server returns it. */
 export type Owned<T extends KubeObject> = T & {
-  /** Whether it works: for a Deployment, whether all pods of its last version are available. */
+  /**
+   * Whether the object is ready. For a Deployment: whether all pods of its latest version are
+   * available.
+   */
   readonly isReady: boolean;
 };
 
@@ -41,8 +44,8 @@ export interface Read {
 /** Functions that `reconcile` and `cleanup` get besides the object. */
 export interface Tools {
   /**
-   * Creates the object, or changes it if it is different. Its name, namespace and owner are given. An object that a
-   * later run does not own any more is deleted.
+   * Creates the object, or updates it if it differs. Its name, namespace and owner are set
+   * automatically. The object is deleted when a later run no longer passes it to `own()`.
    */
   readonly own: Own;
   /** Reads an object of a kind in `reads` or `owns`. Resolves with undefined if it does not exist. */
@@ -70,8 +73,8 @@ export interface Outcome<Status> {
   /** Runs again after this time, even if nothing changes. */
   readonly againAfter?: Duration | undefined;
   /**
-   * Whether `own()` got everything that should exist, so that other objects of this owner can be deleted. Default: true,
-   * but false with `againAfter`.
+   * Whether this run passed all desired objects to `own()`. If so, the owner's other objects are
+   * deleted. Default: true, but false with `againAfter`.
    */
   readonly complete?: boolean | undefined;
   /** Fields of the status. They replace the previous ones. Conditions are kept. */
@@ -94,9 +97,12 @@ export interface ControllerOptions<T extends KubeObject> {
   readonly owns?: readonly (KnownKind | OtherKind)[] | undefined;
   /** Kinds of the objects that `read()` reads. */
   readonly reads?: readonly (KnownKind | OtherKind)[] | undefined;
-  /** Makes the cluster as the object wants it. It must give the same result however often it runs. */
+  /** Brings the cluster to the state that the object describes. Must be idempotent. */
   reconcile(object: T, tools: Tools): Promise<Outcome<StatusOf<T>> | void>;
-  /** Runs before a deleted object goes. Only needed for things outside of the cluster, because owned objects go by themselves. */
+  /**
+   * Runs before a deleted object is removed. Only needed for resources outside the cluster, because
+   * owned objects are deleted automatically.
+   */
   cleanup?(object: T, tools: Omit<Tools, "own">): Promise<void>;
   /**
    * Checks a new or changed object before it is stored. Returns the reason for a refusal. Prefer `rules` in the kind,

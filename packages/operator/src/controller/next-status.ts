@@ -24,12 +24,15 @@ export interface RunReport {
 }
 
 /**
- * Condition that exists only while a run fails. Tools that follow Kubernetes' kstatus take it for unfinished work, and
- * show its message.
+ * Condition that exists only while runs fail. Tools that use Kubernetes' kstatus treat it as work
+ * in progress, and show its message.
  */
 const RECONCILING = "Reconciling";
 
-/** Equal to `before` if the run has reported nothing new. Conditions that it has not reported stay. */
+/**
+ * Returns a status equal to `before` if the run reported nothing new. Conditions that the run did
+ * not report are kept.
+ */
 export function nextStatus(before: ObjectStatus | undefined, report: RunReport): ObjectStatus {
   const { generation, conditions, fields, error, nowText } = report;
   const failure: readonly ReportedCondition[] =

@@ -63,7 +63,7 @@ export interface KnownKinds {
 /** Name of one of Kubernetes' kinds. */
 export type KnownKind = keyof KnownKinds;
 
-/** Any other kind. A kind made by `kind()` is one. */
+/** A kind that is not in `KnownKinds`, for example one that `kind()` returns. */
 export interface OtherKind<T extends KubeObject = KubeObject> {
   /** For example `cert-manager.io/v1`. */
   readonly apiVersion: string;

@@ -31,7 +31,7 @@ import { readinessOf } from "@sagong/client/objects";
 /** Label of owned objects. Its value is the name of their controller. */
 const CONTROLLER_LABEL = "sagong.dev/controller";
 
-/** An object as a controller wants it. The name and namespace are those of its owner, unless it has others. */
+/** The desired state of an owned object. Its name and namespace default to those of its owner. */
 export type Wanted<T extends KubeObject> = Omit<T, "metadata" | "status"> &
   Partial<Pick<T, "metadata">>;
 
@@ -93,7 +93,9 @@ export class OwnedObjects {
     }
   }
 
-  /** Reasons why objects do not work yet. Objects that can never work are left out. */
+  /**
+   * Reasons why owned objects are not ready yet. Objects that can never become ready are omitted.
+   */
   pending(): readonly string[] {
     return this.#resources.flatMap(({ resource, informer }) =>
       informer.list().flatMap((object) => {

@@ -51,7 +51,10 @@ export class ReconcileLoop implements ControlLoop {
   readonly #owned: OwnedObjects;
   readonly #queue: WorkQueue;
   readonly #closing = new AbortController();
-  /** Changes of owned objects during a run of their owner, by its key. Most are its own writes. */
+  /**
+   * Changes of owned objects that arrive while their owner is being reconciled, by owner key. Most
+   * are the run's own writes.
+   */
   readonly #duringRun = new Map<string, KubeObject[]>();
   /** Error of the last run by object. */
   readonly #errors = new Map<string, string>();
@@ -90,7 +93,7 @@ export class ReconcileLoop implements ControlLoop {
     return Array.from(this.#errors, ([key, text]) => `${kind} ${key}: ${text}`);
   }
 
-  /** Reasons why the controller has not brought about yet what its objects say. */
+  /** Reasons why the controller's objects have not reached their desired state yet. */
   pending(): readonly string[] {
     const { kind } = this.#controller.kind;
     const busy = this.#queue.isIdle ? [] : [`${kind}: objects are being processed`];
@@ -185,7 +188,7 @@ export class ReconcileLoop implements ControlLoop {
         await this.#report(object, { conditions: tools.conditions, fields: outcome.status });
       }
     } catch (error) {
-      // After a conflict the next run sees the other change. Nobody needs to know.
+      // A conflict is not reported, because the next run sees the other change.
       if (this.#closing.signal.aborted || isApiError(error, "Conflict")) throw error;
       const text = errorText(error);
       if (this.#errors.get(key) !== text) {

@@ -42,7 +42,7 @@ export class RunTools implements Tools {
     return this.#owned;
   }
 
-  // The functions are fields, because authors take them out of the object: `{ own, condition }`.
+  // The functions are fields, because authors destructure them: `{ own, condition }`.
 
   readonly own = async (wanted: Wanted<KubeObject>): Promise<Owned<never>> => {
     this.signal.throwIfAborted();

@@ -37,7 +37,7 @@ interface Place {
   readonly root: Tree;
   /** Path of the field, for errors. */
   readonly field: string;
-  /** References that contain this schema. */
+  /** The `$ref`s that are being resolved around this schema. Used to detect recursion. */
   readonly open: readonly string[];
 }
 
@@ -110,7 +110,10 @@ function converted(schema: unknown, place: Place): JSONSchemaProps {
   return { ...kept, ...limits(schema), ...parts(schema, place), ...contents(schema, place) };
 }
 
-/** Several patterns of one text. Kubernetes wants the types outside of `allOf`. */
+/**
+ * Converts `allOf`, which may only contain patterns. Kubernetes requires types to be outside of
+ * `allOf`.
+ */
 function parts({ allOf }: Tree, place: Place): JSONSchemaProps {
   if (!Array.isArray(allOf)) return {};
   const isPattern = (one: unknown): boolean =>
@@ -121,7 +124,10 @@ function parts({ allOf }: Tree, place: Place): JSONSchemaProps {
 
 const ANYTHING: JSONSchemaProps = { "x-kubernetes-preserve-unknown-fields": true };
 
-/** Since draft 6 these limits are numbers. Kubernetes has the earlier form. */
+/**
+ * Converts exclusive limits. They are numbers since draft 6, but Kubernetes uses the earlier
+ * boolean form.
+ */
 function limits({ exclusiveMinimum, exclusiveMaximum }: Tree): JSONSchemaProps {
   return {
     ...(typeof exclusiveMinimum === "number"
@@ -157,7 +163,10 @@ function contents(schema: Tree, place: Place): JSONSchemaProps {
   return isTree(values) ? { additionalProperties: { ...within(values, ".*") } } : ANYTHING;
 }
 
-/** Kubernetes knows unions only with null, of single values, and of an integer and a string. */
+/**
+ * Converts a union. Kubernetes supports only three forms: a type or null, a set of constants, and
+ * integer or string.
+ */
 function union(outer: Tree, choices: readonly unknown[], place: Place): JSONSchemaProps {
   const { anyOf: _anyOf, oneOf: _oneOf, ...rest } = outer;
   const others = choices.filter((one) => !isTree(one) || one["type"] !== "null");

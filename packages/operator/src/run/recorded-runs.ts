@@ -1,6 +1,6 @@
 /**
- * Lets a tool load a program that runs controllers, without running them. The list is global, because the program may
- * have its own copy of this module.
+ * Lets a tool load a program and collect its controllers without running them. The list is global,
+ * because the program may have its own copy of this module.
  */
 import type { Controller } from "../controller/controller.js";
 

@@ -21,7 +21,10 @@ export interface StartOptions {
 }
 
 export interface RunningControllers {
-  /** Reasons why the cluster is not yet as the objects want it. Empty if all changes are processed and all owned objects work. */
+  /**
+   * Reasons why the cluster has not reached the desired state yet. Empty if all changes are
+   * processed and all owned objects are ready.
+   */
   pending(): readonly string[];
   /** Errors of the last runs, which are being retried. */
   failures(): readonly string[];

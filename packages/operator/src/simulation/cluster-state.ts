@@ -5,16 +5,19 @@ import { isTree, writeJson } from "@sagong/api/codec";
 /** Values by their path, such as `Service default/docs: spec.ports`. */
 export type ClusterState = ReadonlyMap<string, string>;
 
-/** Fields of conditions that tell times. */
+/** Condition fields that depend on timing. */
 const TIMES = ["lastTransitionTime", "observedGeneration", "lastUpdateTime", "lastProbeTime"];
 
-/** An object in the cluster, with the fields that the operator has decided about. */
+/** An object in the cluster, with the fields that the operator has set. */
 export interface DecidedObject {
   readonly object: KubeObject;
   readonly decided: unknown;
 }
 
-/** Contains only fields that the operator has decided about. The server and other controllers add more. */
+/**
+ * The state of the fields that the operator has set. Ignores fields from the server and other
+ * controllers.
+ */
 export function stateOf(objects: readonly DecidedObject[]): ClusterState {
   const state = new Map<string, string>();
   for (const { object, decided } of objects) {
@@ -28,7 +31,10 @@ export function stateOf(objects: readonly DecidedObject[]): ClusterState {
   return state;
 }
 
-/** Paths at which the states differ. Values that differ between `same` runs are free: passwords, for example. */
+/**
+ * Paths at which `state` differs from two reference runs. Ignores values that differ between those
+ * two runs, such as passwords.
+ */
 export function differences(
   state: ClusterState,
   [one, other]: readonly [ClusterState, ClusterState],

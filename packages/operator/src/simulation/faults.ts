@@ -9,8 +9,8 @@ export interface FaultOptions {
 export type Fault = "conflict" | "loss" | "crash";
 
 /**
- * Chances in percent. Each run draws one for each fault. Runs with few faults find mistakes that others hide, because
- * every restart repairs something.
+ * Fault probabilities in percent. Each run picks one per fault. Runs with few faults find bugs that
+ * other runs hide, because every restart repairs something.
  */
 const RATES: readonly number[] = [0, 5, 30];
 

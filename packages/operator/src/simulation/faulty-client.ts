@@ -1,6 +1,6 @@
 /**
- * A connection to the API server that loses requests and answers, is late, and shows old states. After a crash of its
- * process, no call returns, so that nothing behind an `await` runs any more.
+ * A client that loses requests and responses, adds delays, and shows stale state. After its process
+ * crashes, no call returns, so no code after an `await` runs.
  */
 import {
   ApiError,
@@ -160,7 +160,7 @@ export class FaultyClient implements ObjectClient {
     return Promise.resolve();
   }
 
-  /** A write may meet another program that changes the object at the same moment. */
+  /** Sends a write. Another program may change the object at the same moment. */
   async #write<T extends KubeObject | undefined>(
     verb: string,
     target: Pick<Write, "resource" | "key" | "applied">,
@@ -169,7 +169,7 @@ export class FaultyClient implements ObjectClient {
     const { client, faults, onWrite } = this.#options;
     const { resource, key } = target;
     const text = `${verb} ${nameOf(resource, key)}`;
-    // Events are only notes for people.
+    // Events are only informational.
     if (resource.resource === EVENTS.resource) return this.#call(text, send);
     return this.#call(text, async () => {
       if (key.name !== "" && faults.happens("conflict")) {

@@ -53,7 +53,7 @@ type Controllers = Controller | readonly Controller[];
 const DEFAULT_RUNS = 20;
 /** Time during which things fail. */
 const STORM_MS = 60_000;
-/** Longest time until a failed run is repeated, and a little more. */
+/** Slightly more than the longest retry delay of a failed run. */
 const MAX_RETRY_MS = 1_100_000;
 const MAX_CRASHES = 5;
 
@@ -68,7 +68,8 @@ export async function simulate(
   const make = (): readonly Controller[] =>
     [typeof controllers === "function" ? controllers() : controllers].flat() as Controller[]; // Readonly arrays are flattened, too.
   const steps = { objects: objects as KubeObject[], changes: changes as KubeObject[], check }; // Checked by the server.
-  // Two operators that only see the last versions. Values that differ between them are generated.
+  // Two reference runs that see only the final objects. Values that differ between them count as
+  // generated.
   const expected = [
     await run(make, { ...steps, weather: "calm", seed: 0 }),
     await run(make, { ...steps, weather: "calm", seed: 0 }),
@@ -140,13 +141,13 @@ const WEATHERS: Readonly<
   stormy: storm,
 };
 
-/** The user works while things fail. The order of new objects is random. */
+/** Applies the user's objects and changes while faults happen. New objects come in random order. */
 async function storm(world: SimulatedWorld, { objects, changes }: Run): Promise<void> {
   const { fork, faults, random } = world;
   const half = STORM_MS / 2;
   const at = (fromMs: number): number => fromMs + randomBelow(random, half);
   const created = objects.map((object) => {
-    // Other objects may come last, when nothing else makes the operator run again.
+    // Objects of other kinds may be created last, when nothing else triggers the operator any more.
     const ms = world.isOwn(object) ? at(0) : randomBelow(random, STORM_MS);
     return { ms, act: () => world.apply(object) };
   });
@@ -186,7 +187,9 @@ async function rest(world: SimulatedWorld, fail: Fail): Promise<void> {
   }
 }
 
-/** Neither an object nor a generated value may be replaced: its data or its users would be lost. */
+/**
+ * Checks that no object or generated value was replaced. That would lose data or break its users.
+ */
 function checkWrites(writes: readonly Write[], { weather, expected }: Run, fail: Fail): void {
   const deleted = new Set<string>();
   for (const write of writes) {

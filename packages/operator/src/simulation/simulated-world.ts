@@ -88,7 +88,7 @@ export class SimulatedWorld {
     else await client.patch(resource, keyOf(object), object, { type: "merge" });
   }
 
-  /** Starts the operator. A process that runs already crashes first. */
+  /** Starts the operator. Crashes the running process first, if there is one. */
   start(): void {
     if (this.#process) this.faults.note("the operator crashes and starts again");
     this.#process?.crash();

@@ -34,7 +34,10 @@ function kindText({ metadata, spec }: CustomResourceDefinition): string {
   ].join("");
 }
 
-/** Kinds that an API server accepts. The kind is the only text that becomes code without quotes. */
+/**
+ * Pattern of valid kind names. The kind is the only text that is written into the code without
+ * quotes.
+ */
 const KIND = /^[A-Za-z](?:[-A-Za-z\d]{0,61}[A-Za-z\d])?$/;
 
 /** The kind as an identifier: `My-Widget` becomes `My_Widget`. */

@@ -1,4 +1,4 @@
-/** Answers the API server's questions about new and changed objects with an author's functions. */
+/** Answers admission requests with a controller's `validate` and `mutate` functions. */
 import type { KubeObject } from "@sagong/api";
 import { equalTrees, type Tree, writeJson } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
@@ -25,7 +25,7 @@ export type Review = (
   request: AdmissionRequest,
 ) => Promise<AdmissionResponse>;
 
-/** `validate` of the controller. An error refuses the object, too. */
+/** Calls the controller's `validate`. A thrown error also refuses the object. */
 export const reviewValidity: Review = async ({ options }, request) => {
   const { uid, object, oldObject, userInfo } = request;
   const about = { before: oldObject ?? undefined, user: userInfo?.username ?? "" };
@@ -34,7 +34,7 @@ export const reviewValidity: Review = async ({ options }, request) => {
   return { uid, allowed: false, status: { message, code: 403 } };
 };
 
-/** `mutate` of the controller. */
+/** Calls the controller's `mutate`. */
 export const reviewContent: Review = async ({ options }, { uid, object }) => {
   let changed: KubeObject | undefined;
   const message = await answered(async () => {
@@ -58,7 +58,10 @@ async function answered(
   }
 }
 
-/** Replaces whole fields: labels, annotations, and everything outside of the metadata but the status. */
+/**
+ * Builds a patch that replaces whole fields: labels, annotations, and top-level fields except
+ * metadata and status.
+ */
 function patchBetween(before: KubeObject, after: KubeObject): readonly object[] {
   const operations = (path: string, was: Tree, is: Tree, names: readonly string[]): object[] =>
     names

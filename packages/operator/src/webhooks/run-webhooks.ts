@@ -111,7 +111,7 @@ function certificatesIn({ data = {} }: Secret): WebhookCertificates | undefined 
   return Object.values(found).includes("") ? undefined : found;
 }
 
-/** Makes the API server trust the authority. */
+/** Configures the API server to trust the webhooks' CA. */
 async function trust(
   controller: Controller,
   authority: string,

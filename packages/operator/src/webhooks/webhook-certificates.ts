@@ -1,7 +1,7 @@
 /**
- * The certificates of webhooks. An authority of their own signs them, which only the webhook configurations trust. Both
- * are renewed before they expire. The authority keeps its key, so that old and new certificates work together. Pure,
- * except for new keys.
+ * The certificates of webhooks. A dedicated CA signs them, and only the webhook configurations
+ * trust it. The CA and the certificates are renewed before they expire. The CA keeps its key, so
+ * old and new certificates work together. Pure, except for new keys.
  */
 import {
   createPrivateKey,

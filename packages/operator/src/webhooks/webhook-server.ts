@@ -27,7 +27,7 @@ const REVIEWS: Readonly<Record<string, Review>> = {
   validate: reviewValidity,
   mutate: reviewContent,
 };
-/** Two versions of an object of 3 MiB, and some space for their escaped characters. */
+/** Enough for two versions of a 3 MiB object, plus room for escaped characters. */
 const MAX_BODY_BYTES = 16 * 1024 * 1024;
 
 export async function serveWebhooks(

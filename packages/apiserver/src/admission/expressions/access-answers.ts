@@ -29,7 +29,7 @@ export class AccessAnswers {
     return { isAllowed: verdict === "allow", reason };
   };
 
-  /** The result of `evaluate` after all its questions are answered. */
+  /** Resolves with the result of `evaluate`, once the authorizer has answered all its checks. */
   async of<T>(evaluate: () => T): Promise<T> {
     for (;;) {
       try {

@@ -27,7 +27,10 @@ export class Reinvocation {
     return reinvocation;
   }
 
-  /** Whether the webhook or policy must run. The second round only runs those that are due again. */
+  /**
+   * Whether the webhook or policy must run. The second round runs only those that need
+   * reinvocation.
+   */
   isDue(id: string): boolean {
     return !this.#isSecond || this.#due.has(id);
   }

@@ -1,7 +1,6 @@
 /**
- * A write in the form that webhooks and policies see (`AdmissionRequest` of admission.k8s.io/v1):
- * the new and old object in the version that they request, and the user. Its parts are created on
- * demand.
+ * A write as webhooks and policies see it (`AdmissionRequest` of admission.k8s.io/v1). Contains the
+ * user, and the new and old object in the requested version. The parts are created on demand.
  */
 import { apiVersionOf, type KubeObject, NAMESPACES, notFound, type Resource } from "@sagong/api";
 import { type KindDefinition, userInfo } from "@sagong/api/kinds";
@@ -16,7 +15,7 @@ export class VersionedAttributes {
   readonly request: AdmissionRequest;
   readonly write: KindOfWrite;
   readonly #reader: AdmissionReader;
-  /** Objects that the custom resource's conversion has converted, by target version. */
+  /** Converted custom objects, by target version. */
   readonly #converted = new Map<KindDefinition, ReadonlyMap<KubeObject, KubeObject>>();
 
   constructor(request: AdmissionRequest, reader: AdmissionReader) {
@@ -83,7 +82,7 @@ export class VersionedAttributes {
 
   async namespaceLabels(): Promise<Labels> {
     const { kind, operation, object } = this.request;
-    // For a write of a namespace, its new labels count.
+    // If the written object is a namespace, its new labels apply.
     const isItself = kind.group === "" && kind.resource === "namespaces" && operation !== "delete";
     return (isItself ? object : await this.namespaceObject()).metadata.labels ?? {};
   }

@@ -28,7 +28,7 @@ import {
 } from "./restricted-checks.js";
 import type { Check, PodShape, Violation } from "./violation.js";
 
-/** Variants of a check, with the minor version of Kubernetes 1 from which each applies. */
+/** Variants of a check. Each has the first Kubernetes minor version to which it applies. */
 type Forms = readonly (readonly [since: number, check: Check])[];
 
 const RESERVED_PORTS = "net.ipv4.ip_local_reserved_ports";
@@ -84,7 +84,7 @@ const BASELINE: ReadonlyMap<string, Forms> = new Map<string, Forms>([
 
 interface RestrictedCheck {
   readonly forms: Forms;
-  /** The check of the lower level that this one includes. */
+  /** The lower level's check that this check replaces. */
   readonly replaces?: string;
 }
 

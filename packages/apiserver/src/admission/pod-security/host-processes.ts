@@ -1,6 +1,6 @@
 /**
- * Sagong's addition to the level "baseline": a pod must not run as processes of the machine. Nodes
- * enforce the same, because they can also choose host processes for a pod that asks for none. Pure.
+ * Sagong's addition to the level "baseline": a pod must not run as host processes. Nodes enforce
+ * this too, because they may choose host processes for a pod that did not request them. Pure.
  */
 import { nodeNameOf } from "@sagong/api/access";
 import { HOST_PROCESS_CHECK, isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
@@ -21,8 +21,9 @@ export const hostProcesses: Check = (pod) => {
 };
 
 /**
- * Whether a node only asks if a namespace allows host processes. Nothing is stored, and only Pod
- * Security answers: a webhook that is down must not keep its own pod from starting.
+ * Whether the request is only a node's check that a namespace allows host processes. Nothing is
+ * stored. Only Pod Security handles the check, so that a webhook that is down cannot block its own
+ * pod.
  */
 export function isHostProcessCheck({
   operation,

@@ -66,8 +66,8 @@ export function policyOf(
   };
   const enforce = read("enforce", "restricted");
   const [audit, warn] = [read("audit", "privileged"), read("warn", "privileged")];
-  // If pods are refused at a stricter level than the warning level, workloads that create such pods
-  // also need a warning.
+  // If the enforced level is stricter than the warning level, warn at the enforced level. Workloads
+  // whose pods will be refused then get a warning.
   const isEnforced = levelOf(labels[`${PREFIX}enforce`] ?? "") !== undefined;
   const saysNothing = labels[`${PREFIX}warn`] === undefined;
   if (!isEnforced || !saysNothing || !isStricter(enforce.level, warn.level))

@@ -54,7 +54,7 @@ async function validatePods(
   const { namespace: name = "" } = object.metadata;
   const annotate = (key: string, value: string): void => notes?.annotate(PREFIX + key, value);
   if (exemptions.namespaces.has(name)) return annotate("exempt", "namespace");
-  // A node asks for the pods of others, so its own exemption does not count.
+  // A node runs this check for other users' pods, so the node's own exemption does not apply.
   if (exemptions.usernames.has(user.name) && !isHostProcessCheck(request))
     return annotate("exempt", "user");
   const key = { name };
@@ -108,7 +108,7 @@ function validatePod(
   if (warned !== undefined) notes?.warn(`would ${warned}`);
 }
 
-/** A workload. A cron job contains the template of a job, which contains that of a pod. */
+/** A workload with a pod template. In a cron job, the pod template is inside the job template. */
 interface Templated extends KubeObject {
   readonly template?: PodTemplateSpec;
   readonly spec?: {

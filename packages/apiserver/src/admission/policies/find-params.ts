@@ -12,8 +12,8 @@ export class ConfigurationError extends Error {
 }
 
 /**
- * The policy is evaluated once per parameter. A single undefined value means that it has no
- * parameters. Rejects with `ConfigurationError`.
+ * Resolves with the parameters; the policy is evaluated once for each. `[undefined]` means that the
+ * policy has no parameters. Rejects with `ConfigurationError`.
  */
 export async function findParams(
   { spec: policy }: Policy,

@@ -39,10 +39,10 @@ export function mutatingPolicies(): AdmissionPlugin {
   };
 }
 
-/** Loaded with the first policy. */
+/** The CEL module. Imported when the first policy is used. */
 let cel: typeof PolicyMutations | undefined;
 
-/** Compiled policies. A changed policy is a new key. */
+/** Cache of compiled policies. A changed policy is a new object, so it is compiled again. */
 const MUTATIONS = new WeakMap<MutatingAdmissionPolicy, PolicyMutations.PolicyMutations>();
 
 async function change(

@@ -42,10 +42,10 @@ export function validatingPolicies(): AdmissionPlugin {
 
 type Cel = typeof PolicyVerdicts;
 
-/** Loaded with the first policy. */
+/** The CEL module. Imported when the first policy is used. */
 let cel: Cel | undefined;
 
-/** Compiled policies. A changed policy is a new key. */
+/** Cache of compiled policies. A changed policy is a new object, so it is compiled again. */
 const RULES = new WeakMap<ValidatingAdmissionPolicy, PolicyValidator>();
 
 interface Found {

@@ -21,7 +21,7 @@ export type ClaimExpression =
 const MAX_COST = 1_000_000;
 
 const rules = new Map<string, Rules>();
-/** Compiled expressions. Their number is limited by the server's configuration. */
+/** Cache of compiled expressions. The server's configuration limits their number. */
 const compiled = new Map<string, ClaimExpression>();
 
 /** `types` are the allowed result types in CEL's notation. */

@@ -7,7 +7,7 @@ import type { JwtAuthenticator } from "./authentication-configuration.js";
 import { Issuer } from "./issuer.js";
 import { type Claims, mapClaims } from "./map-claims.js";
 
-/** Tolerance for differences between the clocks of the provider and this server. */
+/** Allowed clock skew between the provider and this server. */
 const LEEWAY_SECONDS = 300;
 
 export interface JwtOptions {
@@ -28,7 +28,7 @@ export class JwtTokens implements ApiTokens {
 
   async authenticate(token: string): Promise<User | undefined> {
     const { rules, algorithms } = this.#options;
-    // The token names its issuer. Other providers ignore it.
+    // Ignore tokens of other issuers.
     if (issuerOf(token) !== rules.issuer.url) return undefined;
     const claims = await this.#issuer.verified(token, algorithms);
     this.#check(claims);
@@ -51,7 +51,7 @@ export class JwtTokens implements ApiTokens {
   }
 }
 
-/** The issuer in a token that is not verified yet. */
+/** Reads the issuer from a token without verifying the token. */
 function issuerOf(token: string): unknown {
   const [, claims = "", , ...rest] = token.split(".");
   if (claims === "" || rest.length > 0) return undefined;

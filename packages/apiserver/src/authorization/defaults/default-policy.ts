@@ -33,8 +33,8 @@ const CONTROLLER = "system:controller:";
 const AGGREGATE = "rbac.authorization.k8s.io/aggregate-to-";
 
 /**
- * Aggregated roles for users: each contains the rules of all roles with its label. The second value
- * is the role to which it is added itself.
+ * Aggregated roles for users. Each contains the rules of all roles with its label. The second value
+ * names the role into which this role is aggregated.
  */
 const AGGREGATED = [
   ["view", "edit"],
@@ -91,7 +91,10 @@ function clusterRole(name: string, rules: readonly PolicyRule[]): ClusterRole {
   return { metadata: metadataOf({ name }, labelFor(to)), rules };
 }
 
-/** Contains the aggregated rules already, so that the roles work before the controller has run. */
+/**
+ * Builds the aggregated roles with their rules filled in, so that they work before the controller
+ * has run.
+ */
 function aggregatedRoles(general: readonly ClusterRole[]): readonly ClusterRole[] {
   const made: ClusterRole[] = [];
   for (const [name, to] of AGGREGATED) {

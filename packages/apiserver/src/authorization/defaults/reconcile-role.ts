@@ -1,7 +1,7 @@
 /**
- * Adds what a stored default role or binding lacks compared to this version, like kube-apiserver at
- * its start (k8s.io/component-helpers auth/rbac/reconciliation). Additions by admins are kept, and
- * nothing is removed. Pure.
+ * Adds missing defaults to a stored role or binding, like kube-apiserver at its start
+ * (k8s.io/component-helpers auth/rbac/reconciliation). Additions by admins are kept, and nothing is
+ * removed. Pure.
  */
 import type { KubeObject } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
@@ -13,7 +13,7 @@ import type {
 } from "@sagong/api/gen/rbac-v1";
 import { uncovered } from "../rbac/rule-coverage.js";
 
-/** Annotation with which `false` protects an object from these changes. */
+/** If this annotation is `false`, the object is not reconciled with the defaults. */
 export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
 /** The completed role; undefined if nothing is missing or the role is protected. */

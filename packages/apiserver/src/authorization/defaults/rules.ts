@@ -1,4 +1,4 @@
-/** Short notation for the rules of roles: each list is one text with spaces. Pure. */
+/** Short notation for the rules of roles: each list is a space-separated string. Pure. */
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 
 export const READ = "get list watch";

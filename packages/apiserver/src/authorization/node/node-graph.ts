@@ -69,7 +69,7 @@ export class NodeGraph {
     this.#pods.set(text, { pod, node, references });
   }
 
-  /** Like `setPod()`. */
+  /** `volume` is undefined if it was deleted. */
   setVolume({ name }: ObjectKey, volume: PersistentVolume | undefined): void {
     for (const secret of this.#volumes.get(name)?.secrets ?? []) {
       const volumes = this.#mounted.get(secret);
@@ -109,8 +109,8 @@ function textOf(resource: string, key: ObjectKey): string {
 }
 
 /**
- * Whether the pod still uses the same objects. After its binding, a pod only gets new references by
- * ephemeral containers and by generated claims.
+ * Whether the pod still uses the same objects. A bound pod gets new references only from ephemeral
+ * containers and generated claims.
  */
 function isSameUse(now: Pod, before: Pod): boolean {
   return (

@@ -17,7 +17,7 @@ export interface PodReference {
 }
 
 /**
- * The pod's references. Empty for pods that were created by their node: it must not gain access by
+ * The objects that the pod refers to. Empty for mirror pods, because a node must not gain access by
  * writing references.
  */
 export function podReferences(pod: Pod): readonly PodReference[] {

@@ -50,7 +50,7 @@ export class RbacPolicy implements Authorizer {
     else this.#roles.delete(textOf(key));
   }
 
-  /** Like `setRole()`. */
+  /** `binding` is undefined if it was deleted. */
   setBinding(key: ObjectKey, binding: Binding | undefined): void {
     const text = textOf(key);
     const { namespace = CLUSTER } = key;

@@ -38,7 +38,7 @@ export function customDocuments(
 function objectDocument({ schema }: CustomResourceDefinitionVersion, dialect: Dialect): Tree {
   const props = schema?.openAPIV3Schema as JSONSchemaProps | undefined; // Validated against this type.
   const isOpen = props?.["x-kubernetes-preserve-unknown-fields"] === true;
-  // With any listed property, kubectl would refuse all others.
+  // Lists no properties, because kubectl would refuse all fields that are not listed.
   if (!props || (isOpen && dialect === "v2")) return { type: "object" };
   const published = publishedSchema(props, dialect);
   const properties = { ...(published["properties"] as Tree), ...objectProperties(dialect) };

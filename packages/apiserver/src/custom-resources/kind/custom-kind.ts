@@ -40,7 +40,7 @@ export interface CustomVersion {
   readonly isEnding: () => boolean;
 }
 
-/** Only describes the metadata. All other fields are described by the custom schema. */
+/** Type of the metadata. The custom schema describes all other fields. */
 const METADATA_TYPE = "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata";
 
 export function customKind(custom: CustomVersion, schema: Schema): KindDefinition<WithParts> {

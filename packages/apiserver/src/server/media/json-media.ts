@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import type { ListParts, Media, Parts, StreamMedia, Tree } from "./media.js";
 import { yamlBytes } from "./yaml-parts.js";
 
-/** Encoded beginnings of objects by kind and of events by type. There are only a few. */
+/** Cache of encoded prefixes: one per object kind and per event type. There are only a few. */
 const HEADS = new Map<string, Uint8Array>();
 const MAX_HEADS = 10_000;
 const COMMA = encodeUtf8(",");

@@ -9,7 +9,10 @@ export type Tree = Readonly<Record<string, unknown>>;
 /** Chunks of bytes that are sent in this order. */
 export type Parts = readonly Uint8Array[];
 
-/** A part without bytes, before the first bytes of a response. Other requests run before the next part. */
+/**
+ * An empty part that lets other requests run before the next part. Only used before the first bytes
+ * of a response.
+ */
 export const TURN: Uint8Array = new Uint8Array(0);
 
 export interface ListParts {

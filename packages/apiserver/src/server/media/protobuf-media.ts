@@ -13,7 +13,10 @@ const LIST_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta";
 /** Field numbers that all lists share. */
 const [METADATA, ITEMS] = [1, 2];
 
-/** A list begins with its length, so all items are encoded first: this many bytes per turn. */
+/**
+ * Bytes to encode before other requests may run. A list begins with its length, so all items are
+ * encoded before any is sent.
+ */
 const TURN_BYTES = 256 * 1024;
 
 export function protobufMedia(schema: Schema): StreamMedia {

@@ -14,7 +14,7 @@ export function* yamlBytes(value: Tree | readonly unknown[]): Generator<Uint8Arr
   for (const part of yamlParts(value)) yield encodeUtf8(part);
 }
 
-/** The texts of a map or list that is not empty. Each is created on demand. */
+/** Yields the YAML text of a non-empty map or list, in parts that are created on demand. */
 export function* yamlParts(value: Tree | readonly unknown[], indent = ""): Generator<string> {
   const isList = Array.isArray(value);
   const written = (some: readonly (readonly [string, unknown])[]): string => {

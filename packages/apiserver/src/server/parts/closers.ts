@@ -23,7 +23,7 @@ export class Closers {
 export interface PartDependencies extends StartApiServerDependencies {
   readonly newUid: () => string;
   readonly metrics: MetricsRegistry;
-  /** Each part adds the function that closes it. */
+  /** Lets other requests run between the steps of long work. */
   readonly pause: Pause;
   readonly opened: Closers;
 }

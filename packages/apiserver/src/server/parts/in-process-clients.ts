@@ -34,7 +34,8 @@ export function inProcessClients(
     own: new InProcessClient(dependencies),
     clientFor,
     clientOf: (sender, metadata) => {
-      // One connection sends many requests, so rights for certain requests do not help here.
+      // One connection carries many requests, so impersonation rights for specific requests do not
+      // apply.
       const acting = impersonate(sender, metadata, () => ({ authorizer }));
       return acting ? acting.then(({ user }) => clientFor(user, sender)) : clientFor(sender);
     },

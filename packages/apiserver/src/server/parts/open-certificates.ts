@@ -32,8 +32,8 @@ export interface ShownCertificate extends KeyPair {
 }
 
 /**
- * Accepts the certificates of more CAs. The current CA comes in addition to the one that `trustedCa`
- * had at the start.
+ * Returns a function like `current` that also trusts the CAs in `trustedCa`. After a renewal, the
+ * new CA is trusted in addition to these.
  */
 export function trusting(
   trustedCa: string,
@@ -88,7 +88,7 @@ export async function openCertificates(
   return { ...first, current: () => own };
 }
 
-/** Throws the system's error if the file is named and missing. */
+/** Throws the system's error if a file is configured but does not exist. */
 function readKubeletCa({
   pkiDir,
   kubeletCertificateAuthority: named,

@@ -31,7 +31,10 @@ export function serverNetwork({
   };
 }
 
-/** If the server listens on all addresses: the first that is not a loopback address. */
+/**
+ * The default address to advertise. If the server listens on all addresses, this is the first
+ * non-loopback one.
+ */
 function defaultAddress(bindAddress: string): string {
   if (!EVERYWHERE.includes(bindAddress)) return bindAddress;
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);

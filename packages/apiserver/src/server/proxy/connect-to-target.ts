@@ -48,8 +48,8 @@ async function connectToNode(
   const connection = await connectToAgent(agent, nodeClient, signal).catch((error: unknown) => {
     throw unreachableService(errorText(error));
   });
-  // The user chooses the request. A server without the node's certificate could be any other one,
-  // so it must be where a kubelet can be, as in kube-apiserver.
+  // The user controls the request, and an unverified server could be any server. Allow it only at
+  // an address where a kubelet can run, as kube-apiserver does.
   if (!connection.authorized && specialIpError(agent.host) !== undefined) {
     connection.destroy();
     throw badRequest("address not allowed");

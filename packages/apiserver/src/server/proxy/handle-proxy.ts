@@ -56,8 +56,8 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
 }
 
 /**
- * Allows only reads. The agent accepts much more from the API server than a user who may look at a
- * node should be able to do.
+ * Allows only reads. The agent gives the API server far more access than a user with read access to
+ * the node should get.
  */
 function requireReadMethod({ method, takeConnection }: HttpRequest): void {
   if (method !== "GET" && method !== "HEAD") throw methodNotAllowed();

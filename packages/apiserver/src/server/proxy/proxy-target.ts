@@ -1,8 +1,8 @@
 /**
- * Determines the target of a proxied request: a port of a pod, or a node's agent. Uses the same
- * objects and rules as Kubernetes (ResourceLocation of pods, services and nodes), except that the
- * API server never connects to the pod's address. Instead it connects through the agent of the
- * pod's node, which allows access to the pod but to nothing else on its machine.
+ * Finds the target of a proxied request: a pod's port or a node's agent. Uses the same objects and
+ * rules as Kubernetes (ResourceLocation of pods, services and nodes). Unlike in Kubernetes, the API
+ * server never connects to the pod's address. It connects through the node's agent, which gives
+ * access to that pod only.
  */
 import { ApiError, badRequest, ifFound } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";

@@ -112,8 +112,8 @@ const OFTEN_MS = 600_000;
 const SETTLED_MS = 5_000;
 
 /**
- * Whether the container crashes repeatedly. Not if it has already run for twice as long as before
- * its last crash.
+ * Whether the container is in a crash loop. False once it has run twice as long as before its last
+ * crash.
  */
 function endsOften(facts: Facts, { restartCount, state, lastState }: ContainerStatus): boolean {
   const { startedAt = "", finishedAt = "" } = lastState?.terminated ?? {};
@@ -135,8 +135,8 @@ function endedWithNode(facts: Facts, { pod, status }: PlacedContainer): boolean 
 }
 
 /**
- * The change after which a container did not start, or did not become ready. `triedMs` is the time
- * of its start. Default: that of its pod.
+ * The change after which a container failed to start or to become ready. `triedMs` is the
+ * container's start time. Default: the pod's start time.
  */
 function changeBefore(
   facts: Facts,
@@ -199,7 +199,8 @@ function crash(facts: Facts, placed: PlacedContainer, last: ContainerStateTermin
   return trouble(nameOf("pod", pod), `does not stay up: ${called(placed)} ${why}${again}`, {
     field: killed === undefined ? endField(last, place) : `${place}.livenessProbe`,
     evidence: [...(killed === undefined ? [] : [killed]), ...reasons, ...said],
-    // The cause is known then. To undo a change could even bring back a program that takes the port.
+    // A port conflict is a known cause, so do not suggest a rollback. It could even bring back a
+    // program that takes the port.
     ...(change ? { causes: [ofPort ? withoutHelp(change) : change] } : {}),
     help:
       killed === undefined
@@ -209,8 +210,8 @@ function crash(facts: Facts, placed: PlacedContainer, last: ContainerStateTermin
 }
 
 /**
- * The run that has ended last. Another one may have begun since the status was written, above all
- * after the first: its restart comes at once.
+ * The runs whose logs may belong to the last exit. A new run may have started since the status was
+ * written, especially after the first exit, when the restart is immediate.
  */
 function endedRun(status: ContainerStatus | undefined): readonly LogRun[] {
   if (status?.state?.running) return ["previous"];

@@ -24,7 +24,7 @@ export function hostProcessHelp(facts: Facts, { spec }: Pod): readonly string[] 
   ];
 }
 
-/** The node's reason for not running the pod as host processes in place of a missing image. */
+/** The node's reason for not falling back to host processes when the pod's image is missing. */
 export function refusedFallback(facts: Facts, pod: Pod): readonly string[] {
   const event = facts.events(pod).findLast(({ reason }) => reason === HOST_PROCESS_FORBIDDEN);
   return event?.message === undefined ? [] : [event.message];
