@@ -90,14 +90,14 @@ class Controllers implements PreparedComponent {
   async #startLater(): Promise<void> {
     const { signal } = this.#closing;
     await delay(this.#context.clock, LATER_MS, signal);
-    const later = laterControllers(this.#options, this.#parts, await this.#resources());
+    const later = laterControllers(this.#options, this.#parts, await this.#readServedResources());
     this.#controllers.push(...later);
     await this.#context.synced(signal);
     for (const controller of later) controller.start();
   }
 
   /** Reads the served resources from the API server. Retries until it succeeds. */
-  async #resources(): Promise<readonly Resource[]> {
+  async #readServedResources(): Promise<readonly Resource[]> {
     const { client, clock, logger } = this.#context;
     const { signal } = this.#closing;
     for (;;) {

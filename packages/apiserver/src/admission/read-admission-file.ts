@@ -17,7 +17,7 @@ export function readAdmissionFile(path: string): ReadonlyMap<string, unknown> {
     kind,
     apiVersion,
     plugins = [],
-  } = Object(parsed(path)) as Readonly<Record<string, unknown>>;
+  } = Object(readYamlFile(path)) as Readonly<Record<string, unknown>>;
   const error = (why: string): AdmissionSettingsError =>
     new AdmissionSettingsError(`${path}: ${why}`);
   if (kind !== "AdmissionConfiguration" || !VERSIONS.includes(apiVersion))
@@ -31,13 +31,13 @@ export function readAdmissionFile(path: string): ReadonlyMap<string, unknown> {
       throw error(`plugins[${i}].name: there is no admission plug-in ${JSON.stringify(name)}`);
     if (file !== undefined && typeof file !== "string")
       throw error(`plugins[${i}].path: expected a text`);
-    const own = configuration ?? (file ? parsed(resolve(dirname(path), file)) : undefined);
+    const own = configuration ?? (file ? readYamlFile(resolve(dirname(path), file)) : undefined);
     configurations.set(known.name, own);
   }
   return configurations;
 }
 
-function parsed(path: string): unknown {
+function readYamlFile(path: string): unknown {
   try {
     return parseKubernetesYaml(readFileSync(path, "utf8"));
   } catch (error) {

@@ -174,14 +174,14 @@ export class AggregatedApis {
     if (api) {
       const found = { api, discovery: undefined, openApi: undefined, end: new AbortController() };
       this.#found.set(name, found);
-      this.#tasks.run(name, () => this.#keep(found));
+      this.#tasks.run(name, () => this.#monitorAvailability(found));
     } else if (now) {
-      this.#tasks.run(name, () => this.#report(name, LOCALLY_AVAILABLE));
+      this.#tasks.run(name, () => this.#writeAvailability(name, LOCALLY_AVAILABLE));
     }
     if (known || api) this.#notify();
   }
 
-  async #keep(found: Found): Promise<void> {
+  async #monitorAvailability(found: Found): Promise<void> {
     const { clock } = this.#dependencies;
     const { signal } = found.end;
     const backoff = new Backoff(RETRY);
@@ -213,7 +213,7 @@ export class AggregatedApis {
     if (end.signal.aborted) return false;
     found.api = { ...found.api, isAvailable: isReached };
     if (JSON.stringify([found.discovery, found.openApi]) !== before) this.#notify();
-    await this.#report(name, availability);
+    await this.#writeAvailability(name, availability);
     return isReached;
   }
 
@@ -234,7 +234,7 @@ export class AggregatedApis {
   }
 
   /** Updates the condition, unless it is already correct. */
-  async #report(name: string, availability: Availability): Promise<void> {
+  async #writeAvailability(name: string, availability: Availability): Promise<void> {
     const object = this.#services.get(name);
     if (!object) return;
     const conditions = object.status?.conditions ?? [];

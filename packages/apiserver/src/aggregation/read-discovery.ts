@@ -29,7 +29,7 @@ export async function readDiscovery(
   const { group, version } = api;
   const answer = await client.ask(api, { path: "/apis", accept: AGGREGATED });
   if (answer.code === 200 && /APIGroupDiscoveryList/.test(answer.headers["content-type"] ?? "")) {
-    const { items = [] } = parsed(answer) as GroupDiscoveryList; // The content type guarantees this.
+    const { items = [] } = parseJsonBody(answer) as GroupDiscoveryList; // The content type guarantees this.
     const found = items
       .find(({ metadata }) => metadata?.name === group)
       ?.versions?.find((one) => one.version === version);
@@ -38,13 +38,13 @@ export async function readDiscovery(
   const path = `/apis/${group}/${version}`;
   const list = await client.ask(api, { path, accept: "application/json" });
   if (list.code !== 200) throw new Error(`${path} was answered with ${list.code}`);
-  const { resources = [] } = parsed(list) as Partial<APIResourceList>; // The path determines the type.
+  const { resources = [] } = parseJsonBody(list) as Partial<APIResourceList>; // The path determines the type.
   return resources.flatMap((one) =>
     one.name.includes("/") ? [] : [resourceOf(one, resources, { group, version })],
   );
 }
 
-function parsed({ body }: RemoteAnswer): unknown {
+function parseJsonBody({ body }: RemoteAnswer): unknown {
   return JSON.parse(body.toString("utf8"));
 }
 

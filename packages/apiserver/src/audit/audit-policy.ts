@@ -65,7 +65,7 @@ export class AuditPolicy {
 
   /** Throws `AuditSettingsError`. */
   static parse(text: string): AuditPolicy {
-    const policy = treeOf(parsed(text));
+    const policy = treeOf(parsePolicyYaml(text));
     if (policy["kind"] !== "Policy" || policy["apiVersion"] !== "audit.k8s.io/v1")
       throw new AuditSettingsError("kind: expected Policy of audit.k8s.io/v1");
     const omitted = stagesOf(policy["omitStages"], "omitStages");
@@ -196,7 +196,7 @@ function treeOf(value: unknown): Tree {
   return Object(value) as Tree; // Works for any value.
 }
 
-function parsed(text: string): unknown {
+function parsePolicyYaml(text: string): unknown {
   try {
     return parseKubernetesYaml(text);
   } catch (error) {

@@ -84,7 +84,7 @@ export class AuditWebhook implements AuditSink {
   /** Sends batches until less than a full batch is left. */
   async #sendAll(): Promise<void> {
     do {
-      const batch = this.#take();
+      const batch = this.#takeBatch();
       try {
         await this.#post(batch);
       } catch (error) {
@@ -95,7 +95,7 @@ export class AuditWebhook implements AuditSink {
     } while (this.#events.length >= (this.#isClosing ? 1 : this.#settings.maxBatchSize));
   }
 
-  #take(): readonly string[] {
+  #takeBatch(): readonly string[] {
     let [count, characters] = [0, 0];
     for (const { length } of this.#events) {
       const isFull = count >= this.#settings.maxBatchSize;

@@ -26,7 +26,7 @@ const MAX_NOTE_TEXTS = 1_000;
 export function encodeEvent(event: AuditEvent): string {
   const { level, auditID, stage, requestURI, verb, objectRef, responseStatus } = event;
   const own = auditID + requestURI + verb;
-  if (!PLAIN.test(objectRef ? own + textsOf(objectRef) : own)) return escaped(event);
+  if (!PLAIN.test(objectRef ? own + textsOf(objectRef) : own)) return encodeWithEscaping(event);
   return (
     `{"kind":"${event.kind}","apiVersion":"${event.apiVersion}","level":"${level}","auditID":"${auditID}"` +
     `,"stage":"${stage}","requestURI":"${requestURI}","verb":"${verb}",${senderText(event)}` +
@@ -39,18 +39,18 @@ export function encodeEvent(event: AuditEvent): string {
   );
 }
 
-function escaped(event: AuditEvent): string {
+function encodeWithEscaping(event: AuditEvent): string {
   return writeJson({ ...event, ...usersOf(event) });
 }
 
 function usersOf({ user, impersonatedUser }: AuditEvent): object {
   return {
-    user: user ? shown(user) : {},
-    impersonatedUser: impersonatedUser && shown(impersonatedUser),
+    user: user ? toUserInfo(user) : {},
+    impersonatedUser: impersonatedUser && toUserInfo(impersonatedUser),
   };
 }
 
-function shown({ name, uid, groups, extra }: User): unknown {
+function toUserInfo({ name, uid, groups, extra }: User): unknown {
   return { username: name, uid, groups, extra };
 }
 

@@ -36,7 +36,9 @@ export function convertByWebhook(
     for (let i = 0; i < objects.length; i += MAX_OBJECTS) {
       const some = objects.slice(i, i + MAX_OBJECTS);
       try {
-        converted.push(...(await ask(webhook, { objects: some, apiVersion }, dependencies)));
+        converted.push(
+          ...(await sendConversionReview(webhook, { objects: some, apiVersion }, dependencies)),
+        );
       } catch (error) {
         const from = `${some[0]?.apiVersion}, Kind=${spec.names.kind}`;
         throw new ApiError("Unknown", `conversion webhook for ${from} failed: ${errorText(error)}`);
@@ -51,7 +53,7 @@ interface Wanted {
   readonly apiVersion: string;
 }
 
-async function ask(
+async function sendConversionReview(
   { clientConfig = {}, conversionReviewVersions }: WebhookConversion,
   { objects, apiVersion }: Wanted,
   { webhooks, newUid }: ConversionWebhookDependencies,
@@ -67,7 +69,9 @@ async function ask(
   const converted = objectsOf(answer, version === "v1" ? { ...type, uid } : undefined);
   if (converted.length !== objects.length)
     throw new Error(`returned ${converted.length} objects, expected ${objects.length}`);
-  return objects.map((object, i) => checked(converted[i], object, { apiVersion, i }));
+  return objects.map((object, i) =>
+    validateConvertedObject(converted[i], object, { apiVersion, i }),
+  );
 }
 
 /**
@@ -103,7 +107,7 @@ function objectsOf(
 }
 
 /** Validates a converted object, and restores its metadata. */
-function checked(
+function validateConvertedObject(
   converted: unknown,
   before: KubeObject,
   { apiVersion, i }: { readonly apiVersion: string; readonly i: number },

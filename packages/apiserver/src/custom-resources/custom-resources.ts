@@ -108,7 +108,7 @@ export class CustomResources {
     if (!definition) return;
     const { deletionTimestamp, finalizers = [] } = definition.metadata;
     if (deletionTimestamp !== undefined) {
-      if (finalizers.includes(CLEANUP_FINALIZER)) await this.#end(definition);
+      if (finalizers.includes(CLEANUP_FINALIZER)) await this.#finalizeDefinition(definition);
       return;
     }
     const others = this.#definitions.list().filter((one) => one.metadata.name !== name);
@@ -118,28 +118,29 @@ export class CustomResources {
     await this.#write(now);
   }
 
-  async #end(definition: CustomResourceDefinition): Promise<void> {
+  async #finalizeDefinition(definition: CustomResourceDefinition): Promise<void> {
     const { name = "" } = definition.metadata;
     const kind = this.#served.storedKind(name);
-    if (kind && this.#served.isBuiltIn(definition)) return this.#release(definition, OVERLAPPING);
+    if (kind && this.#served.isBuiltIn(definition))
+      return this.#removeFinalizer(definition, OVERLAPPING);
     const left = kind ? await deleteInstances(kind, this.#dependencies) : 0;
     if (left > 0) {
-      await this.#write(this.#terminating(definition, IN_PROGRESS));
+      await this.#write(this.#withTerminatingCondition(definition, IN_PROGRESS));
       return this.#queue.addAfter(name, AGAIN_MS);
     }
-    await this.#release(definition, kind ? COMPLETED : NEVER_ESTABLISHED);
+    await this.#removeFinalizer(definition, kind ? COMPLETED : NEVER_ESTABLISHED);
   }
 
-  async #release(
+  async #removeFinalizer(
     definition: CustomResourceDefinition,
     condition: Omit<DefinitionCondition, "type">,
   ): Promise<void> {
-    const { metadata, ...ended } = this.#terminating(definition, condition);
+    const { metadata, ...ended } = this.#withTerminatingCondition(definition, condition);
     const finalizers = metadata.finalizers?.filter((one) => one !== CLEANUP_FINALIZER);
     await this.#write({ ...ended, metadata: { ...metadata, finalizers } });
   }
 
-  #terminating(
+  #withTerminatingCondition(
     definition: CustomResourceDefinition,
     condition: Omit<DefinitionCondition, "type">,
   ): CustomResourceDefinition {

@@ -46,7 +46,9 @@ export function versionConversion(
         kind: own.kind,
         apiVersion: object.apiVersion ?? stored.apiVersion,
       }));
-      return (await inVersion(named, own.apiVersion, convert)).map((object) => shown(object, own));
+      return (await inVersion(named, own.apiVersion, convert)).map((object) =>
+        pruneAndDefault(object, own),
+      );
     },
     write: async (object) => {
       const named = { ...object, apiVersion: own.apiVersion, kind: own.kind };
@@ -77,7 +79,7 @@ async function inVersion(
 }
 
 /** The object in the form of this version, without its kind. */
-function shown(object: KubeObject, { compiled }: VersionForm): KubeObject {
+function pruneAndDefault(object: KubeObject, { compiled }: VersionForm): KubeObject {
   const { kind: _kind, apiVersion: _apiVersion, ...rest } = compiled.prune(object).object;
   return compiled.fillDefaults(rest);
 }

@@ -26,7 +26,7 @@ interface Share {
   readonly handSize: number;
 }
 
-function limited(name: string, share: Share): PriorityLevelConfiguration {
+function limitedLevel(name: string, share: Share): PriorityLevelConfiguration {
   const { shares, lendable, queues, handSize } = share;
   const queuing = { queues, handSize, queueLengthLimit: 50 };
   return {
@@ -57,12 +57,12 @@ export const DEFAULT_LEVELS: readonly PriorityLevelConfiguration[] = [
       },
     },
   },
-  limited("system", { shares: 30, lendable: 33, queues: 64, handSize: 6 }),
-  limited("node-high", { shares: 40, lendable: 25, queues: 64, handSize: 6 }),
-  limited("leader-election", { shares: 10, lendable: 0, queues: 16, handSize: 4 }),
-  limited("workload-high", { shares: 40, lendable: 50, queues: 128, handSize: 6 }),
-  limited("workload-low", { shares: 100, lendable: 90, queues: 128, handSize: 6 }),
-  limited("global-default", { shares: 20, lendable: 50, queues: 128, handSize: 6 }),
+  limitedLevel("system", { shares: 30, lendable: 33, queues: 64, handSize: 6 }),
+  limitedLevel("node-high", { shares: 40, lendable: 25, queues: 64, handSize: 6 }),
+  limitedLevel("leader-election", { shares: 10, lendable: 0, queues: 16, handSize: 4 }),
+  limitedLevel("workload-high", { shares: 40, lendable: 50, queues: 128, handSize: 6 }),
+  limitedLevel("workload-low", { shares: 100, lendable: 90, queues: 128, handSize: 6 }),
+  limitedLevel("global-default", { shares: 20, lendable: 50, queues: 128, handSize: 6 }),
 ];
 
 const groups = (...names: readonly string[]): readonly Subject[] =>
@@ -79,7 +79,7 @@ const EVERYBODY = groups("system:unauthenticated", "system:authenticated");
 const MANAGER = "system:kube-controller-manager";
 const SCHEDULER = "system:kube-scheduler";
 
-function everything(subjects: readonly Subject[]): PolicyRulesWithSubjects {
+function ruleForAllRequests(subjects: readonly Subject[]): PolicyRulesWithSubjects {
   const all = ["*"];
   return {
     subjects,
@@ -90,7 +90,7 @@ function everything(subjects: readonly Subject[]): PolicyRulesWithSubjects {
   };
 }
 
-function changes(
+function ruleForUpdates(
   subjects: readonly Subject[],
   ...resources: readonly (readonly [group: string, resource: string])[]
 ): PolicyRulesWithSubjects {
@@ -128,7 +128,7 @@ const LEASES = ["coordination.k8s.io", "leases"] as const;
 const NODES = groups("system:nodes");
 
 export const DEFAULT_SCHEMAS: readonly FlowSchema[] = [
-  schema("exempt", "exempt", 1, undefined, everything(groups("system:masters"))),
+  schema("exempt", "exempt", 1, undefined, ruleForAllRequests(groups("system:masters"))),
   schema("probes", "exempt", 2, undefined, {
     subjects: EVERYBODY,
     nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/readyz", "/livez"] }],
@@ -138,14 +138,14 @@ export const DEFAULT_SCHEMAS: readonly FlowSchema[] = [
     "leader-election",
     100,
     "ByUser",
-    changes([...users(MANAGER, SCHEDULER), ...accounts("*")], LEASES),
+    ruleForUpdates([...users(MANAGER, SCHEDULER), ...accounts("*")], LEASES),
   ),
   schema(
     "endpoint-controller",
     "workload-high",
     150,
     "ByUser",
-    changes(
+    ruleForUpdates(
       [...users(MANAGER), ...accounts("endpoint-controller", "endpointslicemirroring-controller")],
       ["", "endpoints"],
     ),
@@ -155,7 +155,7 @@ export const DEFAULT_SCHEMAS: readonly FlowSchema[] = [
     "leader-election",
     200,
     "ByUser",
-    changes(accounts("*"), ["", "endpoints"], ["", "configmaps"], LEASES),
+    ruleForUpdates(accounts("*"), ["", "endpoints"], ["", "configmaps"], LEASES),
   ),
   schema("system-node-high", "node-high", 400, "ByUser", {
     subjects: NODES,
@@ -170,29 +170,35 @@ export const DEFAULT_SCHEMAS: readonly FlowSchema[] = [
       { verbs: ["*"], apiGroups: [LEASES[0]], resources: [LEASES[1]], namespaces: ["*"] },
     ],
   }),
-  schema("system-nodes", "system", 500, "ByUser", everything(NODES)),
+  schema("system-nodes", "system", 500, "ByUser", ruleForAllRequests(NODES)),
   schema(
     "kube-controller-manager",
     "workload-high",
     800,
     "ByNamespace",
-    everything(users(MANAGER)),
+    ruleForAllRequests(users(MANAGER)),
   ),
-  schema("kube-scheduler", "workload-high", 800, "ByNamespace", everything(users(SCHEDULER))),
+  schema(
+    "kube-scheduler",
+    "workload-high",
+    800,
+    "ByNamespace",
+    ruleForAllRequests(users(SCHEDULER)),
+  ),
   schema(
     "kube-system-service-accounts",
     "workload-high",
     900,
     "ByNamespace",
-    everything(accounts("*")),
+    ruleForAllRequests(accounts("*")),
   ),
   schema(
     "service-accounts",
     "workload-low",
     9_000,
     "ByUser",
-    everything(groups("system:serviceaccounts")),
+    ruleForAllRequests(groups("system:serviceaccounts")),
   ),
-  schema("global-default", "global-default", 9_900, "ByUser", everything(EVERYBODY)),
-  schema("catch-all", "catch-all", 10_000, "ByUser", everything(EVERYBODY)),
+  schema("global-default", "global-default", 9_900, "ByUser", ruleForAllRequests(EVERYBODY)),
+  schema("catch-all", "catch-all", 10_000, "ByUser", ruleForAllRequests(EVERYBODY)),
 ];

@@ -18,8 +18,13 @@ export async function ensureFairnessObjects(
   client: ObjectClient,
   { isFirst, nowMs }: { readonly isFirst: boolean; readonly nowMs: number },
 ): Promise<void> {
-  const levels = await known(client, PRIORITY_LEVEL_CONFIGURATION, DEFAULT_LEVELS, isFirst);
-  const schemas = await known(client, FLOW_SCHEMA, DEFAULT_SCHEMAS, isFirst);
+  const levels = await listAndCreateDefaults(
+    client,
+    PRIORITY_LEVEL_CONFIGURATION,
+    DEFAULT_LEVELS,
+    isFirst,
+  );
+  const schemas = await listAndCreateDefaults(client, FLOW_SCHEMA, DEFAULT_SCHEMAS, isFirst);
   const names = new Set(levels.map(({ metadata }) => metadata.name));
   for (const schema of schemas) {
     const level = schema.spec?.priorityLevelConfiguration.name ?? "";
@@ -27,7 +32,7 @@ export async function ensureFairnessObjects(
   }
 }
 
-async function known<T extends KubeObject>(
+async function listAndCreateDefaults<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
   defaults: readonly T[],

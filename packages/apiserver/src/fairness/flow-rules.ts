@@ -33,7 +33,7 @@ export function inOrder(schemas: readonly FlowSchema[]): readonly FlowSchema[] {
 }
 
 export function isAbout({ spec }: FlowSchema, request: FlowRequest): boolean {
-  return (spec?.rules ?? []).some((rule) => meets(rule, request));
+  return (spec?.rules ?? []).some((rule) => matchesRule(rule, request));
 }
 
 /** Identifies the flow. Requests of the same schema with equal texts form one flow. */
@@ -48,7 +48,7 @@ export function concerns({ spec }: FlowSchema, user: User): boolean {
   return (spec?.rules ?? []).some(({ subjects }) => subjects.some((one) => isSubject(one, user)));
 }
 
-function meets(rule: PolicyRulesWithSubjects, request: FlowRequest): boolean {
+function matchesRule(rule: PolicyRulesWithSubjects, request: FlowRequest): boolean {
   const { subjects, resourceRules = [], nonResourceRules = [] } = rule;
   if (!subjects.some((subject) => isSubject(subject, request.user))) return false;
   return request.info

@@ -87,7 +87,7 @@ export class PriorityAndFairness {
       1,
       Math.min(request.seats, level.isExempt ? Infinity : level.nominalSeats),
     );
-    if (level.waiting === 0 && this.#hasRoom(level, seats)) return this.#seat(flow, seats);
+    if (level.waiting === 0 && this.#hasRoom(level, seats)) return this.#occupySeats(flow, seats);
     return this.#wait(flow, { ...request, seats });
   }
 
@@ -105,7 +105,7 @@ export class PriorityAndFairness {
         go: () => {
           end();
           this.#metrics.waited(flow, (clock.monotonicMs() - arrivedMs) / 1_000);
-          resolve(this.#seat(flow, seats));
+          resolve(this.#occupySeats(flow, seats));
         },
       };
       const giveUp = (reason: "cancelled" | "time-out"): void => {
@@ -139,7 +139,7 @@ export class PriorityAndFairness {
     return new ApiError("TooManyRequests", message, { retryAfterSeconds: 1 });
   }
 
-  #seat(flow: Flow, seats: number): () => void {
+  #occupySeats(flow: Flow, seats: number): () => void {
     const { level } = flow;
     level.seatsInUse += seats;
     level.executing++;

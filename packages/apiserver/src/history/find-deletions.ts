@@ -94,11 +94,13 @@ export async function findDeletions(
   const latest = [...ends]
     .toSorted(([keyA, a], [keyB, b]) => b - a || (keyA < keyB ? -1 : 1))
     .slice(0, limit);
-  return latest.length === 0 ? [] : describe(new Map(latest), record, { ...dependencies, prefix });
+  return latest.length === 0
+    ? []
+    : describeDeletions(new Map(latest), record, { ...dependencies, prefix });
 }
 
 /** Builds a `Deletion` for each key in `ends`, which has the last revision of each object. */
-async function describe(
+async function describeDeletions(
   ends: ReadonlyMap<string, number>,
   { reader, parts, recorded }: HistoryRecord,
   { notes, decode, prefix, ...dependencies }: FindDependencies & { readonly prefix: string },
@@ -111,14 +113,14 @@ async function describe(
   }
   /** Drops the changes before the delete request, because each contains a whole object. */
   const keep = (some: readonly RecordedChange[]): RecordedChange[] => {
-    const from = requestOf(onePerRevision(some), decode) ?? 0;
+    const from = findDeleteRequest(onePerRevision(some), decode) ?? 0;
     return some.filter(({ version }) => version >= from);
   };
   const describeOne = async ([key, to]: readonly [string, number]): Promise<Deletion> => {
     const recent = await followChanges({ key }, { after: recorded, to, keep }, dependencies);
     await dependencies.pause?.();
     const own = [...(changes.get(key) ?? []).filter(({ version }) => version <= to), ...recent];
-    const version = requestOf(onePerRevision(own), decode) ?? to;
+    const version = findDeleteRequest(onePerRevision(own), decode) ?? to;
     const { ms, user } =
       findNote(unrecorded, version) ?? (await reader.findNote(parts, version)) ?? {};
     return { key, version, ms, user };
@@ -133,7 +135,7 @@ async function describe(
  * Finds the revision of the delete request. Later changes, such as the removal of finalizers,
  * belong to the same deletion.
  */
-function requestOf(
+function findDeleteRequest(
   changes: readonly RecordedChange[],
   decode: FindDependencies["decode"],
 ): number | undefined {

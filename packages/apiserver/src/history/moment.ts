@@ -9,11 +9,11 @@ export function parseMoment(text: string, nowMs: number): AskedMoment {
   if (/^\d+$/.test(text)) {
     const revision = Number(text);
     if (revision > 0 && Number.isSafeInteger(revision)) return { revision };
-    throw unknown(text);
+    throw invalidMomentError(text);
   }
   const agoMs = parsePeriodMs(text);
   const ms = agoMs === undefined ? timeOf(text) : nowMs - agoMs;
-  if (ms === undefined) throw unknown(text);
+  if (ms === undefined) throw invalidMomentError(text);
   if (ms > nowMs) {
     throw badRequest(
       `"${text}" is in the future: it is ${secondText(nowMs)} here, and only the past can be read`,
@@ -34,7 +34,7 @@ function timeOf(text: string): number | undefined {
   return Number.isNaN(ms) || !isDay ? undefined : ms;
 }
 
-function unknown(text: string): Error {
+function invalidMomentError(text: string): Error {
   return badRequest(
     `"${text}" is no moment of the past: expected how long ago (10m, 2h30m, 1d), a time (2026-01-31T14:00:00Z) or a revision (4711)`,
   );

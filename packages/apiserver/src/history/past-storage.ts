@@ -23,19 +23,19 @@ export class PastStorage implements Storage {
   }
 
   create(): Promise<never> {
-    return unchangeable();
+    return rejectWrite();
   }
 
   update(): Promise<never> {
-    return unchangeable();
+    return rejectWrite();
   }
 
   delete(): Promise<never> {
-    return unchangeable();
+    return rejectWrite();
   }
 
   commit(): Promise<never> {
-    return unchangeable();
+    return rejectWrite();
   }
 
   async currentVersion(): Promise<number> {
@@ -51,6 +51,6 @@ export class PastStorage implements Storage {
   }
 }
 
-async function unchangeable(): Promise<never> {
+async function rejectWrite(): Promise<never> {
   throw new ApiError("MethodNotAllowed", "the past cannot be changed");
 }

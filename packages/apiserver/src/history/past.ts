@@ -89,7 +89,7 @@ export class Past {
     }
     const state = (await readState(store))?.state;
     const isThere = (state && revision >= state.since) || (await this.#isInStore(revision));
-    if (!isThere) throw await this.#forgotten(state);
+    if (!isThere) throw await this.#expiredError(state);
     return { revision, ms: await this.#timeOf(revision, state) };
   }
 
@@ -168,7 +168,7 @@ export class Past {
       const own = (await this.#record.changesIn(part, key)).filter((one) => one.key === key);
       found = keep([...found, ...own]);
     }
-    const latest = await this.#latest(key, { after: recorded, keep });
+    const latest = await this.#readLatestChanges(key, { after: recorded, keep });
     const { older, steps, newer } = pageOf(visible([...found, ...latest.since]), page);
     const last = newer ? newer.before : latest.last;
     const read = (value: RawValue | undefined): StorageEntry | undefined =>
@@ -189,7 +189,7 @@ export class Past {
   }
 
   /** The changes after a revision that the store still has, and the current state. */
-  async #latest(key: string, range: Omit<RevisionRange, "to">): Promise<LatestSteps> {
+  async #readLatestChanges(key: string, range: Omit<RevisionRange, "to">): Promise<LatestSteps> {
     const { kvs, header } = await this.#dependencies.store.range({
       key: encodeUtf8(`${STORE_ROOT}${key}`),
     });
@@ -206,14 +206,14 @@ export class Past {
   }
 
   async #valuesAt(prefix: string, revision: number): Promise<ReadonlyMap<string, RawValue>> {
-    const direct = await this.#inStore(prefix, revision);
+    const direct = await this.#readFromStore(prefix, revision);
     if (direct) return direct;
     const { store } = this.#dependencies;
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       const state = (await readState(store))?.state;
-      if (!state || revision < state.since) throw await this.#forgotten(state);
-      if (isLeftOut(folderOf(prefix))) throw notKept(folderOf(prefix), state);
-      const values = await this.#inStore(prefix, state.recorded);
+      if (!state || revision < state.since) throw await this.#expiredError(state);
+      if (isLeftOut(folderOf(prefix))) throw noHistoryError(folderOf(prefix), state);
+      const values = await this.#readFromStore(prefix, state.recorded);
       if (values) return this.#undoChanges(values, { prefix, revision, recorded: state.recorded });
     }
     throw expired(
@@ -222,7 +222,10 @@ export class Past {
   }
 
   /** Undefined if the store has compacted the revision. */
-  async #inStore(prefix: string, revision: number): Promise<Map<string, RawValue> | undefined> {
+  async #readFromStore(
+    prefix: string,
+    revision: number,
+  ): Promise<Map<string, RawValue> | undefined> {
     const key = encodeUtf8(`${STORE_ROOT}${prefix}`);
     const range = { key, rangeEnd: prefixEnd(key), revision, limit: KEYS_AT_ONCE };
     try {
@@ -261,7 +264,7 @@ export class Past {
   async #revisionAt(ms: number): Promise<number> {
     const { store, notes } = this.#dependencies;
     const state = (await readState(store))?.state;
-    if (state && ms < state.sinceMs) throw await this.#forgotten(state);
+    if (state && ms < state.sinceMs) throw await this.#expiredError(state);
     const names = await this.#record.names();
     const at = names.findIndex((name) => name.ms >= ms);
     const around = partsNear(names, names[at]);
@@ -269,7 +272,7 @@ export class Past {
     const known = [new NoteTable(notes.pending), ...(await this.#notesAround(around))];
     const floor = before?.to ?? state?.since ?? 0;
     const revision = Math.max(floor, ...known.map((notes) => notes.versionAt(ms)));
-    if (revision === 0) throw await this.#forgotten(state, known);
+    if (revision === 0) throw await this.#expiredError(state, known);
     return revision;
   }
 
@@ -295,7 +298,7 @@ export class Past {
   }
 
   /** Builds the Expired error, which says when the history begins. */
-  async #forgotten(
+  async #expiredError(
     state: RecordState | undefined,
     known: readonly NoteTable[] = [],
   ): Promise<ApiError> {
@@ -318,7 +321,7 @@ interface LatestSteps {
   readonly last: RawValue | undefined;
 }
 
-function notKept(folder: string, { recordedMs }: RecordState): ApiError {
+function noHistoryError(folder: string, { recordedMs }: RecordState): ApiError {
   return expired(
     `no history is kept of ${folder}, which change every few seconds: they can be read from ${secondText(recordedMs)} on`,
   );

@@ -73,7 +73,7 @@ export async function encodePart({ changes, notes }: RecordPart): Promise<Uint8A
         before?.version ?? 0,
         before?.bytes ?? NOTHING,
       ]);
-    folders[folder] = await squeezed(rows);
+    folders[folder] = await packAndCompress(rows);
   }
   const part: PackedPart = { notes: await encodeNotes(notes), folders };
   return packValue(packr, part);
@@ -130,11 +130,11 @@ export function encodeNotes(notes: readonly WriteNote[]): Promise<Uint8Array> {
       last = note;
       return row;
     });
-  return squeezed({ users, rows });
+  return packAndCompress({ users, rows });
 }
 
 export async function decodeNotes(bytes: Uint8Array): Promise<readonly WriteNote[]> {
-  const { users, rows } = (await opened(bytes)) as {
+  const { users, rows } = (await decompressAndUnpack(bytes)) as {
     readonly users: readonly string[];
     readonly rows: readonly NoteRow[];
   }; // Written by `encodeNotes`.
@@ -154,7 +154,7 @@ export function folderOf(key: string): string {
 const NOTHING = new Uint8Array();
 const NO_CHANGES: FolderChanges = { changes: [], byteLength: 0 };
 
-function squeezed(value: unknown): Promise<Uint8Array> {
+function packAndCompress(value: unknown): Promise<Uint8Array> {
   const bytes = packValue(packr, value);
   // A window that is larger than the input has no use. Most notes are small.
   const bits = Math.max(WINDOW_BITS_MIN, 32 - Math.clz32(bytes.length));
@@ -166,6 +166,6 @@ function squeezed(value: unknown): Promise<Uint8Array> {
   });
 }
 
-async function opened(bytes: Uint8Array): Promise<unknown> {
+async function decompressAndUnpack(bytes: Uint8Array): Promise<unknown> {
   return packr.unpack(await decompress(bytes));
 }

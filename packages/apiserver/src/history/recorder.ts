@@ -101,13 +101,13 @@ export class Recorder {
       await this.#record(known, { after, now, ms });
     } catch (error) {
       if (!(error instanceof CompactedError)) throw error;
-      await this.#beginAnew(known, { after: error.compactRevision, now, ms });
+      await this.#startNewRecord(known, { after: error.compactRevision, now, ms });
     }
-    await this.#forget(ms - this.#keptMs);
+    await this.#deletePartsBefore(ms - this.#keptMs);
   }
 
   /** Starts a new record with the oldest revision that the store still has. */
-  async #beginAnew(known: StoredState | undefined, span: Span): Promise<void> {
+  async #startNewRecord(known: StoredState | undefined, span: Span): Promise<void> {
     const { logger } = this.#dependencies;
     if (known) {
       const lost = { recorded: known.state.recorded, compacted: span.after };
@@ -117,7 +117,7 @@ export class Recorder {
     const sinceMs = await this.#firstMs(span);
     const state = { since: after, sinceMs, recorded: after, recordedMs: ms };
     const gone = deleteOp(CHANGES_PREFIX, prefixEndText(CHANGES_PREFIX));
-    const begun = await this.#change(known, state, [gone]);
+    const begun = await this.#commitWithState(known, state, [gone]);
     if (begun) await this.#record(begun, span);
   }
 
@@ -183,7 +183,7 @@ export class Recorder {
     // These pieces are not part of the record until the first one is written.
     for (const piece of others) await store.put(piece, { timeoutMs: CALL_LIMIT_MS });
     const ops = first ? [{ request: { kind: "requestPut", value: first } } as const] : [];
-    return this.#change(known, state, [...ops, ...noted.keys.map((key) => deleteOp(key))]);
+    return this.#commitWithState(known, state, [...ops, ...noted.keys.map((key) => deleteOp(key))]);
   }
 
   /** Notes of the API servers, with their keys. */
@@ -205,7 +205,7 @@ export class Recorder {
   }
 
   /** Deletes the parts that ended before `ms`. */
-  async #forget(ms: number): Promise<void> {
+  async #deletePartsBefore(ms: number): Promise<void> {
     const { store, logger } = this.#dependencies;
     const key = encodeUtf8(CHANGES_PREFIX);
     const range = { key, rangeEnd: prefixEnd(key), keysOnly: true };
@@ -219,13 +219,13 @@ export class Recorder {
     if (!last || !known || last.to >= known.state.recorded) return;
     const state = { ...known.state, since: last.to, sinceMs: last.ms };
     const old = deleteOp(CHANGES_PREFIX, partsAfter(last.to));
-    if (await this.#change(known, state, [old])) {
+    if (await this.#commitWithState(known, state, [old])) {
       logger.info("deleted history that is older than the retention time", { since: last.to });
     }
   }
 
   /** Applies the operations together with the new state, or not at all. */
-  async #change(
+  async #commitWithState(
     known: StoredState | undefined,
     state: RecordState,
     ops: readonly RequestOp[],

@@ -20,7 +20,7 @@ export class SharedReads<T> {
     if (known) return known;
     const begun = read().then(
       (result) => {
-        this.#keep(key, this.#sizeOf(result));
+        this.#trackSizeAndEvict(key, this.#sizeOf(result));
         return result;
       },
       (error: unknown) => {
@@ -32,7 +32,7 @@ export class SharedReads<T> {
     return begun;
   }
 
-  #keep(key: string, size: number): void {
+  #trackSizeAndEvict(key: string, size: number): void {
     this.#sizes.set(key, size);
     this.#bytes += size;
     for (const [oldest, bytes] of this.#sizes) {

@@ -43,7 +43,7 @@ export class WriteAuthors {
   readonly #tasks: TaskGroup;
   #notes: WriteNote[] = [];
   /** Notes that are being written to the store and are not readable there yet. */
-  #leaving: readonly WriteNote[] = [];
+  #notesInFlight: readonly WriteNote[] = [];
   #flushing: Promise<void> = Promise.resolve();
   #timer: Timer | undefined;
   #markedMs = 0;
@@ -74,21 +74,21 @@ export class WriteAuthors {
 
   /** Notes that are not in the store yet. */
   get pending(): readonly WriteNote[] {
-    return [...this.#leaving, ...this.#notes];
+    return [...this.#notesInFlight, ...this.#notes];
   }
 
   /** Stores all notes. Concurrent calls run one after the other, so that each caller can rely on the result. */
   async flush(timeoutMs: number = CALL_LIMIT_MS): Promise<void> {
-    const flushed = this.#flushing.then(() => this.#putDown(timeoutMs));
+    const flushed = this.#flushing.then(() => this.#storeNotes(timeoutMs));
     this.#flushing = flushed.catch(() => undefined); // The caller gets the error.
     await flushed;
   }
 
-  async #putDown(timeoutMs: number): Promise<void> {
+  async #storeNotes(timeoutMs: number): Promise<void> {
     const notes = this.#notes;
     if (notes.length === 0) return;
     this.#notes = [];
-    this.#leaving = notes;
+    this.#notesInFlight = notes;
     const { store, server } = this.#dependencies;
     const to = notes.reduce((last, { version }) => Math.max(last, version), 0);
     try {
@@ -98,7 +98,7 @@ export class WriteAuthors {
       this.#notes = [...notes, ...this.#notes].slice(-MAX_NOTES);
       throw error;
     } finally {
-      this.#leaving = [];
+      this.#notesInFlight = [];
     }
   }
 

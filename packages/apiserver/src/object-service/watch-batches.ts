@@ -68,7 +68,7 @@ export class WatchBatches implements AsyncIterableIterator<WatchObjectsBatch> {
       await new Promise<void>((resolve) => setImmediate(resolve));
     }
     if (this.#state === "ended") return { done: true, value: undefined };
-    if (this.#events.length > 0) return { done: false, value: this.#take() };
+    if (this.#events.length > 0) return { done: false, value: this.#takeBatch() };
     this.#state = "ended";
     if (this.#error) throw this.#error;
     return { done: true, value: undefined };
@@ -85,7 +85,7 @@ export class WatchBatches implements AsyncIterableIterator<WatchObjectsBatch> {
     this.#wakePump();
   }
 
-  #take(): WatchObjectsBatch {
+  #takeBatch(): WatchObjectsBatch {
     const events = this.#events;
     this.#events = [];
     this.#bytes = 0;

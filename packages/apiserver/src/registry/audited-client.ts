@@ -58,7 +58,7 @@ export class AuditedClient implements ObjectClient {
     options?: RequestOptions,
   ): Promise<Stored<T>> {
     const request = { verb: "get", resource, ...key };
-    return this.#audited(request, () => this.#client.get(resource, key, options));
+    return this.#runWithAudit(request, () => this.#client.get(resource, key, options));
   }
 
   list<T extends KubeObject>(
@@ -66,7 +66,7 @@ export class AuditedClient implements ObjectClient {
     options: ListOptions = {},
   ): Promise<ObjectList<Stored<T>>> {
     const request = { verb: "list", resource, namespace: options.namespace };
-    return this.#audited(request, () => this.#client.list(resource, options));
+    return this.#runWithAudit(request, () => this.#client.list(resource, options));
   }
 
   watch<T extends KubeObject>(
@@ -75,7 +75,7 @@ export class AuditedClient implements ObjectClient {
   ): AsyncIterable<WatchEvent<Stored<T>>> {
     const events = this.#client.watch(resource, options);
     const audit = this.#begin({ verb: "watch", resource, namespace: options.namespace });
-    return audit ? watched(audit, events) : events;
+    return audit ? auditWatch(audit, events) : events;
   }
 
   create<T extends KubeObject>(
@@ -85,7 +85,7 @@ export class AuditedClient implements ObjectClient {
   ): Promise<Stored<T>> {
     const { namespace } = object.metadata;
     const request = { verb: "create", resource, namespace, sent: object };
-    return this.#audited(request, () => this.#client.create(resource, object, options));
+    return this.#runWithAudit(request, () => this.#client.create(resource, object, options));
   }
 
   update<T extends KubeObject>(
@@ -96,7 +96,7 @@ export class AuditedClient implements ObjectClient {
     const { namespace, name } = object.metadata;
     const { subresource } = options;
     const request = { verb: "update", resource, namespace, name, subresource, sent: object };
-    return this.#audited(request, () => this.#client.update(resource, object, options));
+    return this.#runWithAudit(request, () => this.#client.update(resource, object, options));
   }
 
   patch<T extends KubeObject>(
@@ -107,7 +107,7 @@ export class AuditedClient implements ObjectClient {
   ): Promise<Stored<T>> {
     const { subresource } = options;
     const request = { verb: "patch", resource, ...key, subresource, sent: patch };
-    return this.#audited(request, () => this.#client.patch(resource, key, patch, options));
+    return this.#runWithAudit(request, () => this.#client.patch(resource, key, patch, options));
   }
 
   delete<T extends KubeObject>(
@@ -116,7 +116,7 @@ export class AuditedClient implements ObjectClient {
     options?: DeleteOptions,
   ): Promise<void> {
     const request = { verb: "delete", resource, ...key };
-    return this.#audited(request, () => this.#client.delete(resource, key, options));
+    return this.#runWithAudit(request, () => this.#client.delete(resource, key, options));
   }
 
   createSubresource<T extends KubeObject>(
@@ -127,7 +127,7 @@ export class AuditedClient implements ObjectClient {
     options?: WriteOptions,
   ): Promise<KubeObject> {
     const request = { verb: "create", resource, ...key, subresource, sent: body };
-    return this.#audited(request, () =>
+    return this.#runWithAudit(request, () =>
       this.#client.createSubresource(resource, key, subresource, body, options),
     );
   }
@@ -163,7 +163,7 @@ export class AuditedClient implements ObjectClient {
     return audit;
   }
 
-  async #audited<T>(request: AuditedRequest, act: () => Promise<T>): Promise<T> {
+  async #runWithAudit<T>(request: AuditedRequest, act: () => Promise<T>): Promise<T> {
     const audit = this.#begin(request);
     if (!audit) return act();
     try {
@@ -172,27 +172,27 @@ export class AuditedClient implements ObjectClient {
       audit.ended(request.verb === "create" ? 201 : 200);
       return result;
     } catch (error) {
-      failed(audit, error);
+      recordFailure(audit, error);
       throw error;
     }
   }
 }
 
-async function* watched<T>(audit: RequestAudit, events: AsyncIterable<T>): AsyncGenerator<T> {
+async function* auditWatch<T>(audit: RequestAudit, events: AsyncIterable<T>): AsyncGenerator<T> {
   audit.started(200);
   let hasFailed = false;
   try {
     yield* events;
   } catch (error) {
     hasFailed = true;
-    failed(audit, error);
+    recordFailure(audit, error);
     throw error;
   } finally {
     if (!hasFailed) audit.ended(200); // Also if the reader stops early.
   }
 }
 
-function failed(audit: RequestAudit, error: unknown): void {
+function recordFailure(audit: RequestAudit, error: unknown): void {
   if (isApiError(error)) audit.answered(error.toStatus());
   audit.ended(isApiError(error) ? error.code : 500);
 }

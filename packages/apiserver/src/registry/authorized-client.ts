@@ -63,7 +63,7 @@ export class AuthorizedClient implements ObjectClient {
     resource: Resource<T>,
     options: ListOptions = {},
   ): Promise<ObjectList<Stored<T>>> {
-    await this.#authorize("list", resource, selected(options));
+    await this.#authorize("list", resource, selectionAttributes(options));
     return this.#client.list(resource, options);
   }
 
@@ -72,11 +72,11 @@ export class AuthorizedClient implements ObjectClient {
     options: WatchOptions = {},
   ): AsyncIterable<WatchEvent<Stored<T>>> {
     try {
-      const admitted = this.#authorize("watch", resource, selected(options));
+      const admitted = this.#authorize("watch", resource, selectionAttributes(options));
       const events = this.#client.watch(resource, options);
-      return admitted ? behind(admitted, events) : events;
+      return admitted ? yieldAfter(admitted, events) : events;
     } catch (error) {
-      return refused(error);
+      return failingStream(error);
     }
   }
 
@@ -164,17 +164,20 @@ export class AuthorizedClient implements ObjectClient {
   }
 }
 
-function selected({ namespace, fieldSelector = "", labelSelector }: ListOptions): Asked {
+function selectionAttributes({ namespace, fieldSelector = "", labelSelector }: ListOptions): Asked {
   const name = selectedValue(fieldSelector, "metadata.name");
   return { namespace, name, fieldSelector, labelSelector };
 }
 
-async function* behind<T>(admitted: Promise<void>, events: AsyncIterable<T>): AsyncGenerator<T> {
+async function* yieldAfter<T>(
+  admitted: Promise<void>,
+  events: AsyncIterable<T>,
+): AsyncGenerator<T> {
   await admitted;
   yield* events;
 }
 
 // oxlint-disable-next-line require-yield -- It throws before the first value.
-async function* refused<T>(error: unknown): AsyncGenerator<T> {
+async function* failingStream<T>(error: unknown): AsyncGenerator<T> {
   throw error;
 }

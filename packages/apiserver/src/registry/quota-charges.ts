@@ -81,7 +81,7 @@ export class QuotaCharges {
   ): Promise<KubeObject | undefined> {
     const { namespace = "" } = request.object.metadata;
     let quotas: readonly ResourceQuota[] = (await this.#cachedQuotas(namespace)).map((quota) =>
-      newer(quota, charged),
+      pickNewerQuota(quota, charged),
     );
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       const counted = await Promise.all(
@@ -131,7 +131,7 @@ function chargeOf(
   }
 }
 
-function newer(quota: ResourceQuota, charged: Line["charged"]): ResourceQuota {
+function pickNewerQuota(quota: ResourceQuota, charged: Line["charged"]): ResourceQuota {
   const own = charged.get(quota.metadata.uid);
   return own && versionOf(own) > versionOf(quota) ? own : quota;
 }

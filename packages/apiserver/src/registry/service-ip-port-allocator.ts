@@ -127,7 +127,7 @@ class ServiceAllocation {
     const ip = range && (await this.#allocateNext(IP_RANGE, ipNumbers(range)));
     if (ip !== undefined) return ip;
     const why = range ? "range is full" : `${family} is not configured on this cluster`;
-    throw internal(`failed to allocate a serviceIP: ${why}`);
+    throw allocationError(`failed to allocate a serviceIP: ${why}`);
   }
 
   /**
@@ -159,7 +159,7 @@ class ServiceAllocation {
     if (!wanted) return { ...spec, healthCheckNodePort: await this.#allocateNextPort() };
     const error = await this.#allocatePort(wanted);
     if (error === undefined) return spec;
-    throw internal(`failed to allocate requested HealthCheck NodePort ${wanted}: ${error}`);
+    throw allocationError(`failed to allocate requested HealthCheck NodePort ${wanted}: ${error}`);
   }
 
   async rollBack(): Promise<void> {
@@ -184,7 +184,7 @@ class ServiceAllocation {
 
   async #allocateNextPort(): Promise<number> {
     const port = await this.#allocateNext(PORT_RANGE, portNumbers(this.#context.ranges.nodePorts));
-    if (port === undefined) throw internal("failed to allocate a nodePort: range is full");
+    if (port === undefined) throw allocationError("failed to allocate a nodePort: range is full");
     return Number(port);
   }
 
@@ -222,6 +222,6 @@ class ServiceAllocation {
   }
 }
 
-function internal(why: string): ApiError {
+function allocationError(why: string): ApiError {
   return new ApiError("InternalError", `Internal error occurred: ${why}`);
 }

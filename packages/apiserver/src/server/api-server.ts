@@ -102,7 +102,7 @@ export class ApiServer {
   readonly #inFlight: InFlight;
   readonly #metrics: RequestMetrics;
   /** Ends watches and other long requests. */
-  readonly #leaving = new AbortController();
+  readonly #longRequestsAbort = new AbortController();
   /** Cancels all requests. */
   readonly #closing = new AbortController();
 
@@ -129,7 +129,7 @@ export class ApiServer {
     const { authenticator, tokens } = dependencies;
     this.#authenticator = authenticator ?? defaultAuthentication(tokens);
     // Each running request adds a listener, and removes it when it ends.
-    setMaxListeners(0, this.#leaving.signal, this.#closing.signal);
+    setMaxListeners(0, this.#longRequestsAbort.signal, this.#closing.signal);
     this.#metrics = new RequestMetrics(metrics);
     this.#inFlight = new InFlight(
       dependencies.fairness ? FAIR_LIMITS : (options.limits ?? DEFAULT_LIMITS),
@@ -199,7 +199,7 @@ export class ApiServer {
 
   async close(): Promise<void> {
     const reason = new Error("the server is shutting down");
-    this.#leaving.abort(reason);
+    this.#longRequestsAbort.abort(reason);
     const { clock } = this.#dependencies;
     const limit = clock.schedule(FINISH_MS, () => this.#closing.abort(reason));
     const graceMs = FINISH_MS + CLOSE_GRACE_MS;
@@ -225,7 +225,7 @@ export class ApiServer {
       response.setHeader("audit-id", auditId);
       response.setHeader("cache-control", "no-cache, private");
       route = requestRoute(request, registry);
-      if (route.kind === "long") end = new RequestSignal(request, this.#leaving.signal);
+      if (route.kind === "long") end = new RequestSignal(request, this.#longRequestsAbort.signal);
       leave = this.#inFlight.enter(route.kind);
       exchange = {
         request,

@@ -43,7 +43,7 @@ export async function handleWatch(call: ResourceCall): Promise<void> {
   try {
     let next = batches.next();
     // The client must learn that its watch has begun even if there is no event.
-    if ((await Promise.race([next, immediate()])) === undefined) writer.begin();
+    if ((await Promise.race([next, waitForImmediate()])) === undefined) writer.begin();
     call.begun?.(200);
     for (let result = await next; !result.done; result = await next) {
       const events = writer.sendsMessages
@@ -100,6 +100,6 @@ function checkOptions(match: string, { sendInitialEvents }: WatchQuery): void {
 }
 
 /** Resolves after all events that are ready now have been delivered. */
-function immediate(): Promise<undefined> {
+function waitForImmediate(): Promise<undefined> {
   return new Promise((resolve) => setImmediate(() => resolve(undefined)));
 }

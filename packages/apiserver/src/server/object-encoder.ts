@@ -108,7 +108,7 @@ export class ObjectEncoder {
       type: { kind, apiVersion },
       head: { metadata },
       itemsName: "items",
-      items: () => mapped(items, bodyOf),
+      items: () => mapLazily(items, bodyOf),
       // Items contain their kind unless a Go type defines it.
       itemType: this.#isPartial || custom ? this.#shownType : undefined,
     });
@@ -116,7 +116,7 @@ export class ObjectEncoder {
 
   event(event: RegistryEvent, media: StreamMedia): Parts {
     const { type, stored } = event;
-    if (type === "BOOKMARK") return media.event(type, this.#bookmark(event));
+    if (type === "BOOKMARK") return media.event(type, this.#encodeBookmark(event));
     const answered = this.#wrap(stored);
     if (this.#isTable) return media.event(type, this.#object(answered));
     // Complete events are also cached, because all watches of a resource send the same bytes.
@@ -127,12 +127,12 @@ export class ObjectEncoder {
   /** Encodes consecutive events of a watch. Watches with the same representation share the bytes. */
   events(events: readonly RegistryEvent[], media: StreamMedia): Iterable<Parts> {
     const each = (event: RegistryEvent): Parts => this.event(event, media);
-    if (this.#isTable) return mapped(events, each);
-    const together = TOGETHER.of(events, this.#bodyName, () => joined(mapped(events, each)));
-    return together === TOO_LARGE ? mapped(events, each) : [together];
+    if (this.#isTable) return mapLazily(events, each);
+    const together = TOGETHER.of(events, this.#bodyName, () => joinEvents(mapLazily(events, each)));
+    return together === TOO_LARGE ? mapLazily(events, each) : [together];
   }
 
-  #bookmark(event: RegistryEvent): Iterable<Uint8Array> {
+  #encodeBookmark(event: RegistryEvent): Iterable<Uint8Array> {
     const { kind, accepted } = this.#options;
     const object = eventObject(kind, event);
     if (!this.#isTable) return this.#object(uncachedObject(object));
@@ -185,7 +185,7 @@ export class ObjectEncoder {
     const { rows: _rows, kind: _kind, apiVersion: _apiVersion, ...head } = tableOf([], options);
     const rowOfItem = (item: CachedObject | KubeObject): Uint8Array =>
       this.#row(this.#wrap(item), options);
-    return media.list({ type, head, itemsName: "rows", items: () => mapped(items, rowOfItem) });
+    return media.list({ type, head, itemsName: "rows", items: () => mapLazily(items, rowOfItem) });
   }
 
   /**
@@ -242,10 +242,10 @@ function uncachedObject(object: KubeObject): AnsweredObject {
   return { object, bytes: (_name, make) => make(object) };
 }
 
-function joined(events: Iterable<Parts>): Parts | typeof TOO_LARGE {
+function joinEvents(events: Iterable<Parts>): Parts | typeof TOO_LARGE {
   const parts: Uint8Array[] = [];
   let bytes = 0;
-  for (const part of flat(events)) {
+  for (const part of flattenEvents(events)) {
     parts.push(part);
     bytes += part.length;
     if (bytes > MAX_TOGETHER_BYTES) return TOO_LARGE;
@@ -253,10 +253,10 @@ function joined(events: Iterable<Parts>): Parts | typeof TOO_LARGE {
   return parts.length === 1 ? parts : [Buffer.concat(parts, bytes)];
 }
 
-function* flat(events: Iterable<Parts>): Iterable<Uint8Array> {
+function* flattenEvents(events: Iterable<Parts>): Iterable<Uint8Array> {
   for (const event of events) yield* event;
 }
 
-function* mapped<T, U>(items: readonly T[], map: (item: T) => U): Iterable<U> {
+function* mapLazily<T, U>(items: readonly T[], map: (item: T) => U): Iterable<U> {
   for (const item of items) yield map(item);
 }

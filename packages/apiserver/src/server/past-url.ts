@@ -30,12 +30,12 @@ export function pastUrl(url: RequestUrl): PastUrl {
   if (!url.path.startsWith("/sagong/")) return { past: undefined, url };
   const [, when, path = ""] = AT.exec(url.path) ?? [];
   if (when !== undefined)
-    return { past: { kind: "at", when: decoded(when) }, url: { ...url, path } };
+    return { past: { kind: "at", when: decodeSegment(when) }, url: { ...url, path } };
   if (!url.path.startsWith(`${CHANGES}/`)) return { past: undefined, url };
   return { past: { kind: "changes" }, url: { ...url, path: url.path.slice(CHANGES.length) } };
 }
 
-function decoded(text: string): string {
+function decodeSegment(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch (error) {

@@ -66,12 +66,12 @@ export function parseRequestPath(path: string): RequestInfo | undefined {
     namespace,
     name: name === undefined ? undefined : segmentName("resource", name),
     subresource: isProxied ? sub[0] : sub.length > 0 ? sub.join("/") : undefined,
-    ...(isProxied ? { proxied: pathBehind(segments.length - sub.length + 1, path) } : {}),
+    ...(isProxied ? { proxied: pathAfterSegments(segments.length - sub.length + 1, path) } : {}),
   };
 }
 
 /** The path after its first `count` segments. */
-function pathBehind(count: number, path: string): string {
+function pathAfterSegments(count: number, path: string): string {
   const before = new RegExp(`^(?:/*[^/]+){${count}}`).exec(path)?.[0] ?? "";
   return path.slice(before.length);
 }

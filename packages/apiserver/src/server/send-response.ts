@@ -62,7 +62,7 @@ export function sendObject(
 ): Promise<void> {
   const media = mediaOf(call, negotiateForm(call).media);
   // For a read, the object's name is already in the URL.
-  if (object instanceof CachedObject) call.audit?.answeredWith(() => served(call, object));
+  if (object instanceof CachedObject) call.audit?.answeredWith(() => toServedForm(call, object));
   else call.audit?.answered(object);
   return send(call, { code, media, parts: objectForm(call, media).object(object) });
 }
@@ -77,7 +77,7 @@ export function sendList(
     kind: listKindOf(call.resource),
     apiVersion: apiVersionOf(call.resource),
     metadata,
-    items: items.map((one) => (one instanceof CachedObject ? served(call, one) : one)),
+    items: items.map((one) => (one instanceof CachedObject ? toServedForm(call, one) : one)),
   }));
   const parts = objectForm(call, media).list(items, metadata);
   return send(call, { code: 200, media, parts });
@@ -106,7 +106,7 @@ export function sendStatus(
   return send(call, { code, media, parts: valueParts(media, value) });
 }
 
-function served(
+function toServedForm(
   { resource }: ResourceCall<ServedDefinition>,
   { object }: CachedObject,
 ): KubeObject {

@@ -66,14 +66,14 @@ export class ResponseWriter implements WatchEventWriter {
     this.#pending = [];
     this.#pendingBytes = 0;
     if (this.#options.response.write(bytes) || this.#options.signal.aborted) return;
-    await this.#drained();
+    await this.#waitForDrain();
   }
 
   /**
    * Resolves when the client can receive more. Removes all its listeners, because a long watch
    * waits many times.
    */
-  #drained(): Promise<void> {
+  #waitForDrain(): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
         stall.cancel();

@@ -65,10 +65,14 @@ function definitionOf(object: KubeObject): KubeObject {
   const shared = { schema: validation, subresources, additionalPrinterColumns, selectableFields };
   const complete = given.map((one) => {
     const whole: Tree = { ...shared, ...one };
-    return present({ ...whole, additionalPrinterColumns: columnsOf(whole) });
+    return omitUndefined({ ...whole, additionalPrinterColumns: columnsOf(whole) });
   });
   const converted = { ...kept, versions: complete, conversion: conversionOf(conversion) };
-  return { ...rest, apiVersion: "apiextensions.k8s.io/v1", spec: present(converted) } as KubeObject; // Has metadata.
+  return {
+    ...rest,
+    apiVersion: "apiextensions.k8s.io/v1",
+    spec: omitUndefined(converted),
+  } as KubeObject; // Has metadata.
 }
 
 function columnsOf({ additionalPrinterColumns: columns }: Tree): unknown {
@@ -80,7 +84,7 @@ function conversionOf(conversion: unknown): Tree | undefined {
   if (!conversion) return undefined;
   const { strategy, webhookClientConfig, conversionReviewVersions } = conversion as Tree; // The type in v1beta1.
   if (!webhookClientConfig) return { strategy };
-  const webhook = present({ clientConfig: webhookClientConfig, conversionReviewVersions });
+  const webhook = omitUndefined({ clientConfig: webhookClientConfig, conversionReviewVersions });
   return { strategy, webhook };
 }
 
@@ -101,7 +105,7 @@ function sliceOf(object: KubeObject): KubeObject {
   const converted = endpoints?.map(({ topology, deprecatedTopology = topology, ...endpoint }) => {
     const { [ZONE]: zone, ...labels } = (deprecatedTopology ?? {}) as Tree; // The type in v1beta1.
     const others = Object.keys(labels).length > 0 ? labels : undefined;
-    return present({ ...endpoint, zone, deprecatedTopology: others });
+    return omitUndefined({ ...endpoint, zone, deprecatedTopology: others });
   });
   return { ...rest, endpoints: converted } as KubeObject; // `rest` contains the metadata.
 }
@@ -115,7 +119,11 @@ function ingressOf(object: KubeObject): KubeObject {
     defaultBackend: backendOf(backend),
     rules: (rules as readonly Tree[] | undefined)?.map(ruleOf), // The type in v1beta1.
   };
-  return { ...rest, apiVersion: "networking.k8s.io/v1", spec: present(converted) } as KubeObject; // Has metadata.
+  return {
+    ...rest,
+    apiVersion: "networking.k8s.io/v1",
+    spec: omitUndefined(converted),
+  } as KubeObject; // Has metadata.
 }
 
 function ruleOf({ http, ...rule }: Tree): Tree {
@@ -131,11 +139,11 @@ function ruleOf({ http, ...rule }: Tree): Tree {
 function backendOf(backend: unknown): Tree | undefined {
   if (!backend) return undefined;
   const { serviceName, servicePort, resource } = backend as Tree; // The type in v1beta1.
-  if (!serviceName) return present({ resource });
+  if (!serviceName) return omitUndefined({ resource });
   const port = typeof servicePort === "number" ? { number: servicePort } : { name: servicePort };
   return { service: { name: serviceName, port } };
 }
 
-function present(tree: Tree): Tree {
+function omitUndefined(tree: Tree): Tree {
   return Object.fromEntries(Object.entries(tree).filter(([, value]) => value !== undefined));
 }

@@ -64,7 +64,7 @@ export class ObjectCodec {
       : object;
     const bytes = packValue(this.#packr, stored, RESERVE_START_SPACE | MARK.length);
     bytes.set(MARK);
-    this.#ownWrites.put(key, { bytes, object: this.#unpacked(stored) });
+    this.#ownWrites.put(key, { bytes, object: this.#restoreManagedFields(stored) });
     return bytes;
   }
 
@@ -89,7 +89,9 @@ export class ObjectCodec {
     const bytes = this.#encryption?.open(key, stored).bytes ?? stored;
     const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     if (buffer.subarray(0, MARK.length).equals(MARK)) {
-      return this.#unpacked(this.#packr.unpack(buffer.subarray(MARK.length)) as PackedObject); // Written by Sagong.
+      return this.#restoreManagedFields(
+        this.#packr.unpack(buffer.subarray(MARK.length)) as PackedObject,
+      ); // Written by Sagong.
     }
     const others = fromKubernetesBytes(buffer, this.#schema);
     if (others) return others;
@@ -99,7 +101,7 @@ export class ObjectCodec {
     throw new ApiError("StorageReadError", `Cannot read ${STORE_ROOT}${key}: ${why}`);
   }
 
-  #unpacked(stored: PackedObject): KubeObject {
+  #restoreManagedFields(stored: PackedObject): KubeObject {
     const { managed, ...object } = stored;
     if (!managed) return stored;
     const managedFields = this.#managedFields.fromStored(managed);

@@ -83,7 +83,7 @@ export class WatchBroadcaster {
     const isFull =
       this.#open && (this.#open.length >= MAX_BATCH || this.#openBytes >= FULL_BATCH_BYTES);
     if (this.#open && !isFull) this.#open.push(change);
-    else this.#begin(change);
+    else this.#startBatch(change);
     this.#openBytes += bytes;
   }
 
@@ -147,7 +147,7 @@ export class WatchBroadcaster {
     return watcher;
   }
 
-  #begin(change: CacheChange): void {
+  #startBatch(change: CacheChange): void {
     const batch = [change];
     this.#open = batch;
     this.#openBytes = 0;

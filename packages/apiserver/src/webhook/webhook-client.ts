@@ -72,17 +72,17 @@ export class WebhookClient {
 
   /** Resolves with the parsed response. Rejects with `WebhookError`. */
   async ask({ client, body, timeoutMs }: WebhookQuestion): Promise<unknown> {
-    const { url, options } = this.#place(client, timeoutMs);
+    const { url, options } = this.#requestTarget(client, timeoutMs);
     const text = Buffer.from(writeJson(body));
     const end = new AbortController();
     const timer = this.#clock.schedule(timeoutMs, () => end.abort());
     try {
       const answer = await exchange(url, { ...options, signal: end.signal }, text);
-      return parsed(answer);
+      return parseAnswer(answer);
     } catch (error) {
       if (error instanceof WebhookError) throw error;
-      const why = whyOf(error, url, end.signal);
-      throw new WebhookError(`Post ${JSON.stringify(shown(url, client))}: ${why}`);
+      const why = goErrorText(error, url, end.signal);
+      throw new WebhookError(`Post ${JSON.stringify(urlForErrors(url, client))}: ${why}`);
     } finally {
       timer.cancel();
     }
@@ -93,7 +93,7 @@ export class WebhookClient {
     this.#toServices.destroy();
   }
 
-  #place(
+  #requestTarget(
     { url: text, service, caBundle }: WebhookClientConfig,
     timeoutMs: number,
   ): { readonly url: URL; readonly options: RequestOptions } {
@@ -106,7 +106,7 @@ export class WebhookClient {
 }
 
 /** The URL for error texts. Like in Kubernetes, it contains the port of a service even if that is the default. */
-function shown({ href, host, port }: URL, { service }: WebhookClientConfig): string {
+function urlForErrors({ href, host, port }: URL, { service }: WebhookClientConfig): string {
   return service && port === "" ? href.replace(host, `${host}:${SERVICE_PORT}`) : href;
 }
 
@@ -158,7 +158,7 @@ async function read(response: IncomingMessage): Promise<Answer> {
   return { code: response.statusCode ?? 0, body: body.toString("utf8") };
 }
 
-function parsed({ code, body }: Answer): unknown {
+function parseAnswer({ code, body }: Answer): unknown {
   if (code < 200 || code > 206) throw new WebhookError(responseError(code, body));
   try {
     return readJson(body);
@@ -170,7 +170,7 @@ function parsed({ code, body }: Answer): unknown {
 const AUTHORITY_UNKNOWN = /^(?:UNABLE_TO_|SELF_SIGNED_|DEPTH_ZERO_)/;
 
 /** Describes an error in Go's wording, which administrators know. */
-function whyOf(error: unknown, { hostname, port }: URL, signal: AbortSignal): string {
+function goErrorText(error: unknown, { hostname, port }: URL, signal: AbortSignal): string {
   if (signal.aborted) return "context deadline exceeded";
   const { code = "" } = error as { readonly code?: string }; // Connection errors of Node.js have a code.
   if (code === "ECONNREFUSED")

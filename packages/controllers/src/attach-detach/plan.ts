@@ -29,7 +29,8 @@ export function planAttachments(observation: AttachObservation): readonly Attach
   const wanted = new Set(pods.map(({ spec }) => spec?.nodeName ?? ""));
   const detach = attachments
     .filter(
-      (one) => !wanted.has(one.spec.nodeName) && !isBeingDeleted(one) && isLeft(observation, one),
+      (one) =>
+        !wanted.has(one.spec.nodeName) && !isBeingDeleted(one) && canDetach(observation, one),
     )
     .map((attachment): AttachAction => ({ kind: "detach", attachment }));
   const missing = [...wanted].filter(
@@ -57,7 +58,10 @@ export function planAttachments(observation: AttachObservation): readonly Attach
  * Whether the volume can be detached: nothing is mounted on the node any more, or the node is
  * marked as out of service.
  */
-function isLeft({ uniqueName, findNode }: AttachObservation, { spec }: VolumeAttachment): boolean {
+function canDetach(
+  { uniqueName, findNode }: AttachObservation,
+  { spec }: VolumeAttachment,
+): boolean {
   const node = findNode(spec.nodeName);
   const isOff = node?.spec?.taints?.some(({ key }) => key === OUT_OF_SERVICE) ?? true;
   return isOff || !(node?.status?.volumesInUse ?? []).includes(uniqueName);

@@ -41,10 +41,11 @@ export class CertificateApprovalController implements Controller {
 
   async #reconcile(request: Stored<CertificateSigningRequest>): Promise<void> {
     for (const { subresource, message } of planApproval(request)) {
-      if (await this.#may(request, subresource)) return this.#approve(request, message);
+      if (await this.#isRequesterAllowed(request, subresource))
+        return this.#approve(request, message);
     }
     const asked = askedServer(request);
-    if (asked && ownsAddresses(asked, await this.#places())) {
+    if (asked && ownsAddresses(asked, await this.#readKnownAddresses())) {
       await this.#approve(request, "Auto approving the serving certificate of a node's addresses.");
     }
   }
@@ -62,7 +63,7 @@ export class CertificateApprovalController implements Controller {
    * Reads the current addresses with plain requests. Certificate requests are too rare for an
    * informer.
    */
-  async #places(): Promise<KnownPlaces> {
+  async #readKnownAddresses(): Promise<KnownPlaces> {
     const { client } = this.#context;
     const key = { namespace: "default", name: "kubernetes" };
     const [nodes, service, slice] = await Promise.all([
@@ -74,7 +75,10 @@ export class CertificateApprovalController implements Controller {
     return { nodes: nodes.items, servers: [...servers, ...(service?.spec?.clusterIPs ?? [])] };
   }
 
-  async #may({ spec }: CertificateSigningRequest, subresource: string): Promise<boolean> {
+  async #isRequesterAllowed(
+    { spec }: CertificateSigningRequest,
+    subresource: string,
+  ): Promise<boolean> {
     const { username: user, uid, groups, extra } = spec;
     const { group, resource } = CERTIFICATE_SIGNING_REQUESTS;
     const resourceAttributes = { group, resource, subresource, verb: "create", version: "*" };

@@ -55,7 +55,7 @@ export class CertificateSigningController implements Controller {
     if (plan.kind === "nothing") return;
     const wanted =
       plan.kind === "sign"
-        ? { ...object.status, certificate: this.#certificate(plan.request, object.spec) }
+        ? { ...object.status, certificate: this.#issueCertificate(plan.request, object.spec) }
         : { ...object.status, conditions: this.#withFailedCondition(object, plan.message) };
     // A conflict means that the request changed, for example was denied. The informer reports the
     // change.
@@ -64,7 +64,7 @@ export class CertificateSigningController implements Controller {
   }
 
   /** The certificate as PEM, encoded in Base64 as JSON requires for bytes. */
-  #certificate(
+  #issueCertificate(
     request: CertificateRequest,
     { usages = [], expirationSeconds }: CertificateSigningRequest["spec"],
   ): string {

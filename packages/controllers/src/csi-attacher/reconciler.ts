@@ -65,7 +65,7 @@ export class CsiAttacher implements Controller {
     const attachment = this.#attachments.get(name);
     if (!attachment || !this.#drivers.isAsked(attachment.spec.attacher)) return;
     const isOver = isBeingDeleted(attachment);
-    if (isOver ? !isMarked(attachment) : attachment.status?.attached) return;
+    if (isOver ? !hasAttacherFinalizer(attachment) : attachment.status?.attached) return;
     try {
       if (isOver) await this.#detach(attachment);
       else await this.#write(attachment, await this.#attach(attachment));
@@ -92,7 +92,7 @@ export class CsiAttacher implements Controller {
     if (nodeId === undefined)
       throw new DriverError(`CSI driver ${attacher} is not registered at node ${nodeName}`);
     const secrets = await this.#drivers.secret(volume.spec?.csi?.controllerPublishSecretRef);
-    await this.#mark(attachment, { [NODE_ID]: nodeId, [VOLUME_ID]: asked.handle });
+    await this.#addFinalizer(attachment, { [NODE_ID]: nodeId, [VOLUME_ID]: asked.handle });
     const { publishContext } = await this.#drivers.call(
       driver,
       ControllerService.methods.controllerPublishVolume,
@@ -122,18 +122,18 @@ export class CsiAttacher implements Controller {
       nodeId: annotations[NODE_ID] ?? "",
       secrets: await this.#drivers.secret(volume?.spec?.csi?.controllerPublishSecretRef),
     });
-    const left = finalizers.filter((one) => one !== markOf(attachment));
+    const left = finalizers.filter((one) => one !== finalizerOf(attachment));
     const metadata = { finalizers: left };
     await patchIfUnchanged(this.#context.client, ATTACHMENTS, attachment, { metadata });
   }
 
-  async #mark(
+  async #addFinalizer(
     attachment: VolumeAttachment,
     annotations: Readonly<Record<string, string>>,
   ): Promise<void> {
-    if (isMarked(attachment)) return;
+    if (hasAttacherFinalizer(attachment)) return;
     const { finalizers = [] } = attachment.metadata;
-    const metadata = { annotations, finalizers: [...finalizers, markOf(attachment)] };
+    const metadata = { annotations, finalizers: [...finalizers, finalizerOf(attachment)] };
     await patchIfUnchanged(this.#context.client, ATTACHMENTS, attachment, { metadata });
   }
 
@@ -153,12 +153,12 @@ export class CsiAttacher implements Controller {
   }
 }
 
-function isMarked(attachment: VolumeAttachment): boolean {
-  return attachment.metadata.finalizers?.includes(markOf(attachment)) ?? false;
+function hasAttacherFinalizer(attachment: VolumeAttachment): boolean {
+  return attachment.metadata.finalizers?.includes(finalizerOf(attachment)) ?? false;
 }
 
 /** The finalizer that external-attacher uses, so that external-attacher can take over. */
-function markOf({ spec }: VolumeAttachment): string {
+function finalizerOf({ spec }: VolumeAttachment): string {
   const driver = spec.attacher.replaceAll(/[^a-zA-Z0-9-]/g, "-");
   return `external-attacher/${driver}${driver.endsWith("-") ? "X" : ""}`;
 }

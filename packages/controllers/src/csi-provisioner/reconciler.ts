@@ -124,13 +124,13 @@ export class CsiProvisioner implements Controller {
   }
 
   async #provision(key: string): Promise<void> {
-    await this.#release(key);
+    await this.#removeCloneFinalizer(key);
     await this.#forgetNodesWithoutRoom(key);
     const open = this.#open.get(key);
-    const wish = open ?? this.#wishOf(this.#claims.get(key));
+    const wish = open ?? this.#provisionInputOf(this.#claims.get(key));
     if (!wish) return;
     try {
-      await this.#make(key, wish);
+      await this.#createVolume(key, wish);
     } catch (error) {
       if (!(error instanceof DriverError) && !(error instanceof SecretTemplateError)) throw error;
       this.#recordFailure(wish, error.message);
@@ -143,7 +143,7 @@ export class CsiProvisioner implements Controller {
   }
 
   /** Removes the finalizer of a deleted claim after all its copies are complete. */
-  async #release(key: string): Promise<void> {
+  async #removeCloneFinalizer(key: string): Promise<void> {
     const claim = this.#claims.get(key);
     const { finalizers = [] } = claim?.metadata ?? {};
     if (!claim || !isBeingDeleted(claim) || !finalizers.includes(CLONE_PROTECTION)) return;
@@ -156,7 +156,7 @@ export class CsiProvisioner implements Controller {
   }
 
   /** Adds the finalizer to a claim before the driver copies it. */
-  async #protect(key: string): Promise<void> {
+  async #addCloneFinalizer(key: string): Promise<void> {
     const claim = this.#claims.get(key);
     const { finalizers = [] } = claim?.metadata ?? {};
     if (!claim || isBeingDeleted(claim) || finalizers.includes(CLONE_PROTECTION)) return;
@@ -168,7 +168,7 @@ export class CsiProvisioner implements Controller {
   }
 
   /** The input for the driver. Undefined if the claim needs no volume from a driver, or not yet. */
-  #wishOf(claim: PersistentVolumeClaim | undefined): Wish | undefined {
+  #provisionInputOf(claim: PersistentVolumeClaim | undefined): Wish | undefined {
     const storageClass = claim && this.#classes.get(classNameOf(claim) ?? "");
     if (!storageClass || claim.spec?.volumeName || isBeingDeleted(claim)) return undefined;
     const { provisioner } = storageClass;
@@ -203,7 +203,7 @@ export class CsiProvisioner implements Controller {
    * Calls the driver and creates the PersistentVolume. Rejects with `DriverError` or
    * `SecretTemplateError`.
    */
-  async #make(key: string, asked: Wish): Promise<void> {
+  async #createVolume(key: string, asked: Wish): Promise<void> {
     const { claim, storageClass, content } = asked;
     const { createVolume } = ControllerService.methods;
     const secrets = volumeSecrets(claim, storageClass);
@@ -220,7 +220,7 @@ export class CsiProvisioner implements Controller {
     };
     const request = volumeRequest(wish, await this.#drivers.secret(secrets.provisioner));
     const copied = copiedClaimOf(claim);
-    if (copied !== undefined) await this.#protect(copied);
+    if (copied !== undefined) await this.#addCloneFinalizer(copied);
     this.#open.set(key, asked);
     const { volume: made } = await this.#drivers
       .call(driver, createVolume, request)
@@ -230,7 +230,7 @@ export class CsiProvisioner implements Controller {
         const isFull =
           error.code === StatusCode.resourceExhausted && request.accessibilityRequirements;
         if (error.isFinal || (isFull && selected)) this.#open.delete(key);
-        if (isFull && selected) await this.#leaveNode(key, claim, selected.metadata.name);
+        if (isFull && selected) await this.#deselectNode(key, claim, selected.metadata.name);
         throw error;
       });
     if (!made) throw new DriverError("the driver's answer to CreateVolume has no volume");
@@ -273,7 +273,11 @@ export class CsiProvisioner implements Controller {
   }
 
   /** Lets the scheduler choose another node for the claim's pod. */
-  async #leaveNode(key: string, { metadata }: PersistentVolumeClaim, node: string): Promise<void> {
+  async #deselectNode(
+    key: string,
+    { metadata }: PersistentVolumeClaim,
+    node: string,
+  ): Promise<void> {
     const claim = this.#claims.get(key);
     if (!claim || claim.metadata.uid !== metadata.uid) return;
     const { annotations = {} } = claim.metadata;

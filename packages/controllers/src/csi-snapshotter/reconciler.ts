@@ -104,15 +104,15 @@ export class CsiSnapshotter implements Controller {
       return;
     }
     if (content.status?.readyToUse) {
-      if (annotations[BEING_CREATED]) await this.#mark(content, { [BEING_CREATED]: null });
+      if (annotations[BEING_CREATED]) await this.#patchMetadata(content, { [BEING_CREATED]: null });
       return;
     }
     const isTaken = content.spec.source.volumeHandle !== undefined;
     try {
-      const snapshot = isTaken ? await this.#take(content) : await this.#find(content);
+      const snapshot = isTaken ? await this.#createSnapshot(content) : await this.#find(content);
       const wanted = this.#statusOf(content, snapshot);
       await writeStatus(this.#context.client, CONTENTS, { object: content, wanted });
-      if (isTaken) await this.#mark(content, { [BEING_CREATED]: null });
+      if (isTaken) await this.#patchMetadata(content, { [BEING_CREATED]: null });
       if (!snapshot.readyToUse) this.#queue.addAfter(name, UNREADY_MS);
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
@@ -123,7 +123,7 @@ export class CsiSnapshotter implements Controller {
   }
 
   /** Lets the driver create the snapshot. Rejects with `DriverError`. */
-  async #take(content: VolumeSnapshotContent): Promise<Snapshot> {
+  async #createSnapshot(content: VolumeSnapshotContent): Promise<Snapshot> {
     const { driver: name, source, volumeSnapshotRef, volumeSnapshotClassName } = content.spec;
     const sourceVolumeId = source.volumeHandle ?? "";
     const parameters = this.#classes.get(volumeSnapshotClassName ?? "")?.parameters ?? {};
@@ -141,7 +141,7 @@ export class CsiSnapshotter implements Controller {
     });
     const isLocal = volume?.spec?.nodeAffinity !== undefined;
     const labels = isLocal ? { [MANAGED_BY]: driver.node.metadata.name } : undefined;
-    await this.#mark(content, { [BEING_CREATED]: "yes" }, labels);
+    await this.#patchMetadata(content, { [BEING_CREATED]: "yes" }, labels);
     try {
       const { createSnapshot } = ControllerService.methods;
       const { snapshot } = await this.#drivers.call(driver, createSnapshot, request);
@@ -149,7 +149,7 @@ export class CsiSnapshotter implements Controller {
       throw new DriverError("the driver's answer to CreateSnapshot has no snapshot");
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
-      if (error.isFinal) await this.#mark(content, { [BEING_CREATED]: null });
+      if (error.isFinal) await this.#patchMetadata(content, { [BEING_CREATED]: null });
       const why = `failed to take snapshot of the volume ${sourceVolumeId}: ${JSON.stringify(error.message)}`;
       throw new DriverError(why, error.code);
     }
@@ -238,7 +238,7 @@ export class CsiSnapshotter implements Controller {
     return this.#drivers.find(spec.driver, (node) => !place || node.metadata.name === place);
   }
 
-  async #mark(
+  async #patchMetadata(
     { metadata: { name = "", uid } }: VolumeSnapshotContent,
     annotations: Readonly<Record<string, string | null>>,
     labels?: object,

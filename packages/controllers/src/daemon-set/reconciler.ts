@@ -85,11 +85,11 @@ export class DaemonSetController implements Controller {
     await writeStatus(this.#context.client, DAEMON_SETS, { object: daemonSet, wanted });
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (waitMs > 0) return this.#queue.addAfter(key, waitMs);
-    await this.#change(daemonSet, plan, hash);
-    await this.#trim(daemonSet, revisions);
+    await this.#applyPodChanges(daemonSet, plan, hash);
+    await this.#trimHistory(daemonSet, revisions);
   }
 
-  async #change(
+  async #applyPodChanges(
     daemonSet: Stored<DaemonSet>,
     { create, remove }: DaemonChange,
     hash: string,
@@ -111,7 +111,7 @@ export class DaemonSetController implements Controller {
     await this.#pods.change(daemonSet, { create: wanted, remove });
   }
 
-  #trim(daemonSet: Stored<DaemonSet>, revisions: Revisions): Promise<void> {
+  #trimHistory(daemonSet: Stored<DaemonSet>, revisions: Revisions): Promise<void> {
     const pods = this.#pods.podsOf(daemonSet.metadata.uid);
     const hashes = new Set(pods.map(({ metadata }) => metadata.labels?.[HASH_LABEL]));
     const live = revisions.all.filter(({ metadata }) => hashes.has(metadata.labels?.[HASH_LABEL]));

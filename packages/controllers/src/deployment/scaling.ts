@@ -66,7 +66,7 @@ function sharesOf(deployment: Deployment, { fresh, old }: ReplicaSets): Scaling 
       active.filter((replicaSet) => replicaSet !== fresh).map((replicaSet) => [replicaSet, 0]),
     );
   }
-  return isRecreate(deployment) ? NO_CHANGE : resize([...proportions(deployment, active)]);
+  return isRecreate(deployment) ? NO_CHANGE : resize([...distributeChange(deployment, active)]);
 }
 
 function isSaturated(fresh: ReplicaSet, wanted: number): boolean {
@@ -78,7 +78,7 @@ function isSaturated(fresh: ReplicaSet, wanted: number): boolean {
  * Distributes the size change, largest replica set first. The remainder from rounding goes to the
  * largest, as far as possible.
  */
-function proportions(
+function distributeChange(
   deployment: Deployment,
   active: readonly Stored<ReplicaSet>[],
 ): ReadonlyMap<ReplicaSet, number> {
@@ -99,13 +99,13 @@ function proportions(
     sizes.set(replicaSet, next);
     left -= next - size;
   };
-  for (const replicaSet of ordered) change(replicaSet, fraction(deployment, replicaSet));
+  for (const replicaSet of ordered) change(replicaSet, proportionalChange(deployment, replicaSet));
   for (const replicaSet of ordered) change(replicaSet, left);
   return sizes;
 }
 
 /** Change of a replica set that is proportional to the total change. */
-function fraction(deployment: Deployment, replicaSet: ReplicaSet): number {
+function proportionalChange(deployment: Deployment, replicaSet: ReplicaSet): number {
   const wanted = wantedOf(deployment);
   const size = sizeOf(replicaSet);
   if (wanted === 0) return -size;

@@ -47,7 +47,7 @@ export function planBudget(observation: BudgetObservation): BudgetPlan {
   const { budget, pods, nowMs } = observation;
   const { disruptedPods, wakeAtMs } = stillDisrupted(observation);
   const before = budget.status ?? NOTHING;
-  const expected = expect(observation);
+  const expected = countExpectedPods(observation);
   const nowText = timeText(nowMs);
   if ("failure" in expected) {
     const { failure } = expected;
@@ -91,7 +91,9 @@ interface Expected {
   readonly unmanaged: readonly string[];
 }
 
-function expect(observation: BudgetObservation): Expected | { readonly failure: string } {
+function countExpectedPods(
+  observation: BudgetObservation,
+): Expected | { readonly failure: string } {
   const { budget, pods } = observation;
   const { minAvailable, maxUnavailable } = budget.spec ?? {};
   if (maxUnavailable === undefined && typeof minAvailable !== "string") {

@@ -126,7 +126,7 @@ export class EndpointSliceController implements Controller {
     if (!wanted) return;
     try {
       await this.#control.sync(keyOf(service), wanted);
-      await this.#keepEndpoints(service, wanted);
+      await this.#syncEndpoints(service, wanted);
     } catch (error) {
       if (!isApiError(error, "Conflict")) this.#recordFailure(service, error);
       throw error;
@@ -147,7 +147,7 @@ export class EndpointSliceController implements Controller {
     });
   }
 
-  async #keepEndpoints(service: Service, slices: readonly EndpointSlice[]): Promise<void> {
+  async #syncEndpoints(service: Service, slices: readonly EndpointSlice[]): Promise<void> {
     const client = this.#client;
     const wanted = planEndpoints(service, slices);
     const old = this.#endpoints.get(keyText(keyOf(service)));

@@ -65,13 +65,13 @@ export class EphemeralVolumeController implements Controller {
     const { namespace } = pod.metadata;
     const find = (name: string) => this.#claims.get(keyText({ namespace, name }));
     for (const plan of planEphemeral(pod, find)) {
-      if (plan.kind === "taken") throw this.#failure(pod, plan.volume, plan.why);
+      if (plan.kind === "taken") throw this.#recordFailure(pod, plan.volume, plan.why);
       try {
         await this.#context.client.create(CLAIMS, plan.claim);
       } catch (error) {
         if (isApiError(error, "AlreadyExists")) continue; // We created the claim; the informer is late.
         const why = `create PVC ${plan.claim.metadata.name}: ${errorText(error)}`;
-        throw this.#failure(pod, plan.volume, why);
+        throw this.#recordFailure(pod, plan.volume, why);
       }
     }
   }
@@ -80,7 +80,7 @@ export class EphemeralVolumeController implements Controller {
    * Reports the failure as an event of the pod. The caller throws the returned error, so that the
    * pod is retried.
    */
-  #failure(pod: Pod, volume: string, why: string): Error {
+  #recordFailure(pod: Pod, volume: string, why: string): Error {
     const message = `ephemeral volume ${volume}: ${why}`;
     const about = referenceTo(PODS, pod);
     this.#events.record({ about, type: "Warning", reason: "FailedBinding", message });

@@ -34,7 +34,7 @@ export class OwnerGraph {
       this.#dependents.set(owner, dependents);
     }
     // A terminating owner may wait until this object is gone or no longer blocks it.
-    return [...new Set([...before, ...now])].filter((owner) => this.#isGoing(owner));
+    return [...new Set([...before, ...now])].filter((owner) => this.#isTerminating(owner));
   }
 
   /** Removes an object. Returns the UIDs of objects that must be checked again. */
@@ -43,11 +43,11 @@ export class OwnerGraph {
     const owners = ownersOf(this.#known.get(uid)?.object ?? object);
     this.#known.delete(uid);
     for (const owner of owners) this.#unlink(owner, uid);
-    const waiting = owners.filter((owner) => this.#isGoing(owner));
+    const waiting = owners.filter((owner) => this.#isTerminating(owner));
     return [...waiting, ...(this.#dependents.get(uid) ?? [])];
   }
 
-  #isGoing(uid: string): boolean {
+  #isTerminating(uid: string): boolean {
     return this.#known.get(uid)?.object.metadata.deletionTimestamp !== undefined;
   }
 

@@ -52,27 +52,27 @@ export function openHistory(replicas: number, nowMs: number): ScalingHistory {
 }
 
 export function withRecommendation(history: ScalingHistory, now: Recommendation): ScalingHistory {
-  return { ...history, recommended: [...recent(history.recommended, now.atMs), now] };
+  return { ...history, recommended: [...dropExpired(history.recommended, now.atMs), now] };
 }
 
 export function withChange(history: ScalingHistory, now: Recommendation): ScalingHistory {
-  return { ...history, changes: [...recent(history.changes, now.atMs), now] };
+  return { ...history, changes: [...dropExpired(history.changes, now.atMs), now] };
 }
 
-function recent(all: readonly Recommendation[], nowMs: number): readonly Recommendation[] {
+function dropExpired(all: readonly Recommendation[], nowMs: number): readonly Recommendation[] {
   return all.filter(({ atMs }) => atMs > nowMs - LONGEST_MS);
 }
 
 export function allowedReplicas(wish: Wish): Allowed {
   const steady = stabilize(wish);
-  const { replicas, ...limit } = bound({ ...wish, wanted: steady });
+  const { replicas, ...limit } = applyLimits({ ...wish, wanted: steady });
   const isLimited = replicas !== steady;
   const limited = {
     type: "ScalingLimited",
     status: isLimited ? "True" : "False",
     ...limit,
   } as const;
-  return { replicas, findings: [steadiness(wish, steady), limited] };
+  return { replicas, findings: [stabilizationFinding(wish, steady), limited] };
 }
 
 /**
@@ -91,7 +91,7 @@ function stabilize({ spec: { behavior }, history, current, wanted, nowMs }: Wish
   return Math.min(Math.max(current, least), most);
 }
 
-function steadiness({ wanted }: Wish, steady: number): Finding {
+function stabilizationFinding({ wanted }: Wish, steady: number): Finding {
   const able = { type: "AbleToScale", status: "True" } as const;
   if (steady === wanted)
     return {
@@ -115,30 +115,38 @@ interface Bound {
   readonly message: string;
 }
 
-function bound(wish: Wish): Bound {
+function applyLimits(wish: Wish): Bound {
   const { current, wanted, spec } = wish;
   const { minReplicas = 1, maxReplicas } = spec;
   const up = Math.max(current, fastestUp(wish));
   if (wanted > Math.min(maxReplicas, up)) {
     return maxReplicas > up
-      ? { replicas: up, reason: "ScaleUpLimit", message: tooFast("increasing") }
-      : { replicas: maxReplicas, reason: "TooManyReplicas", message: beyond("more", "maximum") };
+      ? { replicas: up, reason: "ScaleUpLimit", message: rateLimitMessage("increasing") }
+      : {
+          replicas: maxReplicas,
+          reason: "TooManyReplicas",
+          message: replicaLimitMessage("more", "maximum"),
+        };
   }
   const down = Math.min(current, fastestDown(wish));
   if (wanted < Math.max(minReplicas, down)) {
     return minReplicas < down
-      ? { replicas: down, reason: "ScaleDownLimit", message: tooFast("decreasing") }
-      : { replicas: minReplicas, reason: "TooFewReplicas", message: beyond("less", "minimum") };
+      ? { replicas: down, reason: "ScaleDownLimit", message: rateLimitMessage("decreasing") }
+      : {
+          replicas: minReplicas,
+          reason: "TooFewReplicas",
+          message: replicaLimitMessage("less", "minimum"),
+        };
   }
   const message = "the desired count is within the acceptable range";
   return { replicas: wanted, reason: "DesiredWithinRange", message };
 }
 
-function tooFast(direction: string): string {
+function rateLimitMessage(direction: string): string {
   return `the desired replica count is ${direction} faster than the maximum scale rate`;
 }
 
-function beyond(comparison: string, end: string): string {
+function replicaLimitMessage(comparison: string, end: string): string {
   return `the desired replica count is ${comparison} than the ${end} replica count`;
 }
 

@@ -50,19 +50,23 @@ export class ExternalMetrics {
   ): Promise<ExternalReading | undefined> {
     if (type === "Pods" && pods) {
       const options = { namespace, labelSelector, below: `*/${pods.metric.name}` };
-      return this.#custom("pods", { ...options, ...selected(pods.metric) });
+      return this.#readCustomMetric("pods", { ...options, ...metricSelectorOption(pods.metric) });
     }
     if (type === "Object" && object) {
       const { kind, apiVersion = "v1", name } = object.describedObject;
       const group = apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
       const metric = object.metric.name;
-      const options = selected(object.metric);
+      const options = metricSelectorOption(object.metric);
       if (kind === "Namespace" && group === "")
-        return this.#custom("metrics", { ...options, namespace, below: metric });
+        return this.#readCustomMetric("metrics", { ...options, namespace, below: metric });
       const resource = await this.#resourceOf(kind, group);
       if (resource === undefined)
-        return failed("custom", `no matches for kind "${kind}" in version "${apiVersion}"`);
-      return this.#custom(resource, { ...options, namespace, below: `${name}/${metric}` });
+        return fetchFailure("custom", `no matches for kind "${kind}" in version "${apiVersion}"`);
+      return this.#readCustomMetric(resource, {
+        ...options,
+        namespace,
+        below: `${name}/${metric}`,
+      });
     }
     if (type !== "External" || !external) return undefined;
     const { name, selector } = external.metric;
@@ -73,11 +77,11 @@ export class ExternalMetrics {
       if (!isApiError(error)) throw error;
       const isUnserved = errorText(error) === errorText(notServed());
       const which = isUnserved ? ` (get ${name}.${EXTERNAL.group})` : "";
-      return failed("external", errorText(error) + which);
+      return fetchFailure("external", errorText(error) + which);
     }
   }
 
-  async #custom(resource: string, options: ListOptions): Promise<ExternalReading> {
+  async #readCustomMetric(resource: string, options: ListOptions): Promise<ExternalReading> {
     for (const version of VERSIONS) {
       try {
         const place = { group: CUSTOM, version };
@@ -85,10 +89,11 @@ export class ExternalMetrics {
       } catch (error) {
         if (!isApiError(error)) throw error;
         // The server may support only the other version.
-        if (errorText(error) !== errorText(notServed())) return failed("custom", errorText(error));
+        if (errorText(error) !== errorText(notServed()))
+          return fetchFailure("custom", errorText(error));
       }
     }
-    return failed("custom", UNREGISTERED);
+    return fetchFailure("custom", UNREGISTERED);
   }
 
   async #list(resource: Resource<MetricValue>, options: ListOptions): Promise<ExternalReading> {
@@ -122,10 +127,12 @@ function resourceIn(
   return { group, version, resource, kind, namespaced: true };
 }
 
-function selected({ selector }: MetricIdentifier): Pick<ListOptions, "metricLabelSelector"> {
+function metricSelectorOption({
+  selector,
+}: MetricIdentifier): Pick<ListOptions, "metricLabelSelector"> {
   return selector ? { metricLabelSelector: selectorText(selector) } : {};
 }
 
-function failed(which: "custom" | "external", why: string): Failure {
+function fetchFailure(which: "custom" | "external", why: string): Failure {
   return { failure: `unable to fetch metrics from ${which} metrics API: ${why}` };
 }

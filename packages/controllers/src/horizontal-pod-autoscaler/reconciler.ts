@@ -77,7 +77,7 @@ export class HorizontalPodAutoscalerController implements Controller {
   start(): void {
     this.#services.start((key) => this.#queue.add(key));
     this.#autoscalers.onChange((now, before) => {
-      this.#keepTime();
+      this.#updateSyncTimer();
       const either = now ?? before;
       if (either && !equalTrees(now?.spec, before?.spec)) this.#queue.add(keyText(keyOf(either)));
     });
@@ -88,7 +88,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     return this.#queue.close();
   }
 
-  #keepTime(): void {
+  #updateSyncTimer(): void {
     const isNeeded = this.#autoscalers.list().length > 0;
     if (isNeeded === (this.#round !== undefined)) return;
     this.#round?.cancel();
@@ -96,7 +96,7 @@ export class HorizontalPodAutoscalerController implements Controller {
       ? this.#context.clock.schedule(PERIOD_MS, () => {
           this.#round = undefined;
           for (const one of this.#autoscalers.list()) this.#queue.add(keyText(keyOf(one)));
-          this.#keepTime();
+          this.#updateSyncTimer();
         })
       : undefined;
   }
@@ -116,7 +116,9 @@ export class HorizontalPodAutoscalerController implements Controller {
       const reason = "FailedGetScale";
       this.#record(autoscaler, { type: "Warning", reason, message: target.failure });
       const message = `the HPA controller was unable to get the target's current scale: ${target.failure}`;
-      await this.#report(autoscaler, [{ type: "AbleToScale", status: "False", reason, message }]);
+      await this.#updateStatus(autoscaler, [
+        { type: "AbleToScale", status: "False", reason, message },
+      ]);
       return;
     }
     const plan = await this.#plan(autoscaler, autoscaler.spec, target);
@@ -124,7 +126,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     for (const failure of plan.failures) this.#record(autoscaler, { type: "Warning", ...failure });
     const scaled = await this.#scale(autoscaler, target, plan);
     const isDone = plan.replicas !== undefined && scaled?.status !== "False";
-    await this.#report(autoscaler, [FOUND, ...plan.findings, ...(scaled ? [scaled] : [])], {
+    await this.#updateStatus(autoscaler, [FOUND, ...plan.findings, ...(scaled ? [scaled] : [])], {
       currentReplicas: target.replicas,
       currentMetrics: plan.metrics,
       ...(isDone ? { desiredReplicas: plan.replicas } : {}),
@@ -155,7 +157,7 @@ export class HorizontalPodAutoscalerController implements Controller {
       .map((one) => keyText(keyOf(one)));
     const text = selectorText(selector);
     if (rivals.length > 1) return planAmongRivals(text, { rivals, history });
-    const metrics = await this.#metrics(namespace, text);
+    const metrics = await this.#readPodMetrics(namespace, text);
     const place = { namespace, labelSelector: text };
     const readings = await Promise.all(
       (spec.metrics ?? []).map((metric) => this.#outside.read(metric, place)),
@@ -192,7 +194,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     return plan;
   }
 
-  async #metrics(
+  async #readPodMetrics(
     namespace: string,
     labelSelector: string,
   ): Promise<readonly PodMetrics[] | Failure> {
@@ -252,7 +254,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     this.#events.record({ about: referenceTo(HORIZONTAL_POD_AUTOSCALERS, autoscaler), ...event });
   }
 
-  async #report(
+  async #updateStatus(
     autoscaler: Stored<HorizontalPodAutoscaler>,
     findings: readonly Finding[],
     counts: Partial<NonNullable<HorizontalPodAutoscaler["status"]>> = {},

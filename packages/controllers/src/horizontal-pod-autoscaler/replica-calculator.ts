@@ -70,7 +70,7 @@ export function replicasByUsage(question: UsageQuestion): UsageAnswer | Failure 
   for (const name of idle) all.set(name, 0);
   if (ratio !== 1) {
     for (const name of groups.missing)
-      all.set(name, ratio > 1 ? 0 : busy(target, requests.get(name)));
+      all.set(name, ratio > 1 ? 0 : assumedBusyUsage(target, requests.get(name)));
   }
   const second = measure(all, { target, requests });
   if ("failure" in second) return second;
@@ -150,7 +150,7 @@ function measure(
 }
 
 /** Assumed usage of a pod without metrics when the target is about to be scaled down. */
-function busy(target: UsageTarget, requestedMilli = 0): number {
+function assumedBusyUsage(target: UsageTarget, requestedMilli = 0): number {
   if ("averageMilli" in target) return target.averageMilli;
   return Math.floor(
     (requestedMilli * Math.max(WHOLE_PERCENT, target.utilizationPercent)) / WHOLE_PERCENT,

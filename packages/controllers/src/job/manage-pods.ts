@@ -63,7 +63,7 @@ export function managePods(job: Job, view: PodChangesView): PodChanges {
   const missing = Math.min(wanted - active.length - going.length, MAX_AT_ONCE);
   if (missing <= 0) return { create: [], drop: [], wakeAtMs: undefined };
   if (!isIndexed(job))
-    return whenDue(
+    return createAfterBackoff(
       view,
       Array.from({ length: missing }, () => plainPod(job)),
     );
@@ -72,7 +72,7 @@ export function managePods(job: Job, view: PodChangesView): PodChanges {
     completions: job.spec?.completions ?? 0,
   });
   if (tally.failedIndexes === undefined)
-    return whenDue(
+    return createAfterBackoff(
       view,
       free.map((index) => indexedPod(job, index)),
     );
@@ -145,24 +145,27 @@ function surplus(
   return [...wrong, ...more.slice(0, Math.max(0, count - wrong.length))];
 }
 
-function whenDue({ failures, nowMs }: PodChangesView, create: readonly WantedPod[]): PodChanges {
+function createAfterBackoff(
+  { failures, nowMs }: PodChangesView,
+  create: readonly WantedPod[],
+): PodChanges {
   const atMs = retryAtMs(failures);
   if (atMs > nowMs) return { create: [], drop: [], wakeAtMs: atMs };
   return { create, drop: [], wakeAtMs: undefined };
 }
 
 function plainPod({ spec }: Job): WantedPod {
-  return { template: tracked(spec?.template) };
+  return { template: withTrackingFinalizer(spec?.template) };
 }
 
-function tracked(template: PodTemplateSpec | undefined): PodTemplateSpec {
+function withTrackingFinalizer(template: PodTemplateSpec | undefined): PodTemplateSpec {
   const others = template?.metadata?.finalizers?.filter((one) => one !== TRACKING) ?? [];
   return { ...template, metadata: { ...template?.metadata, finalizers: [...others, TRACKING] } };
 }
 
 function indexedPod(job: Job, index: number, before?: Pod): WantedPod {
   const { name = "" } = job.metadata;
-  const { metadata, spec } = tracked(job.spec?.template);
+  const { metadata, spec } = withTrackingFinalizer(job.spec?.template);
   const mark = { [COMPLETION_INDEX]: String(index) };
   const suffix = `-${index}-`;
   return {

@@ -65,7 +65,7 @@ export function planJob(observation: JobObservation): JobPlan {
   const staying = active.filter((pod) => !remove.includes(pod));
   const count = staying.length + staffing.create.length;
   const outcome = decided ?? (count === 0 && isComplete(job, tally) ? COMPLETED : undefined);
-  const { named, release } = letGo(observation, tally, outcome);
+  const { named, release } = selectPodsToRelease(observation, tally, outcome);
   const before = job.status ?? {};
   const isOver = tally.held.length === 0 && !pods.some((pod) => !hasEnded(pod));
   const conditions = conditionsOf(job, { outcome, isOver, nowMs });
@@ -108,7 +108,7 @@ function isComplete({ spec }: Job, { succeeded }: PodCounts): boolean {
 }
 
 /** Selects the pods that no longer need their finalizer, and the UIDs to be counted. */
-function letGo(
+function selectPodsToRelease(
   { job, pods }: JobObservation,
   tally: PodCounts,
   outcome: Outcome | undefined,

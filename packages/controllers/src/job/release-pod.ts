@@ -12,11 +12,11 @@ export async function releasePod(client: ObjectClient, pod: Pod): Promise<void> 
   } catch (error) {
     if (isApiError(error, "NotFound")) return;
     // Conflict: another pod may have the same name now.
-    if (!isApiError(error, "Conflict") || (await isThere(client, pod))) throw error;
+    if (!isApiError(error, "Conflict") || (await podExists(client, pod))) throw error;
   }
 }
 
-async function isThere(client: ObjectClient, pod: Pod): Promise<boolean> {
+async function podExists(client: ObjectClient, pod: Pod): Promise<boolean> {
   try {
     return (await client.get(PODS, keyOf(pod))).metadata.uid === pod.metadata.uid;
   } catch (error) {

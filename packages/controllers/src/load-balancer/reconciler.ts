@@ -71,7 +71,7 @@ export class LoadBalancerController implements Controller {
     }
     const isNew = !this.#promised.has(key);
     if (isNew) this.#recordEvent(service, "EnsuringLoadBalancer", "Ensuring load balancer");
-    const found = this.#promised.get(key) ?? this.#choose(service);
+    const found = this.#promised.get(key) ?? this.#chooseAddresses(service);
     if (typeof found === "string") {
       const message = `Error syncing load balancer: failed to ensure load balancer: ${found}`;
       this.#recordEvent(service, "SyncLoadBalancerFailed", message);
@@ -91,7 +91,7 @@ export class LoadBalancerController implements Controller {
   }
 
   /** The addresses for a service, or the reason why none is available. */
-  #choose({ spec = {} }: Service): readonly string[] | string {
+  #chooseAddresses({ spec = {} }: Service): readonly string[] | string {
     const taken = new Set([
       ...this.#services.list().flatMap(addressesOf),
       ...[...this.#promised.values()].flat(),

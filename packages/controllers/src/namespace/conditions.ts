@@ -25,8 +25,11 @@ export function contentConditions(
   const wanted = new Map<string, Words>([
     ["NamespaceDeletionDiscoveryFailure", discovery(unknown)],
     ["NamespaceDeletionGroupVersionParsingFailure", PARSED],
-    ["NamespaceDeletionContentFailure", failures.length === 0 ? DELETED : failed(failures)],
-    ["NamespaceContentRemaining", left.length === 0 ? REMOVED : remaining(left)],
+    [
+      "NamespaceDeletionContentFailure",
+      failures.length === 0 ? DELETED : deletionFailure(failures),
+    ],
+    ["NamespaceContentRemaining", left.length === 0 ? REMOVED : remainingContent(left)],
     ["NamespaceFinalizersRemaining", finalizers(left)],
   ]);
   const now = timeText(nowMs);
@@ -82,7 +85,7 @@ export function discoveryFailure(unknown: Content["unknown"]): string | undefine
   return `unable to retrieve the complete list of server APIs: ${texts.toSorted().join(", ")}`;
 }
 
-function failed(failures: readonly string[]): Words {
+function deletionFailure(failures: readonly string[]): Words {
   return {
     status: "True",
     reason: "ContentDeletionFailed",
@@ -90,7 +93,7 @@ function failed(failures: readonly string[]): Words {
   };
 }
 
-function remaining(left: Content["left"]): Words {
+function remainingContent(left: Content["left"]): Words {
   const counts = left.map(({ resource, items }) => {
     const name =
       resource.group === "" ? `${resource.resource}.` : `${resource.resource}.${resource.group}`;

@@ -56,12 +56,12 @@ export class NamespaceController implements Controller {
     if (!namespace.spec?.finalizers?.includes(FINALIZER)) return; // Our finalizer is already removed, others remain.
     const { client } = this.#context;
     const content: Content = { left: [], failures: [], unknown: {} };
-    await this.#empty(name, PODS, content);
+    await this.#deleteAllOf(name, PODS, content);
     if (content.left.length === 0 && content.failures.length === 0) {
       const others = await client.otherResources();
       content.unknown = others.failures;
       for (const resource of [...(await client.resources()), ...others.resources]) {
-        if (resource.namespaced) await this.#empty(name, resource, content);
+        if (resource.namespaced) await this.#deleteAllOf(name, resource, content);
       }
     }
     await this.#updateConditions(namespace, content);
@@ -69,10 +69,10 @@ export class NamespaceController implements Controller {
     const failures = content.failures.concat(undiscovered);
     if (failures.length > 0) throw new Error(failures.join("; "));
     if (content.left.length > 0) return this.#queue.addAfter(name, AGAIN_MS);
-    await this.#release(name);
+    await this.#removeFinalizer(name);
   }
 
-  async #release(name: string): Promise<void> {
+  async #removeFinalizer(name: string): Promise<void> {
     const { client } = this.#context;
     try {
       const fresh = await client.get(NAMESPACES, { name });
@@ -91,7 +91,7 @@ export class NamespaceController implements Controller {
    * Deletes all objects of one resource and records what remains. A failure does not stop the
    * deletion of other resources.
    */
-  async #empty(namespace: string, resource: Resource, content: Content): Promise<void> {
+  async #deleteAllOf(namespace: string, resource: Resource, content: Content): Promise<void> {
     const { client } = this.#context;
     try {
       const { items } = await client.list(resource, { namespace });

@@ -57,7 +57,8 @@ export class NodeIpamController implements Controller {
 
   async #assign(name: string): Promise<void> {
     const node = this.#nodes.get(name);
-    if (!node || rangesOf(node).length > 0) return this.#settle(name, node ? rangesOf(node) : []);
+    if (!node || rangesOf(node).length > 0)
+      return this.#replacePlannedRanges(name, node ? rangesOf(node) : []);
     const podCIDRs = this.#promised.get(name) ?? this.#ranges.allocate();
     const { uid } = node.metadata;
     if (!podCIDRs) {
@@ -83,7 +84,7 @@ export class NodeIpamController implements Controller {
   /**
    * Releases the ranges that were planned for the node, and occupies the ones that it really has.
    */
-  #settle(name: string, ranges: readonly string[]): void {
+  #replacePlannedRanges(name: string, ranges: readonly string[]): void {
     this.#ranges.release(this.#promised.get(name) ?? []);
     this.#promised.delete(name);
     this.#ranges.occupy(ranges);

@@ -27,7 +27,7 @@ export class NodePods {
   /** Marks the pods of a silent node as not ready, so that they get no traffic. */
   async markNotReady(pods: readonly Pod[]): Promise<void> {
     for (const pod of pods.filter(isReady)) {
-      await this.#onPod(pod, async () => {
+      await this.#ignoreIfPodGone(pod, async () => {
         await this.#writeCondition(pod, { type: "Ready", status: "False" });
         const message = "Node is not ready";
         this.#events.record({
@@ -80,7 +80,7 @@ export class NodePods {
 
   async #evictPod(pod: Pod): Promise<void> {
     const { uid, namespace, name } = pod.metadata;
-    await this.#onPod(pod, async () => {
+    await this.#ignoreIfPodGone(pod, async () => {
       const condition = {
         type: "DisruptionTarget",
         status: "True",
@@ -109,7 +109,7 @@ export class NodePods {
   }
 
   /** Ignores pods that are gone or were replaced. */
-  async #onPod(pod: Pod, call: () => Promise<void>): Promise<void> {
+  async #ignoreIfPodGone(pod: Pod, call: () => Promise<void>): Promise<void> {
     try {
       await call();
     } catch (error) {

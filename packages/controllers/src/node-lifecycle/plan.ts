@@ -55,7 +55,7 @@ export function planNode(observation: NodeObservation): NodePlan {
   const { node, nowMs } = observation;
   const before = node.status?.conditions ?? [];
   const isSilent = isSilentFor(observation);
-  const conditions = isSilent ? unknown(node, before, nowMs) : before;
+  const conditions = isSilent ? markConditionsUnknown(node, before, nowMs) : before;
   return {
     conditions: conditions.every((condition, i) => condition === before[i])
       ? undefined
@@ -79,7 +79,11 @@ function readyOf({ status }: Node): NodeCondition | undefined {
   return status?.conditions?.find(({ type }) => type === "Ready");
 }
 
-function unknown(node: Node, before: readonly NodeCondition[], nowMs: number): NodeCondition[] {
+function markConditionsUnknown(
+  node: Node,
+  before: readonly NodeCondition[],
+  nowMs: number,
+): NodeCondition[] {
   const now = timeText(nowMs);
   const present = before.map((condition): NodeCondition => {
     if (!REPORTED.includes(condition.type) || condition.status === "Unknown") return condition;

@@ -85,7 +85,7 @@ export class NodeLifecycleController implements Controller {
       if (now) this.#queue.add(now.metadata.name);
       if (now && !before) {
         const { name } = now.metadata;
-        this.#nodeEvent(now, "RegisteredNode", `Registered Node ${name} in Controller`);
+        this.#recordNodeEvent(now, "RegisteredNode", `Registered Node ${name} in Controller`);
       } else if (!now && before) this.#forget(before);
     });
     this.#monitor();
@@ -106,7 +106,7 @@ export class NodeLifecycleController implements Controller {
     const { name, uid } = node.metadata;
     this.#heartbeats.forget(uid);
     this.#nodePods.forget(uid);
-    this.#nodeEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
+    this.#recordNodeEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
   }
 
   #monitor(): void {
@@ -162,7 +162,7 @@ export class NodeLifecycleController implements Controller {
       nowMs: this.#context.clock.wallMs(),
       mayEvict: this.#pace.isAdmitted(node.metadata.uid),
     });
-    await this.#change(node, plan);
+    await this.#updateNode(node, plan);
     const pods = this.#pods.index(BY_NODE).get(name);
     if (plan.isSilent) await this.#nodePods.markNotReady(pods);
     const taints = plan.taints ?? node.spec?.taints ?? [];
@@ -171,7 +171,7 @@ export class NodeLifecycleController implements Controller {
   }
 
   /** Changes exactly the version that was planned, because the node may have reported meanwhile. */
-  async #change(node: Stored<Node>, { conditions, taints }: NodePlan): Promise<void> {
+  async #updateNode(node: Stored<Node>, { conditions, taints }: NodePlan): Promise<void> {
     const { client, logger } = this.#context;
     const { uid, name, resourceVersion } = node.metadata;
     const metadata = { uid, resourceVersion };
@@ -190,7 +190,7 @@ export class NodeLifecycleController implements Controller {
     if (taints) await patchIfUnchanged(client, NODES, present, { spec: { taints } });
   }
 
-  #nodeEvent(node: Node, reason: string, text: string): void {
+  #recordNodeEvent(node: Node, reason: string, text: string): void {
     const message = `Node ${node.metadata.name} event: ${text}`;
     this.#events.record({ about: about(node), type: "Normal", reason, message });
   }

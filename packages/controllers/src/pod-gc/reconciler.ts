@@ -79,7 +79,7 @@ export class PodGarbageCollector implements Controller {
     for (const name of names) {
       const sinceMs = this.#missing.get(name) ?? nowMs;
       this.#missing.set(name, sinceMs);
-      if (nowMs - sinceMs < QUARANTINE_MS || (await this.#isThere(name))) continue;
+      if (nowMs - sinceMs < QUARANTINE_MS || (await this.#nodeExists(name))) continue;
       for (const pod of pods.get(name)) await this.#remove(pod, LOST_NODE);
     }
   }
@@ -88,7 +88,7 @@ export class PodGarbageCollector implements Controller {
    * Asks the API server whether the node exists. The informer may be late, and no pod must be
    * removed by mistake.
    */
-  async #isThere(name: string): Promise<boolean> {
+  async #nodeExists(name: string): Promise<boolean> {
     try {
       await this.#context.client.get(NODES, { name });
       return true;

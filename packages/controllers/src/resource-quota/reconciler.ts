@@ -134,7 +134,7 @@ export class ResourceQuotaController implements Controller {
   #recount({ counter }: CountedKind, now?: KubeObject, before?: KubeObject): void {
     const { namespace = "" } = (now ?? before)?.metadata ?? {};
     for (const quota of this.#quotas.index(BY_NAMESPACE).get(namespace)) {
-      const taken = [now, before].map((object) => object && this.#takenOf(quota, counter, object));
+      const taken = [now, before].map((object) => object && this.#usageOf(quota, counter, object));
       if (equalTrees(taken[0], taken[1])) continue;
       const key = keyText(keyOf(quota));
       if (before) this.#queue.add(key);
@@ -142,7 +142,7 @@ export class ResourceQuotaController implements Controller {
     }
   }
 
-  #takenOf(quota: ResourceQuota, counter: QuotaCounter, object: KubeObject): ResourceList {
+  #usageOf(quota: ResourceQuota, counter: QuotaCounter, object: KubeObject): ResourceList {
     if (!covers(quota, counter, object)) return {};
     return counter.usageOf(object, this.#context.clock.wallMs());
   }

@@ -109,30 +109,33 @@ function oneByOne(members: Members): StatefulSetChange {
   const { first, end, byOrdinal, surplus } = members;
   for (let ordinal = first; ordinal < end; ordinal++) {
     const member = byOrdinal.get(ordinal);
-    if (!member) return { create: [numbered(members, ordinal)], remove: [] };
-    if (hasEnded(member.pod)) return { create: [], remove: staying([member]) };
+    if (!member) return { create: [podForOrdinal(members, ordinal)], remove: [] };
+    if (hasEnded(member.pod)) return { create: [], remove: nonTerminatingPods([member]) };
     if (!member.isWell) return NO_CHANGE;
   }
   const [last] = surplus;
-  if (!last) return { create: [], remove: outdated(members) };
+  if (!last) return { create: [], remove: selectPodsToUpdate(members) };
   // An unavailable pod may be deleted if it is the lowest of the unavailable surplus pods, because
   // then no other pod waits for it.
   const mayGo = last.isWell || surplus.findLast(({ isWell }) => !isWell) === last;
-  return { create: [], remove: mayGo ? staying([last]) : [] };
+  return { create: [], remove: mayGo ? nonTerminatingPods([last]) : [] };
 }
 
 function allAtOnce(members: Members): StatefulSetChange {
   const { first, end, byOrdinal, surplus } = members;
   const create: NumberedPod[] = [];
   for (let ordinal = first; ordinal < end && create.length < MAX_AT_ONCE; ordinal++) {
-    if (!byOrdinal.has(ordinal)) create.push(numbered(members, ordinal));
+    if (!byOrdinal.has(ordinal)) create.push(podForOrdinal(members, ordinal));
   }
   const ended = [...byOrdinal.values()].filter(({ pod }) => hasEnded(pod));
-  const remove = new Set([...staying([...ended, ...surplus]), ...outdated(members)]);
+  const remove = new Set([
+    ...nonTerminatingPods([...ended, ...surplus]),
+    ...selectPodsToUpdate(members),
+  ]);
   return { create, remove: [...remove].slice(0, MAX_AT_ONCE) };
 }
 
-function staying(members: readonly Member[]): readonly Stored<Pod>[] {
+function nonTerminatingPods(members: readonly Member[]): readonly Stored<Pod>[] {
   return members.map(({ pod }) => pod).filter((pod) => !isBeingDeleted(pod));
 }
 
@@ -140,14 +143,19 @@ function staying(members: readonly Member[]): readonly Stored<Pod>[] {
  * The pod to create for an ordinal. Pods below the partition get the old revision, even during an
  * update.
  */
-function numbered({ observation, first }: Members, ordinal: number): NumberedPod {
+function podForOrdinal({ observation, first }: Members, ordinal: number): NumberedPod {
   const { set, current, update } = observation;
   const { partition = 0 } = set.spec?.updateStrategy?.rollingUpdate ?? {};
   return { ordinal, revision: ordinal < first + partition ? current : update };
 }
 
 /** The pods that the update replaces next. */
-function outdated({ observation, first, end, byOrdinal }: Members): readonly Stored<Pod>[] {
+function selectPodsToUpdate({
+  observation,
+  first,
+  end,
+  byOrdinal,
+}: Members): readonly Stored<Pod>[] {
   const { set, update } = observation;
   const { type, rollingUpdate } = set.spec?.updateStrategy ?? {};
   if (type === "OnDelete") return [];
@@ -158,7 +166,7 @@ function outdated({ observation, first, end, byOrdinal }: Members): readonly Sto
     const most = Math.max(1, resolvePercent(rollingUpdate.maxUnavailable, count, "down"));
     const well = [...byOrdinal.values()].filter(({ isWell }) => isWell).length;
     const old = [...byOrdinal.values()].filter((one) => one.ordinal >= from && isOld(one));
-    return staying(old).slice(0, Math.max(0, most - (count - well)));
+    return nonTerminatingPods(old).slice(0, Math.max(0, most - (count - well)));
   }
   for (let ordinal = end - 1; ordinal >= from; ordinal--) {
     const member = byOrdinal.get(ordinal);

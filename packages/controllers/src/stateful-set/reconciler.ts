@@ -86,7 +86,7 @@ export class StatefulSetController implements Controller {
     });
     if (successorMs > 0) this.#queue.addAfter(key, successorMs);
     const change = successorMs > 0 ? { ...plan, create: [] } : plan;
-    if (!(await this.#change(set, change))) this.#queue.addAfter(key, CLAIM_RETRY_MS);
+    if (!(await this.#applyPodChanges(set, change))) this.#queue.addAfter(key, CLAIM_RETRY_MS);
     const live = [current.metadata.name, ...pods.map(revisionOf)].filter(
       (name) => name !== undefined,
     );
@@ -94,7 +94,10 @@ export class StatefulSetController implements Controller {
   }
 
   /** Creates and deletes pods. Returns false if a pod must wait for a claim. */
-  async #change(set: Stored<StatefulSet>, { create, remove }: StatefulSetChange): Promise<boolean> {
+  async #applyPodChanges(
+    set: Stored<StatefulSet>,
+    { create, remove }: StatefulSetChange,
+  ): Promise<boolean> {
     const prepared: NumberedPod[] = [];
     for (const one of create) if (await this.#claims.prepare(set, one.ordinal)) prepared.push(one);
     if (prepared.length + remove.length > 0) {

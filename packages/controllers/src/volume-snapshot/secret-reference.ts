@@ -41,12 +41,15 @@ export function secretReference(
       `${what} secrets specified in parameters but value of either namespace or name is empty`,
     );
   return {
-    name: resolved(name, values.name, { form: dnsSubdomainError, what: "secret" }),
-    namespace: resolved(namespace, values.namespace, { form: dnsLabelError, what: "namespace" }),
+    name: resolveTemplate(name, values.name, { form: dnsSubdomainError, what: "secret" }),
+    namespace: resolveTemplate(namespace, values.namespace, {
+      form: dnsLabelError,
+      what: "namespace",
+    }),
   };
 }
 
-function resolved(
+function resolveTemplate(
   template: string,
   values: Readonly<Record<string, string | undefined>>,
   { form, what }: { readonly form: (text: string) => string | undefined; readonly what: string },

@@ -97,7 +97,7 @@ async function write(
   const wanted = { ...object, metadata };
   const known = await ifFound(client.get(resource, keyOf(object)));
   if (!known) {
-    await client.create(resource, await creatable(resource, wanted));
+    await client.create(resource, await withoutGeneratedValues(resource, wanted));
     return;
   }
   const { resourceVersion, uid } = known.metadata;
@@ -109,7 +109,7 @@ async function write(
  * server's uid, but the fork assigns a new one. A service's address is removed too, because the
  * fork may not know its range.
  */
-async function creatable(resource: Resource, object: KubeObject): Promise<KubeObject> {
+async function withoutGeneratedValues(resource: Resource, object: KubeObject): Promise<KubeObject> {
   const { spec } = object as Service; // Only used if the resource is Service.
   if (
     resource.group === "" &&
@@ -136,7 +136,7 @@ export function drain(name: string): Change {
     await client.patch(NODES, { name }, { spec: { unschedulable: true } }, { type: "merge" });
     for (let before = Number.POSITIVE_INFINITY; ;) {
       const refused: Answer[] = [];
-      for (const pod of movable(fork, name)) {
+      for (const pod of podsToEvict(fork, name)) {
         const why = await whileElapsing(clock, evict(fork, pod));
         if (why !== undefined) refused.push(why);
       }
@@ -161,7 +161,7 @@ export function removeNode(name: string): Change {
   };
 }
 
-function movable({ pods }: ClusterFork, name: string): readonly Stored<Pod>[] {
+function podsToEvict({ pods }: ClusterFork, name: string): readonly Stored<Pod>[] {
   return pods.list().filter(({ metadata, spec, status }) => {
     const isDaemon = metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet");
     const isOver = status?.phase === "Succeeded" || status?.phase === "Failed";

@@ -170,7 +170,7 @@ export class ClusterFork {
     const startMs = this.clock.monotonicMs();
     for (;;) {
       const before = this.#changes;
-      await this.#idle();
+      await this.#waitUntilIdle();
       const nowMs = this.clock.monotonicMs();
       if (this.#changes !== before) this.#changedMs = nowMs;
       const nextMs = this.clock.nextAtMs();
@@ -205,7 +205,7 @@ export class ClusterFork {
     }
   }
 
-  async #idle(): Promise<void> {
+  async #waitUntilIdle(): Promise<void> {
     for (let idle = 0; idle < IDLE_TURNS; idle++) {
       const before = this.#changes;
       await new Promise((resolve) => setImmediate(resolve));

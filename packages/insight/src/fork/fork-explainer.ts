@@ -56,7 +56,7 @@ export class ForkExplainer {
     const pods = await podsToCome(client);
     await gatherFacts(
       (facts) => pods.map((pod) => missingReferences(facts, pod)),
-      this.#asked((question) => this.#ofCluster(question)),
+      this.#asked((question) => this.#readOriginalCluster(question)),
     );
   }
 
@@ -91,7 +91,7 @@ export class ForkExplainer {
    * only one of them is checked.
    */
   async why(resource: Resource, objects: readonly Stored[]): Promise<readonly Answer[]> {
-    const ofCluster = (question: Question) => this.#ofCluster(question);
+    const ofCluster = (question: Question) => this.#readOriginalCluster(question);
     const asked = { ...this.#asked(ofCluster), replies: new Map<string, Reply>() };
     const answers: Answer[] = [];
     for (const [first, ...others] of groupBy(objects, stateOf).values()) {
@@ -140,7 +140,7 @@ export class ForkExplainer {
     return outside(question);
   }
 
-  async #ofCluster(question: Question): Promise<Reply> {
+  async #readOriginalCluster(question: Question): Promise<Reply> {
     const key = questionKey(question);
     const reply = this.#live.get(key) ?? (await this.#copy.read(question));
     this.#live.set(key, reply);

@@ -92,7 +92,9 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
       blocked,
       workloads,
       waiting: [
-        ...(await explainer.refusals(lacking({ before: workloadsBefore, after }, workloads))),
+        ...(await explainer.refusals(
+          workloadsWithMissingPods({ before: workloadsBefore, after }, workloads),
+        )),
         ...together(known.flatMap((pod) => failures.why(pod) ?? [])),
         ...(await explainer.why(
           PODS,
@@ -134,7 +136,7 @@ function failingOwners(pods: readonly Pod[]): ReadonlySet<string> {
  * Changed workloads that have fewer pods than requested. Includes the replica sets of deployments.
  * In a rollout whose pods are refused, only the new replica set has too few.
  */
-function lacking(
+function workloadsWithMissingPods(
   { before, after: workloads }: WorkloadsAround,
   outcomes: readonly WorkloadOutcome[],
 ): readonly Workload[] {

@@ -62,11 +62,11 @@ export class Inquiry {
       },
       replies: this.#replies,
     });
-    return { answer, unseen: unseen(this.#replies) };
+    return { answer, unseen: listDeniedReads(this.#replies) };
   }
 }
 
-function unseen(replies: ReadonlyMap<string, Reply>): readonly string[] {
+function listDeniedReads(replies: ReadonlyMap<string, Reply>): readonly string[] {
   return [...replies].flatMap(([name, one]) =>
     one.kind === "refused" ? `${name}: ${one.why}` : [],
   );

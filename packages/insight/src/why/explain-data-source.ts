@@ -48,7 +48,7 @@ function explainRestoring(
   if (!snapshot) return undefined;
   if (snapshot === "absent") return missing(about, source);
   const { readyToUse, restoreSize } = snapshot.status ?? {};
-  if (snapshot.metadata.deletionTimestamp !== undefined) return going(about, source);
+  if (snapshot.metadata.deletionTimestamp !== undefined) return explainDeletedSource(about, source);
   if (readyToUse) return tooSmall(claim, source, restoreSize);
   const causes = [explainSnapshot(facts, snapshot)];
   return trouble(about, `waits for its data source ${source}`, { field: FIELD, causes });
@@ -65,7 +65,7 @@ function explainCopying(
   const copied = facts.find(PERSISTENT_VOLUME_CLAIMS, { namespace, name });
   if (!copied) return undefined;
   if (copied === "absent") return missing(about, source);
-  if (copied.metadata.deletionTimestamp !== undefined) return going(about, source);
+  if (copied.metadata.deletionTimestamp !== undefined) return explainDeletedSource(about, source);
   if (copied.status?.phase === "Bound")
     return tooSmall(claim, source, copied.spec?.resources?.requests?.["storage"]);
   return trouble(about, `waits for the volume of ${source}, which it copies`, {
@@ -79,7 +79,7 @@ function missing(about: string, source: string): Answer {
   return trouble(about, text, { field: FIELD, help: [`create ${source}`] });
 }
 
-function going(about: string, source: string): Answer {
+function explainDeletedSource(about: string, source: string): Answer {
   const text = `has no volume: its data source ${source} was deleted`;
   return trouble(about, text, { field: FIELD, help: ["name another one in a new claim"] });
 }

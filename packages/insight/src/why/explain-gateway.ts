@@ -26,12 +26,13 @@ export function explainGateway(facts: Facts, gateway: Stored<Gateway>): Answer {
   const errors = listeners.flatMap((listener) => {
     const bad = falseOf(listener.conditions);
     const place = `status.listeners[name=${listener.name}]`;
-    return bad ? [said(about, `has a listener ${listener.name} that`, bad, place)] : [];
+    return bad ? [explainCondition(about, `has a listener ${listener.name} that`, bad, place)] : [];
   });
   const own = falseOf(status?.conditions);
-  const all = errors.length > 0 || !own ? errors : [said(about, "", own, "status")];
-  if (all.length > 0) return joined(about, all);
-  if (!isTaken(status?.conditions)) return notTaken(about, `the controller of its class ${name}`);
+  const all = errors.length > 0 || !own ? errors : [explainCondition(about, "", own, "status")];
+  if (all.length > 0) return combineProblems(about, all);
+  if (!isAccepted(status?.conditions))
+    return explainNoReport(about, `the controller of its class ${name}`);
   const routes = listeners.reduce((sum, { attachedRoutes }) => sum + attachedRoutes, 0);
   return well(about, `accepts requests for ${counted(routes, "route")}`);
 }
@@ -59,20 +60,25 @@ export function explainHttpRoute(facts: Facts, route: Stored<HTTPRoute>): Answer
   const errors = parents.flatMap(({ parentRef, conditions }, i) => {
     const bad = falseOf(conditions);
     const start = `is at gateway/${parentRef.name}, which`;
-    return bad ? [said(about, start, bad, `status.parents[${i}]`)] : [];
+    return bad ? [explainCondition(about, start, bad, `status.parents[${i}]`)] : [];
   });
-  if (errors.length > 0) return joined(about, errors);
-  if (parents.length === 0) return notTaken(about, "the controller of its gateway");
+  if (errors.length > 0) return combineProblems(about, errors);
+  if (parents.length === 0) return explainNoReport(about, "the controller of its gateway");
   return well(about, `is used by ${counted(parents.length, "gateway")}`);
 }
 
-function joined(about: string, errors: readonly Answer[]): Answer {
+function combineProblems(about: string, errors: readonly Answer[]): Answer {
   const [first, ...others] = errors;
   if (first && others.length === 0) return first;
   return trouble(about, `has ${counted(errors.length, "problem")}`, { causes: errors });
 }
 
-function said(about: string, start: string, condition: Condition, place: string): Answer {
+function explainCondition(
+  about: string,
+  start: string,
+  condition: Condition,
+  place: string,
+): Answer {
   const { type, status, message, reason } = condition;
   const text = `${start} reports ${type}=${status}: ${message || reason}`.trim();
   return trouble(about, text, { field: `${place}.conditions[type=${type}]` });
@@ -83,11 +89,11 @@ function falseOf(conditions: readonly Condition[] = []): Condition | undefined {
   return conditions.find(({ status }) => status === "False");
 }
 
-function isTaken(conditions: readonly Condition[] = []): boolean {
+function isAccepted(conditions: readonly Condition[] = []): boolean {
   return conditions.some(({ type, status }) => type === "Accepted" && status === "True");
 }
 
-function notTaken(about: string, who: string): Answer {
+function explainNoReport(about: string, who: string): Answer {
   return trouble(about, `waits for ${who}, which has not reported on it yet`, {
     field: "status",
     help: [`check that ${who} is running`],

@@ -21,7 +21,7 @@ export function explainNode(facts: Facts, node: Stored<Node>): Answer {
     ...(node.status?.conditions ?? []).map((one) => explainPressure(facts, node, one)),
     explainPodCheck(node),
     explainClock(facts, node),
-    cordon(node),
+    explainCordon(node),
     ...foreignTaints(node),
   ].filter((one) => one !== undefined);
   const [first, ...others] = causes;
@@ -52,7 +52,7 @@ export function readiness(facts: Facts, node: Stored<Node>): Answer | undefined 
   );
 }
 
-function cordon(node: Stored<Node>): Answer | undefined {
+function explainCordon(node: Stored<Node>): Answer | undefined {
   if (node.spec?.unschedulable !== true) return undefined;
   const help = [uncordonHelp(node.metadata.name)];
   const text = "is cordoned: it keeps its pods and accepts no new ones";

@@ -53,7 +53,7 @@ export function explainPressure(
   const pressure = PRESSURES[type];
   if (!pressure) return undefined;
   const room = facts.room(node.metadata.name);
-  const scarce = room && scarcest(room, pressure);
+  const scarce = room && findScarcestSignal(room, pressure);
   if (!room || !scarce) {
     const text = `has too little ${pressure.noun}${message ? `: ${message}` : ""}`;
     return trouble(about, text, { field, help: [pressure.help] });
@@ -81,7 +81,7 @@ const LEFT: Readonly<Record<string, string>> = {
 };
 
 /** The signal that is closest to its threshold. */
-function scarcest(
+function findScarcestSignal(
   { signals }: NodeRoom,
   pressure: Pressure,
 ): readonly [name: string, signal: RoomSignal] | undefined {

@@ -18,7 +18,7 @@ export function explainService(facts: Facts, service: Stored<Service>): Answer {
 
 /** Explains a service of which some pods are ready, but not all. */
 export function explainUnready(facts: Facts, service: Stored<Service>): Answer | undefined {
-  const pods = matchedPods(facts, service).filter(stays);
+  const pods = matchedPods(facts, service).filter(isActivePod);
   const ready = pods.filter(isReady).length;
   if (ready === 0 || ready === pods.length) return undefined;
   return trouble(
@@ -28,7 +28,7 @@ export function explainUnready(facts: Facts, service: Stored<Service>): Answer |
   );
 }
 
-function stays(pod: Pod): boolean {
+function isActivePod(pod: Pod): boolean {
   return !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined;
 }
 
@@ -54,7 +54,7 @@ export function explainAnswers(facts: Facts, service: Stored<Service>): Answer {
   if (matched.length === 0) {
     return explainSelector(about, selector, facts.list(PODS, metadata.namespace) ?? []);
   }
-  const staying = matched.filter(stays);
+  const staying = matched.filter(isActivePod);
   const ready = staying.filter(isReady);
   if (ready.length === 0) {
     return trouble(about, `has ${counted(matched.length, "pod")}, but none is ready`, {

@@ -113,7 +113,7 @@ export class OwnedObjects {
   ): Promise<{ resource: Resource; object: KubeObject }> {
     const place = this.#find(wanted);
     const { resource, cache, applied } = place;
-    const configuration = this.#complete(wanted, { resource, owner });
+    const configuration = this.#withOwnerMetadata(wanted, { resource, owner });
     const key = keyOf(configuration);
     const text = keyText(key);
     const { client } = this.#context;
@@ -157,7 +157,7 @@ export class OwnedObjects {
     throw new Error(`own(): the controller does not own ${name}: add "${kind}" to owns`);
   }
 
-  #complete(
+  #withOwnerMetadata(
     wanted: Wanted<KubeObject>,
     { resource, owner }: { resource: Resource; owner: Stored },
   ): KubeObject {

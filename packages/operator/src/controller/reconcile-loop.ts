@@ -77,7 +77,7 @@ export class ReconcileLoop implements ControlLoop {
 
   start(): void {
     this.#informer.onChange((now, before) => {
-      if (now && (!before || isCause(now, before))) this.#queue.add(keyText(keyOf(now)));
+      if (now && (!before || needsReconcile(now, before))) this.#queue.add(keyText(keyOf(now)));
     });
     this.#owned.start((key, object) => {
       const changes = this.#duringRun.get(key);
@@ -185,7 +185,7 @@ export class ReconcileLoop implements ControlLoop {
     try {
       const outcome = await work(tools);
       if (outcome) {
-        await this.#report(object, { conditions: tools.conditions, fields: outcome.status });
+        await this.#updateStatus(object, { conditions: tools.conditions, fields: outcome.status });
       }
     } catch (error) {
       // A conflict is not reported, because the next run sees the other change.
@@ -196,7 +196,7 @@ export class ReconcileLoop implements ControlLoop {
         context.logger.warn("run failed: retrying", fields);
       }
       tools.event("Failed", text, "Warning");
-      await this.#report(object, { conditions: tools.conditions, error: text });
+      await this.#updateStatus(object, { conditions: tools.conditions, error: text });
       throw error;
     } finally {
       this.#duringRun.delete(key);
@@ -206,7 +206,7 @@ export class ReconcileLoop implements ControlLoop {
     }
   }
 
-  async #report(
+  async #updateStatus(
     object: Stored<WithStatus>,
     report: {
       conditions: readonly ReportedCondition[];
@@ -246,7 +246,7 @@ export class ReconcileLoop implements ControlLoop {
 }
 
 /** Whether a change of an object needs another run: not if only its status or its bookkeeping differs. */
-function isCause(now: KubeObject, before: KubeObject): boolean {
+function needsReconcile(now: KubeObject, before: KubeObject): boolean {
   const [one, other] = [now, before].map(({ metadata }) => {
     const { generation, deletionTimestamp, labels, annotations } = metadata;
     const finalizers = deletionTimestamp === undefined ? undefined : metadata.finalizers;

@@ -4,7 +4,9 @@ import type { Field, FieldSchema, Rule, Shape } from "./shape.js";
 
 /** An object with these fields. Fields without a default are required, unless they are optional. */
 export function objectSchema(shape: Shape): JSONSchemaProps {
-  const fields = Object.entries(shape).map(([name, field]) => [name, longForm(field)] as const);
+  const fields = Object.entries(shape).map(
+    ([name, field]) => [name, expandShorthand(field)] as const,
+  );
   const required = fields
     .filter(([, field]) => field.optional !== true && field.default === undefined)
     .map(([name]) => name);
@@ -22,7 +24,7 @@ export function withRules(schema: JSONSchemaProps, rules: readonly Rule[]): JSON
   return { ...schema, "x-kubernetes-validations": validations };
 }
 
-function longForm(field: Field): FieldSchema {
+function expandShorthand(field: Field): FieldSchema {
   if (typeof field !== "string") return field;
   const type = field.replace(/\?$/, "");
   return { type, optional: field.endsWith("?") } as FieldSchema; // Each name is the type of a field without rules.
@@ -41,7 +43,7 @@ function typeSchema(field: FieldSchema): object {
     case "array": {
       const { items, keys, ...rest } = field;
       const merged = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": keys };
-      return { ...rest, items: fieldSchema(longForm(items)), ...(keys ? merged : {}) };
+      return { ...rest, items: fieldSchema(expandShorthand(items)), ...(keys ? merged : {}) };
     }
     case "int-or-string": {
       const { type: _type, ...rest } = field;
@@ -52,7 +54,7 @@ function typeSchema(field: FieldSchema): object {
       if (!("additionalProperties" in field)) return { ...field, ...ANY_FIELDS };
       return {
         ...field,
-        additionalProperties: fieldSchema(longForm(field.additionalProperties)),
+        additionalProperties: fieldSchema(expandShorthand(field.additionalProperties)),
       };
     default:
       return field;

@@ -121,7 +121,7 @@ export function kind<
         singular: name.toLowerCase(),
         ...(shortNames ? { shortNames } : {}),
       },
-      versions: [{ ...served(version, schema, options.columns), storage: true }],
+      versions: [{ ...servedVersion(version, schema, options.columns), storage: true }],
     },
   };
   const names = { group, version, kind: name, resource: plural, plural };
@@ -130,7 +130,7 @@ export function kind<
   const older = new Map(Object.entries(versions));
   const conversion: Conversion = {
     versions: Array.from(older, ([one, { spec }]) => {
-      return served(one, versionSchema({ ...options, spec, rules: [] }), {});
+      return servedVersion(one, versionSchema({ ...options, spec, rules: [] }), {});
     }),
     convert: converter(older),
   };
@@ -143,7 +143,7 @@ export function kind<
   };
 }
 
-function served(
+function servedVersion(
   name: string,
   schema: JSONSchemaProps,
   columns: Readonly<Record<string, string>> = {},

@@ -30,7 +30,7 @@ export function structuralSchema(schema: StandardSchema, field: string): JSONSch
   const options = { target: "draft-2020-12" } as const;
   jsonSchema.output(options); // Throws if values are transformed, which an API server cannot do.
   const root = jsonSchema.input(options);
-  return converted(root, { root, field, open: [] });
+  return convertSchema(root, { root, field, open: [] });
 }
 
 interface Place {
@@ -86,20 +86,20 @@ const KNOWN = new Set([
   "uniqueItems",
 ]);
 
-function converted(schema: unknown, place: Place): JSONSchemaProps {
+function convertSchema(schema: unknown, place: Place): JSONSchemaProps {
   if (!isTree(schema)) return ANYTHING;
-  if (typeof schema["$ref"] === "string") return referred(schema["$ref"], place);
+  if (typeof schema["$ref"] === "string") return resolveReference(schema["$ref"], place);
   const unknown = Object.keys(schema).find((key) => !KNOWN.has(key) && !key.startsWith("x-"));
-  if (unknown !== undefined) throw unfit(place, `Kubernetes has no ${unknown}`);
+  if (unknown !== undefined) throw schemaError(place, `Kubernetes has no ${unknown}`);
   const choices = schema["anyOf"] ?? schema["oneOf"];
-  if (Array.isArray(choices)) return union(schema, choices, place);
+  if (Array.isArray(choices)) return convertUnion(schema, choices, place);
   if (Array.isArray(schema["type"])) {
     const choice = schema["type"].map((type) => ({ ...schema, type }));
-    return union({}, choice, place);
+    return convertUnion({}, choice, place);
   }
   if ("const" in schema) {
     const { const: value, ...rest } = schema;
-    return converted({ type: typeOf(value), ...rest, enum: [value] }, place);
+    return convertSchema({ type: typeOf(value), ...rest, enum: [value] }, place);
   }
   const kept = Object.fromEntries(
     KEPT.filter((key) => key in schema).map((key) => [key, schema[key]]),
@@ -107,19 +107,24 @@ function converted(schema: unknown, place: Place): JSONSchemaProps {
   const { enum: values, type } = kept;
   if (type === undefined && Array.isArray(values)) kept["type"] = typeOf(values[0]);
   if (kept["type"] === undefined) return { ...kept, ...ANYTHING };
-  return { ...kept, ...limits(schema), ...parts(schema, place), ...contents(schema, place) };
+  return {
+    ...kept,
+    ...convertExclusiveLimits(schema),
+    ...convertAllOf(schema, place),
+    ...convertChildren(schema, place),
+  };
 }
 
 /**
  * Converts `allOf`, which may only contain patterns. Kubernetes requires types to be outside of
  * `allOf`.
  */
-function parts({ allOf }: Tree, place: Place): JSONSchemaProps {
+function convertAllOf({ allOf }: Tree, place: Place): JSONSchemaProps {
   if (!Array.isArray(allOf)) return {};
   const isPattern = (one: unknown): boolean =>
     isTree(one) && Object.keys(one).every((key) => key === "pattern");
   if (allOf.every(isPattern)) return { allOf };
-  throw unfit(place, "Kubernetes cannot combine schemas: write one object with all fields");
+  throw schemaError(place, "Kubernetes cannot combine schemas: write one object with all fields");
 }
 
 const ANYTHING: JSONSchemaProps = { "x-kubernetes-preserve-unknown-fields": true };
@@ -128,7 +133,7 @@ const ANYTHING: JSONSchemaProps = { "x-kubernetes-preserve-unknown-fields": true
  * Converts exclusive limits. They are numbers since draft 6, but Kubernetes uses the earlier
  * boolean form.
  */
-function limits({ exclusiveMinimum, exclusiveMaximum }: Tree): JSONSchemaProps {
+function convertExclusiveLimits({ exclusiveMinimum, exclusiveMaximum }: Tree): JSONSchemaProps {
   return {
     ...(typeof exclusiveMinimum === "number"
       ? { minimum: exclusiveMinimum, exclusiveMinimum: true }
@@ -139,9 +144,9 @@ function limits({ exclusiveMinimum, exclusiveMaximum }: Tree): JSONSchemaProps {
   };
 }
 
-function contents(schema: Tree, place: Place): JSONSchemaProps {
+function convertChildren(schema: Tree, place: Place): JSONSchemaProps {
   const within = (inner: unknown, name: string): JSONSchemaProps =>
-    converted(inner, { ...place, field: `${place.field}${name}` });
+    convertSchema(inner, { ...place, field: `${place.field}${name}` });
   const { type, items, properties, additionalProperties: values, propertyNames } = schema;
   if (type === "array") {
     const isSet = schema["uniqueItems"] === true;
@@ -152,7 +157,10 @@ function contents(schema: Tree, place: Place): JSONSchemaProps {
   }
   if (type !== "object") return {};
   if (isTree(propertyNames) && Object.keys(propertyNames).some((key) => key !== "type")) {
-    throw unfit(place, "Kubernetes cannot check the keys of a map by a schema: use a CEL rule");
+    throw schemaError(
+      place,
+      "Kubernetes cannot check the keys of a map by a schema: use a CEL rule",
+    );
   }
   if (isTree(properties)) {
     const fields = Object.entries(properties);
@@ -167,41 +175,42 @@ function contents(schema: Tree, place: Place): JSONSchemaProps {
  * Converts a union. Kubernetes supports only three forms: a type or null, a set of constants, and
  * integer or string.
  */
-function union(outer: Tree, choices: readonly unknown[], place: Place): JSONSchemaProps {
+function convertUnion(outer: Tree, choices: readonly unknown[], place: Place): JSONSchemaProps {
   const { anyOf: _anyOf, oneOf: _oneOf, ...rest } = outer;
   const others = choices.filter((one) => !isTree(one) || one["type"] !== "null");
   const nullable = others.length < choices.length ? { nullable: true } : {};
   const [only] = others;
   if (others.length === 1 && isTree(only))
-    return { ...converted({ ...rest, ...only }, place), ...nullable };
+    return { ...convertSchema({ ...rest, ...only }, place), ...nullable };
   const values = others.flatMap((one) => {
     if (!isTree(one)) return [undefined];
     return "const" in one ? [one["const"]] : Array.isArray(one["enum"]) ? one["enum"] : [undefined];
   });
   if (new Set(values.map(typeOf)).size === 1 && !values.includes(undefined)) {
-    return { ...converted({ ...rest, enum: values }, place), ...nullable };
+    return { ...convertSchema({ ...rest, enum: values }, place), ...nullable };
   }
   const types = others.map((one) => (isTree(one) ? one["type"] : undefined));
   if (types.length === 2 && types.includes("integer") && types.includes("string")) {
     return { "x-kubernetes-int-or-string": true, ...nullable };
   }
-  throw unfit(place, "Kubernetes has no unions of types: use optional fields and a CEL rule");
+  throw schemaError(place, "Kubernetes has no unions of types: use optional fields and a CEL rule");
 }
 
-function referred(reference: string, place: Place): JSONSchemaProps {
-  if (place.open.includes(reference)) throw unfit(place, "Kubernetes has no recursive schemas");
+function resolveReference(reference: string, place: Place): JSONSchemaProps {
+  if (place.open.includes(reference))
+    throw schemaError(place, "Kubernetes has no recursive schemas");
   let found: unknown = place.root;
   for (const name of reference.replace(/^#\/?/, "").split("/").filter(Boolean)) {
     found = isTree(found) ? found[name] : undefined;
   }
-  if (!isTree(found)) throw unfit(place, `unknown reference ${reference}`);
-  return converted(found, { ...place, open: [...place.open, reference] });
+  if (!isTree(found)) throw schemaError(place, `unknown reference ${reference}`);
+  return convertSchema(found, { ...place, open: [...place.open, reference] });
 }
 
 function typeOf(value: unknown): string {
   return Number.isInteger(value) ? "integer" : typeof value;
 }
 
-function unfit({ field }: Place, why: string): TypeError {
+function schemaError({ field }: Place, why: string): TypeError {
   return new TypeError(`kind(): ${field}: ${why}`);
 }

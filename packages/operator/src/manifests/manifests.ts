@@ -55,7 +55,7 @@ export function manifests(
   return [
     ...definitions.values(),
     { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
-    ...access(controllers, { name, namespace }),
+    ...rbacManifests(controllers, { name, namespace }),
     ...(isServed ? [serviceOf(service, name)] : []),
     ...(webhooks ? webhookConfigurations(controllers, webhooks) : []),
     ...(image === undefined ? [] : [deployment({ name, namespace, image, command })]),
@@ -63,7 +63,7 @@ export function manifests(
 }
 
 /** The service account of the controllers and its roles. */
-function access(
+function rbacManifests(
   controllers: readonly Controller[],
   { name, namespace }: { readonly name: string; readonly namespace: string },
 ): readonly KubeObject[] {

@@ -55,7 +55,7 @@ export async function runControllers(
     { client, clock, logger, metrics, random: seededRandom(randomSeed()) },
   );
   try {
-    await stopped(options.signal);
+    await waitForStop(options.signal);
   } finally {
     await running.close();
     await webhooks?.close();
@@ -65,7 +65,7 @@ export async function runControllers(
 }
 
 /** Resolves when the signal is aborted. Without a signal: when the process is asked to end. */
-function stopped(signal: AbortSignal | undefined): Promise<void> {
+function waitForStop(signal: AbortSignal | undefined): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted) return resolve();
     if (signal) return signal.addEventListener("abort", () => resolve(), { once: true });

@@ -97,24 +97,24 @@ async function run(make: () => readonly Controller[], plan: Run): Promise<Cluste
   };
   try {
     await WEATHERS[plan.weather](world, plan, fail);
-    await rest(world, fail);
+    await runUntilStable(world, fail);
     checkWrites(world.writes, plan, fail);
     const state = await world.state();
     const [difference] = plan.expected ? differences(state, plan.expected) : [];
     if (difference !== undefined)
       fail(`The result is not the same as without faults: ${difference}`);
-    await checked(plan, { world, fail });
+    await runUserCheck(plan, { world, fail });
     world.writes.length = 0;
     world.start();
-    await rest(world, fail);
+    await runUntilStable(world, fail);
     const [write] = world.writes;
     if (write)
       fail(`A restarted operator changes something although nothing else has: ${textOf(write)}`);
     await world.deleteAll();
-    await rest(world, fail);
+    await runUntilStable(world, fail);
     const [left] = (await world.state()).keys();
     if (left !== undefined) fail(`Something is left after the deletion of all objects: ${left}`);
-    await checked(plan, { world, fail });
+    await runUserCheck(plan, { world, fail });
     return state;
   } finally {
     await world.close();
@@ -134,15 +134,15 @@ const WEATHERS: Readonly<
     world.start();
     for (const object of [...plan.objects, ...plan.changes]) {
       await world.apply(object);
-      await rest(world, fail);
+      await runUntilStable(world, fail);
       checkWrites(world.writes.splice(0), plan, fail);
     }
   },
-  stormy: storm,
+  stormy: applyDuringFaults,
 };
 
 /** Applies the user's objects and changes while faults happen. New objects come in random order. */
-async function storm(world: SimulatedWorld, { objects, changes }: Run): Promise<void> {
+async function applyDuringFaults(world: SimulatedWorld, { objects, changes }: Run): Promise<void> {
   const { fork, faults, random } = world;
   const half = STORM_MS / 2;
   const at = (fromMs: number): number => fromMs + randomBelow(random, half);
@@ -172,7 +172,7 @@ async function storm(world: SimulatedWorld, { objects, changes }: Run): Promise<
   faults.isActive = false;
 }
 
-async function rest(world: SimulatedWorld, fail: Fail): Promise<void> {
+async function runUntilStable(world: SimulatedWorld, fail: Fail): Promise<void> {
   const before = world.writes.length;
   let { isAtRest } = await world.fork.rest();
   if (world.failures.length > 0) {
@@ -210,7 +210,7 @@ function checkWrites(writes: readonly Write[], { weather, expected }: Run, fail:
   }
 }
 
-async function checked(
+async function runUserCheck(
   { check }: Run,
   { world, fail }: { readonly world: SimulatedWorld; readonly fail: Fail },
 ): Promise<void> {

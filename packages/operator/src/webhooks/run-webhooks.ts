@@ -44,7 +44,7 @@ export async function runWebhooks(
   const service = webhookService(controllers);
   const renew = async (): Promise<WebhookCertificates> => {
     const latest = await sharedCertificates({ namespace, name: service }, dependencies);
-    for (const one of controllers) await trust(one, latest["ca.crt"], dependencies);
+    for (const one of controllers) await publishCaBundle(one, latest["ca.crt"], dependencies);
     return latest;
   };
   const pairOf = (latest: WebhookCertificates): { cert: string; key: string } => {
@@ -112,7 +112,7 @@ function certificatesIn({ data = {} }: Secret): WebhookCertificates | undefined 
 }
 
 /** Configures the API server to trust the webhooks' CA. */
-async function trust(
+async function publishCaBundle(
   controller: Controller,
   authority: string,
   { client }: WebhookDependencies,

@@ -12,7 +12,7 @@ export class Reinvocation {
   readonly #due = new Set<string>();
   #left: KubeObject | undefined;
   #isSecond = false;
-  #again: () => void = () => {};
+  #requestReinvocation: () => void = () => {};
 
   /** The state for this write and plug-in, which both rounds share. */
   static of({ rounds, object }: AdmissionRequest, name: string): Reinvocation {
@@ -20,7 +20,7 @@ export class Reinvocation {
     const reinvocation = known ?? new Reinvocation();
     if (!rounds) return reinvocation;
     rounds.kept.set(name, reinvocation);
-    reinvocation.#again = rounds.requestReinvocation;
+    reinvocation.#requestReinvocation = rounds.requestReinvocation;
     reinvocation.#isSecond = rounds.isSecond;
     // Other plug-ins have changed the object between the rounds.
     if (rounds.isSecond && !equalTrees(object, reinvocation.#left)) reinvocation.changed();
@@ -38,7 +38,7 @@ export class Reinvocation {
   changed(): void {
     for (const id of this.#satisfied) this.#due.add(id);
     this.#satisfied = new Set();
-    this.#again();
+    this.#requestReinvocation();
   }
 
   called(id: string): void {

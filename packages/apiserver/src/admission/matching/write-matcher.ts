@@ -33,8 +33,8 @@ export class WriteMatcher {
 
   constructor(match: MatchResources, catalogue: ResourceCatalogue) {
     const { resourceRules = [], excludeResourceRules = [], matchPolicy } = match;
-    this.#ofNamespace = selective(match.namespaceSelector);
-    this.#ofObject = selective(match.objectSelector);
+    this.#ofNamespace = matcherUnlessEmpty(match.namespaceSelector);
+    this.#ofObject = matcherUnlessEmpty(match.objectSelector);
     this.#places = new WriteKindCache((write) => {
       const views = matchPolicy === "Exact" ? [write.kind] : equivalentsOf(write.kind, catalogue);
       const whole = { view: write.kind, names: [] };
@@ -73,7 +73,7 @@ export class WriteMatcher {
 }
 
 /** A label matcher; undefined if the selector matches everything. */
-function selective(selector: LabelSelector = {}): LabelMatcher | undefined {
+function matcherUnlessEmpty(selector: LabelSelector = {}): LabelMatcher | undefined {
   const { matchLabels = {}, matchExpressions = [] } = selector;
   const isEmpty = Object.keys(matchLabels).length === 0 && matchExpressions.length === 0;
   return isEmpty ? undefined : labelMatcher(selector);

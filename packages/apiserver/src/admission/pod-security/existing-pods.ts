@@ -16,7 +16,7 @@ export function warningsOfPods(
   pods: readonly Stored<Pod>[],
   { namespace, enforce }: { readonly namespace: string; readonly enforce: LevelVersion },
 ): readonly string[] {
-  const checked = byOwners(pods).slice(0, MAX_PODS);
+  const checked = sortOnePerOwnerFirst(pods).slice(0, MAX_PODS);
   const found = new Map<string, string[]>();
   for (const { metadata, spec } of checked) {
     const violations = spec ? findViolations({ metadata, spec }, enforce) : [];
@@ -52,7 +52,7 @@ function hostProcessWarnings(pods: readonly Stored<Pod>[]): readonly string[] {
 }
 
 /** Sorts the first pod of each owner to the front, because the other pods of an owner are similar. */
-function byOwners(pods: readonly Stored<Pod>[]): readonly Stored<Pod>[] {
+function sortOnePerOwnerFirst(pods: readonly Stored<Pod>[]): readonly Stored<Pod>[] {
   const seen = new Set<string>();
   const first: Stored<Pod>[] = [];
   const others: Stored<Pod>[] = [];

@@ -63,7 +63,11 @@ async function change(
       const attributes = new VersionedAttributes({ ...request, object }, reader);
       if (!reinvocation.isDue(id) || !(await matcher.viewOf(attributes))) continue;
       if (own && !(await own.viewOf(attributes))) continue;
-      const next = await changed({ policy, binding, matcher, mutations }, attributes, reader);
+      const next = await applyMutations(
+        { policy, binding, matcher, mutations },
+        attributes,
+        reader,
+      );
       if (!equalTrees(next, object)) reinvocation.changed();
       object = next;
       if (policy.spec?.reinvocationPolicy === "IfNeeded") reinvocation.called(id);
@@ -82,7 +86,7 @@ interface Mutating extends Pick<Bound, "matcher" | "policy"> {
  * Applies the mutations in order, for each parameter. Rejects if one fails, unless the failure
  * policy ignores that.
  */
-async function changed(
+async function applyMutations(
   { policy, binding, matcher, mutations }: Mutating,
   first: VersionedAttributes,
   reader: AdmissionReader,

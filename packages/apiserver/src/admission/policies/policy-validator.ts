@@ -76,7 +76,7 @@ export class PolicyValidator {
       if (!this.#conditions.areMet(inputs)) return NOTHING;
       const evaluation = new Evaluation(inputs, POLICY_BUDGET, this.#variables);
       const denials = this.#validations.flatMap((one, i) => this.#denial(one, i, evaluation) ?? []);
-      return this.#annotated(denials, new Evaluation(inputs, POLICY_BUDGET, this.#variables));
+      return this.#buildVerdict(denials, new Evaluation(inputs, POLICY_BUDGET, this.#variables));
     } catch (error) {
       return { denials: this.#failureResult(error, 0), annotations: [] };
     }
@@ -99,7 +99,7 @@ export class PolicyValidator {
     return { message: text, reason, index };
   }
 
-  #annotated(denials: readonly Denial[], evaluation: Evaluation): PolicyVerdict {
+  #buildVerdict(denials: readonly Denial[], evaluation: Evaluation): PolicyVerdict {
     const errors: Denial[] = [];
     const annotations = this.#annotations.flatMap(([key, text, compiled]) => {
       try {

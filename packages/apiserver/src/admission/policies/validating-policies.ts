@@ -109,7 +109,9 @@ async function evaluatePolicy(
       const seen = { attributes, view, access, params: one, namespace };
       const verdict = await access.of(() => rules.judge(seen));
       found.push(
-        ...verdict.denials.map((denial) => acted({ policy, binding, denial }, attributes)),
+        ...verdict.denials.map((denial) =>
+          applyValidationActions({ policy, binding, denial }, attributes),
+        ),
       );
       for (const [key, value] of verdict.annotations)
         annotations.set(key, (annotations.get(key) ?? new Set()).add(value));
@@ -130,7 +132,10 @@ interface FailedRule {
 }
 
 /** Applies the binding's actions to a failed validation. */
-function acted({ policy, binding, denial }: FailedRule, { request }: VersionedAttributes): Found {
+function applyValidationActions(
+  { policy, binding, denial }: FailedRule,
+  { request }: VersionedAttributes,
+): Found {
   const { validationActions: actions = [] } = binding.spec ?? {};
   const [policyName, bindingName] = [policy.metadata.name ?? "", binding.metadata.name ?? ""];
   const { message, index } = denial;

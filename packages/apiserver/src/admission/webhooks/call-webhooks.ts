@@ -47,9 +47,11 @@ export function mutatingWebhooks(dependencies: WebhookPluginDependencies): Admis
     admit: (request, reader) => {
       const concerned = hooks.of(request, reader);
       if (concerned instanceof Promise)
-        return concerned.then((found) => mutated(found, request, { ...dependencies, reader }));
+        return concerned.then((found) =>
+          callMutatingWebhooks(found, request, { ...dependencies, reader }),
+        );
       if (concerned.length === 0) return request.object;
-      return mutated(concerned, request, { ...dependencies, reader });
+      return callMutatingWebhooks(concerned, request, { ...dependencies, reader });
     },
   };
 }
@@ -62,9 +64,11 @@ export function validatingWebhooks(dependencies: WebhookPluginDependencies): Adm
     validate: (request, reader) => {
       const concerned = hooks.of(request, reader);
       if (concerned instanceof Promise)
-        return concerned.then((found) => judged(found, request, { ...dependencies, reader }));
+        return concerned.then((found) =>
+          callValidatingWebhooks(found, request, { ...dependencies, reader }),
+        );
       if (concerned.length === 0) return undefined;
-      return judged(concerned, request, { ...dependencies, reader });
+      return callValidatingWebhooks(concerned, request, { ...dependencies, reader });
     },
   };
 }
@@ -106,7 +110,7 @@ interface Surroundings extends WebhookPluginDependencies {
   readonly reader: AdmissionReader;
 }
 
-async function mutated(
+async function callMutatingWebhooks(
   hooks: readonly Hook[],
   request: AdmissionRequest,
   { reader, webhooks, logger }: Surroundings,
@@ -125,7 +129,9 @@ async function mutated(
       sendAdmissionReview(hook.webhook, question, webhooks),
     );
     const next =
-      patch === undefined ? object : await patched(hook, { attributes, view, patch }, reader);
+      patch === undefined
+        ? object
+        : await applyWebhookPatch(hook, { attributes, view, patch }, reader);
     if (!equalTrees(next, object)) reinvocation.changed();
     object = next;
     if ("reinvocationPolicy" in hook.webhook && hook.webhook.reinvocationPolicy === "IfNeeded")
@@ -141,7 +147,7 @@ interface Patch {
   readonly patch: unknown;
 }
 
-async function patched(
+async function applyWebhookPatch(
   { webhook }: Hook,
   { attributes, view, patch }: Patch,
   reader: AdmissionReader,
@@ -162,7 +168,7 @@ async function patched(
   return mutatedObject(request, { view, tree }, reader);
 }
 
-async function judged(
+async function callValidatingWebhooks(
   hooks: readonly Hook[],
   request: AdmissionRequest,
   { reader, webhooks, logger }: Surroundings,

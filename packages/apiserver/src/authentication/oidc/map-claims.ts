@@ -32,7 +32,7 @@ export function mapClaims(claims: Claims, rules: JwtAuthenticator): User {
   };
   checkClaims(claims, rules);
   for (const { expression, message } of rules.userValidationRules ?? [])
-    hold("user", { expression, message }, userInfo(user));
+    enforceRule("user", { expression, message }, userInfo(user));
   return user;
 }
 
@@ -40,12 +40,12 @@ function usernameOf(claims: Claims, { claimMappings: { username } }: JwtAuthenti
   if (username.expression) {
     const value = valueOf(username.expression, claims, "username claim");
     if (typeof value === "string" && value !== "") return value;
-    throw refused("empty username via CEL expression is not allowed");
+    throw oidcError("empty username via CEL expression is not allowed");
   }
   const { claim = "", prefix = "" } = username;
   const name = textOf(claims, claim, "username claims");
   const { email_verified: isVerified = true } = claims;
-  if (claim === "email" && isVerified !== true) throw refused("email not verified");
+  if (claim === "email" && isVerified !== true) throw oidcError("email not verified");
   return prefix + name;
 }
 
@@ -57,21 +57,23 @@ function uidOf(
   if (!expression) return {};
   const value = valueOf(expression, claims, "uid claim");
   if (typeof value === "string") return { uid: value };
-  throw refused("error evaluating uid claim expression: uid claim expression must return a string");
+  throw oidcError(
+    "error evaluating uid claim expression: uid claim expression must return a string",
+  );
 }
 
 function textOf(claims: Claims, claim: string, what: string): string {
   const value = claims[claim];
   if (typeof value === "string") return value;
   const why = value === undefined ? "claim not present" : "it is no string";
-  throw refused(`parse ${what} ${JSON.stringify(claim)}: ${why}`);
+  throw oidcError(`parse ${what} ${JSON.stringify(claim)}: ${why}`);
 }
 
 /** The groups in a claim. A single group may be a string instead of a list, and null means no groups. */
 function groupsOf(claims: Claims, claim: string): readonly string[] {
   const groups = [claims[claim]].flat().filter((one) => one !== null);
   if (groups.every((one) => typeof one === "string")) return groups;
-  throw refused(
+  throw oidcError(
     `parse groups claim ${JSON.stringify(claim)}: expected a string or a list of strings`,
   );
 }
@@ -79,19 +81,19 @@ function groupsOf(claims: Claims, claim: string): readonly string[] {
 function checkClaims(claims: Claims, { claimValidationRules = [] }: JwtAuthenticator): void {
   for (const { claim, requiredValue = "", expression, message } of claimValidationRules) {
     if (expression) {
-      hold("claims", { expression, message }, claims);
+      enforceRule("claims", { expression, message }, claims);
       continue;
     }
     const value = claims[claim ?? ""];
-    if (value === undefined) throw refused(`required claim ${claim} not present in ID token`);
+    if (value === undefined) throw oidcError(`required claim ${claim} not present in ID token`);
     if ((value ?? "") !== requiredValue)
-      throw refused(
+      throw oidcError(
         `required claim ${claim} value does not match. Got = ${JSON.stringify(value)}, want = ${requiredValue}`,
       );
   }
 }
 
-function hold(
+function enforceRule(
   about: "claims" | "user",
   {
     expression,
@@ -100,7 +102,7 @@ function hold(
   value: unknown,
 ): void {
   const isMet = evaluate(compileFor(about, expression, ["bool"]), value, expression);
-  if (isMet !== true) throw refused(`validation expression '${expression}' failed: ${message}`);
+  if (isMet !== true) throw oidcError(`validation expression '${expression}' failed: ${message}`);
 }
 
 function valueOf(expression: string | undefined, claims: Claims, what: string): unknown {
@@ -116,12 +118,12 @@ function valueOf(expression: string | undefined, claims: Claims, what: string): 
 }
 
 function evaluate(compiled: ClaimExpression, json: unknown, expression: string): unknown {
-  if ("error" in compiled) throw refused(compiled.error);
+  if ("error" in compiled) throw oidcError(compiled.error);
   try {
     return compiled.evaluate(json);
   } catch (error) {
     const [why] = String(error).split("\n");
-    throw refused(`expression '${expression}' resulted in error: ${why}`);
+    throw oidcError(`expression '${expression}' resulted in error: ${why}`);
   }
 }
 
@@ -129,10 +131,10 @@ function evaluate(compiled: ClaimExpression, json: unknown, expression: string):
 function textsOf(value: unknown): readonly string[] {
   const texts = [value ?? []].flat();
   if (!texts.every((one) => typeof one === "string"))
-    throw refused("expression must return a string or a list of strings");
+    throw oidcError("expression must return a string or a list of strings");
   return texts.filter((text) => text !== "");
 }
 
-function refused(why: string): AuthenticationError {
+function oidcError(why: string): AuthenticationError {
   return new AuthenticationError(`oidc: ${why}`);
 }

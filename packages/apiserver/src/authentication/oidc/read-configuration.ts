@@ -42,7 +42,7 @@ export function readAuthenticationFile(path: string): AuthenticationConfiguratio
       throw new Error(`expected kind AuthenticationConfiguration of ${VERSIONS.join(", ")}`);
     checkShape(value, SHAPE, "");
     const configuration = value as Partial<AuthenticationConfiguration>; // Its shape was checked.
-    return { ...configuration, jwt: (configuration.jwt ?? []).map(whole) };
+    return { ...configuration, jwt: (configuration.jwt ?? []).map(fillMissingFields) };
   } catch (error) {
     throw new Error(
       `failed to load authentication configuration from file "${path}": ${errorText(error)}`,
@@ -52,7 +52,7 @@ export function readAuthenticationFile(path: string): AuthenticationConfiguratio
 }
 
 /** Replaces missing fields by empty ones, so that validation reports them together with all other errors. */
-function whole({
+function fillMissingFields({
   issuer = { url: "", audiences: [] },
   claimMappings = { username: {} },
   ...rest

@@ -34,7 +34,7 @@ export function completedRole(stored: ClusterRole, wanted: ClusterRole): Cluster
       : {}),
     rules: [...rules, ...missing],
   };
-  return changed(stored, completed);
+  return pickObjectToWrite(stored, completed);
 }
 
 /** Like `completedRole()`. Returns "other-role" if the binding refers to another role and must be replaced. */
@@ -49,7 +49,7 @@ export function completedBinding<T extends ClusterRoleBinding | RoleBinding>(
     (subject) => !subjects.some((one) => equalTrees(one, subject)),
   );
   const marked = withMarks(stored, wanted);
-  return changed(
+  return pickObjectToWrite(
     stored,
     missing.length === 0 ? marked : { ...marked, subjects: [...subjects, ...missing] },
   );
@@ -59,7 +59,7 @@ function isKept({ metadata }: KubeObject): boolean {
   return metadata.annotations?.[AUTO_UPDATE] === "false";
 }
 
-function changed<T extends KubeObject>(stored: T, completed: T): T | undefined {
+function pickObjectToWrite<T extends KubeObject>(stored: T, completed: T): T | undefined {
   return isKept(stored) || equalTrees(stored, completed) ? undefined : completed;
 }
 

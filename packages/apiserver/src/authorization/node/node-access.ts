@@ -50,10 +50,10 @@ export class NodeAccess implements Authorizer {
   decide(user: User, attributes: AccessAttributes): Decision | Promise<Decision> {
     const node = nodeNameOf(user);
     if (node === undefined) return UNDECIDED;
-    if (node === "") return none(`unknown node for user ${JSON.stringify(user.name)}`);
+    if (node === "") return noOpinion(`unknown node for user ${JSON.stringify(user.name)}`);
     const decision = this.#decideFor(node, attributes);
     if (decision !== "unrelated") return decision;
-    const refusal = none(`no relationship found between node '${node}' and this object`);
+    const refusal = noOpinion(`no relationship found between node '${node}' and this object`);
     const { catchUp } = this.#dependencies;
     if (!catchUp) return refusal;
     return catchUp().then(() => {
@@ -77,26 +77,26 @@ export class NodeAccess implements Authorizer {
     switch (qualified) {
       case "leases.coordination.k8s.io":
         if (attributes.namespace !== LEASE_NAMESPACE)
-          return none(`can only access leases in the "${LEASE_NAMESPACE}" system namespace`);
-        return ownObject(node, attributes, "node lease");
+          return noOpinion(`can only access leases in the "${LEASE_NAMESPACE}" system namespace`);
+        return decideOwnObject(node, attributes, "node lease");
       case "csinodes.storage.k8s.io":
         return subresource
-          ? none("cannot authorize CSINode subresources")
-          : ownObject(node, attributes, "CSINode");
+          ? noOpinion("cannot authorize CSINode subresources")
+          : decideOwnObject(node, attributes, "CSINode");
       case "resourceslices.resource.k8s.io":
-        if (subresource) return none("cannot authorize ResourceSlice subresources");
+        if (subresource) return noOpinion("cannot authorize ResourceSlice subresources");
         if (verb === "create") return ALLOWED; // NodeRestriction checks the created object.
         if (["get", "update", "patch", "delete"].includes(verb))
           return this.#decideRelated(node, attributes, resource);
         if (selectedValue(attributes.fieldSelector ?? "", "spec.nodeName") === node) return ALLOWED;
-        return none(
+        return noOpinion(
           "can only list/watch/deletecollection resourceslices with nodeName field selector",
         );
       case "nodes":
         if (subresource || !READS.includes(verb) || name === node) break;
         return name === ""
-          ? none(`node '${node}' cannot read all nodes, only its own Node object`)
-          : none(`node '${node}' cannot read '${name}', only its own Node object`);
+          ? noOpinion(`node '${node}' cannot read all nodes, only its own Node object`)
+          : noOpinion(`node '${node}' cannot read '${name}', only its own Node object`);
       case "pods":
         if (subresource || !READS.includes(verb)) break;
         if (
@@ -105,7 +105,7 @@ export class NodeAccess implements Authorizer {
         )
           return ALLOWED;
         if (name !== "") return this.#decideRelated(node, attributes, resource);
-        return none("can only list/watch pods with spec.nodeName field selector");
+        return noOpinion("can only list/watch pods with spec.nodeName field selector");
     }
     return this.#dependencies.rules.some((rule) => ruleAllows(rule, attributes))
       ? ALLOWED
@@ -119,8 +119,8 @@ export class NodeAccess implements Authorizer {
   ): Decision | "unrelated" {
     const [resource = "", subresource] = attributes.resource.split("/");
     const verbs = USED[subresource ? `${qualified}/${subresource}` : qualified];
-    if (!verbs) return none("cannot read subresource");
-    if (!verbs.includes(attributes.verb)) return none(`can only ${verbs.join("/")} this type`);
+    if (!verbs) return noOpinion("cannot read subresource");
+    if (!verbs.includes(attributes.verb)) return noOpinion(`can only ${verbs.join("/")} this type`);
     return this.#decideRelated(node, attributes, resource);
   }
 
@@ -129,7 +129,7 @@ export class NodeAccess implements Authorizer {
     { name, namespace }: AccessAttributes,
     resource: string,
   ): Decision | "unrelated" {
-    if (!name) return none("No Object name found");
+    if (!name) return noOpinion("No Object name found");
     const { graph } = this.#dependencies;
     return graph.isRelated(node, resource, { namespace, name }) ? ALLOWED : "unrelated";
   }
@@ -139,13 +139,13 @@ const READS: readonly string[] = ["get", "list", "watch"];
 const OWN_VERBS: readonly string[] = ["get", "create", "update", "patch", "delete"];
 
 /** Access to an object with the node's name. NodeRestriction checks the name of a new one. */
-function ownObject(node: string, { verb, name }: AccessAttributes, what: string): Decision {
+function decideOwnObject(node: string, { verb, name }: AccessAttributes, what: string): Decision {
   if (!OWN_VERBS.includes(verb))
-    return none(`can only get, create, update, patch, or delete a ${what}`);
+    return noOpinion(`can only get, create, update, patch, or delete a ${what}`);
   if (verb === "create" || name === node) return ALLOWED;
-  return none(`can only access ${what} with the same name as the requesting node`);
+  return noOpinion(`can only access ${what} with the same name as the requesting node`);
 }
 
-function none(reason: string): Decision {
+function noOpinion(reason: string): Decision {
   return { verdict: "none", reason };
 }

@@ -26,19 +26,19 @@ export function podReferences(pod: Pod): readonly PodReference[] {
   const { imagePullSecrets = [], volumes = [], resourceClaims = [] } = spec;
   const extended = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
   return [
-    ...named("serviceaccounts", spec.serviceAccountName || "default"),
-    ...imagePullSecrets.flatMap(({ name }) => named("secrets", name)),
+    ...referenceIfNamed("serviceaccounts", spec.serviceAccountName || "default"),
+    ...imagePullSecrets.flatMap(({ name }) => referenceIfNamed("secrets", name)),
     ...allContainers(pod).flatMap(ofContainer),
     ...volumes.flatMap((volume) => ofVolume(volume, metadata.name ?? "")),
     ...resourceClaims.flatMap((entry) => {
       const claim = claimNameOf(pod, entry);
-      return claim.kind === "named" ? named("resourceclaims", claim.name) : [];
+      return claim.kind === "named" ? referenceIfNamed("resourceclaims", claim.name) : [];
     }),
-    ...named("resourceclaims", extended),
+    ...referenceIfNamed("resourceclaims", extended),
   ];
 }
 
-function named(
+function referenceIfNamed(
   resource: PodReference["resource"],
   name: string | undefined,
 ): readonly PodReference[] {
@@ -48,12 +48,12 @@ function named(
 function ofContainer({ env = [], envFrom = [] }: Container): readonly PodReference[] {
   return [
     ...envFrom.flatMap(({ configMapRef, secretRef }) => [
-      ...named("configmaps", configMapRef?.name),
-      ...named("secrets", secretRef?.name),
+      ...referenceIfNamed("configmaps", configMapRef?.name),
+      ...referenceIfNamed("secrets", secretRef?.name),
     ]),
     ...env.flatMap(({ valueFrom }) => [
-      ...named("configmaps", valueFrom?.configMapKeyRef?.name),
-      ...named("secrets", valueFrom?.secretKeyRef?.name),
+      ...referenceIfNamed("configmaps", valueFrom?.configMapKeyRef?.name),
+      ...referenceIfNamed("secrets", valueFrom?.secretKeyRef?.name),
     ]),
   ];
 }
@@ -63,16 +63,19 @@ function ofVolume(volume: Volume, podName: string): readonly PodReference[] {
   const { azureFile, cephfs, cinder, flexVolume, iscsi, rbd, scaleIO, storageos } = volume;
   const storage = [cephfs, cinder, flexVolume, iscsi, rbd, scaleIO, storageos];
   return [
-    ...named("configmaps", configMap?.name),
-    ...named("secrets", secret?.secretName),
-    ...named("secrets", azureFile?.secretName),
-    ...named("secrets", csi?.nodePublishSecretRef?.name),
-    ...storage.flatMap((source) => named("secrets", source?.secretRef?.name)),
+    ...referenceIfNamed("configmaps", configMap?.name),
+    ...referenceIfNamed("secrets", secret?.secretName),
+    ...referenceIfNamed("secrets", azureFile?.secretName),
+    ...referenceIfNamed("secrets", csi?.nodePublishSecretRef?.name),
+    ...storage.flatMap((source) => referenceIfNamed("secrets", source?.secretRef?.name)),
     ...(projected?.sources ?? []).flatMap((source) => [
-      ...named("configmaps", source.configMap?.name),
-      ...named("secrets", source.secret?.name),
+      ...referenceIfNamed("configmaps", source.configMap?.name),
+      ...referenceIfNamed("secrets", source.secret?.name),
     ]),
-    ...named("persistentvolumeclaims", persistentVolumeClaim?.claimName),
-    ...named("persistentvolumeclaims", ephemeral ? `${podName}-${volume.name}` : undefined),
+    ...referenceIfNamed("persistentvolumeclaims", persistentVolumeClaim?.claimName),
+    ...referenceIfNamed(
+      "persistentvolumeclaims",
+      ephemeral ? `${podName}-${volume.name}` : undefined,
+    ),
   ];
 }

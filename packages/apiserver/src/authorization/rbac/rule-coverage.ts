@@ -28,7 +28,7 @@ export function* uncoveredInSteps(
     if (!held.some((rule) => covers(rule, one))) missing.push(one);
     yield;
   }
-  return compacted(missing);
+  return mergeVerbs(missing);
 }
 
 /** The number of combinations of verb, group, resource and name, or of verb and path. */
@@ -85,7 +85,7 @@ function hasResource(held: readonly string[] = [], wanted: string | undefined): 
   return slash >= 0 && held.includes(`${ALL}${wanted.slice(slash)}`);
 }
 
-function compacted(rules: readonly SingleRule[]): readonly PolicyRule[] {
+function mergeVerbs(rules: readonly SingleRule[]): readonly PolicyRule[] {
   const byObject = new Map<string, PolicyRule & { readonly verbs: string[] }>();
   for (const { verbs, ...object } of rules) {
     const key = JSON.stringify(object);

@@ -23,15 +23,15 @@ export function withStatus(
   const named = { ...definition, status: { ...definition.status, acceptedNames: names } };
   const conditions = [
     condition,
-    ...established(definition, condition),
+    ...establishedCondition(definition, condition),
     ...approvalConditions(definition),
-    ...nonStructural(definition),
+    ...nonStructuralCondition(definition),
   ];
   return withConditions(named, conditions, nowText);
 }
 
 /** The condition "Established". Once set, it is kept, even if the names change. */
-function established(
+function establishedCondition(
   definition: CustomResourceDefinition,
   { status }: DefinitionCondition,
 ): readonly DefinitionCondition[] {
@@ -59,7 +59,9 @@ function hasAuthority({ spec }: CustomResourceDefinition): boolean {
 }
 
 /** The condition for a schema that is not structural. Only another server can have stored such a definition. */
-function nonStructural(definition: CustomResourceDefinition): readonly DefinitionCondition[] {
+function nonStructuralCondition(
+  definition: CustomResourceDefinition,
+): readonly DefinitionCondition[] {
   const { preserveUnknownFields, versions } = definition.spec;
   const errors = new FieldErrors();
   if (preserveUnknownFields) errors.invalid("spec.preserveUnknownFields", true, "must be false");

@@ -47,7 +47,7 @@ function v3Schema(props: JSONSchemaProps): Tree {
     ...pick(props),
     type,
     nullable,
-    ...below(props, "v3"),
+    ...publishChildSchemas(props, "v3"),
     ...(isEmbedded ? { properties: withObject(props, "v3") } : {}),
     required: isEmbedded ? withObjectFields(required) : required,
     ...junctorsOf(props),
@@ -64,7 +64,7 @@ function v2Schema(props: JSONSchemaProps): Tree {
   const { type } = props;
   const keepsUnknown = props["x-kubernetes-preserve-unknown-fields"] === true;
   const isOpen = props.nullable === true || keepsUnknown;
-  const { items, properties, additionalProperties } = below(props, "v2");
+  const { items, properties, additionalProperties } = publishChildSchemas(props, "v2");
   const isEmbedded = props["x-kubernetes-embedded-resource"] === true && !keepsUnknown;
   const required = isOpen ? props.required : requiredInV2(props);
   return compact({
@@ -90,7 +90,7 @@ interface Below {
   readonly additionalProperties: Tree | boolean | undefined;
 }
 
-function below(
+function publishChildSchemas(
   { properties, items, additionalProperties }: JSONSchemaProps,
   dialect: Dialect,
 ): Below {
@@ -112,7 +112,7 @@ function below(
  * schema omits them.
  */
 function withObject(props: JSONSchemaProps, dialect: Dialect): Tree {
-  return { ...below(props, dialect).properties, ...objectProperties(dialect) };
+  return { ...publishChildSchemas(props, dialect).properties, ...objectProperties(dialect) };
 }
 
 function withObjectFields(required: readonly string[] = []): readonly string[] {

@@ -56,13 +56,13 @@ function headOf(text: string): Uint8Array {
 
 export const PRETTY_JSON_MEDIA: Media = {
   ...JSON_MEDIA,
-  object: (type, body) => [encodeUtf8(indented({ ...type, ...parsed(body) }))],
+  object: (type, body) => [encodeUtf8(toIndentedJson({ ...type, ...parseJsonBytes(body) }))],
   *list({ type, head, itemsName, items, itemType }) {
     // The text ends with `[]` and the closing brace.
-    const empty = indented({ ...type, ...head, [itemsName]: [] });
+    const empty = toIndentedJson({ ...type, ...head, [itemsName]: [] });
     let before = `${empty.slice(0, -"]\n}".length)}\n    `;
     for (const item of items()) {
-      const text = indented({ ...itemType, ...parsed(item) });
+      const text = toIndentedJson({ ...itemType, ...parseJsonBytes(item) });
       yield encodeUtf8(`${before}${text.replaceAll("\n", "\n    ")}`);
       before = ",\n    ";
     }
@@ -73,23 +73,23 @@ export const PRETTY_JSON_MEDIA: Media = {
 export const YAML_MEDIA: Media = {
   ...JSON_MEDIA,
   contentType: "application/yaml",
-  object: (type, body) => yamlBytes({ ...type, ...parsed(body) }),
+  object: (type, body) => yamlBytes({ ...type, ...parseJsonBytes(body) }),
   *list({ type, head, itemsName, items, itemType }: ListParts) {
     yield encodeUtf8(`${stringify({ ...type, ...head }, KUBERNETES_YAML)}${itemsName}:`);
     let isEmpty = true;
     for (const item of items()) {
       if (isEmpty) yield encodeUtf8("\n");
       isEmpty = false;
-      yield* yamlBytes([{ ...itemType, ...parsed(item) }]);
+      yield* yamlBytes([{ ...itemType, ...parseJsonBytes(item) }]);
     }
     if (isEmpty) yield encodeUtf8(" []\n");
   },
 };
 
-function parsed(body: Uint8Array): Tree {
+function parseJsonBytes(body: Uint8Array): Tree {
   return readJson(Buffer.from(body.buffer, body.byteOffset, body.length).toString("utf8")) as Tree; // Written here.
 }
 
-function indented(value: unknown): string {
+function toIndentedJson(value: unknown): string {
   return writeJson(value, 2);
 }

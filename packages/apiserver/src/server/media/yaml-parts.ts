@@ -19,7 +19,7 @@ export function* yamlParts(value: Tree | readonly unknown[], indent = ""): Gener
   const isList = Array.isArray(value);
   const written = (some: readonly (readonly [string, unknown])[]): string => {
     const part = isList ? some.map(([, item]) => item) : Object.fromEntries(some);
-    return indented(stringify(part, KUBERNETES_YAML), indent);
+    return indentLines(stringify(part, KUBERNETES_YAML), indent);
   };
   let group: [string, unknown][] = [];
   let values = 0;
@@ -52,6 +52,6 @@ function countValues(value: unknown, depth: number): number {
   return count;
 }
 
-function indented(text: string, indent: string): string {
+function indentLines(text: string, indent: string): string {
   return indent === "" ? text : indent + text.replaceAll(/\n(?=[^\n])/g, `\n${indent}`);
 }

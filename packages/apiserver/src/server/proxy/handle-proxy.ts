@@ -108,7 +108,7 @@ const WHOLE_BYTES_MAX = 64 * 1024;
  * Reads a short response completely. If the server breaks off, the client gets an error status
  * instead of half a body. Throws `ApiError`.
  */
-async function received(answer: IncomingMessage): Promise<Readable> {
+async function bufferIfShort(answer: IncomingMessage): Promise<Readable> {
   const { "content-length": length } = answer.headers;
   if (length === undefined || Number(length) > WHOLE_BYTES_MAX) return answer;
   try {
@@ -128,8 +128,8 @@ async function sendAnswer(
   const isPage = location === undefined && /^text\/html\s*(?:;|$)/i.test(type);
   const isReadable = encoding === undefined || encoding === "gzip";
   const isRewritten = isPage && isReadable;
-  const whole = await received(answer);
-  const body = isRewritten ? await rewritten(whole, encoding, place) : whole;
+  const whole = await bufferIfShort(answer);
+  const body = isRewritten ? await rewritePage(whole, encoding, place) : whole;
   if (isRewritten) headers.delete("content-length");
   response.statusCode = answer.statusCode ?? 502;
   // Adds our header to that of the server, like kube-apiserver. Clients apply the stricter one.
@@ -138,7 +138,7 @@ async function sendAnswer(
   await forwardBody(body, response);
 }
 
-async function rewritten(
+async function rewritePage(
   answer: Readable,
   encoding: string | undefined,
   place: LinkPlace,

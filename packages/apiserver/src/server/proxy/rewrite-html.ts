@@ -31,7 +31,7 @@ export async function rewriteHtml(
       const at = tag.attrs?.[name];
       if (!at || link === value) continue;
       const [start, end] = [at.startOffset, at.endOffset].map((one) => one - tag.startOffset);
-      html = `${html.slice(0, start)}${name}="${escaped(link)}"${html.slice(end)}`;
+      html = `${html.slice(0, start)}${name}="${escapeAttribute(link)}"${html.slice(end)}`;
     }
     rewriter.emitRaw(html);
   });
@@ -56,6 +56,6 @@ export async function rewriteHtml(
   return rewritten();
 }
 
-function escaped(text: string): string {
+function escapeAttribute(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
 }

@@ -11,7 +11,7 @@ export async function sendBody(
     for await (const part of body) {
       if (part.length === 0) continue;
       if (!isMeasured && !outgoing.headersSent) outgoing.setHeader("transfer-encoding", "chunked");
-      if (!outgoing.write(part)) await drained(outgoing);
+      if (!outgoing.write(part)) await waitForDrain(outgoing);
     }
     outgoing.end();
   } catch {
@@ -20,7 +20,7 @@ export async function sendBody(
   }
 }
 
-function drained(outgoing: ClientRequest): Promise<void> {
+function waitForDrain(outgoing: ClientRequest): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       outgoing.off("drain", done).off("close", done);

@@ -67,12 +67,12 @@ export async function handleTransaction(call: Around): Promise<void> {
         server: { ...server, registry: transaction.registry },
       };
       const objects = await writeAll(requests, inner);
-      const revision = dryRun === "All" ? 0 : await finished(transaction);
+      const revision = dryRun === "All" ? 0 : await commitTransaction(transaction);
       if (revision === undefined) continue;
       // For a dry run, only the audit event of the whole transaction is written.
       if (revision > 0) for (const audit of audits) audit.ended(200);
       sendWarnings(response, notes.warnings);
-      const parts = jsonListParts({ revision }, "objects", encoded(objects, revision));
+      const parts = jsonListParts({ revision }, "objects", encodeObjects(objects, revision));
       await sendParts(response, { code: 200, parts, request });
       return;
     } finally {
@@ -86,7 +86,9 @@ export async function handleTransaction(call: Around): Promise<void> {
 }
 
 /** Stores the transaction. Rejects if it is larger than the store accepts. */
-async function finished(transaction: ReturnType<Registry["begin"]>): Promise<number | undefined> {
+async function commitTransaction(
+  transaction: ReturnType<Registry["begin"]>,
+): Promise<number | undefined> {
   try {
     return await transaction.finish();
   } catch (error) {
@@ -120,7 +122,7 @@ async function writeAll(
         throw answerTooLarge("expected fewer or smaller objects in one transaction");
       objects.push(response.value as KubeObject); // All handlers of writes respond with an object.
     } catch (error) {
-      throw placed(error, index);
+      throw withRequestIndex(error, index);
     }
   }
   return objects;
@@ -200,21 +202,21 @@ function requestsOf(body: Buffer): readonly InnerRequest[] {
   });
 }
 
-function* encoded(objects: readonly KubeObject[], revision: number): Generator<Uint8Array> {
-  for (const object of objects) yield encodeUtf8(writeJson(stored(object, revision)));
+function* encodeObjects(objects: readonly KubeObject[], revision: number): Generator<Uint8Array> {
+  for (const object of objects) yield encodeUtf8(writeJson(withFinalVersion(object, revision)));
 }
 
 /**
  * Replaces the placeholder version of changed objects with the store's revision. After a dry run
  * they have no version.
  */
-function stored(object: KubeObject, revision: number): KubeObject {
+function withFinalVersion(object: KubeObject, revision: number): KubeObject {
   if (object.metadata.resourceVersion !== String(PENDING_VERSION)) return object;
   const resourceVersion = revision === 0 ? undefined : String(revision);
   return { ...object, metadata: { ...object.metadata, resourceVersion } };
 }
 
-function placed(error: unknown, index: number): unknown {
+function withRequestIndex(error: unknown, index: number): unknown {
   if (!isApiError(error)) return error;
   const { reason, message, details, code } = error;
   const cause = { reason: "TransactionRequest", field: `requests[${index}]`, message };

@@ -42,7 +42,7 @@ const IDENTITY: Provider = { prefix: "", keys: [] };
 export async function parseEncryptionConfiguration(
   text: string,
 ): Promise<readonly EncryptionRule[]> {
-  const { kind, apiVersion, resources } = treeOf(parsed(text));
+  const { kind, apiVersion, resources } = treeOf(parseConfigurationYaml(text));
   if (kind !== "EncryptionConfiguration" || apiVersion !== "apiserver.config.k8s.io/v1")
     throw error("kind", "expected EncryptionConfiguration of apiserver.config.k8s.io/v1");
   return Promise.all(
@@ -159,7 +159,7 @@ function treeOf(value: unknown): Tree {
 }
 
 /** Does not pass on the parser's message, because it contains the line, possibly with a secret. */
-function parsed(text: string): unknown {
+function parseConfigurationYaml(text: string): unknown {
   try {
     return parseKubernetesYaml(text);
   } catch {

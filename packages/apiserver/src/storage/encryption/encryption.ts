@@ -55,7 +55,7 @@ export class Encryption {
     const providers = this.#providersOf(storedKindOf(key));
     if (!isEncrypted(bytes)) {
       const at = providers.findIndex(({ prefix }) => prefix === "");
-      if (at < 0 && providers.length > 0) throw unreadable(key, "no matching prefix found");
+      if (at < 0 && providers.length > 0) throw decryptionError(key, "no matching prefix found");
       return { bytes, isStale: at > 0 };
     }
     const value = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -74,7 +74,7 @@ export class Encryption {
         }
       }
     }
-    throw unreadable(key, mistakes.join("; ") || "no matching prefix found");
+    throw decryptionError(key, mistakes.join("; ") || "no matching prefix found");
   }
 
   /** The providers for a resource. Empty if no rule applies; then its values are not examined. */
@@ -104,7 +104,7 @@ export function isEncrypted(bytes: Uint8Array): boolean {
   return ENCRYPTED.equals(bytes.subarray(0, ENCRYPTED.length));
 }
 
-function unreadable(key: string, why: string): ApiError {
+function decryptionError(key: string, why: string): ApiError {
   const place = JSON.stringify(`${STORE_ROOT}${key}`);
   return new ApiError(
     "InternalError",

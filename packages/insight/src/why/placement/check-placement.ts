@@ -95,7 +95,10 @@ function describerOf(plugin: FilterPlugin, info: PodInfo, cluster: ClusterView):
       return [{ key: field, field, text: rule.text(node.node), ...(help ? { help } : {}) }];
     });
     if (found.length > 0) return found;
-    return (isAboutPods ? repelledBy(info, node, cluster) : undefined) ?? plain(plugin, refusal);
+    return (
+      (isAboutPods ? antiAffinityObstacles(info, node, cluster) : undefined) ??
+      obstaclesFromReasons(plugin, refusal)
+    );
   };
 }
 
@@ -171,7 +174,7 @@ const DESCRIBERS: Readonly<
 };
 
 /** Obstacles from the anti-affinity of existing pods. */
-function repelledBy(
+function antiAffinityObstacles(
   pod: PodInfo,
   { node }: CandidateNode,
   cluster: ClusterView,
@@ -198,7 +201,7 @@ function repelledBy(
 }
 
 /** Obstacles with the plugin's own reasons. */
-function plain({ name }: FilterPlugin, { reasons }: Refusal): readonly Obstacle[] {
+function obstaclesFromReasons({ name }: FilterPlugin, { reasons }: Refusal): readonly Obstacle[] {
   return reasons.map((text) => ({
     key: `${name} ${text}`,
     text,

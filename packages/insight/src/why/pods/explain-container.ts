@@ -72,21 +72,31 @@ export function explainContainer(facts: Facts, placed: PlacedContainer): Answer 
   const { reason = "" } = waiting ?? {};
   if (IMAGE_REASONS.includes(reason)) return imageTrouble(facts, placed, waiting?.message);
   if (last?.reason === "StartError" && !status?.state?.running) {
-    return notStarted(facts, placed, { reason: "RunContainerError", message: last.message });
+    return explainNotStarted(facts, placed, { reason: "RunContainerError", message: last.message });
   }
-  if (last && (reason === "CrashLoopBackOff" || terminated)) return crash(facts, placed, last);
+  if (last && (reason === "CrashLoopBackOff" || terminated))
+    return explainCrash(facts, placed, last);
   if (waiting && !["", "ContainerCreating", "PodInitializing"].includes(reason)) {
-    return notStarted(facts, placed, waiting);
+    return explainNotStarted(facts, placed, waiting);
   }
   if (waiting) return undefined;
-  if (status?.state?.running && !status.ready) return unready(facts, placed, last);
+  if (status?.state?.running && !status.ready) return explainUnready(facts, placed, last);
   // Without a readiness probe, a crashing container is ready between two crashes.
-  if (status?.state?.running && last && endsOften(facts, status) && !endedWithNode(facts, placed))
-    return crash(facts, placed, last);
+  if (
+    status?.state?.running &&
+    last &&
+    isCrashLooping(facts, status) &&
+    !endedWithNode(facts, placed)
+  )
+    return explainCrash(facts, placed, last);
   return undefined;
 }
 
-function notStarted(facts: Facts, placed: PlacedContainer, waiting: ContainerStateWaiting): Answer {
+function explainNotStarted(
+  facts: Facts,
+  placed: PlacedContainer,
+  waiting: ContainerStateWaiting,
+): Answer {
   const { reason = "", message: told = "" } = waiting;
   // Removes the prefix of our own runtimes.
   const message = told.replace(/^Cannot start container: /, "");
@@ -115,7 +125,10 @@ const SETTLED_MS = 5_000;
  * Whether the container is in a crash loop. False once it has run twice as long as before its last
  * crash.
  */
-function endsOften(facts: Facts, { restartCount, state, lastState }: ContainerStatus): boolean {
+function isCrashLooping(
+  facts: Facts,
+  { restartCount, state, lastState }: ContainerStatus,
+): boolean {
   const { startedAt = "", finishedAt = "" } = lastState?.terminated ?? {};
   const ranMs = Date.parse(finishedAt) - Date.parse(startedAt);
   const runsMs = facts.nowMs - Date.parse(state?.running?.startedAt ?? "");
@@ -173,7 +186,11 @@ function imageTrouble(facts: Facts, placed: PlacedContainer, message = ""): Answ
   );
 }
 
-function crash(facts: Facts, placed: PlacedContainer, last: ContainerStateTerminated): Answer {
+function explainCrash(
+  facts: Facts,
+  placed: PlacedContainer,
+  last: ContainerStateTerminated,
+): Answer {
   const { pod, container, place, status } = placed;
   const restarts = status?.restartCount ?? 0;
   const again =
@@ -259,7 +276,7 @@ function commandsFor(placed: PlacedContainer): { readonly logs: string; readonly
   return { logs: logsCommand(placed), exec };
 }
 
-function unready(
+function explainUnready(
   facts: Facts,
   placed: PlacedContainer,
   last: ContainerStateTerminated | undefined,

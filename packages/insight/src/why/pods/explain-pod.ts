@@ -174,7 +174,7 @@ function containerTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
         container.restartPolicy !== "Always" &&
         one?.state?.running
       ) {
-        return starting(facts, { pod, container, place, status: one });
+        return explainRunningInitContainer(facts, { pod, container, place, status: one });
       }
       return explainContainer(facts, { pod, container, place, status: one }) ?? [];
     };
@@ -191,7 +191,10 @@ function containerTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
 
 const LOG_LINES = 5;
 
-function starting(facts: Facts, { pod, container, place, status }: PlacedContainer): Answer {
+function explainRunningInitContainer(
+  facts: Facts,
+  { pod, container, place, status }: PlacedContainer,
+): Answer {
   const { namespace = "", name } = pod.metadata;
   const since = ageOf(status?.state?.running?.startedAt, facts.nowMs);
   return trouble(

@@ -62,17 +62,17 @@ export function explainDeployment(facts: Facts, deployment: Stored<Deployment>):
   const change = isComplete
     ? undefined
     : rolloutChange(facts, { about, resource: DEPLOYMENTS, key: { namespace, name } });
-  const isNamed = causes.some((cause) => names(cause, change?.change));
+  const isNamed = causes.some((cause) => mentionsChange(cause, change?.change));
   return trouble(about, `${text}${late}`, {
     causes: change && !isNamed ? [...causes, change] : causes,
   });
 }
 
 /** Whether an answer or one of its causes already names the change. */
-function names({ change, causes = [] }: Answer, wanted: Answer["change"]): boolean {
+function mentionsChange({ change, causes = [] }: Answer, wanted: Answer["change"]): boolean {
   return (
     (change !== undefined && change.revision === wanted?.revision) ||
-    causes.some((cause) => names(cause, wanted))
+    causes.some((cause) => mentionsChange(cause, wanted))
   );
 }
 
