@@ -32,7 +32,10 @@ const IMAGE_PORTS: Readonly<Record<string, number>> = {
   valkey: 6379,
   zookeeper: 2181,
 };
-/** Maximum length of searched texts. Longer texts are data, not configuration. */
+/**
+ * Maximum length of a text that is searched for references. Longer texts are data, not
+ * configuration.
+ */
 const MAX_SEARCHED = 100_000;
 
 export function withAddresses(
@@ -65,7 +68,7 @@ export function withAddresses(
   });
 }
 
-/** Ports in references to other workloads, by the used name. */
+/** Finds the ports in references to other workloads, keyed by the name in the reference. */
 function askedPorts(workloads: readonly Workload[]): ReadonlyMap<string, ReadonlySet<number>> {
   const found = new Map<string, Set<number>>();
   for (const workload of workloads) {
@@ -101,7 +104,7 @@ function textsOf({ container, variables, variableSets, mounts }: Workload): read
   ];
 }
 
-/** Updates references in variables and commands to workloads that get another name. */
+/** Updates a workload's variables and commands where they refer to renamed workloads. */
 function withNewNames(workload: Workload, renamed: readonly Workload[]): Workload {
   if (renamed.length === 0) return workload;
   const inText = (text: string): string =>

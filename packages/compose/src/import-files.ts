@@ -19,8 +19,8 @@ export interface ImportChoice {
   readonly envFiles?: readonly string[] | undefined;
   readonly profiles: readonly string[];
   /**
-   * Only if the project runs on this machine, for its author: containers then use its own files and
-   * folders, and `develop` is read.
+   * Set if the project runs on the developer's machine. Containers then use the project's own files
+   * and folders, and `develop` is read.
    */
   readonly live?: LiveSettings;
 }
@@ -31,7 +31,7 @@ export interface Imported {
   readonly remarks: readonly Remark[];
 }
 
-/** Throws `ImportError`. */
+/** Converts the files. Throws `ImportError`. */
 export function importFiles(choice: ImportChoice): Imported {
   const { paths, files } = choice;
   const remarks = new Remarks();

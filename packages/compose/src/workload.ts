@@ -9,7 +9,7 @@ import type { AwaitedWorkload } from "@sagong/api/types";
 export interface Workload {
   /** A DNS label, under which other workloads reach it. */
   readonly name: string;
-  /** Name in the source, which is also used in references there. */
+  /** Name in the source file. References in that file use this name. */
   readonly sourceName: string;
   /** Path in the source: `services.web`. */
   readonly path: string;

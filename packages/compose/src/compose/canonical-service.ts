@@ -116,7 +116,7 @@ function located(path: string, { files, folder }: ServicePlace): string {
   return files.resolve(folder, /^\.{1,2}\\/.test(path) ? path.replaceAll("\\", "/") : path);
 }
 
-/** Splits a command line that is a single text. */
+/** Splits a command line into arguments if it is a single string. */
 function words(tree: SourceTree, path: string): SourceTree {
   return typeof tree === "string" ? shellWords(tree, path) : tree;
 }

@@ -16,7 +16,7 @@ interface Reference {
 /** Network that every project has without a definition. */
 const DEFAULT_NETWORK = "default";
 
-/** `services` are those that are converted. Services of other profiles are not checked. */
+/** `services` contains only the converted services. Services of other profiles are not checked. */
 export function checkReferences(services: readonly Fields[], project: ComposeProject): void {
   for (const service of services) {
     const neededAt = service.at("depends_on");

@@ -40,7 +40,7 @@ export function checkValues(service: Fields): void {
   for (const volume of entriesOf(service, "volumes")) check(volume, "target", TARGET);
 }
 
-/** Accepts an empty text, which is left by a missing variable. */
+/** Checks one field. An empty value is accepted, because a missing variable expands to it. */
 function check(fields: Fields, key: string, { allowed, expected }: Rule): void {
   const text = fields.text(key) ?? "";
   if (text !== "" && !allowed.test(text)) throw unexpected(fields.at(key), text, expected);

@@ -3,13 +3,13 @@ import type { Remarks } from "../source/remarks.js";
 import type { SourceFiles } from "../source/source-files.js";
 import type { ComposeProject } from "./load-project.js";
 
-/** Settings for a project whose containers use the same files as their author. */
+/** Settings for a project whose containers use the developer's own files and folders. */
 export interface LiveSettings {
   /** Folder of this machine for named volumes. */
   readonly volumesFolder: string;
 }
 
-/** The common data for reading all services. */
+/** Data that the conversions of all services share. */
 export interface ComposeContext {
   readonly project: ComposeProject;
   readonly files: SourceFiles;

@@ -73,7 +73,10 @@ export function readCompose(choice: ComposeChoice): readonly Workload[] {
   return workloads;
 }
 
-/** Notes volumes that several services use, because often one of them provides files from its image for another. */
+/**
+ * Adds a remark for each volume that several services use. Such a volume often passes files from
+ * one service's image to another service.
+ */
 function remarkOnSharedVolumes(workloads: readonly Workload[], remarks: Remarks): void {
   const names = workloads.flatMap(({ mounts }) => [
     ...new Set(mounts.flatMap(({ storage }) => (storage.kind === "claim" ? [storage.name] : []))),
@@ -86,7 +89,10 @@ function remarkOnSharedVolumes(workloads: readonly Workload[], remarks: Remarks)
   }
 }
 
-/** Notes separate networks: in Kubernetes, all pods of a namespace can reach each other. */
+/**
+ * Adds a remark about separate networks: in Kubernetes, all pods of a namespace can reach each
+ * other.
+ */
 function remarkOnNetworks(services: readonly Fields[], { project, remarks }: ComposeContext): void {
   const used = new Set(
     services.map((service) => {
@@ -238,7 +244,8 @@ function buildArguments(image: string, build: Fields): readonly string[] {
   return [
     "--tag",
     image,
-    // Compose searches in the context, and builders in the current folder.
+    // Compose resolves the Dockerfile's path in the build context. Builders resolve it in the
+    // current folder.
     ...(file === undefined ? [] : ["--file", file.startsWith("/") ? file : `${context}/${file}`]),
     ...(target === undefined ? [] : ["--target", target]),
     ...Object.entries(build.pairs("args")).flatMap(([name, value]) => [

@@ -8,7 +8,7 @@ const CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   service_completed_successfully: "complete",
 };
 
-/** For each service: the conditions under which others depend on it. */
+/** For each service: the conditions with which other services depend on it. */
 export type Needs = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** The conditions under which other services depend on each service, by name. */

@@ -1,6 +1,6 @@
 /**
- * Converts `healthcheck` to a readiness probe. Docker does not restart an unhealthy container but
- * only delays those that depend on it, so a liveness probe would be wrong.
+ * Converts `healthcheck` to a readiness probe. A liveness probe would be wrong: Docker does not
+ * restart an unhealthy container, but only delays the services that depend on it.
  */
 import type { Probe } from "@sagong/api/gen/core-v1";
 import { parseDurationMs } from "@sagong/base";
@@ -8,7 +8,7 @@ import { type Fields, unexpected } from "../source/fields.js";
 import { httpCheckOf } from "../source/http-check.js";
 import { shellWords } from "./shell-words.js";
 
-/** Docker's default. Kubernetes' default is one second. */
+/** Docker's default timeout of a check. Kubernetes' default is one second. */
 const TIMEOUT_SECONDS = 30;
 const RETRIES = 3;
 
@@ -20,7 +20,7 @@ export function readinessOf(service: Fields): Probe | undefined {
   const period = seconds(check, "interval");
   const timeout = seconds(check, "timeout") ?? TIMEOUT_SECONDS;
   const retries = check.integer("retries") ?? RETRIES;
-  // Not needed, because a starting pod is not ready anyway.
+  // These fields are not needed, because a starting pod is not ready anyway.
   check.pass("start_period", "start_interval");
   check.loseRest();
   if (isOff) return undefined;

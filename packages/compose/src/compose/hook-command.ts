@@ -2,10 +2,16 @@
 import type { Fields } from "../source/fields.js";
 import { shellWords } from "./shell-words.js";
 
-/** Runs the words after the first in the folder that the first names. `env` accepts `NAME=value` first. */
+/**
+ * Shell script that enters the folder in its first argument and runs the other arguments as a
+ * command. The command may begin with `NAME=value`.
+ */
 const IN_FOLDER = 'cd "$0" && exec env "$@"';
 
-/** Kubernetes only knows the command. A shell in the container sets its folder and variables. */
+/**
+ * Returns the command of a hook. Kubernetes' hooks have no working folder or variables, so a shell
+ * in the container sets them.
+ */
 export function hookCommand(hook: Fields): readonly string[] {
   const line = hook.tree("command");
   const command =

@@ -9,7 +9,10 @@ import { isSourceList, isSourceMap, type SourceTree } from "../source/source-tre
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** Maximum number of characters that variables insert into one file. Values that double line by line reach any size. */
+/**
+ * Maximum number of characters that variables insert into one file. Without a limit, a value that
+ * doubles on each line could reach any size.
+ */
 const MAX_INSERTED_CHARACTERS = 8 * 1024 * 1024;
 
 /** Counts the characters that variables have inserted into a file. */
@@ -59,7 +62,7 @@ export function interpolateTree(
 interface Context {
   readonly path: string;
   readonly onMissing: (name: string) => void;
-  /** Shared by all values of a file. Default: the text is counted alone. */
+  /** The counter that all values of a file share. Default: a new counter for this text. */
   readonly inserted?: Inserted;
 }
 
@@ -89,7 +92,7 @@ class Interpolation {
     return this.#until("", 0, true);
   }
 
-  /** Reads up to `end`, and skips it. The values of unused variables are not evaluated. */
+  /** Reads up to and including `end`. The values of unused variables are not evaluated. */
   #until(end: "" | "}", depth: number, isUsed: boolean): string {
     if (depth > MAX_DEPTH)
       throw this.#fault(`has variables that are nested deeper than ${MAX_DEPTH}`);
@@ -117,7 +120,7 @@ class Interpolation {
     const isBraced = next === "{";
     if (isBraced) this.#at++;
     const name = this.#name();
-    // `$(date)` belongs to the shell in the container.
+    // `$(date)` is left for the shell in the container.
     if (name === "" && !isBraced) return "$";
     if (name === "") throw this.#fault("has a variable without a name: ${}");
     const value = Object.hasOwn(this.#variables, name) ? this.#variables[name] : undefined;

@@ -25,7 +25,7 @@ export interface ComposeInput {
   readonly files: SourceFiles;
   /** Variables of the shell. They have priority over those in `.env`. */
   readonly environment: Variables;
-  /** Replaces `.env`. */
+  /** Files to read instead of `.env`. */
   readonly envFiles?: readonly string[] | undefined;
   readonly remarks: Remarks;
 }

@@ -44,7 +44,7 @@ const isAnonymous = (storage: Storage): boolean =>
 const isBelow = (path: string, folder: string): boolean =>
   path === folder || path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);
 
-/** Returns only the path if the mount is omitted. */
+/** Converts a volume to a mount. Returns only the target path if the mount is omitted. */
 function volumeMount(
   volume: Fields,
   built: string | undefined,

@@ -34,8 +34,8 @@ export function containerSettings(service: Fields): ContainerSettings {
 }
 
 /**
- * An empty entrypoint or command disables that of the image. Kubernetes treats an empty list as
- * missing, and would use that of the image.
+ * Converts `entrypoint` and `command`. In Compose, an empty value disables the image's own.
+ * Kubernetes treats an empty list as missing, and would use the image's value.
  */
 function programOf(service: Fields): Pick<ContainerSettings, "command" | "args"> {
   const isEmptied = (key: string): boolean =>
@@ -125,7 +125,7 @@ export function podSettings(service: Fields): PodSettings {
     ...(isOnHost ? { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" } : {}),
     ...(service.text("pid") === "host" ? { hostPID: true } : {}),
     ...(service.text("ipc") === "host" ? { hostIPC: true } : {}),
-    // The pause process, which then has pid 1, cleans up processes that others leave behind.
+    // The pause process then has pid 1 and reaps orphaned processes.
     ...(service.flag("init") ? { shareProcessNamespace: true } : {}),
     ...some("runtimeClassName", service.text("runtime")),
     ...some(

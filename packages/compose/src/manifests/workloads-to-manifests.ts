@@ -90,7 +90,7 @@ const isAbout = (path: string, owner: string): boolean =>
 const dataId = ({ isSecret, name }: DataSet): string => `${isSecret ? "secret" : "map"} ${name}`;
 const claimId = ({ name }: Claim): string => `claim ${name}`;
 
-/** The workloads that use each data set and claim, by id. */
+/** The workloads that use each data set and claim, keyed by its id. */
 function usersOf(workloads: readonly Workload[]): ReadonlyMap<string, ReadonlySet<Workload>> {
   const users = new Map<string, Set<Workload>>();
   for (const workload of workloads) {

@@ -14,7 +14,7 @@ export interface AppPorts {
   readonly variables: readonly Variable[];
 }
 
-/** `isTold`: the app's command or variables refer to these variables. */
+/** `isTold`: whether the app's command or variables refer to Marathon's port variables. */
 export function appPorts(app: Fields, isTold: boolean): AppPorts {
   const container = app.fields("container");
   const docker = container.fields("docker");
@@ -95,7 +95,7 @@ function commonOf(field: Fields): Pick<FoundPort, "protocols" | "name" | "field"
   };
 }
 
-/** `ports: [8080, 0]`, an older form. */
+/** Reads the older form `ports: [8080, 0]`. */
 function plainPorts(app: Fields): readonly Fields[] {
   if (app.list("portDefinitions").length > 0) {
     app.pass("ports");

@@ -155,7 +155,7 @@ function rolloutOf(app: Fields): Rollout | undefined {
   // Marathon's default: starts all new instances before it stops the old ones.
   if (strategy.keys.length === 0 || (least === 1 && more === 1)) return undefined;
   const percent = (part: number): string | number => (part <= 0 ? 0 : `${Math.round(part * 100)}%`);
-  // With these values no pod could ever be replaced.
+  // With neither surge nor unavailable pods, no pod could ever be replaced.
   const isStuck = least >= 1 && more <= 0;
   return { maxSurge: isStuck ? 1 : percent(more), maxUnavailable: percent(1 - least) };
 }
@@ -211,7 +211,7 @@ const REASONS: Readonly<Record<string, string>> = {
   uris: "is not downloaded: put the files into the image or a ConfigMap, or use an init container",
 };
 
-/** CPU becomes a request and memory a limit, which corresponds to Mesos. */
+/** CPU becomes a request and memory becomes a limit, because Mesos treats them this way. */
 function resourcesOf(app: Fields): Pick<ContainerSettings, "resources"> {
   const [cpus, mem, disk, gpus] = ["cpus", "mem", "disk", "gpus"].map(
     (key) => app.number(key) ?? 0,

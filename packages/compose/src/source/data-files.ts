@@ -22,8 +22,8 @@ export function dataKey(path: string): string {
 }
 
 /**
- * Reads a file, or a folder with all its content. Undefined if it is too large for an object, or
- * something else.
+ * Reads a file, or a folder with all its content. Undefined if the content is too large for an
+ * object, or if the path is neither a file nor a folder.
  */
 export function readDataFiles(path: string, files: SourceFiles): DataFiles | undefined {
   const kind = files.kindOf(path);
@@ -65,7 +65,7 @@ function namesBelow(folder: string, files: SourceFiles, depth: number): string[]
   return found;
 }
 
-/** The data set of a path. It has the same name for all users. */
+/** The data set of a path. All workloads that use the path get the same name. */
 export function dataSetOf(
   path: string,
   { entries, paths }: DataFiles,

@@ -20,7 +20,10 @@ export class Fields {
   readonly remarks: Remarks;
   readonly #map: SourceMap;
   readonly #read = new Set<string>([REPLACED]);
-  /** Shared by all callers, so that each field is marked as read for all of them. */
+  /**
+   * Readers of nested maps. All callers share them, so a field that one caller reads counts as
+   * read.
+   */
   readonly #inner = new Map<string, Fields>();
 
   /** A null `tree` means no fields. */
@@ -117,12 +120,12 @@ export class Fields {
     );
   }
 
-  /** Fields of another map that belongs to this place. */
+  /** Returns a reader for another map. Errors name it as `place` below this map's path. */
   with(tree: SourceTree, place: string): Fields {
     return new Fields(tree, this.path === "" ? place : `${this.path}.${place}`, this.remarks);
   }
 
-  /** Marks fields that need no equivalent. */
+  /** Marks fields as read because they need no equivalent in Kubernetes. */
   pass(...keys: readonly string[]): void {
     for (const key of keys) this.#read.add(key);
   }

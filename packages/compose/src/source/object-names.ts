@@ -1,6 +1,6 @@
 /**
- * Assigns names to Kubernetes objects. Each source object gets one name, and two objects of the
- * same kind never get the same. Pure except for the assigned names.
+ * Assigns names to Kubernetes objects. Each source object gets one name, and names are unique per
+ * kind. The assigned names are the only state.
  */
 const MAX_LABEL = 63;
 
@@ -18,7 +18,10 @@ export function dnsLabel(text: string, otherwise = "app"): string {
 export class ObjectNames {
   readonly #identities = new Map<string, string>();
 
-  /** Returns the same name for the same `identity`: `wanted`, or `wanted-2` if another object has that. */
+  /**
+   * Returns `wanted`, or `wanted-2` if another object has that name. The same `identity` always
+   * gets the same name.
+   */
   take(wanted: string, identity: string): string {
     for (let turn = 1; ; turn++) {
       const ending = turn === 1 ? "" : `-${turn}`;

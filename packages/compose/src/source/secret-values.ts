@@ -6,6 +6,6 @@ const URL_WITH_PASSWORD = /:\/\/[^\s/:@]*:[^\s/@]+@/;
 
 export function isSecretValue(name: string, value: string): boolean {
   if (URL_WITH_PASSWORD.test(value)) return true;
-  // Excludes switches such as MYSQL_ALLOW_EMPTY_PASSWORD.
+  // Excludes boolean settings such as MYSQL_ALLOW_EMPTY_PASSWORD.
   return SECRET_NAME.test(name) && !/^(?:|yes|no|true|false|on|off|0|1)$/i.test(value);
 }

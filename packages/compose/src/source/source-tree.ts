@@ -8,7 +8,10 @@ export interface SourceMap {
   readonly [key: string]: SourceTree;
 }
 
-/** Special key with the names of fields that replace those of an earlier file instead of being merged. */
+/**
+ * Special key in a map. Lists the fields that replace an earlier file's values instead of being
+ * merged.
+ */
 export const REPLACED = "!replaced";
 
 export function isSourceMap(tree: SourceTree | undefined): tree is SourceMap {

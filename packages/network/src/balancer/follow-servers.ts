@@ -17,8 +17,8 @@ export interface FollowOptions {
   /** API server on this machine. Undefined if there is none. */
   readonly preferred: string | undefined;
   /**
-   * URL at which the node has joined. Always used last. If it is a load balancer's, it still leads
-   * to the control plane after all known machines were replaced.
+   * URL at which the node joined the cluster. Always tried last. If it belongs to a load balancer,
+   * it still works after all known machines were replaced.
    */
   readonly joined?: string;
 }

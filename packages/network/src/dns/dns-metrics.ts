@@ -35,7 +35,10 @@ const LABELS: Labels = { server: "dns://:53", view: "", zone: "." };
 const CACHE_LABELS: Labels = { server: "dns://:53", view: "", zones: "." };
 const SECONDS = exponentialBuckets(0.00025, 2, 16);
 const BYTES = [0, 100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16e3, 32e3, 48e3, 64e3];
-/** Query types with a label value of their own. Clients can send any type, so all others share one. */
+/**
+ * Query types that get their own label value. All other types share one, because clients can send
+ * any type.
+ */
 const TYPES: ReadonlySet<string> = new Set(
   "A AAAA ANY AXFR CNAME DNSKEY DS HTTPS IXFR MX NS NSEC NSEC3 PTR RRSIG SOA SRV SVCB TXT".split(
     " ",
@@ -119,8 +122,8 @@ export class DnsMetrics {
   }
 
   /**
-   * Serves the metrics. Returns undefined if the address is not available: names are more important
-   * than their metrics.
+   * Serves the metrics. Returns undefined if the address is not available, because DNS must work
+   * even without metrics.
    */
   async serve(
     at: SocketAddress,
@@ -137,7 +140,7 @@ export class DnsMetrics {
     }
   }
 
-  /** Reports the cache of upstream answers. */
+  /** Registers the metrics of the cache of upstream answers. */
   #follow(cache: Pick<AnswerCache, "counts">): void {
     const total = (name: string, help: string, read: (counts: CacheCounts) => number): void =>
       this.#registry.readEach({ name, help, kind: "counter" }, () => [

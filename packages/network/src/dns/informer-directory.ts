@@ -22,7 +22,10 @@ const PODS_BY_ADDRESS: IndexDefinition<Pod> = {
       : (status?.podIPs ?? []).map(({ ip }) => `${namespace}/${ip}`),
 };
 
-/** Only a pod with an address has a DNS name. The changes of all others would cost time for nothing. */
+/**
+ * Selects pods with an address, because only these have a DNS name. Watching the other pods would
+ * waste time.
+ */
 const WITH_ADDRESS = { fieldSelector: "status.podIP!=" };
 
 export function informerDirectory(context: ControllerContext): Directory {

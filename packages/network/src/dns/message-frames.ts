@@ -8,8 +8,8 @@ export class MessageFrames {
   #rest: Buffer = Buffer.alloc(0);
 
   /**
-   * Adds a chunk and returns the messages that are complete now. Stores less than one message, so
-   * at most 64 KiB.
+   * Adds a chunk and returns the messages that are now complete. The buffered rest is less than one
+   * message, so at most 64 KiB.
    */
   take(chunk: Buffer): readonly Buffer[] {
     let bytes = Buffer.concat([this.#rest, chunk]);

@@ -1,4 +1,7 @@
-/** Writes the addresses to the status of ingresses, warns of their foreign annotations, and maintains our IngressClass. */
+/**
+ * Writes the addresses to the status of ingresses, warns about annotations of other controllers,
+ * and maintains our IngressClass.
+ */
 import { INGRESS_CLASSES, INGRESSES, isApiError, keyOf, keyText, SERVICES } from "@sagong/api";
 import type { Ingress, IngressLoadBalancerIngress } from "@sagong/api/gen/networking-v1";
 import {
@@ -39,7 +42,7 @@ export class IngressStatus implements Controller {
   readonly #classes;
   readonly #queue: WorkQueue;
   readonly #events: EventRecorder;
-  /** The last warnings about each ingress that has some, by its key. */
+  /** The latest warnings, keyed by the ingress's key. */
   readonly #warned = new Map<string, string>();
 
   constructor(context: ControllerContext, service: PublishedService) {

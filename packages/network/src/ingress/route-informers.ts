@@ -36,7 +36,10 @@ export class RouteInformers {
   readonly #slicesByLabel;
   /** Endpoints by service and port. Removed when the service or one of its slices changes. */
   readonly #endpoints = new Map<string, Map<number | string, ServiceEndpoints>>();
-  /** The same endpoints by the objects in routes, which saves building a key for each request. */
+  /**
+   * The same endpoints, keyed by the service objects in routes. This avoids building a string key
+   * for each request.
+   */
   #endpointsOfRoutes = new WeakMap<ServicePortKey, ServiceEndpoints>();
   readonly #onCertificates: (uses: readonly CertificateUse[]) => void;
   #gateways: GatewayInformers | undefined;

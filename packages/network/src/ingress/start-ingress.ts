@@ -34,7 +34,7 @@ export interface IngressOptions {
    * Name of this node. Only needed if other nodes serve the same ingresses; see `PublishedService`.
    */
   readonly nodeName?: string | undefined;
-  /** Starts further processes under load. Default: this process serves all requests. */
+  /** Starts worker processes under load. Default: this process serves all requests. */
   readonly workers?: WorkerProgram | undefined;
 }
 

@@ -1,10 +1,9 @@
 /**
- * A running `nft -i` process for many small changes. A change takes 1 ms. A separate process for
- * each change would take 40 ms, and longer on a busy machine. The process runs before others:
- * without this, a change on a busy machine takes up to half a second, because nft waits for the CPU
- * several times. Each line is a transaction. nft does
- * not confirm successful transactions. Therefore an unknown word follows each of them: all errors
- * before the error about that word belong to the transaction.
+ * A long-running `nft -i` process for many small changes. A change takes 1 ms, compared with 40 ms
+ * or more for a new process. The process has a raised CPU priority; otherwise a change on a busy
+ * machine takes up to half a second. Each line is a transaction. nft does not confirm success, so
+ * an unknown word is sent after each transaction as a marker. All errors before the marker's own
+ * error belong to the transaction.
  */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -38,7 +37,8 @@ export class NftSession {
       stdio: ["pipe", "ignore", "pipe"],
       detached: true, // Ctrl-C must only reach the owner, which may still need to send its last changes.
     });
-    // Connections that a new policy forbids pass until the change is applied.
+    // Raises the CPU priority, because connections that a new policy forbids pass until the change
+    // is applied.
     if (this.#child.pid !== undefined) raisePriority(this.#child.pid);
     this.#ended = new Promise((resolve) => {
       const end = (): void => {

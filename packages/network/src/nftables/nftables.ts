@@ -63,8 +63,8 @@ export class Nftables {
 
   /**
    * Executes a transaction like `run()`, but is faster for many small changes: the process keeps
-   * running for the next change until `close()`. After an error, the change is only certain to be
-   * missing if the message names the refused line.
+   * running until `close()`. After an error, the change may have been applied, unless the message
+   * names the refused line.
    */
   change(transaction: string): Promise<void> {
     return this.#mutex.run(async () => {
@@ -137,8 +137,8 @@ function startFault(program: string, error: Error): NftablesError {
 }
 
 /**
- * Converts the output of nft to an error. For each fault nft writes `/dev/stdin:LINE:FROM-TO:
- * Error: WORDS`, followed by the line and marks below it.
+ * Converts the output of nft to an error. For each error nft writes
+ * `/dev/stdin:LINE:FROM-TO: Error: MESSAGE`, followed by the faulty line and a line of markers.
  */
 function transactionFault(transaction: string, errors: string): NftablesError {
   const [, line, words] = /^[^\s:]+:(\d+):[\d-]+: Error: (.*)$/m.exec(errors) ?? [];

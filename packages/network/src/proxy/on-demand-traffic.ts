@@ -10,7 +10,10 @@ import { type Clock, delay } from "@sagong/base";
 const MAX_WAIT_MS = 120_000;
 /** Maximum number of waiting connections per node. Further ones are refused. */
 const MAX_WAITING = 4_096;
-/** Part of these that the services of one namespace may have, so that others can still wake theirs. */
+/**
+ * Maximum number of waiting connections per namespace, so that other namespaces can still wake
+ * their services.
+ */
 const MAX_WAITING_PER_NAMESPACE = 1_024;
 /** Time between two attempts of a waiting connection to reach an endpoint. */
 const RETRY_MS = 100;
@@ -25,12 +28,12 @@ export interface Visit {
   end(): void;
 }
 
-/** Handler of use. `isWaiting`: a connection waits for the first endpoint. */
+/** Called when a service is used. `isWaiting`: a connection waits for the first endpoint. */
 type OnUse = (isWaiting: boolean) => void;
 
 export class OnDemandTraffic {
   readonly #clock: Clock;
-  /** Transferred bytes at the last look, by connection and service (`namespace/name`). */
+  /** Transferred bytes at the last check, by service (`namespace/name`) and connection. */
   readonly #open = new Map<string, Map<Socket, number>>();
   readonly #used = new Set<string>();
   readonly #waitingByNamespace = new Map<string, number>();
@@ -64,7 +67,7 @@ export class OnDemandTraffic {
     return this.#visit(service, client);
   }
 
-  /** Notes the use of a service whose connections do not pass here. */
+  /** Records the use of a service whose connections bypass this process. */
   note(service: string): void {
     this.#used.add(service);
     this.#onUse(false);

@@ -10,8 +10,8 @@ import {
 
 const SECONDS = exponentialBuckets(0.001, 2, 15);
 /**
- * Histogram buckets for the time from a pod's change to the updated rules. They are those of
- * Kubernetes' service level objective.
+ * Histogram buckets for the time from a pod's change to the updated rules. Kubernetes' service
+ * level objective uses the same buckets.
  */
 const PROGRAMMING_SECONDS: readonly number[] = [
   0.25,

@@ -51,7 +51,7 @@ export interface ProxyOptions extends Partial<ModeOptions> {
 }
 
 export interface RunningProxy extends RunningComponent {
-  /** The selected mode. Interesting if `auto` was configured. */
+  /** The selected mode. Useful if `auto` was configured. */
   readonly mode: string;
   /** Resolves when all existing services work. */
   readonly synced: Promise<void>;

@@ -43,7 +43,7 @@ export interface NodeAgent {
   close(): Promise<void>;
 }
 
-/** Largest share of the shutdown grace period in which the cluster learns about the shutdown. */
+/** Maximum share of the shutdown grace period that is spent on announcing the shutdown. */
 const ANNOUNCEMENT_SHARE = 1 / 4;
 
 export async function startNodeAgent(
@@ -230,8 +230,8 @@ class Agent implements NodeAgent {
  * Creates the agent's data folder.
  *
  * Pods that run as other users must be able to pass through the folder, but must not read the logs.
- * Node.js runs a script as the nearest package.json above it says. Scripts in volumes find the one
- * of this folder, and not that of a project around the cluster.
+ * Node.js takes a script's module type from the nearest package.json. Scripts in volumes therefore
+ * find the one in this folder, and not that of a project around the cluster.
  */
 function prepareDataDir(dataDir: string): void {
   mkdirSync(join(dataDir, "logs"), { recursive: true, mode: 0o700 });

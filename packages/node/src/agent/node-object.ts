@@ -7,7 +7,7 @@ import { type NodePressure, PRESSURE_CONDITIONS } from "./pressure/node-pressure
 
 export interface NodeFacts {
   readonly name: string;
-  /** The first one is the main address, which others use. */
+  /** Addresses of the node. The first one is its main address. */
   readonly addresses: readonly string[];
   /** Port of the agent's HTTPS server. */
   readonly port: number;

@@ -54,7 +54,7 @@ interface Asking extends Pick<Exchange, "server" | "query"> {
 
 /**
  * Sends the query over UDP. Returns a function that closes the socket. Each query gets its own
- * random port, which is half of the protection against forged responses.
+ * random port, which helps to protect against forged responses.
  */
 function askByDatagram({ server, query, take, fail }: Asking): () => void {
   const socket = createSocket(server.host.includes(":") ? "udp6" : "udp4");
@@ -64,9 +64,8 @@ function askByDatagram({ server, query, take, fail }: Asking): () => void {
   socket.on("connect", () => {
     if (isOpen) socket.send(query);
   });
-  // With a connected socket the kernel only accepts datagrams from this server, and reports if
-  // nothing listens there. A callback would get the error of a machine without a route, instead of
-  // the listener above.
+  // A connected socket only receives datagrams from this server, and reports if nothing listens
+  // there. No callback is passed, so that a "no route" error goes to the error listener above.
   socket.connect(server.port, server.host);
   return () => {
     if (isOpen) socket.close();

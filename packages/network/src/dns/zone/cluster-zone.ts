@@ -51,8 +51,9 @@ export class ClusterZone {
   }
 
   /**
-   * Our zone that contains the name. Only we can answer queries for such names. For addresses other
-   * than loopback addresses, other servers may know names.
+   * Returns our zone that contains the name. Only this server can answer queries in such a zone.
+   * Reverse names of non-loopback addresses are in no such zone, because other servers may know
+   * them.
    */
   zoneOf(name: string): string | undefined {
     return [this.name, LOOPBACK_ZONE].find((zone) => name === zone || name.endsWith(`.${zone}`));

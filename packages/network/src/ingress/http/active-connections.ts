@@ -1,18 +1,21 @@
 /**
- * Counts the connections with requests, and selects a share of them. The clients of the selected
- * ones are asked to connect again, so that another process can accept them.
+ * Counts the connections with requests, and selects a share of them. The selected clients are asked
+ * to reconnect, so that another process can accept them.
  */
 export class ActiveConnections {
   #share = 0;
   /** Number of the current interval. */
   #interval = 1;
   #count = 0;
-  /** Sum of the shares of all connections of this interval. One is selected for each whole number. */
+  /**
+   * Grows by the share for each connection of this interval. A connection is selected whenever the
+   * sum reaches a whole number.
+   */
   #sum = 0;
   /** Number of connections with requests in the last complete interval. */
   count = 0;
 
-  /** Begins the next interval. `share`: selects from 0, no connection, to 1, every one. */
+  /** Begins the next interval. `share` is the fraction of connections to select, from 0 to 1. */
   next(share: number): void {
     this.count = this.#count;
     this.#count = 0;

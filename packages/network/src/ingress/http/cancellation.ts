@@ -1,7 +1,7 @@
 /**
  * Cancels an attempt when nobody waits for its response any more. Has only one listener, because
- * only one attempt runs at a time. An AbortSignal would cost each request more time than the search
- * for its route.
+ * only one attempt runs at a time. An AbortSignal is not used, because it costs more time per
+ * request than routing does.
  */
 export class Cancellation {
   /** Called once by `cancel`. */

@@ -37,9 +37,8 @@ const HEADERS_MS = 30_000;
  */
 const ABANDONED_BODY_MS = 5_000;
 /**
- * Timeouts for connections whose client has closed its side. The client may still wait for a
- * response, but a client that is gone looks the same. `asked`: silence before the response.
- * `answering`: silence within it.
+ * Idle timeouts after a client has half-closed its connection. Such a client may still wait for a
+ * response, or it may be gone. `asked` applies before the response begins, `answering` during it.
  */
 const HALF_OPEN_MS = { asked: 10_000, answering: 1_000 } as const;
 
@@ -219,13 +218,16 @@ export class ClientConnection
     else if (this.#held.length > HEADER_BYTES) this.#socket.pause();
   };
 
-  /** Keeps bytes of the next requests. An empty part would keep the memory of all bytes around it. */
+  /**
+   * Buffers bytes of the next requests. An empty slice is not stored, because it would keep its
+   * whole parent buffer in memory.
+   */
   #hold(bytes: Buffer): void {
     if (bytes.length === 0) return;
     this.#held = this.#held.length === 0 ? bytes : Buffer.concat([this.#held, bytes]);
   }
 
-  /** Reads requests that have arrived, until one is not answered at once. */
+  /** Reads the buffered requests. Stops at the first one that is not answered immediately. */
   #readRequests(): void {
     if (this.#isReading) return;
     this.#isReading = true;

@@ -26,8 +26,8 @@ export class ConnectionPool {
   }
 
   /**
-   * Sends a request. The endpoint may close an idle connection at the same moment, so a request
-   * gets a new one if it cannot be repeated, or if this may have happened to it before.
+   * Sends a request. The endpoint may close an idle connection at any moment. A request therefore
+   * gets a new connection if it is not safe to retry, or if it is already a retry.
    */
   readonly ask: Ask = (endpoint, request, receiver) => {
     const head = requestText(request);

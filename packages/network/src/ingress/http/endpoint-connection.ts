@@ -231,7 +231,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     this.#options.onIdle(this);
   }
 
-  /** Gives the connection away after an upgrade. */
+  /** Hands the socket over to the caller after an upgrade. */
   #detach(): Socket {
     const socket = this.#socket;
     this.#options.timeouts.delete(this);
@@ -255,7 +255,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
   }
 }
 
-/** The same error as from the client of Node.js. */
+/** The error that Node's own HTTP client reports for a closed connection. */
 function closedError(): Error {
   return Object.assign(new Error("the connection was closed"), { code: "ECONNRESET" });
 }

@@ -59,11 +59,14 @@ export function mayRepeat({ method, body, upgrade }: UpstreamRequest): boolean {
 }
 
 /**
- * Gets the result of one attempt. Exactly one of the methods is called, once. These are no promises,
- * because a request would spend a tenth of its time on them.
+ * Receives the result of one attempt. Exactly one of the methods is called, once. Callbacks are
+ * used because promises would take a tenth of a request's time.
  */
 export interface AttemptReceiver {
-  /** Whether the request was sent before, and may have met a connection that was being closed. */
+  /**
+   * Whether this attempt is a retry. The first one may have used a connection that was being
+   * closed.
+   */
   readonly isRepeated: boolean;
   onAnswer(answer: UpstreamAnswer): void;
   onFailure(endpoint: SocketEndpoint, error: AttemptError): void;

@@ -33,8 +33,13 @@ export interface Exchange extends ReceivedRequest {
    * disconnected.
    */
   onEnd: ((isWhole: boolean) => void) | undefined;
-  /** Sends the response. A second one aborts the first, so that the client does not trust it. */
+  /**
+   * Sends the response. A second call aborts the first response, so that the client does not trust
+   * it.
+   */
   respond(response: ResponseMessage): void;
-  /** Gives the connection away after an upgrade. The exchange ends without a response. */
+  /**
+   * Hands the connection over to the caller after an upgrade. The exchange ends without a response.
+   */
   takeConnection(): Duplex;
 }

@@ -9,7 +9,10 @@ const PORTS = { http: "80", https: "443" } as const;
 const SAFE = /^[\t\x20-\x7e\x80-\xff]*$/;
 const NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 
-/** The lines for the endpoint: those of the client, and ours that say who the client is. */
+/**
+ * The header lines for the endpoint: the client's own lines, plus the lines that identify the
+ * client.
+ */
 export function requestLines(
   { lines, peer, entry }: ReceivedRequest,
   { authority }: RequestHead,

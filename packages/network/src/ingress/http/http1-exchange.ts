@@ -76,7 +76,10 @@ export class Http1Exchange implements Exchange {
   }
 }
 
-/** WebSockets are the only supported protocol. A server may ignore the wish for another one. */
+/**
+ * The requested upgrade. Only WebSockets are supported; a server may ignore requests for other
+ * protocols.
+ */
 function upgradeOf({ fields, isHttp10 }: Http1RequestHead): string | undefined {
   if (fields.upgrade === undefined || isHttp10) return undefined;
   const isWanted = /\bupgrade\b/.test(fields.connection);

@@ -142,9 +142,9 @@ export class IngressServer {
   }
 
   /**
-   * Asks a share of the clients with requests to connect again, with the next response. No request
-   * is lost. `share`: from 0, no client, to 1, every one. HTTP/2 connections stay, because not all
-   * clients can continue on another one.
+   * Asks a share of the active clients to reconnect after their next response. No request is lost.
+   * `share` is a fraction from 0 to 1. HTTP/2 connections stay, because some clients cannot
+   * continue on a new connection.
    */
   moveConnections(share: number): void {
     this.#active.next(share);

@@ -1,6 +1,6 @@
 /**
- * Timeouts of many connections with a single timer. A new timeout only writes a number, because a
- * proxy changes several of them for each request. They are up to a second late, and never early.
+ * Timeouts of many connections with a single timer. Setting a timeout only writes a number, because
+ * a proxy sets several per request. Timeouts fire up to a second late, and never early.
  */
 import type { Clock, Timer } from "@sagong/base";
 

@@ -28,11 +28,12 @@ export class HeadReader {
     const before = this.#begun.length;
     const all = before === 0 ? bytes : Buffer.concat([this.#begun, bytes]);
     const end = all.indexOf(HEAD_END, Math.max(0, before - HEAD_END.length));
-    // The last bytes of an incomplete head may be the beginning of its end.
+    // The last bytes of an incomplete head may already belong to its final empty line.
     if ((end === -1 ? all.length - (HEAD_END.length - 1) : end) > this.#bytesMax)
       throw new MessageError("the header fields are too long", 431);
     if (end === -1) {
-      // Without this check, the sender of wrong line ends would wait for a response in vain.
+      // Without this check, a client that sends bare line feeds would wait for a response until it
+      // times out.
       if (hasBareLineFeed(all, before)) throw new MessageError("a line does not end with CR LF");
       this.#begun = all;
       return undefined;

@@ -1,5 +1,5 @@
 /**
- * Sends a streamed body over a connection, and reads no faster than the connection takes it.
+ * Sends a streamed body over a connection, and reads no faster than the connection accepts data.
  *
  * OB1 A body that is shorter or longer than its announced length fails. Otherwise the receiver
  *     would take a part of the next message for the body, or the other way round.
@@ -47,7 +47,7 @@ export class OutgoingBody {
     if (!this.#hasEnded) this.#body.resume();
   }
 
-  /** Stops to read, without an end of the body. */
+  /** Stops reading without ending the body. */
   stop(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;

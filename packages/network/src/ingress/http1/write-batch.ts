@@ -1,7 +1,8 @@
 /**
- * Collects the writes of many connections until the event loop has read from all of them. A write
- * wakes the receiving process. After a batch it finds several messages at once, and this process is
- * not interrupted after each one. A single message is not delayed, because the loop does not wait.
+ * Collects the writes of many connections until the event loop has read from all of them. Each
+ * write wakes the receiving process. With a batch, the receiver finds several messages at once, and
+ * this process is interrupted less often. A single message is not delayed, because the loop does
+ * not wait.
  */
 import type { SocketWriter } from "@sagong/base/real";
 
@@ -9,7 +10,7 @@ import type { SocketWriter } from "@sagong/base/real";
 const COPIED_BYTES = 8 * 1024;
 
 export interface BatchedWriter {
-  /** Writes the message that waits. Called once for each `addToWriteBatch`. */
+  /** Writes the pending message. Called once for each `addToWriteBatch`. */
   flush(): void;
 }
 

@@ -13,7 +13,10 @@ export function changedPath(path: string, change: PathChange | undefined, prefix
 
 const PORTS = { http: 80, https: 443 } as const;
 
-/** Ports that belong together. A client that can reach one of them can also reach the other. */
+/**
+ * An HTTP port and an HTTPS port that belong together. A client that can reach one can also reach
+ * the other.
+ */
 export type Doors = Readonly<Partial<Record<Entry, number>>>;
 
 export function redirectTarget(

@@ -92,7 +92,10 @@ export function hasForeignFilter({ filters = [], backendRefs = [] }: HTTPRouteRu
   return [...filters, ...backendRefs.flatMap((one) => one.filters ?? [])].some(isForeign);
 }
 
-/** Other API servers can have newer definitions, with types such as ExternalAuth. */
+/**
+ * Whether the filter's type is unknown. Other API servers can have newer definitions, with types
+ * such as ExternalAuth.
+ */
 function isForeign({ type }: HTTPRouteFilter): boolean {
   return !/^(?:(?:Request|Response)HeaderModifier|RequestMirror|RequestRedirect|URLRewrite)$/.test(
     type,

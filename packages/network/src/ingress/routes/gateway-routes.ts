@@ -1,7 +1,7 @@
 /**
  * Converts gateways and their attached routes to our routes, and plans their status. A route is
- * either served completely or not at all. If a part of it is not supported, its status says which
- * one, and its rules with filters of other controllers refuse their requests.
+ * either served completely or not at all. The status of a route names its unsupported part. Rules
+ * with filters of other controllers refuse their requests.
  */
 import { GATEWAYS, HTTP_ROUTES, keyOf, keyText, type KubeObject } from "@sagong/api";
 import type { Namespace, Secret, Service } from "@sagong/api/gen/core-v1";
@@ -45,7 +45,7 @@ export interface PlannedListener {
   readonly name: string;
   /** The reason why the listener accepts no requests. */
   readonly fault: Fault | undefined;
-  /** The reason why its certificate cannot be used. */
+  /** The reason why the listener's certificate cannot be used. */
   readonly referenceFault: Fault | undefined;
   attachedRoutes: number;
 }
@@ -70,7 +70,10 @@ interface OpenListener {
   readonly planned: PlannedListener;
 }
 
-/** The filter may protect its rule, so a broader route must not get the requests. */
+/**
+ * Action for a rule with another controller's filter. The filter may restrict access, so the
+ * requests must not fall through to a broader route.
+ */
 const FOREIGN_FILTER: Action = {
   type: "refuse",
   status: 500,

@@ -1,4 +1,4 @@
-/** Applies the protecting annotations of an ingress to its routes. */
+/** Applies the access restrictions in an ingress's annotations to its routes. */
 import { EXPRESSION_SYNTAX, type ForeignSettings } from "@sagong/api/kinds";
 import { type IpRange, parseIp, rangeHolds } from "@sagong/api/meta";
 import type { Action, ClientLists, PathMatch, Route } from "./route.js";
@@ -29,7 +29,7 @@ export function isProtected({ action, clients }: Route): boolean {
   return clients !== undefined || action.type === "refuse";
 }
 
-/** An address that cannot be read is in no list, and is refused. */
+/** Whether the client's address is allowed. An address that cannot be parsed is refused. */
 export function admitsClient({ allowLists, denied }: ClientLists, peer: string): boolean {
   const address = parseIp(peer.replace(/^::ffff:(?=\d+\.)|%.*$/, ""));
   if (!address) return false;
@@ -39,8 +39,9 @@ export function admitsClient({ allowLists, denied }: ClientLists, peer: string):
 }
 
 /**
- * A path that was written as a regular expression would match no request, and a broader route would
- * get them. So it matches everything that begins with its fixed part, in upper or lower case.
+ * Widens a path that was written as a regular expression. Taken literally, it would match no
+ * request, and a broader route would get them. The result matches everything that begins with the
+ * path's fixed part, ignoring case.
  */
 function widened(path: PathMatch): PathMatch {
   const { value } = path;

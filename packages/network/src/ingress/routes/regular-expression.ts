@@ -1,6 +1,6 @@
 /**
- * Regular expressions in routes, with the syntax of RE2. Their time only grows linearly with the
- * text. An expression must match the whole value: `/v[0-9]` does not match `/v10`.
+ * Regular expressions in routes, with the syntax of RE2. Matching takes linear time. An expression
+ * must match the whole value: `/v[0-9]` does not match `/v10`.
  */
 
 /** Returns whether the expression matches a text. */
@@ -17,10 +17,7 @@ const PATTERN_MAX = 1_024;
 /** Compiles an expression. Returns undefined if it is invalid. */
 export type PatternCompiler = (text: string) => Pattern | undefined;
 
-/**
- * Loads the compiler on demand. It takes longer than all other routes at startup, and few routes
- * have expressions.
- */
+/** Loads the compiler on demand, because loading it is slow and few routes have expressions. */
 export async function loadPatternCompiler(): Promise<PatternCompiler> {
   const { RE2JS } = await import("re2js");
   return (text) => {

@@ -21,8 +21,9 @@ export function normalPath(path: string): string | undefined {
 }
 
 /**
- * A normalized path as some servers read it: escaped and repeated slashes and backslashes are one
- * slash, and segments have no parameters. To them `//admin` and `/admin;x` are `/admin`.
+ * Returns a normalized path as lenient servers read it. They treat escaped slashes, repeated
+ * slashes and backslashes as one slash, and drop the parameters of segments. For them, `//admin`
+ * and `/admin;x` are `/admin`.
  */
 export function loosePath(path: string): string {
   if (!/\/\/|[%;\\]/.test(path)) return path;

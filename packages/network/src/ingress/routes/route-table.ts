@@ -28,7 +28,10 @@ export class RouteTable {
     }
   }
 
-  /** A protected route also gets the other spellings of its paths, which a broader route could serve. */
+  /**
+   * Finds the route for a request. A protected route also matches other spellings of its paths, so
+   * that a broader route cannot serve them.
+   */
   find(request: RoutedRequest): Route | undefined {
     const found = this.#find(request);
     const path = this.#hasProtected ? loosePath(request.path) : request.path;

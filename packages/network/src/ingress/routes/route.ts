@@ -70,7 +70,7 @@ export interface RouteOrigin extends ObjectKey {
 
 export type Action = ForwardAction | RedirectAction | RefuseAction | { readonly type: "fail" };
 
-/** Answers in place of a route whose protection cannot be applied. */
+/** Refuses requests for a route whose access restrictions cannot be applied. */
 export interface RefuseAction {
   readonly type: "refuse";
   readonly status: number;
@@ -83,9 +83,9 @@ export interface ForwardAction extends Treatment {
   readonly backends: readonly Backend[];
   /** Timeouts in milliseconds. 0 means no timeout. */
   readonly timeouts?: {
-    /** From the start of the request to the end of the response. */
+    /** Timeout from the start of the request to the end of the response. */
     readonly requestMs: number;
-    /** For each attempt to get a response from an endpoint. */
+    /** Timeout of each attempt to get a response from an endpoint. */
     readonly attemptMs: number;
   };
 }

@@ -50,7 +50,10 @@ export function speech(appProtocol = ""): Speech | undefined {
   return SPEECHES[appProtocol.toLowerCase()];
 }
 
-/** In place of an ExternalName service whose namespace may not use it (`allowsExternalBackends()`). */
+/**
+ * The result for an ExternalName service in a namespace that may not use one
+ * (`allowsExternalBackends()`).
+ */
 export const EXTERNAL_FORBIDDEN: ServiceEndpoints = {
   endpoints: [],
   isHttp2: false,

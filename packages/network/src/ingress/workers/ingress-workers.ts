@@ -1,6 +1,6 @@
 /**
- * The further processes of an ingress. They start while one event loop has too much work, accept
- * connections from the same sockets, and end when there is little work for some minutes.
+ * The worker processes of an ingress. They start when one event loop is overloaded, accept
+ * connections from the same sockets, and end after some minutes of low load.
  */
 import type { Clock, Logger, Timer } from "@sagong/base";
 import type { IngressServer } from "../http/ingress-server.js";
@@ -9,7 +9,7 @@ import { NO_HISTORY, planProcesses, type ProcessLoad, sharesToMove } from "./pla
 import { LOAD_INTERVAL_MS } from "./worker-messages.js";
 import { type WorkerOptions, WorkerProcess } from "./worker-process.js";
 
-/** Time without new workers after one could not start. */
+/** Delay before the next start after a worker has failed to start. */
 const START_PAUSE_MS = 60_000;
 
 export class IngressWorkers {

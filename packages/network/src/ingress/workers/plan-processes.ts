@@ -13,7 +13,9 @@ export interface ProcessLoad {
   readonly active: number;
 }
 
-/** Time for which all processes together have been busy, or could do with one process fewer. */
+/**
+ * Duration of the current period of high load, or of load so low that one process could be removed.
+ */
 export interface LoadHistory {
   readonly busyMs: number;
   readonly quietMs: number;
@@ -27,18 +29,27 @@ export interface ProcessPlan {
 
 export const NO_HISTORY: LoadHistory = { busyMs: 0, quietMs: 0 };
 
-/** Average utilization from which on another process is useful. Responses begin to wait for each other. */
+/** Average utilization at which another process is added. Above it, responses begin to queue. */
 const BUSY = 0.7;
-/** A shorter peak is over before another process can help. */
+/** Minimum duration of high load. A shorter peak is over before another process can help. */
 const BUSY_MS = 2_000;
-/** A process is removed if the others would not even be half as busy as when one is added. */
+/**
+ * A process is removed if the average utilization of the remaining ones would be at most this
+ * value.
+ */
 const QUIET = 0.3;
 const QUIET_MS = 180_000;
-/** Number of quiet seconds that a second with more work takes back. Short peaks do not keep a process. */
+/**
+ * Seconds that each busier second subtracts from the quiet time. Short peaks thus do not prevent
+ * the removal of a process.
+ */
 const PEAK_WEIGHT = 3;
-/** From here on, the utilization does not show how many requests wait. */
+/**
+ * Utilization at which a process is saturated. The value then no longer shows how many requests
+ * wait.
+ */
 const FULL = 0.95;
-/** The part of a process's load that is not worth new connections. */
+/** Fraction of a process's load that is too small to justify moving connections. */
 const TOLERANCE = 0.15;
 
 export function planProcesses(
@@ -49,7 +60,8 @@ export function planProcesses(
   const count = loads.length;
   const busy = sum(loads.map(({ utilization }) => utilization));
   const connections = sum(loads.map((load) => load.connections));
-  // A connection cannot be divided. Without clients, the process has other work, such as its start.
+  // Another process only helps if there are more connections than processes. Load without clients
+  // is other work, such as the startup.
   const isBusy = count < processesMax && busy / count >= BUSY && connections > count;
   const isQuiet = count > 1 && busy / (count - 1) <= QUIET;
   const busyMs = isBusy ? before.busyMs + elapsedMs : 0;
@@ -61,8 +73,8 @@ export function planProcesses(
 }
 
 /**
- * The share of its active connections that each process should give to the others. Clients keep
- * their connections, so that a new process would get no work from them.
+ * The share of active connections that each process should hand over to the others. Clients keep
+ * their connections open, so a new process would otherwise get no work.
  */
 export function sharesToMove(loads: readonly ProcessLoad[]): readonly number[] {
   const areFull = loads.every(({ utilization }) => utilization >= FULL);

@@ -10,10 +10,10 @@ export type MessageToWorker =
   | { readonly type: "accept"; readonly entry: Entry; readonly host: string }
   /** Ask this share of the clients to connect again. */
   | { readonly type: "move"; readonly share: number }
-  /** Accept no more connections, and end the open ones when this disturbs no client. */
+  /** Accept no more connections, and close the open ones as soon as no request would fail. */
   | { readonly type: "retire" };
 
-/** Sent every second from the time on at which the worker knows all routes. */
+/** The report that a worker sends every second, once it knows all routes. */
 export interface MessageFromWorker {
   readonly type: "load";
   readonly load: ProcessLoad;

@@ -145,8 +145,8 @@ export class PolicyTable {
   }
 
   /**
-   * Counts references to chains. Returns the chains with their first reference, and the chains that
-   * lost their last one.
+   * Updates the reference counts of chains. Returns the chains that became used and those that
+   * became unused.
    */
   #countChainUsers(
     added: readonly Element[],

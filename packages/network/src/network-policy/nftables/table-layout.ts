@@ -87,7 +87,7 @@ function directionRules(direction: Direction): readonly string[] {
 }
 
 /**
- * A set that rules read. Elements find it by its purpose, because the name is expensive to
+ * A set that rules read. Sets are looked up by purpose, because their names are expensive to
  * calculate.
  */
 export interface LookupSet {

@@ -1,7 +1,7 @@
 /**
- * Predicts whether policies allow a new connection, and which ones refuse it, for explanations. The
- * rules of nftables/enforce-policies.ts block the connections, with the same results. Both ignore
- * connections between a pod and its own node.
+ * Predicts whether policies allow a new connection, and which ones refuse it. The result is only
+ * used for explanations: the rules of nftables/enforce-policies.ts do the blocking, with the same
+ * results. Both ignore connections between a pod and its own node.
  */
 import { type IpAddress, parseIp, rangeHolds } from "@sagong/api/meta";
 import type { PodPolicies } from "./pod-policies.js";

@@ -9,7 +9,7 @@ import type { RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
 import type { ListenPlace } from "../userspace/listen-places.js";
 
-/** Whether the process beside the kernel must listen at this place. */
+/** Whether the userspace proxy must listen at this place, because the kernel cannot serve it. */
 export function isAtLocalhost({ kind, address }: ListenPlace): boolean {
   return kind === "node" && isLoopback(address);
 }
@@ -44,8 +44,8 @@ export class WithLocalhostPorts implements ServiceProxy {
 }
 
 /**
- * The part of a change that concerns node ports. Most services have none and cost the process
- * nothing.
+ * The part of a change that concerns node ports. Most services have none, so the userspace proxy
+ * ignores them.
  */
 function changeOfPorts({ set, removed, node }: RuleChange): RuleChange {
   const [own, others]: [Map<string, ServiceRule>, string[]] = [new Map(), []];

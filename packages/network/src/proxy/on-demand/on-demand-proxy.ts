@@ -1,7 +1,8 @@
 /**
- * Carries the connections to on-demand services in this process, in front of a proxy in the kernel.
- * The kernel can neither hold a connection nor tell how long a service was not used. It forwards the
- * connections of these services to a port of this process, and all others to the endpoints.
+ * Forwards the connections to on-demand services in this process, together with a proxy in the
+ * kernel. The kernel can neither hold a connection nor measure how long a service was idle. It
+ * therefore sends the connections of these services to a port of this process (a gate), and all
+ * others to the endpoints.
  */
 import { ipFamilyOf } from "@sagong/api/meta";
 import { errorText } from "@sagong/base";
@@ -74,7 +75,7 @@ export class WithOnDemandServices implements ServiceProxy {
     await this.#kernel.close();
   }
 
-  /** The gate of a rule. Keeps its port as long as the node keeps its address. */
+  /** Opens the gate of a rule. The gate keeps its port as long as the node keeps its address. */
   async #openGate(key: string, rule: ServiceRule): Promise<Gate> {
     const { family } = rule;
     const address = this.#node.addresses.find((one) => ipFamilyOf(one) === family);
@@ -112,8 +113,8 @@ export class WithOnDemandServices implements ServiceProxy {
 }
 
 /**
- * Whether a client may use the port of a gate. Other machines can reach the port directly, and must not
- * get further than with the service's own addresses.
+ * Whether a client may use the port of a gate. Other machines can reach the port directly, and must
+ * not get more access there than at the service's own addresses.
  */
 export function mayEnter(
   { nodePort, externalIps, loadBalancerIps, sourceRanges }: ServiceRule,

@@ -6,7 +6,7 @@
 import type { Service } from "@sagong/api/gen/core-v1";
 import { ON_DEMAND } from "@sagong/api/types";
 
-/** Undefined if the service always has pods, and connections go to these. */
+/** Returns undefined if the service is not on-demand. Connections then go directly to its pods. */
 export function onDemandEndpoint(
   { metadata, spec }: Service,
   port: number,

@@ -29,11 +29,11 @@ export interface ServicePlan {
   readonly healthCheck: { readonly port: number; readonly localEndpoints: number } | undefined;
 }
 
-/** Labels of services and slices that belong to another proxy or to none. */
+/** Labels that mark services and slices that this proxy must ignore. */
 const NOT_OURS = ["service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless"];
 const NOTHING: ServicePlan = { rules: [], healthCheck: undefined };
 const FAMILIES: readonly IpFamily[] = ["IPv4", "IPv6"];
-/** Kubernetes' default, for objects of a server that does not set it. */
+/** Kubernetes' default timeout of session affinity, in case the API server does not set one. */
 const AFFINITY_SECONDS = 10_800;
 
 export function planService(
@@ -115,8 +115,8 @@ function addressesOf(
   const admitsNode = node.addresses
     .flatMap((ip) => parseIp(ip) ?? [])
     .some((ip) => ranges.some((range) => rangeHolds(range, ip)));
-  // If the load balancer's address is also an address of this node, the node's own connections come
-  // from there.
+  // The load balancer's address may also be an address of this node. The node's own connections
+  // then have it as their source.
   const own = admitsNode ? loadBalancerIps.flatMap((ip) => parseIp(ip) ?? []) : [];
   return {
     externalIps: (spec.externalIPs ?? []).flatMap((ip) => canonicalIp(ip, family) ?? []),

@@ -38,7 +38,10 @@ function clusterEndpoints(all: readonly Candidate[], place: Place): readonly End
   return plain(ready.length > 0 ? nearOf(ready, place) : all.filter((one) => one.isServingLast));
 }
 
-/** The same selection among the local endpoints, without topology hints. */
+/**
+ * The ready endpoints on this node, or else its terminating ones that still serve. Ignores topology
+ * hints.
+ */
 function localEndpoints(all: readonly Candidate[]): readonly Endpoint[] {
   const local = all.filter(({ isLocal }) => isLocal);
   const ready = local.filter(({ isReady }) => isReady);

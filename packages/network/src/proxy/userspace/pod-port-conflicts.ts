@@ -34,7 +34,9 @@ export class SocketSnapshot {
     }
   }
 
-  /** The claim of a service's pods, also if another service leads to this port of theirs. */
+  /**
+   * Determines how a service's pods use a port. This includes their use of it for other services.
+   */
   async claim(
     { protocol, port }: Pick<ListenPlace, "protocol" | "port">,
     rule: ServiceRule,
@@ -48,7 +50,7 @@ export class SocketSnapshot {
     return listening.some(({ address }) => EVERYWHERE.includes(address)) ? "everywhere" : "none";
   }
 
-  /** Whether somebody is or was recently connected to this place, past the proxy. */
+  /** Whether a client is or was recently connected to this place directly, bypassing the proxy. */
   async isUsed({ address, port }: Pick<ListenPlace, "address" | "port">): Promise<boolean> {
     this.#connections ??= readConnections();
     return (await this.#connections).has(`${address} ${port}`);

@@ -23,7 +23,7 @@ const SILENCE_MS = 60_000;
 const KEEP_ALIVE_MS = 60_000;
 
 export interface TcpFront extends Front {
-  /** Interesting if the system chose the port. */
+  /** The actual port. Useful if the system chose it. */
   readonly port: number;
 }
 

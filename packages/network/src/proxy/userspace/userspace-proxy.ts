@@ -240,7 +240,7 @@ export class UserspaceProxy implements ServiceProxy {
     if (!rule) return;
     await this.#updateClaim(listener, rule, sockets);
     const { clock, traffic } = this.#dependencies;
-    // Nobody else sees connections that go past the proxy.
+    // Connections that bypass the proxy must be recorded as use here.
     if (rule.isOnDemand && listener.claim === "everywhere" && (await sockets.isUsed(place)))
       traffic?.note(serviceText(owner));
     if (isLeftToPod(listener, rule) || clock.monotonicMs() < listener.freeUntilMs) return;
@@ -257,7 +257,7 @@ export class UserspaceProxy implements ServiceProxy {
     }
   }
 
-  /** Frees the port for the first pod. Connections that wait already stay open. */
+  /** Frees the port for the first pod. Connections that are already waiting stay open. */
   #freePort(listener: Listener): void {
     const { clock } = this.#dependencies;
     if (clock.monotonicMs() < listener.freeUntilMs) return;
@@ -300,7 +300,7 @@ export class UserspaceProxy implements ServiceProxy {
 
 /** Whether a pod listens at this place itself, or may do so soon. */
 function isLeftToPod({ claim, needsPort }: Listener, { isOnDemand }: ServiceRule): boolean {
-  // An on-demand service must not refuse clients while its first pod starts, if that is avoidable.
+  // If possible, an on-demand service keeps listening while its first pod starts.
   return claim === "everywhere" || (claim === "starting" && (needsPort || !isOnDemand));
 }
 

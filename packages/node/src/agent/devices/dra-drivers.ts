@@ -158,7 +158,7 @@ export class DraDrivers {
     }
     const { namespace, name, drivers } = claim;
     const { nodeUnprepareResources } = DraPluginService.methods;
-    // From here on, a new pod has the claim prepared again.
+    // Marked first, so that a new pod must prepare the claim again.
     this.#save(uid, { ...claim, isReady: false });
     for (const driver of drivers) {
       const { claims } = await this.#call(driver, "NodeUnprepareResources", (channel) =>

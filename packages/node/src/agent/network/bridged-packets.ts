@@ -13,7 +13,9 @@ const NAMES: readonly string[] = ["bridge-nf-call-iptables", "bridge-nf-call-ip6
 
 type Run = (program: string, args: readonly string[]) => Promise<unknown>;
 
-/** A rule that needs the module, in a network namespace that ends with the command. */
+/**
+ * A trial rule that makes the kernel load the module. It is added in a temporary network namespace.
+ */
 const TRIAL = "--net iptables --append FORWARD --match physdev --physdev-is-bridged".split(" ");
 
 /** Turns the setting on. Rejects with the machine's error if this is not possible. */
@@ -35,7 +37,7 @@ export async function loadBridgeFilterWithoutRoot(
   if (existsSync(folder)) return true;
   const inNamespace: Run = (program, args) =>
     run("unshare", ["--user", "--map-root-user", program, ...args]);
-  // The node tries again, and reports the failure.
+  // A failure is ignored here. The node tries again later and reports it.
   return loadModule(folder, inNamespace).then(
     () => true,
     () => false,
@@ -43,8 +45,8 @@ export async function loadBridgeFilterWithoutRoot(
 }
 
 /**
- * Only the machine's root may run modprobe. For other users the kernel loads a module when one of
- * their objects needs it, as it does for their bridges.
+ * Loads br_netfilter. Only the machine's root may run modprobe. Other users add a rule that needs
+ * the module, and the kernel then loads it.
  */
 async function loadModule(folder: string, run: Run): Promise<void> {
   const failures: string[] = [];

@@ -1,6 +1,6 @@
 /**
- * Finds the chains of the machine's firewall that drop the traffic of pods. They belong to the
- * administrator, so they are only named, with the command that opens them.
+ * Finds the chains of the machine's firewall that drop the traffic of pods. These chains belong to
+ * the administrator, so they are only reported, with the command that opens them.
  */
 import { shellWord } from "@sagong/base";
 import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
@@ -11,7 +11,7 @@ import { type FirewallChain, type PodPacket, tracePacket } from "./trace-packet.
 
 export interface FirewallBlock {
   readonly cause: string;
-  /** A command for root. */
+  /** The command that lets the traffic through. Must be run as root. */
   readonly fix: string;
   /** Whether a running node adds the missing rules by itself (plan-firewall.ts). */
   readonly isOpenedByNode: boolean;
@@ -98,7 +98,10 @@ async function readIptables(entrance: Entrance): Promise<readonly Table[]> {
   );
 }
 
-/** Leaves out our own tables, which may be large, and those of iptables. */
+/**
+ * Reads the nftables firewall. Skips our own tables, which may be large, and the tables of
+ * iptables.
+ */
 async function readNftables(entrance: Entrance): Promise<readonly Table[]> {
   const listed = JSON.parse(
     await runIn(entrance, "nft", "--json", "list", "chains"),

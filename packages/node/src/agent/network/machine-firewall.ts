@@ -17,7 +17,7 @@ export async function openFirewall(needs: FirewallNeeds, entrance: Entrance = []
   }
 }
 
-/** The output of `iptables -S`. Empty if the machine lacks the program, or its kernel the table. */
+/** The output of `iptables -S`. Empty if the program or the kernel's table is missing. */
 export async function listIptables(
   program: string,
   chains: readonly string[],

@@ -68,7 +68,7 @@ export class NodeNetwork {
   #ranges = "";
   /** Reason why policies do not apply between pods of this node. */
   #unenforcedReason: string | undefined;
-  /** Sentences about firewalls that were reported already. */
+  /** Firewall warnings that were already reported. */
   #blocks: readonly string[] = [];
 
   constructor(options: NodeNetworkOptions, dependencies: NodeNetworkDependencies) {

@@ -1,7 +1,7 @@
 /** Reads the chains of a firewall from the output of iptables and nft. Pure. */
 import type { FirewallChain, FirewallRule } from "./trace-packet.js";
 
-/** Options of iptables, in the words of nftables. */
+/** Options of iptables and their names in nftables. */
 const FIELDS: Readonly<Record<string, string>> = {
   "-i": "iifname",
   "-o": "oifname",
@@ -40,7 +40,7 @@ function iptablesRule(text: string): FirewallRule {
       if (field === undefined) return all;
       return ` ${field} ${not ? "!= " : ""}${value.toLowerCase().replace(/\+$/, "*")}`;
     });
-  // A target that is no chain, such as LOG, decides nothing.
+  // A target that is not a chain, such as LOG, neither accepts nor drops the packet.
   const jump = kind === undefined ? undefined : kind === "g" ? "goto" : "jump";
   return { text, conditions, verdict: VERDICTS[target] ?? jump, target };
 }
@@ -68,7 +68,7 @@ function nftRule(line: string): FirewallRule {
   const plain = line.replaceAll(NEUTRAL, "").trim();
   const [, conditions = "", word, target] =
     /^(.*?)(?:^| )(accept|drop|return|reject|jump|goto)(?: with .*| (\S+))?$/.exec(plain) ?? [];
-  // The expression allows no other words.
+  // The regular expression matches no other keywords.
   const verdict = word === "reject" ? "drop" : (word as FirewallRule["verdict"]);
   // Counters would make the same rule look different each time.
   return { text: line.replace(/ packets \d+ bytes \d+/, ""), conditions, verdict, target };

@@ -44,7 +44,10 @@ export async function removeHostPortTables(entrance: readonly string[] = []): Pr
   }
 }
 
-/** Whether the table contains only what the plug-in creates for the first port. */
+/**
+ * Whether the table contains only the base chains that the plug-in creates with the first host
+ * port.
+ */
 function isLeftOver({ nftables }: TableListing): boolean {
   const known = new Set(["metainfo", "table", "chain", "rule"]);
   const chains = nftables.flatMap(({ chain }) => chain?.name ?? []);

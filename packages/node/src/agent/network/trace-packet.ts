@@ -1,7 +1,7 @@
 /**
- * Follows the first packet of a pod's connection through the chains of a firewall, as `iptables -S` and
- * `nft list table` print them. Rules with a condition that is not understood count as not matching, so
- * a rule is only blamed if it drops the packet for certain. Pure.
+ * Follows the first packet of a pod's connection through a firewall's chains, as `iptables -S` and
+ * `nft list table` print them. A rule with an unknown condition counts as not matching, so a rule
+ * is only reported if it certainly drops the packet. Pure.
  */
 import { BlockList, isIP } from "node:net";
 import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
@@ -15,7 +15,7 @@ export interface PodPacket {
 
 export interface FirewallChain {
   readonly name: string;
-  /** Undefined if only other chains lead here. */
+  /** Undefined if the chain is only reached by jumps from other chains. */
   readonly hook: string | undefined;
   readonly dropsByDefault: boolean;
   readonly rules: readonly FirewallRule[];
@@ -23,7 +23,7 @@ export interface FirewallChain {
 
 export interface FirewallRule {
   readonly text: string;
-  /** The conditions in the words of nftables. */
+  /** The conditions in nftables syntax. */
   readonly conditions: string;
   /** Undefined if the packet goes on to the next rule. */
   readonly verdict: "accept" | "drop" | "return" | "jump" | "goto" | undefined;

@@ -61,7 +61,10 @@ export class PodCheck {
     return this.#last && podCheckFailure(this.#last);
   }
 
-  /** Removes the pods of a previous agent's check, before the agent takes them for pods of the cluster. */
+  /**
+   * Removes the pods of a previous agent's check, so that the agent does not mistake them for pods
+   * of the cluster.
+   */
   recover(): Promise<void> {
     return removeProbePods(this.#folder, this.#dependencies.runtime);
   }

@@ -55,7 +55,10 @@ export class ProbePod {
     return sandboxes.find(({ id }) => id === this.#sandboxId)?.ip ?? "";
   }
 
-  /** Starts the program and waits for its answer. Rejects with the words of the runtime or the program. */
+  /**
+   * Starts the program and waits for its answer. Rejects with the error message of the runtime or
+   * the program.
+   */
   async run(task: ProbeTask): Promise<ProbeAnswer> {
     const { runtime, clock, signal } = this.#dependencies;
     signal.throwIfAborted();

@@ -7,10 +7,16 @@ import { readFileSync } from "node:fs";
 export interface ProbeTask {
   /** Time in which each step must succeed once. A server ends after this time. */
   readonly patienceMs: number;
-  /** Makes the program a server at this port. Its answer is empty, and means that it listens. */
+  /**
+   * If set, the program runs as a server on this port. It then prints an empty answer as soon as it
+   * listens.
+   */
   readonly listen?: number;
   readonly name?: { readonly text: string; readonly servers: readonly string[] } | undefined;
-  /** A server that speaks TLS. The handshake shows that it answers, and not just a proxy before it. */
+  /**
+   * A TLS server to connect to. The handshake proves that the server itself answers, and not only a
+   * proxy.
+   */
   readonly service?: ProbeTarget | undefined;
   readonly pod?: ProbeTarget | undefined;
 }

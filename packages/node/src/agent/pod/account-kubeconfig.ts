@@ -1,7 +1,7 @@
 /**
- * Creates a kubeconfig for each container that runs as a process of this machine. Clients look for
- * a service account below `/`, where such a container has none, and then in the home folder. There
- * they would find the credentials of the user who started the node.
+ * Creates a kubeconfig for each container that runs as a host process. Clients look for a service
+ * account below `/`, where such a container has none. Without this file they would then use the
+ * home folder, and find the credentials of the user who started the node.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

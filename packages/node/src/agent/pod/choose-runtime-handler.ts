@@ -17,7 +17,7 @@ export interface HandlerQuestion {
   readonly runtime: Pick<ContainerRuntime, "features" | "handlers" | "fallbackHandler">;
   /** Handler of the pod's RuntimeClass, if it has one. */
   readonly ofClass: string | undefined;
-  /** Whether the word alone starts a program of the machine. */
+  /** Whether this name refers to a program of the machine. */
   readonly isProgram: (word: string) => boolean;
 }
 
@@ -28,7 +28,7 @@ export interface HandlerChoice {
   readonly fallback?: string;
 }
 
-/** Pure. */
+/** Applies the rules at the top of this file. Pure. */
 export function chooseRuntimeHandler({ spec }: Pod, question: HandlerQuestion): HandlerChoice {
   const { runtime, ofClass, isProgram } = question;
   if (ofClass) return { handler: ofClass };

@@ -218,8 +218,8 @@ export class ContainerLifecycle {
   }
 
   /**
-   * Returns whether the hook succeeded. Failures are only logged: more people can read events than
-   * should see a server's response.
+   * Returns whether the hook succeeded. Failures are only logged, because events have more readers
+   * than should see a server's response.
    */
   async #runHook(
     container: Container,

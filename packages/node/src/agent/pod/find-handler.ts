@@ -31,9 +31,9 @@ interface HandlerPlace {
 }
 
 /**
- * A pod that can only run as host processes gets that handler even if it is forbidden. Its
- * containers then wait with that reason (container-lifecycle.ts). Rejects while the permission is
- * unknown.
+ * Finds the handler for a pod. A pod that can only run as host processes gets that handler even if
+ * it is forbidden; its containers then wait with that reason (container-lifecycle.ts). Rejects
+ * while the permission is unknown.
  */
 export async function findHandler(
   pod: Pod,

@@ -103,7 +103,7 @@ async function send(url: URL, headers: Headers, signal: AbortSignal): Promise<In
   }
   request.on("error", () => {}); // After the response has started, its reader gets the error too.
   request.end();
-  // Type of this event in node:http.
+  // node:http emits "response" with an IncomingMessage.
   const [response] = (await once(request, "response")) as [IncomingMessage];
   return response;
 }

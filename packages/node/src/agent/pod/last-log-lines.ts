@@ -4,7 +4,10 @@ import { parseCriLine } from "../logs/log-query.js";
 /** The kubelet's limits for a termination message that is taken from the log. */
 const LINES_MAX = 80;
 const BYTES_MAX = 2 * 1024;
-/** Enough for these limits, including the time and stream at the start of each line. */
+/**
+ * Number of bytes to read from the log. Covers the limits above, plus the time and stream on each
+ * line.
+ */
 const READ_BYTES = 16 * 1024;
 
 /** Returns the last log lines of a container, from both streams. */

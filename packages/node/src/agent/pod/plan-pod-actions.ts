@@ -57,7 +57,7 @@ export type PodAction =
       readonly container: Container;
       readonly containerId: string;
     }
-  /** Lets the pod begin again with its init containers, after all containers have ended. */
+  /** Restarts the pod from its init containers, after all containers have ended. */
   | { readonly kind: "reset-containers" }
   /** Applies resources of the pod as a whole, after those of its containers. */
   | { readonly kind: "resize-pod" }
@@ -149,7 +149,10 @@ export function delayMsAfter(
   return isEndedByAgent ? 0 : restartDelayMs(ended);
 }
 
-/** Whether the container restarts only because another one has restarted all. */
+/**
+ * Whether the container restarts only because another container triggered a restart of the whole
+ * pod.
+ */
 function isRestartedByOther(
   { reset }: PodObservation,
   container: Container,
@@ -290,7 +293,10 @@ function planRunning(
   return [stop(pod, container, { containerId, message, graceSeconds })];
 }
 
-/** Containers are resized before the pod. The pod's limits fit both sizes until then (`roomFor`). */
+/**
+ * Plans the resize of the pod, which follows that of its containers. Until then, the pod's limits
+ * cover both the old and the new size (`roomFor`).
+ */
 function planPodSize(observation: PodObservation): PodAction[] {
   const { pod, sandbox, containers } = observation;
   const isKnown = sandbox?.limits !== undefined;

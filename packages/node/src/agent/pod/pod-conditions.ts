@@ -115,7 +115,7 @@ function initialization(
   { phase, isInitialized, statuses }: ConditionInput,
 ): Finding {
   if (phase === "Succeeded") return { ...TRUE, reason: "PodCompleted" };
-  // A pod whose init containers run once more stays initialized.
+  // A pod stays initialized even if its init containers run again.
   const before = (reported ?? pod.status)?.conditions?.find(({ type }) => type === "Initialized");
   const isAgain = before?.status === "True" && allContainers(pod).some(mayRestartAll);
   if (isInitialized || isAgain) return TRUE;

@@ -62,7 +62,7 @@ export interface PodEnd {
   /** Maximum grace period for the containers. Default: the pod's own. */
   readonly graceSeconds?: number;
   /**
-   * Whether the node ends the pod for its own benefit. This is reported as the condition
+   * Whether the node ends the pod for a reason of its own. This is reported as the condition
    * DisruptionTarget (KEP-3329).
    */
   readonly isDisruption?: boolean;

@@ -126,7 +126,7 @@ export class PodWorker {
       clock: dependencies.clock,
       pass: () => this.#sync(),
       onError: (error, action) => {
-        // The close of this worker has interrupted the action. The next agent continues.
+        // The action failed because this worker was closed. The next agent continues it.
         if (this.#closed) return;
         dependencies.logger.warn("pod action failed", { action, error: errorText(error) });
       },

@@ -122,7 +122,7 @@ export function ignoredSecurity({ spec }: Pod, applied: readonly string[]): stri
   ];
 }
 
-/** Returns the same for the containers of one list. */
+/** Returns the paths of the ignored security fields for one list of containers. */
 export function ignoredOf(
   { spec }: Pick<Pod, "spec">,
   list: "containers" | "ephemeralContainers" | "initContainers",

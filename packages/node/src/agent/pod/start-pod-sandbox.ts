@@ -30,7 +30,7 @@ export interface SandboxPlace {
   readonly handlerBefore?: string | undefined;
 }
 
-/** The compiler demands each of these, also the optional ones. */
+/** The sandbox settings that must be set explicitly, including the optional ones. */
 type SettingOfPod = Exclude<keyof PodSandboxConfig, "userNamespace">;
 
 const PROTOCOLS: Readonly<Record<string, PortMapping["protocol"]>> = {

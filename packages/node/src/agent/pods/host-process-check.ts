@@ -37,7 +37,10 @@ export function checkPod({ metadata, spec }: Pod, node: Node): Pod {
 
 const REFUSED = String.raw`^pods "${HOST_PROCESS_CHECK}\w*" is forbidden: `;
 const VIOLATION = new RegExp(String.raw`${REFUSED}violates PodSecurity "(\w+):`);
-/** Refusals of plug-ins that run only after Pod Security has accepted the pod. */
+/**
+ * Matches errors of admission plug-ins that run after Pod Security. Such an error means that Pod
+ * Security accepted the pod.
+ */
 const LATER = new RegExp(
   `${REFUSED}(?:(?:exceeded|failed|status unknown for) quota: |ValidatingAdmissionPolicy ')`,
 );

@@ -191,7 +191,7 @@ export class NodePods {
     );
   }
 
-  /** Stops immediately to start new work. Resolves when running operations have ended. */
+  /** Immediately stops starting new work. Resolves when running operations have ended. */
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
     // All workers close at the same time: otherwise one worker could restart a container while

@@ -28,7 +28,7 @@ export class PodAdmission {
     this.#tasks = new TaskGroup((error) => dependencies.onError(error));
   }
 
-  /** Takes a new pod, or a change of one without a decision. */
+  /** Adds a new pod, or updates a pod that has no decision yet. */
   add(pod: Stored<Pod>): void {
     const { uid } = pod.metadata;
     const { admit, onDecision } = this.#dependencies;
@@ -42,7 +42,7 @@ export class PodAdmission {
     this.#tasks.run("read node", () => this.#decideAgain(uid, refusal));
   }
 
-  /** Returns whether the pod had no decision yet. It will get none. */
+  /** Cancels a pending decision. Returns whether there was one. */
   forget(uid: string): boolean {
     return this.#undecided.delete(uid);
   }

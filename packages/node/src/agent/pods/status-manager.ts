@@ -41,8 +41,8 @@ interface Entry {
 const RETRY: BackoffPolicy = { firstMs: 200, maxMs: 10_000 };
 const FLUSH_POLL_MS = 5;
 /**
- * kube-apiserver answers "forbidden" for a pod that no longer exists, and for a moment also for one
- * that is new on the node.
+ * Maximum number of "forbidden" responses. kube-apiserver sends them for a deleted pod, but briefly
+ * also for a pod that is new on the node.
  */
 const REFUSALS_MAX = 5;
 const IS_UNRELATED = /no relationship found between node/;

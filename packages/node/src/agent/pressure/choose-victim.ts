@@ -11,7 +11,10 @@ import { leastOf, type Threshold } from "./thresholds.js";
 
 export interface PodUse {
   readonly pod: Stored<Pod>;
-  /** Usage of the scarce resource, keyed by container name. Other keys count for the pod only. */
+  /**
+   * Usage of the scarce resource, keyed by container name. Entries with other keys only count
+   * towards the pod's total.
+   */
   readonly used: ReadonlyMap<string, number>;
 }
 

@@ -35,8 +35,8 @@ const DEFAULTS =
   "memory.available<100Mi,nodefs.available<100Mi,nodefs.inodesFree<1000,pid.available<100";
 
 /**
- * Returns the default thresholds, but at most half of what was free when the agent started: pods
- * are not responsible for earlier usage.
+ * Returns the default thresholds, capped at half of what was free when the agent started. Pods
+ * should not be evicted for earlier usage.
  */
 export function defaultThresholds(atStart: Signals): readonly Threshold[] {
   return parseThresholds(DEFAULTS).map((threshold) => {

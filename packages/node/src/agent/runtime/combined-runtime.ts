@@ -102,7 +102,7 @@ class ChosenRuntime implements ContainerRuntime {
       const message = `failed to get sandbox runtime: no runtime for "${runtimeHandler}" is configured, expected one of ${known}`;
       throw new RuntimeError("SandboxError", message);
     }
-    // The runtime itself does not know the name that it has only here.
+    // A handler name that only the combined runtime defines is not passed on.
     const isOwn = runtimeHandler !== undefined && runtime.handlers?.has(runtimeHandler) === true;
     const id = await runtime.runPodSandbox(
       isOwn ? config : { ...config, runtimeHandler: undefined },

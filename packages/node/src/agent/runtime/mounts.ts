@@ -27,7 +27,7 @@ export function mayMount(): boolean {
 /** Rejects with the error of mount(8). */
 export async function mount({ type, source, target, options }: MountRequest): Promise<void> {
   const chosen = options.length === 0 ? [] : ["-o", options.join(",")];
-  // The author of a pod chooses the source of an NFS volume, which must not count as an option.
+  // The author of a pod chooses the source of an NFS volume, so it must not be parsed as an option.
   await runTool("mount", ["-t", type, ...chosen, "--", source, target]);
 }
 

@@ -15,7 +15,7 @@ export interface RuntimeHandler {
   readonly images?: ImageService;
 }
 
-/** Its own `features` and `images` apply to pods that name no handler. */
+/** A container runtime. Its own `features` and `images` apply to pods that name no handler. */
 export interface ContainerRuntime extends RuntimeHandler {
   /** Handlers, keyed by name. Undefined if there is only one. */
   readonly handlers?: ReadonlyMap<string, RuntimeHandler>;
@@ -302,7 +302,7 @@ export interface ContainerSecurity {
   readonly appArmor?: SecurityProfile | undefined;
   /** Prevents programs from gaining additional permissions (`allowPrivilegeEscalation: false`). */
   readonly noNewPrivileges?: boolean | undefined;
-  /** Whether the spec asks for the opposite (`allowPrivilegeEscalation: true`). */
+  /** Whether the spec explicitly sets `allowPrivilegeEscalation: true`. */
   readonly mayGainPrivileges?: boolean | undefined;
   /** `Unmasked` makes all of /proc visible. */
   readonly procMount?: "Default" | "Unmasked" | undefined;
@@ -313,7 +313,7 @@ export type SecurityProfile =
   /** The absolute path of a seccomp profile, or the name of an AppArmor profile in the kernel. */
   | { readonly type: "Localhost"; readonly name: string };
 
-/** User of a container's processes. The runtime chooses undefined values. */
+/** User of a container's processes. The runtime chooses the values that are undefined. */
 export interface ContainerUser {
   readonly uid: number | undefined;
   readonly gid: number | undefined;

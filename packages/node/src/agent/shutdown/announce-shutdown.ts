@@ -62,7 +62,10 @@ async function announce(
   }
 }
 
-/** Nodes with the same address are on the same machine, and usually stop together. */
+/**
+ * Whether the cluster has nodes on other machines. Nodes with the same address share a machine, and
+ * usually stop together.
+ */
 async function hasOtherMachines(
   client: ObjectClient,
   address: string,
@@ -96,7 +99,10 @@ async function endpointsLeft(
 
 const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 
-/** Slices of other programs do not follow the readiness of pods. */
+/**
+ * Whether the slice has a serving endpoint on this node. Slices of other controllers are ignored,
+ * because they do not follow the readiness of pods.
+ */
 function isServedBy({ metadata, endpoints }: EndpointSlice, nodeName: string): boolean {
   if (metadata.labels?.[MANAGED_BY] !== "endpointslice-controller.k8s.io") return false;
   return (endpoints ?? []).some(

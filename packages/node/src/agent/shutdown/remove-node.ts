@@ -1,6 +1,6 @@
 /**
- * Removes what an agent that was killed has left on the machine: running pods with their networks,
- * routes, and rules of the packet filter. After an orderly stop there is nothing to remove.
+ * Removes what a killed agent has left on the machine: running pods with their networks, routes,
+ * and packet filter rules. After a clean stop there is nothing to remove.
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -25,7 +25,7 @@ const OPERATIONS: MethodLabels<ContainerRuntime> = {
   attach: "attach",
   portForward: "port_forward",
 };
-/** Bounds of the kubelet: 5 ms to 4 minutes. */
+/** The kubelet's histogram buckets: 5 ms to 4 minutes. */
 const SECONDS = Array.from({ length: 14 }, (_, i) => Number((0.005 * 2.5 ** i).toPrecision(12)));
 
 /** Returns the runtime with metrics of its operations. */

@@ -26,7 +26,7 @@ export interface NodeStatsDependencies {
   readonly driverUsage?: DriverUsage;
 }
 
-/** Id of the machine among the ids of containers. */
+/** Placeholder container id for the machine's own usage. */
 const MACHINE = "machine";
 
 /** Minimum time between two measurements of disk usage: the kubelet's --volume-stats-agg-period. */

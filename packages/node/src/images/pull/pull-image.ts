@@ -112,7 +112,7 @@ interface Pull {
 }
 
 interface ResolvedImage {
-  /** Digest of the name in the registry. It may belong to an index. */
+  /** Digest that the registry has for the name. It may be the digest of an index. */
   readonly digest: Digest;
   /** The manifest for the platform, and its bytes. */
   readonly manifest: ImageManifest;

@@ -64,7 +64,7 @@ export class RegistryLookup {
   }
 }
 
-/** Asks the mirrors first, then the registry. Its error is the one that the caller gets. */
+/** Asks the mirrors first, then the registry. The caller gets the registry's error. */
 async function askEndpoints(
   name: string,
   { settings = {}, credentials: configs = [], signal }: LookupOptions,
@@ -93,8 +93,8 @@ async function askEndpoints(
 }
 
 /**
- * Whether the name stands for no image, such as `none` in manifests of Sagong 0.1. Docker Hub's
- * official images are public, so it denies access only to names that it does not know.
+ * Whether the name is a placeholder without an image, such as `none` in manifests of Sagong 0.1.
+ * Docker Hub's official images are public, so "denied" means that the name does not exist.
  */
 export function isInventedName(
   { registry, repository }: Pick<ImageReference, "registry" | "repository">,

@@ -94,8 +94,9 @@ export class RegistryClient {
   }
 
   /**
-   * Whether the previous response came from a registry. A proxy or firewall that responds in its
-   * place refuses this request too. A registry accepts it, or asks for credentials.
+   * Checks whether the previous response came from a registry, by sending another request. A
+   * registry accepts that request or asks for credentials. A proxy or firewall in its place refuses
+   * it.
    */
   async isRegistry(): Promise<boolean> {
     const url = new URL(await this.#findOrigin());

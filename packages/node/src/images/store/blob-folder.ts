@@ -136,7 +136,7 @@ export class BlobFolder {
   async removeAbandoned(beforeMs: number): Promise<void> {
     for (const { path, pid } of await this.#incoming()) {
       if (isLive(path, pid)) continue;
-      // Another process has continued it.
+      // The file is missing if another process has resumed the download.
       const { mtimeMs = 0 } = await stat(path).catch(() => ({ mtimeMs: undefined }));
       if (mtimeMs < beforeMs) await rm(path, { force: true });
     }

@@ -202,7 +202,7 @@ export class ImageStore {
     return found;
   }
 
-  /** Returns undefined if the file is damaged. Such an image must still be removable. */
+  /** Returns undefined if the manifest is damaged, so that the image can still be removed. */
   async #readManifest(digest: Digest): Promise<ImageManifest | ImageIndex | undefined> {
     try {
       return parseManifest(await this.blobs.read(digest), digest);

@@ -167,7 +167,10 @@ class Unpacking {
     return this.#left;
   }
 
-  /** Gives a parent folder that this layer does not describe the owner and mode that it has below. */
+  /**
+   * Copies the owner and mode of a parent folder from the lower layers, if this layer has no entry
+   * for it.
+   */
   #inheritFolder(path: string): void {
     const above = [...this.#hidden, ...this.#opaque];
     if (above.some((one) => path === one || path.startsWith(`${one}/`))) return;
@@ -288,7 +291,7 @@ class Unpacking {
     }
   }
 
-  /** Removes a file or folder, and all that is still to be done there. */
+  /** Removes a file or folder, and cancels the pending operations on it. */
   #remove(path: string): void {
     const isElsewhere = (other: string): boolean => other !== path && !other.startsWith(`${path}/`);
     this.#special = this.#special.filter((one) => isElsewhere(one.path));
@@ -321,8 +324,8 @@ class Unpacking {
   }
 
   /**
-   * Hides removed files from overlayfs. A file that this layer brings itself already does so, and a
-   * folder hides what is in the folder below.
+   * Marks removed paths for overlayfs. A missing path gets a whiteout, and a folder of this layer
+   * becomes opaque. A file of this layer already hides the lower one.
    */
   async #markHidden(): Promise<void> {
     const removed: SpecialFile[] = [];
@@ -331,7 +334,8 @@ class Unpacking {
       if (!own) removed.push({ path, kind: "c", major: 0, minor: 0 });
       else if (own.isDirectory()) this.#opaque.add(path);
     }
-    // A failure is one of the layer: overlayfs would show files that the image has removed.
+    // A failure must fail the whole layer. Otherwise overlayfs would show files that the image has
+    // removed.
     await makeSpecialFiles(this.#root.path, removed);
   }
 

@@ -5,7 +5,10 @@ import { MessageError } from "./message-error.js";
 
 const TOKEN = /[\w!#$%&'*+.^`|~-]+/.source;
 const QUOTED = /"(?:[\t !#-[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"/.source;
-/** Extensions are checked, because another proxy may read an open quote beyond the end of the line. */
+/**
+ * Syntax of a chunk extension. Extensions are checked, because another proxy may continue an open
+ * quote on the next line.
+ */
 const EXTENSION = `[\\t ]*;[\\t ]*${TOKEN}(?:[\\t ]*=[\\t ]*(?:${TOKEN}|${QUOTED}))?`;
 const SIZE = new RegExp(`^([\\da-f]{1,12})(?:${EXTENSION})*$`, "i");
 /** Maximum length of a chunk's size line, and of all trailer fields together. */

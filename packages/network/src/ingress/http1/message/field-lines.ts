@@ -36,10 +36,13 @@ const CHARACTERS = Uint8Array.from({ length: 256 }, (_, code) => {
 const COLON = 58;
 const CR = 13;
 const LF = 10;
-/** Maximum length of a head of which an idle connection keeps the lines. V8 keeps the whole text with them. */
+/**
+ * Maximum length of a head whose lines an idle connection caches. V8 keeps the whole head in memory
+ * as long as the lines exist.
+ */
 const KEPT_BYTES = 2 * 1024;
 const LENGTH = /^\d{1,15}$/;
-/** Options of `Connection` that are no names of fields. */
+/** Options of `Connection` that are not field names. */
 const OPTIONS = new Set(["", "close", "keep-alive", "te", "upgrade"]);
 
 /**
@@ -55,7 +58,7 @@ export class FieldScanner {
     this.#roles = roles;
   }
 
-  /** Does the same as `scanFields`. */
+  /** Like `scanFields`, but reuses the previous result if the fields are the same. */
   scan(text: string, from: number): ScannedFields {
     const lines = text.slice(from);
     if (this.#fields && lines === this.#lines) return this.#fields;

@@ -1,11 +1,8 @@
-/**
- * Header fields that a proxy must understand. All others are forwarded without a look at their
- * names.
- */
+/** Header fields that a proxy must understand. All other fields are forwarded unchanged. */
 
 /**
- * `dropped`: not forwarded. `date`: forwarded, and its presence is noted. The others describe the
- * connection or the framing of the message. The proxy writes its own ones.
+ * `dropped`: not forwarded. `date`: forwarded, and its presence is recorded. The other roles
+ * describe the connection or the message's framing; the proxy writes these fields itself.
  */
 export type FieldRole =
   | "connection"

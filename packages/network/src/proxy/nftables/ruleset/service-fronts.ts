@@ -180,8 +180,8 @@ function endpointMap({ protocol, address }: FrontAddress): string {
 }
 
 /**
- * Chain for services that prefer local endpoints. If this node has none, connections from outside
- * find no endpoint here; the map `refused` decides whether they are rejected or dropped.
+ * Chain for services that prefer local endpoints. If this node has none, the map `refused` decides
+ * whether connections from outside are rejected or dropped.
  */
 function localChain(
   { ip }: Dialect,

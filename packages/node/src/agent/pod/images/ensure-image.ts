@@ -59,8 +59,8 @@ export async function ensureImage(
     return present;
   }
   if (pullDecision(policy, false) === "refuse") {
-    // Same message if the image exists: a pod must not find out which images others have on the
-    // node.
+    // The message is the same if the image exists, so that a pod cannot detect other pods' images
+    // on the node.
     const message = `Container image "${image}" is not present with pull policy of Never`;
     event({ container, type: "Warning", reason: "ErrImageNeverPull", message });
     throw new MissingImageError("ErrImageNeverPull", message);

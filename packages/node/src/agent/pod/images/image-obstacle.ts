@@ -48,7 +48,7 @@ async function obstacleOf(
     if (pullDecision(pullPolicy(container), false) === "refuse") {
       return because("it is not on this machine, and its pull policy is Never");
     }
-    // No registry is asked for a name that stands for programs of the machine.
+    // An image name that selects host processes is not looked up in a registry.
     if (isHostImage(image)) return because("it stands for programs of this machine");
     const { credentials } = await pullCredentials(pod, image, sources);
     const found = await images.findPullObstacle?.(image, { credentials });

@@ -7,7 +7,7 @@ import { parseImageReference } from "../../../images/format/image-reference.js";
 import { allCredentials, type DockerConfig } from "../../../images/registry-client/credentials.js";
 import type { RegistryCredentials } from "../../runtime/image-service.js";
 
-/** Without a name, images are pulled anonymously. */
+/** Credentials with an empty user name, which mean an anonymous pull. */
 const ANONYMOUS: RegistryCredentials = { username: "", password: "" };
 
 /**

@@ -10,7 +10,7 @@ export interface SecretPlace {
 }
 
 export interface KnownSecret extends SecretPlace {
-  /** Hash of the accepted credentials. Guessing is slow. */
+  /** Hash of the accepted credentials. The hash function is slow, to make guessing expensive. */
   readonly hash: string;
 }
 
@@ -32,8 +32,8 @@ export interface PullRecord {
 }
 
 /**
- * Maximum number of secrets per repository. Otherwise pods in ever new namespaces with known
- * credentials would let the record grow forever.
+ * Maximum number of secrets per repository. Without a limit, the record would grow with each new
+ * namespace that has known credentials.
  */
 const SECRETS_MAX = 100;
 

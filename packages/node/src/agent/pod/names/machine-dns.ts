@@ -6,7 +6,9 @@ import { parseResolvConf } from "../../runtime/sandboxes/resolv-conf.js";
 const RESOLV_CONF = "/etc/resolv.conf";
 /** Addresses of systemd-resolved. In a pod with its own network, nothing listens there. */
 const STUBS: readonly string[] = ["127.0.0.53", "127.0.0.54"];
-/** The servers that systemd-resolved asks. kubeadm gives this file to the kubelet. */
+/**
+ * File that lists the upstream servers of systemd-resolved. kubeadm gives this file to the kubelet.
+ */
 const BEHIND_STUB = "/run/systemd/resolve/resolv.conf";
 
 /** `read` returns the text of a file, which is empty if the file does not exist. */

@@ -89,7 +89,10 @@ function ownerText({ pod, outsider }: PortHolder): string {
   return process ? `${name} of another cluster, ${process} in ${outsider.nodeFolder}` : name;
 }
 
-/** The service proxy is such a process: the service of the ingress alone takes the ports 80 and 443. */
+/**
+ * Whether the port's owner is one of Sagong's own processes. For example, the service proxy takes
+ * ports 80 and 443 for the ingress.
+ */
 function isSagong(outsider: PortHolder["outsider"]): boolean {
   return outsider?.program.startsWith("sagong ") === true;
 }

@@ -55,7 +55,7 @@ export class PortWatch {
   readonly #dependencies: PortWatchDependencies;
   /** Uid of a pod → port and protocol → finding. */
   #findings = new Map<string, ReadonlyMap<string, PortFinding>>();
-  /** Uid of a pod and message of a present finding → time of its latest event. */
+  /** Time of the latest event for each current finding, keyed by pod uid and message. */
   #reportedMs: ReadonlyMap<string, number> = new Map();
   /** Ids of the containers that were running at the last check. */
   #seen: ReadonlySet<string> = new Set();
@@ -121,7 +121,7 @@ export class PortWatch {
     return other && `${address}:${port} is answered by ${holderText(other, port)}`;
   }
 
-  /** Reports why a container ended that found its port taken. */
+  /** Reports that a container ended because its port was in use. */
   async reportTaken(
     { pod, sandbox }: ServingPod,
     { container, inUse }: { readonly container: string; readonly inUse: PortInUse },

@@ -33,9 +33,8 @@ export interface ProbeDependencies {
   readonly clock: Clock;
   readonly runtime: ContainerRuntime;
   /**
-   * Resolves with a message if another process than this pod answers at this place, which means
-   * that the probe fails. Without `isFresh`, a cached result is used, which may be some seconds
-   * old.
+   * Resolves with a failure message if a process outside this pod answers at this place. Without
+   * `isFresh`, a cached result is used, which may be some seconds old.
    */
   readonly otherAt: (
     place: ProbedPlace & { readonly isFresh: boolean },

@@ -11,8 +11,8 @@ const DELAY_MS_MIN = 250;
 /** Maximum delay: the kubelet's relist period. */
 const DELAY_MS_MAX = 1_000;
 /**
- * The delay is this multiple of the time that the start took: on a machine that starts containers
- * slowly, programs also fail slowly.
+ * The delay is the duration of the container's start times this factor. On a machine that starts
+ * containers slowly, programs also take longer to fail.
  */
 const DELAY_PER_START_TIME = 2;
 

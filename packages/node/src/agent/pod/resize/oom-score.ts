@@ -20,13 +20,16 @@ export function oomScoreAdjust(pod: Pod, container: Container, nodeBytes: number
   if (quality === "BestEffort") return FIRST;
   const requested = memoryOf(container);
   const least = Math.min(...(pod.spec?.containers ?? []).map(memoryOf));
-  // The pod's other containers need their sidecars, so these are not killed before all of them.
+  // A sidecar must not be killed before the containers that need it, so it counts with at least
+  // their smallest request.
   const own = isSidecar(pod, container) ? Math.max(requested, least) : requested;
   const part = (own + unassignedMemory(pod)) / Math.max(1, nodeBytes);
   return Math.min(FIRST - 1, Math.max(FIRST + LAST, FIRST - Math.floor(FIRST * part)));
 }
 
-/** The part of a container in the memory that the pod requests as a whole but no container does. */
+/**
+ * Each container's equal share of the pod-level memory request that no container requests itself.
+ */
 function unassignedMemory({ metadata, spec }: Pod): number {
   const ofPod = unitsOf(spec?.resources?.requests?.["memory"]);
   if (ofPod === 0) return 0;

@@ -37,9 +37,9 @@ export function hasPodLimits(limits: ResourceLimits, pod: Pod): boolean {
 }
 
 /**
- * Returns limits of a pod that leave its containers enough room before and after a resize. They
- * apply while the containers change: the kernel refuses a group that may use more than the group
- * around it.
+ * Returns pod limits that are large enough for its containers both before and after a resize. They
+ * apply during the resize, because the kernel refuses a control group with higher limits than its
+ * parent.
  */
 export function roomFor(before: ResourceLimits, after: ResourceLimits): ResourceLimits {
   const { cpuMilli, memoryBytes, ...rest } = after;

@@ -55,7 +55,7 @@ async function subPathSource(
   source: MountSource,
   { place, volume, context }: SubPathPlace,
 ): Promise<string> {
-  // Hard links cannot lead out of memory.
+  // A volume in memory needs a bind mount, because hard links cannot cross file systems.
   const isMounted = hasSecrets(volume) && isInMemory(source.root);
   if (context.isIsolated || isMounted) return bindSubPath(source, place);
   return isData(volume) ? linkFiles(source.path, place) : source.path;

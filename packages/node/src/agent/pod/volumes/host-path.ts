@@ -46,7 +46,10 @@ function make(create: (path: string) => void, path: string): void {
   }
 }
 
-/** Without root, a pod may still run as long as it does not use the path. */
+/**
+ * Creates the folder, and ignores permission errors. The pod can still run if it does not use the
+ * path.
+ */
 function makeIfAllowed(path: string): void {
   if (existsSync(path)) return;
   try {

@@ -25,8 +25,8 @@ export async function linkPersistentVolume(
   claim: ClaimMount,
 ): Promise<void> {
   const { claimName, link } = claim;
-  // A pod keeps its volumes. Storage drivers are called again, because a volume may have been
-  // expanded.
+  // A pod's link never changes. Storage drivers are still called again, because a volume may have
+  // been expanded.
   if (existsSync(link) && !readlinkSync(link).includes("/kubernetes.io~csi/")) return;
   const volume = await context.sources.volumeOfClaim(claimName);
   setLink(link, await pathOf(context, volume, claim));

@@ -53,7 +53,7 @@ export class PodVolumes {
     return this.#hasSecrets;
   }
 
-  /** For a pod that has ended. */
+  /** Removes the volumes with secrets. Called when the pod has ended. */
   async removeSecrets(): Promise<void> {
     const { pod, podDir } = this.#dependencies.context();
     await removeSecretVolumes(pod, podDir);

@@ -36,7 +36,7 @@ export async function bindSubPath({ root, path }: MountSource, place: string): P
       closeSync(opened);
       opened = next;
     }
-    // Left by the container's previous attempt.
+    // Removes the mount of the container's previous attempt.
     await unmountBelow(place);
     rmSync(place, { recursive: true, force: true });
     mkdirSync(dirname(place), { recursive: true });

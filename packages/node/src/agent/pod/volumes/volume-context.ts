@@ -1,4 +1,4 @@
-/** The input for preparing a pod's volumes, and the errors of this. */
+/** The input for preparing a pod's volumes, and the errors that the preparation can throw. */
 import type { Stored } from "@sagong/api";
 import type { ImageVolumeSource, Pod } from "@sagong/api/gen/core-v1";
 import type { CsiVolume } from "@sagong/api/types";

@@ -9,8 +9,8 @@ import { type MountEntry, parseMountTable } from "../mount-table.js";
 import { CONTROLLERS, ControlGroup } from "./control-group.js";
 
 /**
- * Subgroup for a container's processes that prevent the creation of groups, as in Docker in Docker
- * (moby's hack/dind).
+ * Subgroup to which the processes of a surrounding container are moved, so that groups can be
+ * created there. Docker in Docker does the same (moby's hack/dind).
  */
 const INIT_GROUP = "init";
 
@@ -108,8 +108,8 @@ function ownPath({ own }: CgroupFacts, controller: string): string {
 }
 
 /**
- * Returns the folder of the agent's own group. In a container only a part of the tree may be
- * visible, or the paths of another one.
+ * Returns the folder of the agent's own group. Inside a container, only a part of the hierarchy may
+ * be visible, or the paths may belong to another hierarchy.
  */
 function ownFolder({ root, folder }: MountEntry, path: string): string {
   const below = relative(root, path);

@@ -47,7 +47,7 @@ export class PodCgroups {
   static open(rootDir: string, facts: CgroupFacts | undefined): PodCgroups | string {
     const before = readGroup(rootDir); // Pods may still run in the group of a previous agent.
     if (before?.folders.every((folder) => existsSync(folder))) {
-      // Agents before 0.2 enabled this setting here.
+      // Agents before 0.2 enabled memory.oom.group for these groups.
       for (const group of [before, ...groupsAbove(before)]) group.setOomGroup(false);
       return new PodCgroups(before);
     }

@@ -72,8 +72,8 @@ export function admitLateReaders(
 
 function openPipe(path: string, isInput: boolean): ProcessPipe {
   const { O_RDWR, O_RDONLY, O_WRONLY, O_NONBLOCK } = constants;
-  // While both ends are open, opening one of them does not wait. The process's end must be
-  // blocking, as programs expect.
+  // `hold` keeps both ends open, so that the next two calls do not block. The process's end must be
+  // in blocking mode, as programs expect.
   const hold = openSync(path, O_RDWR | O_NONBLOCK);
   const fd = openSync(path, isInput ? O_RDONLY : O_WRONLY);
   const own = openSync(path, (isInput ? O_WRONLY : O_RDONLY) | O_NONBLOCK);

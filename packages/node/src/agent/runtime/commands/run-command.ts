@@ -53,7 +53,7 @@ export function runCommand(
       kill();
       reject(signal.reason as Error); // The reason is an Error from the runtime's `close()`.
     };
-    // One command may run per container with probes, so there is no limit.
+    // Each container with probes may run a command, so the number of listeners is not limited.
     setMaxListeners(0, signal);
     signal.addEventListener("abort", onAbort);
     const finish = (exitCode: number): void => {

@@ -29,7 +29,7 @@ export class CgroupParents {
     this.#rootDir = rootDir;
     this.#isSystemd = driver === "systemd";
     this.#mounts = facts ? listCgroupMounts(facts) : [];
-    // The runtime may run in any group, so the agent's own group is not the start of its paths.
+    // The runtime's paths start at the top of the hierarchy, so the agent's own group is ignored.
     const groups = this.#isSystemd ? "" : PodCgroups.open(rootDir, facts && { ...facts, own: "" });
     this.#groups = typeof groups === "string" ? undefined : groups;
   }

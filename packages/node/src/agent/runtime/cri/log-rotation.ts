@@ -26,7 +26,7 @@ export async function rotateLogs(
     await sleep(clock, ROTATE_MS, signal);
     if (signal.aborted) return;
     await rotateOnce(dependencies).catch((error: unknown) => {
-      // The watch reports a runtime that does not answer.
+      // runtime-watch.ts already reports an unreachable runtime.
       if (error instanceof RuntimeError && error.reason === UNREACHABLE) return;
       logger.warn("a container's log cannot be rotated", { error: errorText(error) });
     });

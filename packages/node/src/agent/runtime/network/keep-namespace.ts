@@ -69,23 +69,25 @@ export async function removeNamespace(path: string): Promise<void> {
 }
 
 /**
- * Removes a file with a mount that nobody can reach, because its folder was mounted over itself
- * later, as `ip netns add` does. This works where the file has no mount, and then ends its mounts
- * everywhere (mount_namespaces(7)).
+ * Shell script that removes a namespace file whose mount is hidden, because `ip netns add` later
+ * mounted the folder over itself. The file can be removed in a mount namespace where it is not
+ * mounted. The kernel then removes its mounts in all namespaces (mount_namespaces(7)).
  */
 const REMOVE_COVERED =
   'while umount --lazy "$1" 2>/dev/null; do :; done; umount --lazy "$0"; rm -f "$0"';
 
 /**
  * Makes the folder a shared mount, as CNI's own library does before it creates a namespace there.
- * `ip netns add` then has no reason to mount it again and to cover the namespaces in it. Idempotent.
+ * `ip netns add` then does not mount the folder again, which would hide the namespaces in it.
+ * Idempotent.
  */
 export async function shareFolder(folder: string): Promise<void> {
   const share = (): Promise<string> => runTool("mount", ["--make-rshared", folder]);
   try {
     await share();
   } catch {
-    // The folder is no mount yet. Any other reason also prevents the second attempt.
+    // The folder is probably not a mount yet. If the failure had another cause, the second attempt
+    // fails too.
     await runTool("mount", ["--rbind", folder, folder]);
     await share();
   }

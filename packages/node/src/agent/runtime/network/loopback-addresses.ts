@@ -23,9 +23,9 @@ const LOCALHOST = "127.0.0.1";
 /** Prefix lengths of the largest and the smallest range: 65,536 and 4 addresses. */
 const PREFIXES = { least: 16, most: 30 } as const;
 /**
- * Maximum number of pod addresses. In the largest range this is the first quarter, a hundred times
- * more than a node runs at once. The rest is for the cluster's services, which a local cluster also
- * has on loopback.
+ * Maximum number of pod addresses: the first quarter of the largest range. A node runs a hundred
+ * times fewer pods. The other addresses are for services, which a local cluster also has on
+ * loopback.
  */
 const MAX_PODS = 2 ** 14 - 2;
 

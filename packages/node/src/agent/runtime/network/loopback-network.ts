@@ -16,7 +16,7 @@ export class LoopbackNetwork implements PodNetwork {
     return this.#addresses.check();
   }
 
-  /** Not needed: the node itself has chosen its range. */
+  /** Does nothing, because the node has chosen its range itself. */
   useRanges(): void {}
 
   async attach(): Promise<readonly string[]> {

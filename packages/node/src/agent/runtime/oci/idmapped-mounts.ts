@@ -28,7 +28,7 @@ export interface IdmappedMounts {
   readonly sources: readonly string[];
 }
 
-/** Returns the same container, but with the mapped places of all files that it uses. Pure. */
+/** Returns the container with its file paths replaced by the id-mapped mounts. Pure. */
 export function mapMounts(
   spec: RuntimeSpec,
   place: Omit<IdmappedMounts, "sources">,
@@ -56,13 +56,16 @@ function placeOf(index: number): string {
   return join(USERS_MOUNTS, String(index));
 }
 
-/** Mounts the machine's /sys instead of a new sysfs: only the owner of a network may mount one for it. */
+/**
+ * Mounts the machine's /sys instead of a new sysfs, because only the owner of a network namespace
+ * may mount a sysfs for it.
+ */
 function ofMachinesNetwork(mount: MountSpec): MountSpec {
   if (mount.type !== "sysfs") return mount;
   return { ...mount, type: "bind", source: "/sys", options: ["rbind", ...mount.options] };
 }
 
-/** Returns the words before a command that runs with the mapped mounts. */
+/** Returns a command prefix that creates the id-mapped mounts. */
 export function mappedMountsEntrance(mounts: IdmappedMounts): readonly string[] {
   const { userNamespace, rootId, folder, layers, sources } = mounts;
   const numbers = [rootId, layers.length].map(String);

@@ -16,7 +16,7 @@ function readImageFile(layers: readonly string[], name: string): string {
     const path = placeIn(layer, name);
     const found = path === undefined ? undefined : lstatSync(path, { throwIfNoEntry: false });
     if (path === undefined || !found) continue;
-    // Other types are either a marker that the file was removed, or not text.
+    // An entry that is not a regular file is a whiteout or has no text.
     return found.isFile() && found.size <= FILE_BYTES_MAX ? readFileSync(path, "utf8") : "";
   }
   return "";

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import type { Bundle } from "./oci-container.js";
 
 /**
- * Returns the same container, whose root is mounted by its entrance. Containers of pods with a user
- * namespace already have such an entrance and are returned unchanged.
+ * Returns the container with a command prefix (`entrance`) that mounts its root. Containers of pods
+ * with a user namespace already have such a prefix and are returned unchanged.
  */
 export function mountRootFirst(bundle: Bundle, folder: string): Bundle {
   const { spec } = bundle;
@@ -29,8 +29,8 @@ export function mountRootFirst(bundle: Bundle, folder: string): Bundle {
 }
 
 /**
- * Bidirectional volumes must stay shared with the machine. Only the file system below the root folder
- * stops passing mounts on.
+ * Stops mount propagation only for the file system that contains the root folder. Bidirectional
+ * volumes must stay shared with the machine.
  */
 const STOP_PROPAGATION = 'mount --make-slave "$(findmnt -fno TARGET -T .)"';
 /**

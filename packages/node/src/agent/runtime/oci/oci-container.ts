@@ -61,7 +61,10 @@ export interface OciRecord extends ContainerRecord {
 export interface Bundle {
   readonly record: OciRecord;
   readonly spec: RuntimeSpec;
-  /** Words before the command that creates the container. They make mounts that its OCI runtime cannot make. */
+  /**
+   * Prefix of the command that creates the container. The prefix makes the mounts that the OCI
+   * runtime cannot make.
+   */
   readonly entrance?: readonly string[];
 }
 
@@ -70,7 +73,7 @@ export interface OciContainerDependencies {
   readonly logger: Logger;
   readonly runc: Runc;
   readonly monitor: ContainerMonitor;
-  /** Monitor of the containers that `hasConmon` names. */
+  /** Monitor of the containers for which `hasConmon` is true. */
   readonly conmon: ContainerMonitor;
   /** Folder in which monitors write exit codes, one file per container. */
   readonly exitDir: string;
@@ -78,7 +81,7 @@ export interface OciContainerDependencies {
 }
 
 const POLL_MS = 20;
-/** The monitor could not see the end of the container's first process. */
+/** Exit status if the monitor could not observe the end of the container's first process. */
 const UNKNOWN_EXIT = "unknown";
 
 export class OciContainer extends LocalContainer<OciRecord> {

@@ -107,7 +107,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   readonly #runc: Runc;
   readonly #conmon: ContainerMonitor;
   readonly #monitor: ContainerMonitor;
-  /** Orders the starts and ends of the first processes of pods that share their process ids. */
+  /** Serializes starting and ending the first process of pods that share a process id namespace. */
   readonly #sharedPidMutex = new Mutex();
   #exits: FSWatcher | undefined;
 

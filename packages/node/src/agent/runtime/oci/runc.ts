@@ -62,7 +62,7 @@ export class Runc {
     return [...entrance, ...this.command, ...words];
   }
 
-  /** The first words of each command. */
+  /** The program and the arguments that every command begins with. */
   get command(): readonly string[] {
     return [this.#program, `--root=${this.#stateDir}`];
   }
@@ -141,7 +141,7 @@ export function startError(said: string): RuntimeError {
  * runc's text under crun, too, because people search for it.
  */
 export function plainText(said: string): string {
-  // Warnings may stand before the error.
+  // Warnings may come before the error.
   const from = Math.max(0, said.indexOf("level=error"));
   const [, quoted] = /msg="((?:[^"\\]|\\.)*)"/.exec(said.slice(from)) ?? [];
   const text = quoted === undefined ? said : unquoted(quoted);

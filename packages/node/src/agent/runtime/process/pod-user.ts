@@ -9,7 +9,10 @@ import { lchownSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSy
 import { dirname, join } from "node:path";
 import type { ContainerConfig, Mount, ProcessUser } from "../runtime.js";
 
-/** No system assigns ids from 0x70000000 on. Below this one are the groups of pods. */
+/**
+ * Id of the shared user. No system assigns ids from 0x70000000 on. The ids just below this one are
+ * the groups of pods.
+ */
 export const POD_USER = 0x72_00_00_00;
 
 export interface PodUserPlace {
@@ -79,7 +82,7 @@ function isUsable(
   return (stats.mode & wanted) === wanted;
 }
 
-/** Whether other users cannot enter the folder or one above it. */
+/** Whether other users cannot enter the folder or one of its parents. */
 function isClosed(folder: string, home: string | undefined): boolean {
   if (folder === home || folder === dirname(folder)) return false;
   const stats = statSync(folder, { throwIfNoEntry: false });

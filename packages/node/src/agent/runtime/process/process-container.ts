@@ -47,7 +47,9 @@ export interface StartOptions {
   readonly workingDir: string;
   /** The user to which `command` changes. Undefined: it runs as the agent's user. */
   readonly user: ProcessUser | undefined;
-  /** The user for the container's status, if the agent's namespace has another number for it. */
+  /**
+   * The user shown in the container's status, if its id differs inside the agent's user namespace.
+   */
   readonly reportedUser?: ProcessUser | undefined;
   /** Additional variables, besides the container's own. */
   readonly env?: Readonly<Record<string, string>>;

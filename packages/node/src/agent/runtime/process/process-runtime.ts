@@ -67,7 +67,10 @@ export interface ProcessRuntimeOptions {
   readonly rootDir: string;
   /** A /16 range that no other agent on this machine uses. See network/loopback-addresses.ts. */
   readonly podCidr?: string;
-  /** The network that all runtimes of a node share. Default: a new one with the next two options. */
+  /**
+   * The network that all runtimes of a node share. Default: a new one, created from `podCidr` and
+   * `network`.
+   */
   readonly podNetwork?: PodNetwork;
   /**
    * If set, pods have their own networks. Default: pods share the machine's network and get

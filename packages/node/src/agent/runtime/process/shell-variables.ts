@@ -1,9 +1,9 @@
 /**
- * Passes environment variables through shells. There are shells between the agent and a container's
- * program. They lose variables whose names are no identifiers, such as `discovery.type`, and their own
- * variables, which are named in lower-case letters, would replace one such as `dir`. Such a variable is passed as the value of another one, and `env` sets it just before the
- * program starts. Values therefore never stay in a command line, where other users of the machine
- * could read them.
+ * Passes environment variables through the shells between the agent and a container's program.
+ * Shells drop variables whose names are not identifiers, such as `discovery.type`. The scripts' own
+ * lower-case variables would also overwrite one such as `dir`. Such a variable is therefore passed
+ * as the value of another one, and `env` sets it just before the program starts. Values never stay
+ * in a command line, where other users of the machine could read them.
  */
 const PASSED = /^(?![a-z]+$)[A-Za-z_]\w*$/;
 const CARRIER = "SAGONG_VARIABLE_";

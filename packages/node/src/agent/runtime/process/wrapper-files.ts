@@ -48,8 +48,9 @@ export class WrapperFiles {
   }
 
   /**
-   * Waits for a new wrapper. If it is late, it is either stopped by a claim, or it has already
-   * claimed the start and is awaited. Resolves with undefined if the container did not start.
+   * Waits for a new wrapper to start. If it is late, the agent tries to claim the start, which
+   * stops the wrapper. If the wrapper claimed first, the wait continues. Resolves with undefined if
+   * the container did not start.
    */
   async awaitStart(): Promise<WrapperProcesses | undefined> {
     return (await this.#awaitProcesses()) ?? this.recoverStart();

@@ -50,7 +50,7 @@ export function hasGroupsWithoutRoot(): boolean {
   return hasUnifiedGroups() && canMakeGroups();
 }
 
-/** Returns the words before the command of the agent with this data folder. */
+/** Returns the command prefix that runs the agent of this data folder in a user namespace. */
 export function userNamespaceEntrance(dataDir: string): readonly string[] {
   const user = hostUserWords();
   const [left] = findInOtherNamespace(`${dataDir}/`);
@@ -62,8 +62,9 @@ export function userNamespaceEntrance(dataDir: string): readonly string[] {
 }
 
 /**
- * Returns the words that create the namespaces of a whole cluster, which include a network. If
- * containers of the folder's previous start still run, the words lead to the network with `address`.
+ * Returns the command prefix that creates the namespaces of a whole cluster, including a network
+ * namespace. If containers of the previous start still run, the prefix instead enters the network
+ * namespace that has `address`.
  */
 export function clusterNamespaceEntrance(dataDir: string, address: string): readonly string[] {
   const left = findInOtherNamespace(`${dataDir}/`).find((pid) =>
@@ -73,7 +74,10 @@ export function clusterNamespaceEntrance(dataDir: string, address: string): read
   return [...newUserNamespace(), "--net", "--"];
 }
 
-/** Returns the words that enter the user and network namespace of a process, and optionally its mounts. */
+/**
+ * Returns the command prefix that enters the user and network namespaces of a process, and
+ * optionally its mount namespace.
+ */
 export function entranceOfProcess(
   pid: number,
   { hasMounts }: { readonly hasMounts: boolean },
@@ -83,7 +87,10 @@ export function entranceOfProcess(
   return [...enter, "--", ...hostUserWords()];
 }
 
-/** Returns the words that create a namespace whose root may change the files of all ids of this user. */
+/**
+ * Returns the `unshare` command line that creates a user namespace. Root in that namespace may
+ * change files that belong to any of this user's ids.
+ */
 export function newUserNamespace(): readonly [string, ...string[]] {
   return [...NEW, ...(hasManyIds() ? [ALL_IDS] : [])];
 }
@@ -112,8 +119,9 @@ function works([program, ...words]: readonly [string, ...string[]]): boolean {
 }
 
 /**
- * Finds our processes in another user namespace whose command contains a path in `folder`,
- * as containers' monitors do. Host processes of pods are in namespaces below, which have no root.
+ * Finds our processes in another user namespace whose command line contains a path in `folder`,
+ * such as container monitors. Host processes of pods are excluded: they run in nested namespaces
+ * without a root user.
  */
 function findInOtherNamespace(folder: string): readonly number[] {
   const own = namespaceOf("self");

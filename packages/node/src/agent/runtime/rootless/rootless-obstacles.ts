@@ -1,6 +1,6 @@
 /**
- * Finds what keeps a user without root from giving pods networks of their own. Only
- * `examineMachine()` looks at the machine.
+ * Finds the obstacles that prevent a user without root from giving pods their own networks. Only
+ * `examineMachine()` reads the machine's state.
  */
 import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
@@ -10,13 +10,13 @@ import { hasManyIds } from "./entrance.js";
 
 export interface RootlessObstacle {
   /**
-   * The feature that is missing. `networks`: pods cannot have networks of their own. `outside`: they
-   * have, but reach no other machine. `users`: containers can only run as their root.
+   * The missing feature. `networks`: pods cannot have their own networks. `outside`: pods cannot
+   * reach other machines. `users`: containers can only run as root of their namespace.
    */
   readonly blocks: "networks" | "outside" | "users";
   /** A clause, such as "neither pasta nor slirp4netns is installed". */
   readonly cause: string;
-  /** A shell command. */
+  /** The shell command that removes the obstacle. */
   readonly fix: string;
 }
 
@@ -27,7 +27,10 @@ export interface RootlessMachine {
   readonly setting: (name: string) => string | undefined;
   /** The first kind of object that the user cannot create. Undefined if all work. */
   readonly refuses: "namespace" | "bridge" | undefined;
-  /** Whether pasta is refused the namespaces of other processes. Only asked if it is installed. */
+  /**
+   * Whether pasta is denied access to the namespaces of other processes. Only called if pasta is
+   * installed.
+   */
   readonly isPastaConfined: () => boolean;
   readonly tun: "usable" | "forbidden" | "missing";
   readonly hasManyIds: boolean;
@@ -121,7 +124,7 @@ function missingTun({ tun }: RootlessMachine): Finding {
 }
 
 function missingIds(machine: RootlessMachine): Finding {
-  // Without namespaces, nobody knows whether the ids would work.
+  // If namespaces cannot be created, the id ranges cannot be tested.
   if (machine.hasManyIds || machine.refuses === "namespace") return undefined;
   if (!machine.has("newuidmap"))
     return { cause: "newuidmap is not installed", fix: machine.install("uidmap") };
@@ -156,8 +159,8 @@ function examineMachine(): RootlessMachine {
 }
 
 /**
- * Gives pasta the namespaces of this process. It always fails, because it is already in them. But
- * with Debian 12's AppArmor profile, it cannot even open them.
+ * Runs pasta on the namespaces of this process. This always fails, because pasta is already in
+ * them. Debian 12's AppArmor profile makes it fail earlier, when it opens them.
  */
 function tryPasta(): boolean {
   const words = `--foreground --quiet -t none -u none -T none -U none ${process.pid}`.split(" ");

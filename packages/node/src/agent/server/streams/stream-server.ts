@@ -112,7 +112,8 @@ export class StreamServer {
       const { stdin, tty } = wanted;
       await serveCommand(streams, {
         clock,
-        // A terminal hangs up, and an attached process is not the client's.
+        // Only for exec without a terminal: a terminal hangs up, and an attached process does not
+        // belong to the client.
         finishesInput: stdin && !tty && !isAttach,
         start: () => (isAttach ? attached(runtime, id) : runtime.exec(id, { command, stdin, tty })),
       });

@@ -28,8 +28,7 @@ export class LayerFolders {
   async prepare(image: OpenedImage): Promise<readonly string[]> {
     const names = namesOf(image);
     const folders = names.map((name) => join(this.#dir, name));
-    // Layers are unpacked one after the other, because the processor and the disk are the limit,
-    // not waiting.
+    // Layers are unpacked one after the other, because unpacking is limited by CPU and disk.
     for (const [at, name] of names.entries()) {
       const folder = folders[at] ?? "";
       if (existsSync(folder)) continue;

@@ -47,7 +47,7 @@ export async function tryCredentials<T>(
     try {
       return { result: await act(one), acceptedAt: at };
     } catch (error) {
-      // Registries have many answers to wrong credentials, such as that the image does not exist.
+      // Registries report wrong credentials in many ways, for example as a missing image.
       if (!(error instanceof ImageError) || error instanceof NoConnectionError) throw error;
     }
   }

@@ -1,7 +1,7 @@
 /**
- * `conmon` of CRI-O and Podman, with one process per container. It takes care of containers that
- * Sagong 0.1 has started, and of all containers on machines where `NodeMonitor` does not work.
- * Files in the container's folder: conmon.pid, pid, attach, ctl, winsz.
+ * Monitors containers with `conmon` of CRI-O and Podman, one process per container. Used for
+ * containers that Sagong 0.1 has started, and on machines where `NodeMonitor` does not work. Files
+ * in the container's folder: conmon.pid, pid, attach, ctl, winsz.
  */
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";

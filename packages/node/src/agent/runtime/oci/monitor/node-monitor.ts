@@ -33,8 +33,8 @@ export class NodeMonitor implements ContainerMonitor {
   #isClosed = false;
 
   /**
-   * `folder` is the runtime's, with the folders `containers` and `exits`. `onKilled` should watch all
-   * containers again, and soon: the output of a container that ends before that is lost.
+   * `folder` is the runtime's folder, which contains `containers` and `exits`. `onKilled` should
+   * quickly watch all containers again, because a container that ends before that loses its output.
    */
   constructor(folder: string, runc: Runc, onKilled: () => void) {
     this.#folder = folder;
@@ -154,7 +154,10 @@ export class NodeMonitor implements ContainerMonitor {
     return second;
   }
 
-  /** A socket's path has at most 107 characters, so it starts at the open folder. */
+  /**
+   * Connects through the open folder's descriptor, because a socket's path is limited to 107
+   * characters.
+   */
   #dial(): Socket {
     const folder = openSync(this.#folder, "r");
     try {

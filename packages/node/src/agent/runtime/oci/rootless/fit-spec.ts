@@ -34,8 +34,8 @@ export function fitToUserNamespace(spec: RuntimeSpec, namespace: UserNamespace):
   // Without its own control group, the container would see the agent's.
   if (spec.linux.cgroupsPath === undefined) own.delete("cgroup");
   const mounts = spec.mounts
-    // Without an own IPC namespace, the machine's queues would be needed, and they are not mounted
-    // on every machine.
+    // Without its own IPC namespace, a container would need the machine's mqueue mount, which some
+    // machines lack.
     .filter(({ type }) => type !== "mqueue" || own.has("ipc"))
     .map((mount) => fitMount(mount, { ...namespace, own }));
   return { ...spec, mounts };
@@ -50,8 +50,8 @@ function fitMount(
   { ids, lockedOptions, own }: UserNamespace & { readonly own: ReadonlySet<NamespaceSpec["type"]> },
 ): MountSpec {
   const { destination, type, options } = mount;
-  // Markers in layers use `user.` attributes, because only root may set the others (overlayfs.rst,
-  // "User xattr").
+  // Whiteouts in layers use `user.` attributes, because only root may set the others
+  // (overlayfs.rst, "User xattr").
   if (type === "overlay") return { ...mount, options: [...options, "userxattr"] };
   if (type === "devpts") {
     const isKnown = (option: string): boolean =>

@@ -28,7 +28,10 @@ export function appArmorProfile(
   return known(DEFAULT_PROFILE, profiles);
 }
 
-/** containerd's message, which is also in Kubernetes' documentation. */
+/**
+ * Returns the name if the profile is loaded. Otherwise throws containerd's message, which
+ * Kubernetes' documentation quotes.
+ */
 function known(name: string, profiles: ReadonlySet<string>): string {
   if (profiles.has(name)) return name;
   throw new RuntimeError(

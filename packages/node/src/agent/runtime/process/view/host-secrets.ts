@@ -8,7 +8,7 @@ import type { ContainerConfig } from "../../runtime.js";
 export interface HostSecrets {
   /** Undefined if there is none, or if it is `/`. */
   readonly home: string | undefined;
-  /** Files and sockets outside of the home folder, too. */
+  /** Single files and sockets to hide. They may be outside of the home folder. */
   readonly files: readonly string[];
 }
 
@@ -45,7 +45,10 @@ export function visibleInHome(
   return [...new Set(all)].filter((path) => !isBelow(path)).toSorted();
 }
 
-/** Programs need the libraries beside their folder: `versions/20/lib` for `versions/20/bin`. */
+/**
+ * Returns the installation folder of a PATH entry, because programs need the libraries next to it:
+ * `versions/20/lib` for `versions/20/bin`.
+ */
 function installationOf(folder: string, home: string): string {
   const above = dirname(folder);
   return basename(folder) === "bin" && above !== home ? above : folder;
