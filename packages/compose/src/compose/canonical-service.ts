@@ -42,48 +42,48 @@ export function canonicalService(tree: SourceTree, place: ServicePlace): SourceM
 }
 
 const FORMS: Readonly<Record<string, Canonical>> = {
-  annotations: pairs,
+  annotations: pairsToMap,
   build: (tree, path, place) => {
     const build = typeof tree === "string" ? { context: tree } : tree;
     if (!isSourceMap(build)) throw unexpected(path, build, "a folder or a map");
     const { context = ".", args } = build;
     return {
       ...build,
-      context: typeof context === "string" ? located(context, place) : context,
-      ...(args === undefined ? {} : { args: pairs(args, memberPath(path, "args")) }),
+      context: typeof context === "string" ? resolvePath(context, place) : context,
+      ...(args === undefined ? {} : { args: pairsToMap(args, memberPath(path, "args")) }),
     };
   },
-  command: words,
-  configs: references,
-  depends_on: named,
+  command: splitCommand,
+  configs: readReferences,
+  depends_on: namesToMap,
   develop: (tree, _path, place) => {
     const watch = isSourceMap(tree) ? tree["watch"] : undefined;
     if (!isSourceMap(tree) || !isSourceList(watch)) return tree;
     const rules = watch.map((rule): SourceTree => {
       const path = isSourceMap(rule) ? rule["path"] : undefined;
       if (!isSourceMap(rule) || typeof path !== "string" || path === "") return rule;
-      return { ...rule, path: located(path, place) };
+      return { ...rule, path: resolvePath(path, place) };
     });
     return { ...tree, watch: rules };
   },
-  entrypoint: words,
+  entrypoint: splitCommand,
   env_file: (tree, _path, place) =>
     (isSourceList(tree) ? tree : [tree]).map((item): SourceTree => {
       const file = isSourceMap(item) ? item : { path: item };
       return typeof file["path"] === "string"
-        ? { ...file, path: located(file["path"], place) }
+        ? { ...file, path: resolvePath(file["path"], place) }
         : file;
     }),
-  environment: pairs,
-  extra_hosts: (tree, path) => pairs(tree, path, /[=:]/),
+  environment: pairsToMap,
+  extra_hosts: (tree, path) => pairsToMap(tree, path, /[=:]/),
   healthcheck: (tree, path) => {
     if (!isSourceMap(tree)) throw unexpected(path, tree, "a map");
     const { test } = tree;
     if (typeof test !== "string") return tree;
     return { ...tree, test: ["CMD-SHELL", test] };
   },
-  labels: pairs,
-  networks: named,
+  labels: pairsToMap,
+  networks: namesToMap,
   ports: (tree, path) => {
     if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
     const ports = tree.flatMap((item, index) => {
@@ -91,10 +91,10 @@ const FORMS: Readonly<Record<string, Canonical>> = {
       const long = isSourceMap(item) ? [item] : longPorts(textOf(item, at), at);
       return long.map((port) => ({ ...port, at }));
     });
-    return keyed(ports, ["host_ip", "published", "target", "protocol"]);
+    return indexBy(ports, ["host_ip", "published", "target", "protocol"]);
   },
-  secrets: references,
-  sysctls: pairs,
+  secrets: readReferences,
+  sysctls: pairsToMap,
   tmpfs: (tree) => (typeof tree === "string" ? [tree] : tree),
   volumes: (tree, path, place) => {
     if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
@@ -105,24 +105,24 @@ const FORMS: Readonly<Record<string, Canonical>> = {
       const isBind = type === "bind" && typeof source === "string";
       if (!isBind) return { ...long, at };
       const isRelative = !/^(?:[/~\\]|[A-Za-z]:)/.test(source);
-      return { ...long, source: located(source, place), in_project: String(isRelative), at };
+      return { ...long, source: resolvePath(source, place), in_project: String(isRelative), at };
     });
-    return keyed(volumes, ["target"]);
+    return indexBy(volumes, ["target"]);
   },
 };
 
-function located(path: string, { files, folder }: ServicePlace): string {
+function resolvePath(path: string, { files, folder }: ServicePlace): string {
   // Accepts backslashes, as used on Windows.
   return files.resolve(folder, /^\.{1,2}\\/.test(path) ? path.replaceAll("\\", "/") : path);
 }
 
 /** Splits a command line into arguments if it is a single string. */
-function words(tree: SourceTree, path: string): SourceTree {
+function splitCommand(tree: SourceTree, path: string): SourceTree {
   return typeof tree === "string" ? shellWords(tree, path) : tree;
 }
 
 /** Converts `[A=b, C]` to `{A: b, C: null}`. */
-function pairs(tree: SourceTree, path: string, separator: unknown = "="): SourceTree {
+function pairsToMap(tree: SourceTree, path: string, separator: unknown = "="): SourceTree {
   if (!isSourceList(tree)) return tree;
   return Object.fromEntries(
     tree.map((item, index) => {
@@ -134,22 +134,22 @@ function pairs(tree: SourceTree, path: string, separator: unknown = "="): Source
 }
 
 /** Converts `[db]` to a map like `{db: {condition: …}}`. */
-function named(tree: SourceTree, path: string): SourceTree {
+function namesToMap(tree: SourceTree, path: string): SourceTree {
   if (!isSourceList(tree)) return tree;
   return Object.fromEntries(tree.map((item, index) => [textOf(item, `${path}[${index}]`), null]));
 }
 
 /** References of a service to configs or secrets of the project. */
-function references(tree: SourceTree, path: string): SourceTree {
+function readReferences(tree: SourceTree, path: string): SourceTree {
   if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
   const found = tree.map((item, index) => ({
     ...(isSourceMap(item) ? item : { source: textOf(item, `${path}[${index}]`) }),
     at: `${path}[${index}]`,
   }));
-  return keyed(found, ["source", "target"]);
+  return indexBy(found, ["source", "target"]);
 }
 
-function keyed(items: readonly SourceMap[], keys: readonly string[]): SourceMap {
+function indexBy(items: readonly SourceMap[], keys: readonly string[]): SourceMap {
   return Object.fromEntries(
     items.map((item) => [JSON.stringify(keys.map((key) => item[key] ?? "")), item]),
   );
@@ -160,7 +160,7 @@ function textOf(tree: SourceTree, path: string): string {
   throw unexpected(path, tree, "a text");
 }
 
-/** The entries of a map that `keyed` has created. */
+/** The entries of a map that `indexBy` has created. */
 export function entriesOf(fields: Fields, key: string): readonly Fields[] {
   const entries = fields.fields(key);
   return entries.keys

@@ -14,7 +14,7 @@ export type Needs = ReadonlyMap<string, ReadonlySet<string>>;
 /** The conditions under which other services depend on each service, by name. */
 export function needsOf(services: readonly Fields[]): Needs {
   const found = new Map<string, Set<string>>();
-  const need = (name: string, condition: string): void => {
+  const addCondition = (name: string, condition: string): void => {
     found.set(name, (found.get(name) ?? new Set()).add(condition));
   };
   for (const service of services) {
@@ -26,9 +26,10 @@ export function needsOf(services: readonly Fields[]): Needs {
       one.loseRest();
       if (!Object.hasOwn(CONDITIONS, condition))
         throw unexpected(one.at("condition"), condition, Object.keys(CONDITIONS).join(", "));
-      need(name, condition);
+      addCondition(name, condition);
     }
-    for (const link of service.texts("links")) need(link.split(":", 1)[0] ?? "", "service_started");
+    for (const link of service.texts("links"))
+      addCondition(link.split(":", 1)[0] ?? "", "service_started");
   }
   return found;
 }

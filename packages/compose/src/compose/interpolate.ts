@@ -89,13 +89,13 @@ class Interpolation {
   }
 
   run(): string {
-    return this.#until("", 0, true);
+    return this.#readUntil("", 0, true);
   }
 
   /** Reads up to and including `end`. The values of unused variables are not evaluated. */
-  #until(end: "" | "}", depth: number, isUsed: boolean): string {
+  #readUntil(end: "" | "}", depth: number, isUsed: boolean): string {
     if (depth > MAX_DEPTH)
-      throw this.#fault(`has variables that are nested deeper than ${MAX_DEPTH}`);
+      throw this.#syntaxError(`has variables that are nested deeper than ${MAX_DEPTH}`);
     let result = "";
     while (this.#at < this.#text.length) {
       const char = this.#text[this.#at] ?? "";
@@ -104,14 +104,14 @@ class Interpolation {
         return result;
       }
       this.#at++;
-      result += char === "$" ? this.#variable(depth, isUsed) : char;
+      result += char === "$" ? this.#readVariable(depth, isUsed) : char;
     }
     if (end === "") return result;
-    throw this.#fault(`has a variable without the closing "}" (write $$ for a dollar sign)`);
+    throw this.#syntaxError(`has a variable without the closing "}" (write $$ for a dollar sign)`);
   }
 
   /** Reads a variable after its dollar sign. */
-  #variable(depth: number, isUsed: boolean): string {
+  #readVariable(depth: number, isUsed: boolean): string {
     const next = this.#text[this.#at];
     if (next === "$") {
       this.#at++;
@@ -119,26 +119,26 @@ class Interpolation {
     }
     const isBraced = next === "{";
     if (isBraced) this.#at++;
-    const name = this.#name();
+    const name = this.#readName();
     // `$(date)` is left for the shell in the container.
     if (name === "" && !isBraced) return "$";
-    if (name === "") throw this.#fault("has a variable without a name: ${}");
+    if (name === "") throw this.#syntaxError("has a variable without a name: ${}");
     const value = Object.hasOwn(this.#variables, name) ? this.#variables[name] : undefined;
     if (!isBraced) return this.#valueOf(name, value, isUsed);
     const [operator = ""] = /^(?::?[-+?]|\})/.exec(this.#text.slice(this.#at, this.#at + 2)) ?? [];
-    if (operator === "") throw this.#fault(`has an unknown form of a variable: \${${name}…`);
+    if (operator === "") throw this.#syntaxError(`has an unknown form of a variable: \${${name}…`);
     this.#at += operator.length;
     if (operator === "}") return this.#valueOf(name, value, isUsed);
     const isSet = operator.startsWith(":")
       ? value !== undefined && value !== ""
       : value !== undefined;
     const kind = operator.at(-1);
-    const word = this.#until("}", depth + 1, isUsed && (kind === "+" ? isSet : !isSet));
+    const word = this.#readUntil("}", depth + 1, isUsed && (kind === "+" ? isSet : !isSet));
     if (kind === "+") return isSet ? word : "";
     if (isSet) return this.#valueOf(name, value, isUsed);
     if (kind === "-") return word;
     if (!isUsed) return "";
-    throw this.#fault(`needs the variable ${name}${word === "" ? "" : `: ${word}`}`);
+    throw this.#syntaxError(`needs the variable ${name}${word === "" ? "" : `: ${word}`}`);
   }
 
   #valueOf(name: string, value: string | undefined, isUsed: boolean): string {
@@ -146,19 +146,19 @@ class Interpolation {
     if (value === undefined) this.#context.onMissing(name);
     this.#inserted.characters += value?.length ?? 0;
     if (this.#inserted.characters <= MAX_INSERTED_CHARACTERS) return value ?? "";
-    throw this.#fault(
+    throw this.#syntaxError(
       `uses the variable ${name}, which exceeds the limit: variables may insert at most ${MAX_INSERTED_CHARACTERS} characters into one file`,
     );
   }
 
-  #name(): string {
+  #readName(): string {
     NAME.lastIndex = this.#at;
     const [name = ""] = NAME.exec(this.#text) ?? [];
     this.#at += name.length;
     return name;
   }
 
-  #fault(what: string): ImportError {
+  #syntaxError(what: string): ImportError {
     return new ImportError(`${this.#context.path} ${what}`);
   }
 }

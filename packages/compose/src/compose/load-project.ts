@@ -132,13 +132,13 @@ class Loading {
   filesAsOne(paths: readonly string[], around: Around): SourceMap {
     let project: SourceMap = {};
     for (const path of paths) {
-      const file = this.#file(path, around);
-      project = joined(project, file);
+      const file = this.#loadFile(path, around);
+      project = mergeMaps(project, file);
     }
     return project;
   }
 
-  #file(path: string, around: Around): SourceMap {
+  #loadFile(path: string, around: Around): SourceMap {
     const { remarks } = this.#input;
     const tree = this.#read(path, around);
     const fields = new Fields(tree, "", remarks);
@@ -148,16 +148,16 @@ class Loading {
       .filter((name) => !name.startsWith("x-"))
       .map((name): readonly [string, SourceMap] => [
         name,
-        this.#service(services.tree(name) ?? {}, name, { path, ...inner }),
+        this.#loadService(services.tree(name) ?? {}, name, { path, ...inner }),
       ]);
     const own: Record<string, SourceTree> = { services: Object.fromEntries(found) };
     const name = fields.text("name");
     if (name !== undefined) own["name"] = name;
-    for (const part of PARTS) own[part] = this.#part(fields, part, around);
+    for (const part of PARTS) own[part] = this.#loadSection(fields, part, around);
     if (fields.text("version") === FIRST_VERSION) own["volumes"] = usedVolumes(found);
     const includes = this.#includes(fields, inner);
     fields.loseRest();
-    return includes.reduce<SourceMap>((last, one) => joined(one, last), own);
+    return includes.reduce<SourceMap>((last, one) => mergeMaps(one, last), own);
   }
 
   #read(path: string, { variables, above }: Around): SourceMap {
@@ -174,7 +174,11 @@ class Loading {
   }
 
   /** A service in canonical form, merged with the service that it extends. */
-  #service(tree: SourceTree, name: string, around: Around & { readonly path: string }): SourceMap {
+  #loadService(
+    tree: SourceTree,
+    name: string,
+    around: Around & { readonly path: string },
+  ): SourceMap {
     const { files, remarks } = this.#input;
     const { folder, path: file } = around;
     const path = memberPath("services", name);
@@ -200,11 +204,11 @@ class Loading {
     const found = services.tree(wanted);
     if (found === undefined)
       throw new ImportError(`${path}.extends: ${other} has no service ${wanted}`);
-    return joined(this.#service(found, wanted, { ...inner, path: other }), rest);
+    return mergeMaps(this.#loadService(found, wanted, { ...inner, path: other }), rest);
   }
 
   /** Volumes, networks, configs or secrets, with resolved file paths. */
-  #part(fields: Fields, part: string, { folder }: Around): SourceMap {
+  #loadSection(fields: Fields, part: string, { folder }: Around): SourceMap {
     const entries = fields.fields(part);
     return Object.fromEntries(
       entries.keys.map((name) => {
@@ -236,8 +240,8 @@ class Loading {
   }
 }
 
-function joined(base: SourceMap, over: SourceMap): SourceMap {
-  return asMap(merged(base, over));
+function mergeMaps(base: SourceMap, over: SourceMap): SourceMap {
+  return asMap(mergeTrees(base, over));
 }
 
 function asMap(tree: SourceTree): SourceMap {
@@ -275,7 +279,7 @@ function usedVolumes(services: readonly (readonly [string, SourceMap])[]): Sourc
  * Merges `over` into `base`: maps are merged, lists are extended, and other values are replaced.
  * Fields with `!override` or `!reset` are replaced completely.
  */
-function merged(base: SourceTree | undefined, over: SourceTree, key = ""): SourceTree {
+function mergeTrees(base: SourceTree | undefined, over: SourceTree, key = ""): SourceTree {
   if (isSourceMap(base) && isSourceMap(over)) {
     const replaced = over[REPLACED];
     const whole = isSourceList(replaced) ? replaced : [];
@@ -283,7 +287,7 @@ function merged(base: SourceTree | undefined, over: SourceTree, key = ""): Sourc
       .filter(([name]) => name !== REPLACED)
       .map(([name, value]) => {
         const before = Object.hasOwn(base, name) && !whole.includes(name) ? base[name] : undefined;
-        return [name, before === undefined ? value : merged(before, value, name)] as const;
+        return [name, before === undefined ? value : mergeTrees(before, value, name)] as const;
       });
     return { ...base, ...Object.fromEntries(joined) };
   }

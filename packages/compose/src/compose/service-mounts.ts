@@ -60,8 +60,9 @@ function volumeMount(
   volume.pass("bind", "consistency");
   volume.loseRest();
   const mount = { path, isReadOnly, ...(subPath === undefined ? {} : { subPath }) };
-  if (type === "tmpfs") return { ...mount, storage: scratch(path, { isMemory: true, size }) };
-  if (source === undefined) return { ...mount, storage: scratch(path, {}) };
+  if (type === "tmpfs")
+    return { ...mount, storage: scratchStorage(path, { isMemory: true, size }) };
+  if (source === undefined) return { ...mount, storage: scratchStorage(path, {}) };
   if (type === "bind") {
     const found = boundStorage(source, {
       ...context,
@@ -80,7 +81,7 @@ function volumeMount(
   return path;
 }
 
-function scratch(
+function scratchStorage(
   path: string,
   { isMemory = false, size }: { readonly isMemory?: boolean; readonly size?: string | undefined },
 ): Storage {
@@ -101,14 +102,14 @@ function scratch(
 function tmpfsMount(text: string): Mount {
   const [path = "", options = ""] = text.split(":", 2);
   const size = /(?:^|,)size=([^,]+)/.exec(options)?.[1];
-  return { path, isReadOnly: false, storage: scratch(path, { isMemory: true, size }) };
+  return { path, isReadOnly: false, storage: scratchStorage(path, { isMemory: true, size }) };
 }
 
 function memoryMount(service: Fields): readonly Mount[] {
   const size = service.text("shm_size");
   if (size === undefined) return [];
   const path = "/dev/shm";
-  return [{ path, isReadOnly: false, storage: scratch(path, { isMemory: true, size }) }];
+  return [{ path, isReadOnly: false, storage: scratchStorage(path, { isMemory: true, size }) }];
 }
 
 function namedStorage(source: string, context: ComposeContext): Storage {
@@ -132,7 +133,7 @@ function namedStorage(source: string, context: ComposeContext): Storage {
     const path = device.replace(/^[^:/]*:/, "");
     return { kind: "direct", name: dnsLabel(name), volume: { nfs: { server, path } } };
   }
-  if (kind === "tmpfs") return scratch(source, { isMemory: true });
+  if (kind === "tmpfs") return scratchStorage(source, { isMemory: true });
   if (context.live) {
     const path = `${context.live.volumesFolder}/${dnsLabel(external || name, "data")}`;
     const hostPath = { path, type: "DirectoryOrCreate" };

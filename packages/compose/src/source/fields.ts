@@ -135,11 +135,14 @@ export class Fields {
     for (const key of this.keys) {
       const tree = this.#map[key];
       if (this.#read.has(key) || key.startsWith("x-") || isNothing(tree)) continue;
-      this.remarks.lose(this.at(key), entryReason(reasons, key) ?? this.#unknown(key, reasons));
+      this.remarks.lose(
+        this.at(key),
+        entryReason(reasons, key) ?? this.#unknownFieldMessage(key, reasons),
+      );
     }
   }
 
-  #unknown(key: string, reasons: Readonly<Record<string, string>>): string {
+  #unknownFieldMessage(key: string, reasons: Readonly<Record<string, string>>): string {
     const known = [...this.#read, ...Object.keys(reasons)].filter((name) => name !== REPLACED);
     return `is unknown${didYouMean(key, known)}`;
   }
@@ -156,7 +159,7 @@ export function unexpected(
   found: SourceTree | undefined,
   expected: string,
 ): ImportError {
-  return new ImportError(`${path} is ${shown(found)}, expected ${expected}`);
+  return new ImportError(`${path} is ${previewText(found)}, expected ${expected}`);
 }
 
 /** The path `a.b`, or `a["b c"]` for other names. */
@@ -176,7 +179,7 @@ function entryReason(reasons: Readonly<Record<string, string>>, key: string): st
 
 const SHOWN_LENGTH = 60;
 
-function shown(tree: SourceTree | undefined): string {
+function previewText(tree: SourceTree | undefined): string {
   const text = JSON.stringify(tree ?? null);
   return text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}…` : text;
 }

@@ -75,7 +75,7 @@ export class DnsMetrics {
   constructor({ clock, host, cache }: DnsMetricsOptions) {
     const registry = this.#registry;
     registerProcessMetrics(registry, clock);
-    if (cache) this.#follow(cache);
+    if (cache) this.#registerCacheMetrics(cache);
     this.#clock = clock;
     this.#family = host.includes(":") ? "2" : "1";
     const duration = {
@@ -141,7 +141,7 @@ export class DnsMetrics {
   }
 
   /** Registers the metrics of the cache of upstream answers. */
-  #follow(cache: Pick<AnswerCache, "counts">): void {
+  #registerCacheMetrics(cache: Pick<AnswerCache, "counts">): void {
     const total = (name: string, help: string, read: (counts: CacheCounts) => number): void =>
       this.#registry.readEach({ name, help, kind: "counter" }, () => [
         [CACHE_LABELS, read(cache.counts())],

@@ -74,7 +74,7 @@ export class Responder {
       if (records === undefined && apex === undefined) {
         return aliases === 0
           ? this.#forward(query, question)
-          : this.#follow(query, { ...question, name }, answers);
+          : this.#followExternalAlias(query, { ...question, name }, answers);
       }
       const found = this.#rotate(records ?? []).filter(({ type }) => isAsked(question, type));
       // The response uses the same spelling as the query. Some clients check this as a protection
@@ -129,7 +129,11 @@ export class Responder {
    * Answers a query whose alias leads out of the cluster: the alias, followed by the upstream
    * server's records for its target.
    */
-  async #follow(query: Query, question: Question, aliases: readonly Answer[]): Promise<Reply> {
+  async #followExternalAlias(
+    query: Query,
+    question: Question,
+    aliases: readonly Answer[],
+  ): Promise<Reply> {
     if (this.#parts.forwarder === undefined) return { rcode: RCODE.noError, answers: aliases };
     // Uses TCP, because only a complete response can be appended to the alias.
     const reply = await this.#forward({ ...query, protocol: "tcp" }, question);

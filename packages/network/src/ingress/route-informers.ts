@@ -67,10 +67,10 @@ export class RouteInformers {
   start(gateways: GatewayInformers | undefined): void {
     this.#gateways = gateways;
     this.#read();
-    const later = (): void => this.#readSoon();
-    gateways?.start(later);
-    this.#ingresses.onChange(later);
-    this.#classes.onChange(later);
+    const scheduleRead = (): void => this.#readSoon();
+    gateways?.start(scheduleRead);
+    this.#ingresses.onChange(scheduleRead);
+    this.#classes.onChange(scheduleRead);
     const forget = (key: string): void => {
       if (this.#endpoints.delete(key)) this.#endpointsOfRoutes = new WeakMap();
     };

@@ -68,7 +68,7 @@ export async function startIngress(
       writesStatus: true,
       onListening: (open) => {
         ports = open;
-        parts.service.setAddress({ address: reachable(hosts.at(-1)), ports: open });
+        parts.service.setAddress({ address: reachableAddress(hosts.at(-1)), ports: open });
       },
     },
     dependencies,
@@ -114,7 +114,7 @@ export async function startIngress(
  * The published address for a listening address. For "all addresses", the first one that other
  * machines can reach.
  */
-function reachable(host = "127.0.0.1"): string {
+function reachableAddress(host = "127.0.0.1"): string {
   if (host !== "0.0.0.0" && host !== "::") return host;
   const family = host === "::" ? "IPv6" : "IPv4";
   const all = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);

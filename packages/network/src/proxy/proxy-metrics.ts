@@ -33,35 +33,44 @@ export class ProxyMetrics {
 
   constructor(registry: MetricsRegistry, clock: Clock) {
     this.#clock = clock;
-    const named = (name: string, help: string): { name: string; help: string } => ({
+    const metricOptions = (name: string, help: string): { name: string; help: string } => ({
       name: `kubeproxy_${name}`,
       help,
     });
     this.#duration = registry.histogram({
-      ...named("sync_proxy_rules_duration_seconds", "How long a change of the rules took."),
+      ...metricOptions("sync_proxy_rules_duration_seconds", "How long a change of the rules took."),
       buckets: SECONDS,
     });
     this.#programming = registry.histogram({
-      ...named(
+      ...metricOptions(
         "network_programming_duration_seconds",
         "From the change of a pod or service to the rules that follow it.",
       ),
       buckets: PROGRAMMING_SECONDS,
     });
     this.#synced = registry.gauge(
-      named("sync_proxy_rules_last_timestamp_seconds", "When the rules were last changed."),
+      metricOptions("sync_proxy_rules_last_timestamp_seconds", "When the rules were last changed."),
     );
     this.#queued = registry.gauge(
-      named("sync_proxy_rules_last_queued_timestamp_seconds", "When a change was last asked for."),
+      metricOptions(
+        "sync_proxy_rules_last_queued_timestamp_seconds",
+        "When a change was last asked for.",
+      ),
     );
     this.#failures = registry.counter(
-      named("sync_proxy_rules_nftables_sync_failures_total", "Changes of the rules that failed."),
+      metricOptions(
+        "sync_proxy_rules_nftables_sync_failures_total",
+        "Changes of the rules that failed.",
+      ),
     );
     this.serviceChanges = registry.counter(
-      named("sync_proxy_rules_service_changes_total", "Changes of services that were seen."),
+      metricOptions(
+        "sync_proxy_rules_service_changes_total",
+        "Changes of services that were seen.",
+      ),
     );
     this.endpointChanges = registry.counter(
-      named(
+      metricOptions(
         "sync_proxy_rules_endpoint_changes_total",
         "Changes of endpoint slices that were seen.",
       ),

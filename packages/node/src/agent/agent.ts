@@ -111,7 +111,7 @@ class Agent implements NodeAgent {
     const connected = { ...this.#dependencies, parts: this.#parts };
     const server = await openServer(this.#options, {
       ...connected,
-      pods: () => this.#known,
+      pods: () => this.#currentPods,
       podCheck: this.#podCheck,
     });
     this.#server = server;
@@ -169,7 +169,7 @@ class Agent implements NodeAgent {
     await podCheck;
     if (shutdownGraceMs > 0) {
       const graceMs = Math.max(1, endAtMs - clock.monotonicMs());
-      await shutDownContainers(this.#known, { graceMs, criticalMs }, this.#dependencies);
+      await shutDownContainers(this.#currentPods, { graceMs, criticalMs }, this.#dependencies);
     }
     const isLeft = (await runtime.listContainers()).some(({ phase }) => phase === "running");
     await runtime.close();
@@ -184,7 +184,7 @@ class Agent implements NodeAgent {
   }
 
   /** The pods that are on this node now, the newest last. */
-  get #known(): readonly Stored<Pod>[] {
+  get #currentPods(): readonly Stored<Pod>[] {
     return this.#pods?.list() ?? [];
   }
 
@@ -220,7 +220,7 @@ class Agent implements NodeAgent {
     pods.watchHostProcesses();
     this.#podCheck.start();
     this.#tasks.run("devices", () =>
-      this.#driverResources.releaseOthers(() => this.#known, signal),
+      this.#driverResources.releaseOthers(() => this.#currentPods, signal),
     );
     storage.local.start();
   }

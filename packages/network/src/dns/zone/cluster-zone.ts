@@ -46,7 +46,8 @@ export class ClusterZone {
    * undefined if it does not exist.
    */
   recordsOf(name: string): readonly ZoneRecord[] | undefined {
-    const data = this.zoneOf(name) === this.name ? this.#forward(name) : this.#reverse(name);
+    const data =
+      this.zoneOf(name) === this.name ? this.#forwardRecords(name) : this.#reverseRecords(name);
     return data?.map((record) => ({ ...record, name, ttl: TTL_SECONDS }));
   }
 
@@ -79,14 +80,14 @@ export class ClusterZone {
     };
   }
 
-  #forward(name: string): readonly RecordData[] | undefined {
+  #forwardRecords(name: string): readonly RecordData[] | undefined {
     const labels = name.slice(0, -this.name.length - 1).split(".");
     if (name === this.name) return [this.#startOfAuthority()];
     const [kind, namespace, ...rest] = labels.toReversed();
     if (kind === "dns-version" && namespace === undefined) {
       return [{ type: "TXT", data: [SCHEMA_VERSION] }];
     }
-    if (kind === "svc") return this.#below(namespace, rest);
+    if (kind === "svc") return this.#recordsInNamespace(namespace, rest);
     if (kind === "pod") return this.#pods(namespace, rest);
     return undefined;
   }
@@ -106,7 +107,7 @@ export class ClusterZone {
    * Finds the records of a name below a namespace. `rest`: labels before the namespace, last one
    * first.
    */
-  #below(
+  #recordsInNamespace(
     namespace: string | undefined,
     rest: readonly string[],
   ): readonly RecordData[] | undefined {
@@ -127,11 +128,11 @@ export class ClusterZone {
       );
       const target = `${second}.${this.#hostOf(service)}`;
       const own = ports.filter((port) => port.target === target);
-      return someOf([...addressRecords(named), ...portRecords(own)]);
+      return undefinedIfEmpty([...addressRecords(named), ...portRecords(own)]);
     }
     const named = ports.filter((port) => port.protocol === second && port.name !== "");
     if (third === undefined) return named.length > 0 ? [] : undefined;
-    return someOf(portRecords(named.filter((port) => port.name === third)));
+    return undefinedIfEmpty(portRecords(named.filter((port) => port.name === third)));
   }
 
   #service(service: Service): readonly RecordData[] | undefined {
@@ -142,7 +143,7 @@ export class ClusterZone {
       return isName ? [{ type: "CNAME", data: target }] : undefined;
     }
     if (!isHeadless(service)) return addressesOf(service).map(addressRecord);
-    return someOf(addressRecords(this.#endpoints(service)));
+    return undefinedIfEmpty(addressRecords(this.#endpoints(service)));
   }
 
   /**
@@ -173,7 +174,7 @@ export class ClusterZone {
     return `${metadata.name}.${metadata.namespace}.svc.${this.name}`;
   }
 
-  #reverse(name: string): readonly RecordData[] | undefined {
+  #reverseRecords(name: string): readonly RecordData[] | undefined {
     const services = this.#directory.servicesAt(name).map((service) => this.#hostOf(service));
     const endpoints = this.#directory.slicesAt(name).flatMap((slice) => {
       const { namespace = "", labels } = slice.metadata;
@@ -184,7 +185,7 @@ export class ClusterZone {
         .map((endpoint) => `${endpointName(endpoint)}.${this.#hostOf(service)}`);
     });
     const names = new Set(services.length > 0 ? services : endpoints);
-    return someOf([...names].map((data) => ({ type: "PTR", data })));
+    return undefinedIfEmpty([...names].map((data) => ({ type: "PTR", data })));
   }
 }
 
@@ -216,7 +217,7 @@ function portRecords(ports: readonly ListeningPort[]): readonly RecordData[] {
 }
 
 /** Replaces an empty list by undefined, because a name without records does not exist. */
-function someOf(records: readonly RecordData[]): readonly RecordData[] | undefined {
+function undefinedIfEmpty(records: readonly RecordData[]): readonly RecordData[] | undefined {
   return records.length > 0 ? records : undefined;
 }
 

@@ -111,8 +111,8 @@ export class RequestHandler {
       upgrade: exchange.upgrade,
       cancellation,
     };
-    for (const mirror of action.mirrors ?? NO_MIRRORS) this.#copy(asked, mirror);
-    for (const mirror of backend.mirrors ?? NO_MIRRORS) this.#copy(asked, mirror);
+    for (const mirror of action.mirrors ?? NO_MIRRORS) this.#sendToMirror(asked, mirror);
+    for (const mirror of backend.mirrors ?? NO_MIRRORS) this.#sendToMirror(asked, mirror);
     const onResult = (result: Refusal | UpstreamAnswer): void => {
       if ("text" in result) {
         if (isLate) answerText(exchange, { status: 504, text: LATE });
@@ -142,7 +142,7 @@ export class RequestHandler {
     }
   }
 
-  #copy(request: UpstreamRequest, { service, share }: Mirror): void {
+  #sendToMirror(request: UpstreamRequest, { service, share }: Mirror): void {
     if (request.upgrade !== undefined || this.#copies.size >= COPIES_MAX) return;
     if (share < 1 && randomFraction(this.#parts.random) >= share) return;
     this.#copies.run("copy", async () => {

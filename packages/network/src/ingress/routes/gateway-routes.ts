@@ -250,7 +250,7 @@ function backendFault(
     return { reason: "InvalidKind", message: `backends are services, not ${kind}` };
   const target = { group, kind, namespace, name };
   if (!isGranted({ kind: HTTP_ROUTES.kind, namespace: own }, target, grants))
-    return refused(`the service ${namespace}/${name}`);
+    return refNotPermitted(`the service ${namespace}/${name}`);
   const service = serviceOf(`${namespace}/${name}`);
   if (!service)
     return { reason: "BackendNotFound", message: `there is no service ${namespace}/${name}` };
@@ -278,7 +278,7 @@ function certificatesOf(
     if (
       !isGranted({ kind: GATEWAYS.kind, namespace: own }, { group, kind, namespace, name }, grants)
     )
-      return refused(`the secret ${secret}`);
+      return refNotPermitted(`the secret ${secret}`);
     if (group !== "" || kind !== "Secret" || !secretOf(secret))
       return { reason: "InvalidCertificateRef", message: `there is no TLS secret ${secret}` };
     uses.push({ hosts: [hostname.toLowerCase()], secret });
@@ -287,7 +287,7 @@ function certificatesOf(
   return { reason: "InvalidCertificateRef", message: "HTTPS needs a certificate" };
 }
 
-function refused(what: string): Fault {
+function refNotPermitted(what: string): Fault {
   return {
     reason: "RefNotPermitted",
     message: `no ReferenceGrant allows the reference to ${what}`,

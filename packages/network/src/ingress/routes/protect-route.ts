@@ -14,7 +14,11 @@ export function protectRoute(route: Route, settings: ForeignSettings): readonly 
   const { closedBy, allowLists, denied, needsHttps } = settings;
   if (closedBy.length > 0)
     return [
-      { ...route, match: { ...route.match, path: widened(route.match.path) }, action: CLOSED },
+      {
+        ...route,
+        match: { ...route.match, path: widenExpressionPath(route.match.path) },
+        action: CLOSED,
+      },
     ];
   const own =
     allowLists.length + denied.length === 0 ? route : { ...route, clients: { allowLists, denied } };
@@ -43,7 +47,7 @@ export function admitsClient({ allowLists, denied }: ClientLists, peer: string):
  * request, and a broader route would get them. The result matches everything that begins with the
  * path's fixed part, ignoring case.
  */
-function widened(path: PathMatch): PathMatch {
+function widenExpressionPath(path: PathMatch): PathMatch {
   const { value } = path;
   if (!EXPRESSION_SYNTAX.test(value)) return path;
   const end = value.search(/[.()[{*+?|^$\\]/);

@@ -54,7 +54,7 @@ export class IngressWorkers {
   #checkLoad(): void {
     const server = this.#server;
     const own = loadOf(server, this.#utilization());
-    const serving = this.#in("serving");
+    const serving = this.#workersInPhase("serving");
     const loads = [own, ...serving.map(({ load }) => load)];
     const [ownShare = 0, ...shares] = sharesToMove(loads);
     server.moveConnections(ownShare);
@@ -62,7 +62,7 @@ export class IngressWorkers {
       worker.serve(server.openPorts);
       worker.move(shares[index] ?? 0);
     }
-    if (this.#in("starting").length === 0) this.#adjust(loads);
+    if (this.#workersInPhase("starting").length === 0) this.#adjust(loads);
   }
 
   #adjust(loads: readonly ProcessLoad[]): void {
@@ -71,12 +71,12 @@ export class IngressWorkers {
     const { change, history } = planProcesses(this.#history, loads, limits);
     this.#history = history;
     if (change === 1) this.#add();
-    else if (change === -1) this.#in("serving").at(-1)?.retire();
+    else if (change === -1) this.#workersInPhase("serving").at(-1)?.retire();
   }
 
   #add(): void {
     const { clock, logger } = this.#around;
-    const [retiring] = this.#in("retiring");
+    const [retiring] = this.#workersInPhase("retiring");
     if (retiring) return retiring.serve(this.#server.openPorts);
     if (this.#workers.size + 1 >= this.#options.program.processesMax) return;
     if (clock.monotonicMs() < this.#pausedUntilMs) return;
@@ -94,7 +94,7 @@ export class IngressWorkers {
     });
   }
 
-  #in(phase: WorkerProcess["phase"]): readonly WorkerProcess[] {
+  #workersInPhase(phase: WorkerProcess["phase"]): readonly WorkerProcess[] {
     return [...this.#workers].filter((worker) => worker.phase === phase);
   }
 }

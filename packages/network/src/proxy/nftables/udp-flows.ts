@@ -90,7 +90,7 @@ export class UdpFlows {
   readonly #tasks: TaskGroup;
   #changed: ServiceRule[] = [];
   #isBusy = false;
-  #canForget = true;
+  #canDeleteFlows = true;
 
   constructor(options: UdpFlowsOptions, logger: Logger) {
     this.#options = options;
@@ -103,33 +103,33 @@ export class UdpFlows {
    * new versions of the rules.
    */
   follow(changed: readonly ServiceRule[]): void {
-    if (!this.#canForget) return;
+    if (!this.#canDeleteFlows) return;
     this.#changed.push(...changed.filter(({ protocol }) => protocol === "UDP"));
     if (this.#isBusy || this.#changed.length === 0) return;
     this.#isBusy = true;
-    this.#tasks.run("forget", () => this.#forgetAll());
+    this.#tasks.run("forget", () => this.#deleteAllStaleFlows());
   }
 
   settled(): Promise<void> {
     return this.#tasks.settled();
   }
 
-  async #forgetAll(): Promise<void> {
+  async #deleteAllStaleFlows(): Promise<void> {
     while (this.#changed.length > 0) {
       const changed = this.#changed.splice(0);
       for (const family of this.#options.families) {
         const own = changed.filter((rule) => rule.family === family);
-        if (own.length === 0 || !this.#canForget) continue;
-        await this.#forget(family, own).catch((error: unknown) => {
-          this.#canForget = !hasCode(error, "ENOENT");
-          this.#warn(this.#canForget ? errorText(error) : "needs the program conntrack");
+        if (own.length === 0 || !this.#canDeleteFlows) continue;
+        await this.#deleteStaleFlows(family, own).catch((error: unknown) => {
+          this.#canDeleteFlows = !hasCode(error, "ENOENT");
+          this.#warn(this.#canDeleteFlows ? errorText(error) : "needs the program conntrack");
         });
       }
     }
     this.#isBusy = false;
   }
 
-  async #forget(family: IpFamily, changed: readonly ServiceRule[]): Promise<void> {
+  async #deleteStaleFlows(family: IpFamily, changed: readonly ServiceRule[]): Promise<void> {
     const [program = "", ...first] = this.#options.command;
     const run = async (action: string, ...flow: readonly string[]): Promise<string> => {
       const udp = ["-f", family === "IPv4" ? "ipv4" : "ipv6", "-p", "udp"]; // Needed to get port numbers.

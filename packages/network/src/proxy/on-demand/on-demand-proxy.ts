@@ -90,7 +90,7 @@ export class WithOnDemandServices implements ServiceProxy {
     const front = await openTcpFront(place, {
       clock,
       connections: this.#connections,
-      served: (client) => this.#served(key, client),
+      served: (client) => this.#chooseEndpoints(key, client),
     });
     const gate = { rule, address, front, choice: new EndpointChoice(this.#dependencies) };
     this.#gates.set(key, gate);
@@ -98,7 +98,7 @@ export class WithOnDemandServices implements ServiceProxy {
     return gate;
   }
 
-  #served(key: string, client: string): Chosen {
+  #chooseEndpoints(key: string, client: string): Chosen {
     const gate = this.#gates.get(key);
     if (!gate || !mayEnter(gate.rule, { client, node: this.#node }))
       return { endpoints: [], note: () => {} };

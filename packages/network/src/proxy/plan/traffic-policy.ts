@@ -35,7 +35,9 @@ export function endpointsByPolicy(
  */
 function clusterEndpoints(all: readonly Candidate[], place: Place): readonly Endpoint[] {
   const ready = all.filter(({ isReady }) => isReady);
-  return plain(ready.length > 0 ? nearOf(ready, place) : all.filter((one) => one.isServingLast));
+  return toEndpoints(
+    ready.length > 0 ? nearOf(ready, place) : all.filter((one) => one.isServingLast),
+  );
 }
 
 /**
@@ -45,7 +47,7 @@ function clusterEndpoints(all: readonly Candidate[], place: Place): readonly End
 function localEndpoints(all: readonly Candidate[]): readonly Endpoint[] {
   const local = all.filter(({ isLocal }) => isLocal);
   const ready = local.filter(({ isReady }) => isReady);
-  return plain(ready.length > 0 ? ready : local.filter((one) => one.isServingLast));
+  return toEndpoints(ready.length > 0 ? ready : local.filter((one) => one.isServingLast));
 }
 
 /**
@@ -65,6 +67,6 @@ function nearOf(ready: readonly Candidate[], { nodes, zones }: Place): readonly 
   return ready;
 }
 
-function plain(chosen: readonly Candidate[]): readonly Endpoint[] {
+function toEndpoints(chosen: readonly Candidate[]): readonly Endpoint[] {
   return chosen.map(({ address, port, isLocal }) => ({ address, port, isLocal }));
 }

@@ -6,8 +6,8 @@ import type { Endpoint } from "../service-rule.js";
 import type { Connections } from "./connections.js";
 
 export interface Front {
-  /** Called when the rule or its endpoints have changed. */
-  changed(): void;
+  /** Drops UDP flows whose endpoint is no longer allowed. Called when the rule has changed. */
+  dropStaleFlows(): void;
   /** Accepts no new connections. Existing ones continue. */
   close(): Promise<void>;
 }

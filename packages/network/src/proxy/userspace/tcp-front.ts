@@ -43,7 +43,7 @@ export async function openTcpFront(
   server.on("error", () => {});
   return {
     port: (server.address() as AddressInfo).port, // A listening TCP server always has such an address.
-    changed: () => {},
+    dropStaleFlows: () => {},
     // Existing connections remain open until they end.
     close: async () => {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
@@ -53,19 +53,20 @@ export async function openTcpFront(
 }
 
 async function forward(client: Socket, dependencies: FrontDependencies): Promise<void> {
-  const failed = (): void => void client.destroy();
-  client.on("error", failed);
+  const destroyClient = (): void => void client.destroy();
+  client.on("error", destroyClient);
   const { remoteAddress = "" } = client;
   const first = dependencies.served(remoteAddress);
   const visit = first.enter?.(client);
-  if (first.endpoints.length === 0 && !visit) return void client.setTimeout(SILENCE_MS, failed);
+  if (first.endpoints.length === 0 && !visit)
+    return void client.setTimeout(SILENCE_MS, destroyClient);
   let upstream = await connectToAny(first, remoteAddress, dependencies);
   while (!upstream && (await visit?.wait()))
     upstream = await connectToAny(dependencies.served(remoteAddress), remoteAddress, dependencies);
   visit?.end();
   if (!upstream) return void client.resetAndDestroy();
   if (client.destroyed) return void upstream.destroy();
-  client.off("error", failed);
+  client.off("error", destroyClient);
   join(client, upstream);
 }
 

@@ -51,11 +51,11 @@ class UdpFront implements Front {
   constructor(socket: Socket, dependencies: FrontDependencies) {
     this.#socket = socket;
     this.#dependencies = dependencies;
-    socket.on("message", (data, from) => this.#take(data, from));
+    socket.on("message", (data, from) => this.#forwardDatagram(data, from));
     socket.on("error", () => {}); // The response could not be delivered.
   }
 
-  changed(): void {
+  dropStaleFlows(): void {
     for (const [key, flow] of this.#flows) {
       const { endpoints } = this.#dependencies.served(flow.client.address);
       if (!endpoints.some((one) => endpointKey(one) === flow.endpointKey)) this.#drop(key);
@@ -70,33 +70,33 @@ class UdpFront implements Front {
     await closed;
   }
 
-  #take(data: Buffer, from: RemoteInfo): void {
+  #forwardDatagram(data: Buffer, from: RemoteInfo): void {
     const key = `${from.address} ${from.port}`;
-    const flow = this.#flows.get(key) ?? this.#begin(key, from);
+    const flow = this.#flows.get(key) ?? this.#openFlow(key, from);
     if (!flow) return;
     this.#flows.delete(key);
     this.#flows.set(key, flow);
     flow.send(data, this.#dependencies.clock.monotonicMs());
   }
 
-  #begin(key: string, client: RemoteInfo): Flow | undefined {
+  #openFlow(key: string, client: RemoteInfo): Flow | undefined {
     const chosen = this.#dependencies.served(client.address);
     if (chosen.endpoints.length === 0) return undefined;
     const [longest] = this.#flows.keys();
     if (this.#flows.size >= MAX_FLOWS && longest !== undefined) this.#drop(longest);
-    this.#sweep ??= this.#dependencies.clock.schedule(SWEEP_MS, () => this.#forgetSilent());
+    this.#sweep ??= this.#dependencies.clock.schedule(SWEEP_MS, () => this.#dropIdleFlows());
     return new Flow(client, chosen, {
       answer: (data) => this.#socket.send(data, client.port, client.address),
       end: () => this.#drop(key),
     });
   }
 
-  #forgetSilent(): void {
+  #dropIdleFlows(): void {
     this.#sweep = undefined;
     const { clock } = this.#dependencies;
     for (const [key, { lastMs }] of this.#flows)
       if (clock.monotonicMs() - lastMs > IDLE_MS) this.#drop(key);
-    if (this.#flows.size > 0) this.#sweep = clock.schedule(SWEEP_MS, () => this.#forgetSilent());
+    if (this.#flows.size > 0) this.#sweep = clock.schedule(SWEEP_MS, () => this.#dropIdleFlows());
   }
 
   #drop(key: string): void {

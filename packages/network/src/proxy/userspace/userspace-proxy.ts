@@ -143,7 +143,7 @@ export class UserspaceProxy implements ServiceProxy {
     const touched = [...(isMoved ? this.#rules.keys() : set.keys())];
     for (const key of touched)
       for (const place of this.#rules.get(key)?.places ?? [])
-        this.#listeners.get(placeKey(place))?.front?.changed();
+        this.#listeners.get(placeKey(place))?.front?.dropStaleFlows();
     await this.#leavePorts(touched);
     await this.#reconcile();
     const [faults, reported] = [this.#faults(), this.#reportedFaults];
@@ -247,7 +247,7 @@ export class UserspaceProxy implements ServiceProxy {
     const open = place.protocol === "UDP" ? openUdpFront : openTcpFront;
     try {
       listener.front = await open(place, {
-        served: (client) => this.#served(listener, client),
+        served: (client) => this.#chooseEndpoints(listener, client),
         connections: this.#connections,
         clock,
       });
@@ -265,7 +265,7 @@ export class UserspaceProxy implements ServiceProxy {
     void this.#mutex.run(() => closeFront(listener));
   }
 
-  #served(listener: Listener, client: string): Chosen {
+  #chooseEndpoints(listener: Listener, client: string): Chosen {
     const { owner = "", place } = listener;
     const served = this.#rules.get(owner);
     if (!served) return { endpoints: [], note: () => {} };

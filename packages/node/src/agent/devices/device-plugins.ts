@@ -143,7 +143,7 @@ export class DevicePlugins {
       ? plugin.devices.filter((one) => isHealthy(one) && !taken.has(one.id))
       : [];
     if (!plugin || free.length < count) {
-      throw unavailable(
+      throw allocationError(
         `requested number of devices unavailable for ${resource}. Requested: ${count}, Available: ${free.length}`,
       );
     }
@@ -170,7 +170,7 @@ export class DevicePlugins {
     } catch (error) {
       keep(undefined);
       if (!(error instanceof RpcError)) throw error;
-      throw unavailable(`rpc error: ${error.message}`);
+      throw allocationError(`rpc error: ${error.message}`);
     }
   }
 
@@ -218,7 +218,7 @@ function isHealthy({ health }: Device): boolean {
 }
 
 /** Returns an error with the kubelet's message. The kubelet fails such pods; here they wait. */
-function unavailable(why: string): DeviceError {
+function allocationError(why: string): DeviceError {
   return new DeviceError(`Allocate failed due to ${why}, which is unexpected`, {
     reason: "UnexpectedAdmissionError",
   });

@@ -114,7 +114,7 @@ export class PluginWatcher {
       const info = await seen.channel.unary(getInfo, {}, options);
       if (seen.plugin || this.#closed) return;
       seen.plugin = info;
-      const error = await this.#take(info);
+      const error = await this.#tryRegister(info);
       seen.isRegistered = error === "";
       const fields = { name: info.name, type: info.type };
       if (seen.isRegistered) logger.info("plug-in registered", fields);
@@ -129,7 +129,7 @@ export class PluginWatcher {
     }
   }
 
-  async #take(plugin: PluginInfo): Promise<string> {
+  async #tryRegister(plugin: PluginInfo): Promise<string> {
     try {
       await this.#dependencies.onRegister(plugin);
       return "";

@@ -24,7 +24,7 @@ export async function* readLog(source: LogSource, query: LogQuery): AsyncGenerat
   let left = query.limitBytes ?? Number.POSITIVE_INFINITY;
   // A long line has several records, but only one timestamp.
   let isLineStart = true;
-  for await (const record of selected(source, query)) {
+  for await (const record of readSelectedLines(source, query)) {
     const line = parseCriLine(record);
     if (!line || !selects(line, query)) continue;
     const bytes = Buffer.from(renderLine(line, { query, isLineStart }), "latin1");
@@ -35,7 +35,7 @@ export async function* readLog(source: LogSource, query: LogQuery): AsyncGenerat
   }
 }
 
-async function* selected(source: LogSource, query: LogQuery): AsyncGenerator<string> {
+async function* readSelectedLines(source: LogSource, query: LogQuery): AsyncGenerator<string> {
   const files = await openLogFiles(source.path);
   try {
     const start = await startOf(files, query);

@@ -62,15 +62,15 @@ export class MachineRoutes {
     // in between.
     writeRecordFile(this.#recordPath, [...stale, ...wanted]);
     const stays = new Set(wanted.map(({ cidr }) => cidr));
-    await change(stale.flatMap((route) => removal(route, stays)));
+    await runCommands(stale.flatMap((route) => commandsToRemove(route, stays)));
     if (wanted.some(({ isTunnelled }) => isTunnelled)) await makeTunnel(own);
     else if (stale.some(({ isTunnelled }) => isTunnelled)) await dropTunnel();
-    await change(wanted.flatMap(addition), { mustPass: true });
+    await runCommands(wanted.flatMap(commandsToAdd), { mustPass: true });
     writeRecordFile(this.#recordPath, wanted);
   }
 }
 
-function addition({ cidr, node, isTunnelled }: PodRoute): readonly Line[] {
+function commandsToAdd({ cidr, node, isTunnelled }: PodRoute): readonly Line[] {
   if (!isTunnelled) return [["ip", `route replace ${cidr} via ${node}`]];
   const [base, mac] = [baseOf(cidr), macOf(node)];
   return [
@@ -84,7 +84,10 @@ function addition({ cidr, node, isTunnelled }: PodRoute): readonly Line[] {
  * Commands that remove a route. The forwarding entry of the other node stays: without a neighbour
  * entry it is not used.
  */
-function removal({ cidr, isTunnelled }: PodRoute, stays: ReadonlySet<string>): readonly Line[] {
+function commandsToRemove(
+  { cidr, isTunnelled }: PodRoute,
+  stays: ReadonlySet<string>,
+): readonly Line[] {
   const neighbour: Line = ["ip", `neigh delete ${baseOf(cidr)} dev ${TUNNEL}`];
   return [
     ...(stays.has(cidr) ? [] : [["ip", `route delete ${cidr}`] as const]),
@@ -95,7 +98,7 @@ function removal({ cidr, isTunnelled }: PodRoute, stays: ReadonlySet<string>): r
 /** A program of iproute2 and its arguments. */
 type Line = readonly [program: "ip" | "bridge", words: string];
 
-async function change(lines: readonly Line[], { mustPass = false } = {}): Promise<void> {
+async function runCommands(lines: readonly Line[], { mustPass = false } = {}): Promise<void> {
   for (const program of ["bridge", "ip"] as const) {
     const own = lines.filter((line) => line[0] === program).map(([, words]) => `${words}\n`);
     if (own.length === 0) continue;

@@ -87,7 +87,7 @@ export class PodCheck {
     });
     const result = await Promise.race([this.#running, late]);
     limit?.cancel();
-    if (this.#closing.signal.aborted) return skipped("The node is stopping");
+    if (this.#closing.signal.aborted) return skippedResult("The node is stopping");
     if (result !== this.#last) this.#record(result);
     return result;
   }
@@ -108,11 +108,11 @@ export class PodCheck {
     const { network } = this.#options;
     const { signal } = this.#closing;
     if (!network && !hasOci(this.#dependencies.runtime))
-      return skipped("Pods have neither containers of runc nor networks of their own");
+      return skippedResult("Pods have neither containers of runc nor networks of their own");
     // Plug-ins such as Calico refuse a pod that has no object.
-    if (network?.hasRoutes === false) return skipped("Other CNI plug-ins connect the pods");
+    if (network?.hasRoutes === false) return skippedResult("Other CNI plug-ins connect the pods");
     await this.#allowed;
-    if (signal.aborted) return skipped("The node is stopping");
+    if (signal.aborted) return skippedResult("The node is stopping");
     const steps = await runProbes(this.#plan(), { ...this.#dependencies, signal }).catch(
       (error: unknown) => [failedStart(`its pod cannot be removed: ${errorText(error)}`)],
     );
@@ -172,6 +172,6 @@ export class PodCheck {
   }
 }
 
-function skipped(message: string): PodCheckResult {
+function skippedResult(message: string): PodCheckResult {
   return { steps: [{ name: "container", outcome: "skipped", message }], causes: [] };
 }

@@ -131,16 +131,16 @@ function failedFilter(
   node: CandidateNode,
 ): Refusal | undefined {
   const [why] = plugin.filter(asked)?.(node)?.reasons ?? [];
-  return why === undefined ? undefined : failed(plugin.name, why);
+  return why === undefined ? undefined : predicateRefusal(plugin.name, why);
 }
 
 /** Only NoExecute taints matter here. Other effects concern scheduling. */
 function untoleratedTaint(pod: Pod, { spec }: Node): Refusal | undefined {
   const taints = (spec?.taints ?? []).filter(({ effect }) => effect === "NoExecute");
   if (taints.every((taint) => tolerates(pod, taint))) return undefined;
-  return failed("TaintToleration", "node(s) had taints that the pod didn't tolerate");
+  return predicateRefusal("TaintToleration", "node(s) had taints that the pod didn't tolerate");
 }
 
-function failed(name: string, why: string): Refusal {
+function predicateRefusal(name: string, why: string): Refusal {
   return { reason: name, message: `Predicate ${name} failed: ${why}` };
 }

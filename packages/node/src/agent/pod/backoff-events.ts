@@ -10,26 +10,30 @@ export function backoffEvents(
   now: PodStatus,
 ): readonly PodEvent[] {
   const { name, namespace, uid } = observation.pod.metadata;
-  const restarts = backedOff(now, "CrashLoopBackOff", before).map((container): PodEvent => {
-    const message = `Back-off restarting failed container ${container.name} in pod ${name}_${namespace}(${uid})`;
-    const { current } = attemptsOf(observation, container.name);
-    const sinceMs = current && crashingSinceMs(current);
-    return { container, type: "Warning", reason: "BackOff", message, sinceMs };
-  });
-  const pulls = backedOff(now, "ImagePullBackOff", before).flatMap((container): PodEvent[] => [
-    {
-      container,
-      type: "Normal",
-      reason: "BackOff",
-      message: `Back-off pulling image "${container.image}"`,
+  const restarts = newlyWaitingContainers(now, "CrashLoopBackOff", before).map(
+    (container): PodEvent => {
+      const message = `Back-off restarting failed container ${container.name} in pod ${name}_${namespace}(${uid})`;
+      const { current } = attemptsOf(observation, container.name);
+      const sinceMs = current && crashingSinceMs(current);
+      return { container, type: "Warning", reason: "BackOff", message, sinceMs };
     },
-    { container, type: "Warning", reason: "Failed", message: "Error: ImagePullBackOff" },
-  ]);
+  );
+  const pulls = newlyWaitingContainers(now, "ImagePullBackOff", before).flatMap(
+    (container): PodEvent[] => [
+      {
+        container,
+        type: "Normal",
+        reason: "BackOff",
+        message: `Back-off pulling image "${container.image}"`,
+      },
+      { container, type: "Warning", reason: "Failed", message: "Error: ImagePullBackOff" },
+    ],
+  );
   return [...restarts, ...pulls];
 }
 
 /** Returns the containers that wait for this reason now, but did not before. */
-function backedOff(
+function newlyWaitingContainers(
   now: PodStatus,
   reason: string,
   before: PodStatus | undefined,

@@ -57,7 +57,7 @@ export function containerStatus(
   return {
     name: container.name,
     state,
-    lastState: last ? { terminated: terminated(last, place) } : {},
+    lastState: last ? { terminated: terminatedState(last, place) } : {},
     ready: isTask ? isDone : isRunning && isServing,
     restartCount: current?.attempt ?? 0,
     image: container.image ?? "",
@@ -123,7 +123,7 @@ function presentState(container: Container, place: Place): ApiContainerState {
   }
   if (current?.phase === "exited") {
     const waiting = waitingForRestart(observation, container, current);
-    return waiting ? { waiting } : { terminated: terminated(current, place) };
+    return waiting ? { waiting } : { terminated: terminatedState(current, place) };
   }
   const hasInits = (observation.pod.spec?.initContainers?.length ?? 0) > 0;
   const reason = options.isInitializing && hasInits ? "PodInitializing" : "ContainerCreating";
@@ -181,7 +181,7 @@ function waitingForRestart(
   };
 }
 
-function terminated(state: ContainerState, place: Place): ContainerStateTerminated {
+function terminatedState(state: ContainerState, place: Place): ContainerStateTerminated {
   const message = messageOf(state, place.observation);
   return {
     exitCode: state.exitCode ?? 137,

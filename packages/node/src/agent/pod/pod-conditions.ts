@@ -32,12 +32,12 @@ export function podConditions(observation: PodObservation, input: ConditionInput
       "PodReadyToStartContainers",
       { status: sandbox && sandbox.isReady !== false && !isOver ? "True" : "False" },
     ],
-    ["Initialized", initialization(observation, input)],
+    ["Initialized", initializedFinding(observation, input)],
     ["Ready", containersReady.status === "True" ? gates(observation) : containersReady],
     ["ContainersReady", containersReady],
-    ...restartOfAll(observation, input.phase),
-    ...disruption(observation),
-    ...(isOver ? [] : resizing(observation)),
+    ...restartAllConditions(observation, input.phase),
+    ...disruptionConditions(observation),
+    ...(isOver ? [] : resizeConditions(observation)),
   ];
   const before = (observation.reported ?? pod.status)?.conditions ?? [];
   const now = timeText(observation.nowMs);
@@ -55,7 +55,7 @@ export function podConditions(observation: PodObservation, input: ConditionInput
 }
 
 /** Condition of pods in which the end of one container can restart all of them (KEP-5532). */
-function restartOfAll(
+function restartAllConditions(
   observation: PodObservation,
   phase: string,
 ): (readonly [type: string, finding: Finding])[] {
@@ -67,7 +67,9 @@ function restartOfAll(
   return [["AllContainersRestarting", finding]];
 }
 
-function disruption({ eviction }: PodObservation): (readonly [type: string, finding: Finding])[] {
+function disruptionConditions({
+  eviction,
+}: PodObservation): (readonly [type: string, finding: Finding])[] {
   if (!eviction?.isDisruption) return [];
   const { message } = eviction;
   return [["DisruptionTarget", { status: "True", reason: "TerminationByKubelet", message }]];
@@ -80,7 +82,9 @@ export const PASSING_CONDITIONS: readonly string[] = ["PodResizePending", RESIZE
  * Conditions of a resize (KEP-1287). Both can be true if a new resize is requested during the
  * previous one.
  */
-function resizing(observation: PodObservation): (readonly [type: string, finding: Finding])[] {
+function resizeConditions(
+  observation: PodObservation,
+): (readonly [type: string, finding: Finding])[] {
   const { pod, pendingResize, sandbox } = observation;
   const isUnderWay =
     (sandbox?.limits && !hasPodLimits(sandbox.limits, pod)) ||
@@ -110,7 +114,7 @@ function containersReadiness(
   return { status: "False", reason: "ContainersNotReady", message };
 }
 
-function initialization(
+function initializedFinding(
   { pod, reported }: PodObservation,
   { phase, isInitialized, statuses }: ConditionInput,
 ): Finding {

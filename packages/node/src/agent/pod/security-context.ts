@@ -19,7 +19,10 @@ import type { PodEvent } from "./pod-event.js";
  * the user.
  */
 export function containerUser(pod: Pod, container: Container): ContainerUser | undefined {
-  const context = { ...defined(pod.spec?.securityContext), ...defined(container.securityContext) };
+  const context = {
+    ...definedUserFields(pod.spec?.securityContext),
+    ...definedUserFields(container.securityContext),
+  };
   const { runAsUser: uid, runAsGroup: gid, runAsNonRoot: nonRoot = false } = context;
   if (nonRoot && uid === 0) {
     throw new RuntimeError(
@@ -102,7 +105,7 @@ interface UserFields {
   readonly runAsNonRoot?: boolean | undefined;
 }
 
-function defined({ runAsUser, runAsGroup, runAsNonRoot }: UserFields = {}): UserFields {
+function definedUserFields({ runAsUser, runAsGroup, runAsNonRoot }: UserFields = {}): UserFields {
   return {
     ...(runAsUser === undefined ? {} : { runAsUser }),
     ...(runAsGroup === undefined ? {} : { runAsGroup }),

@@ -22,7 +22,7 @@ const BYTES_MAX = 4 * 1024;
 /** Creates the empty file for the message and returns its mount. */
 export function terminationMount(place: TerminationPlace, container: Container): Mount | undefined {
   const { terminationMessagePath: containerPath } = container;
-  if (!containerPath || isTaken(place.pod, container)) return undefined;
+  if (!containerPath || isInForbiddenVolume(place.pod, container)) return undefined;
   const folder = folderOf(place, container);
   makeOpenFolder(folder);
   const hostPath = join(folder, "termination-log");
@@ -64,7 +64,7 @@ function folderOf({ podDir }: TerminationPlace, { name }: Container): string {
 }
 
 /** Whether the path is inside a volume in which no file may be created: any volume except an emptyDir. */
-function isTaken(
+function isInForbiddenVolume(
   { spec }: Pod,
   { terminationMessagePath: path = "", volumeMounts = [] }: Container,
 ): boolean {

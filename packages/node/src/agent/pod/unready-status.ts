@@ -16,8 +16,8 @@ export function unreadyStatus(status: PodStatus, nowMs: number): PodStatus {
   };
   return {
     ...status,
-    ...(init ? { initContainerStatuses: init.map(unready) } : {}),
-    ...(main ? { containerStatuses: main.map(unready) } : {}),
+    ...(init ? { initContainerStatuses: init.map(withoutReadiness) } : {}),
+    ...(main ? { containerStatuses: main.map(withoutReadiness) } : {}),
     conditions: conditions.map((condition) => {
       const isReadiness = condition.type === "Ready" || condition.type === "ContainersReady";
       return isReadiness && condition.status === "True" ? { ...condition, ...finding } : condition;
@@ -26,6 +26,6 @@ export function unreadyStatus(status: PodStatus, nowMs: number): PodStatus {
 }
 
 /** Init containers that have ended stay ready: they have done their work. */
-function unready(container: ContainerStatus): ContainerStatus {
+function withoutReadiness(container: ContainerStatus): ContainerStatus {
   return container.state?.running ? { ...container, ready: false } : container;
 }

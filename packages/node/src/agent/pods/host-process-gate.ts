@@ -38,7 +38,8 @@ export class HostProcessGate {
 
   /** Does not cache the result, because a namespace can get its label at any moment. Never rejects. */
   async check(pod: Pod): Promise<HostProcessVerdict> {
-    if (this.#policy === "never") return forbidden("its node runs with --host-processes=never");
+    if (this.#policy === "never")
+      return forbiddenVerdict("its node runs with --host-processes=never");
     const { uid = "", namespace } = pod.metadata;
     try {
       const level = await this.#readLevel(pod);
@@ -47,7 +48,7 @@ export class HostProcessGate {
         return ALLOWED;
       }
       this.forget(uid);
-      return forbidden(`namespace "${namespace}" enforces Pod Security "${level}"`);
+      return forbiddenVerdict(`namespace "${namespace}" enforces Pod Security "${level}"`);
     } catch (error) {
       if (this.#allowed.has(uid)) return ALLOWED;
       const message = `Cannot find out whether namespace "${namespace}" allows host processes: ${errorText(error)}`;
@@ -81,6 +82,6 @@ export class HostProcessGate {
   }
 }
 
-function forbidden(why: string): HostProcessVerdict {
+function forbiddenVerdict(why: string): HostProcessVerdict {
   return { kind: "forbidden", message: `The pod may not run as processes of the machine: ${why}` };
 }

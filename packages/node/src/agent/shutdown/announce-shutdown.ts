@@ -58,7 +58,7 @@ async function announce(
   await heartbeat?.reportShutdown(signal);
   await statuses.markAllUnready(signal);
   if (await hasOtherMachines(client, address, signal)) {
-    await endpointsLeft(client, nodeName, signal);
+    await waitForEndpointRemoval(client, nodeName, signal);
   }
 }
 
@@ -80,7 +80,7 @@ async function hasOtherMachines(
 }
 
 /** Resolves when no service sends requests to this node's pods any more. */
-async function endpointsLeft(
+async function waitForEndpointRemoval(
   client: ObjectClient,
   nodeName: string,
   signal: AbortSignal,

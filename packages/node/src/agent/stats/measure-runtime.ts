@@ -33,16 +33,25 @@ export function measureRuntime(
   runtime: ContainerRuntime,
   { clock, registry }: { readonly clock: Clock; readonly registry: MetricsRegistry },
 ): ContainerRuntime {
-  const named = (name: string, help: string) => ({
+  const metricOptions = (name: string, help: string) => ({
     name: `kubelet_runtime_operations_${name}`,
     help,
   });
   const observerOf = (operation_type: string): CallObserver => {
     const labels = { operation_type };
-    const total = registry.counter(named("total", "Operations of the container runtime."), labels);
-    const errors = registry.counter(named("errors_total", "Operations that failed."), labels);
+    const total = registry.counter(
+      metricOptions("total", "Operations of the container runtime."),
+      labels,
+    );
+    const errors = registry.counter(
+      metricOptions("errors_total", "Operations that failed."),
+      labels,
+    );
     const duration = registry.histogram(
-      { ...named("duration_seconds", "Duration of operations in seconds."), buckets: SECONDS },
+      {
+        ...metricOptions("duration_seconds", "Duration of operations in seconds."),
+        buckets: SECONDS,
+      },
       labels,
     );
     return (seconds, error) => {

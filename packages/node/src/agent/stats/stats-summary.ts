@@ -46,7 +46,7 @@ export function statsSummary(input: StatsInput): StatsSummary {
       ...(processes ? { rlimit: processLimit(processes, time) } : {}),
       ...(fs ? { fs } : {}),
       ...(interfaces.length > 0
-        ? { network: { time, interfaces: interfaces.map(summarized) } }
+        ? { network: { time, interfaces: interfaces.map(summaryFields) } }
         : {}),
     },
     pods: pods.flatMap(({ metadata: { name = "", namespace = "", uid = "" } }) => {
@@ -93,12 +93,12 @@ export function interfacesOf(
 const DEFAULT_INTERFACE = "eth0";
 
 function podNetwork(counters: readonly InterfaceCounters[], time: string): PodNetworkStats {
-  const interfaces = counters.map(summarized);
+  const interfaces = counters.map(summaryFields);
   const main = interfaces.find(({ name }) => name === DEFAULT_INTERFACE);
   return { time, ...main, interfaces };
 }
 
-function summarized(one: InterfaceStats): InterfaceStats {
+function summaryFields(one: InterfaceStats): InterfaceStats {
   const { name, rxBytes, rxErrors, txBytes, txErrors } = one;
   return { name, rxBytes, rxErrors, txBytes, txErrors };
 }

@@ -53,7 +53,7 @@ export async function buildImage(
       ...base?.config,
       ...platform,
       created,
-      config: configOver(base?.config.config, config),
+      config: mergeConfig(base?.config.config, config),
       rootfs: { type: "layers", diff_ids: [...(base?.config.rootfs.diff_ids ?? []), diffId] },
       history: [
         ...(base?.config.history ?? []),
@@ -101,7 +101,7 @@ async function storeLayer(
  * Merges settings like a Dockerfile: a new entrypoint drops the base's command; variables, labels
  * and ports are added.
  */
-function configOver(
+function mergeConfig(
   base: ImageConfig["config"] = {},
   own: NonNullable<ImageConfig["config"]>,
 ): object {

@@ -53,7 +53,7 @@ export async function loadArchive(
   try {
     const contents = await readContents(store, archive, signal);
     const images = await imagesIn(store, contents);
-    const named = name === undefined ? images : renamed(images, name);
+    const named = name === undefined ? images : renameSingleImage(images, name);
     if (named.length === 0)
       throw new ImageError("invalid", "The archive has no name for the image: set one with --name");
     for (const image of named) await requireComplete(store, image.target, image.name);
@@ -195,7 +195,7 @@ function fullName(name: string): string {
   return referenceText(parseImageReference(name));
 }
 
-function renamed(images: readonly NamedImage[], name: string): readonly NamedImage[] {
+function renameSingleImage(images: readonly NamedImage[], name: string): readonly NamedImage[] {
   const targets = new Map(images.map(({ target }) => [target.digest, target]));
   const [target] = targets.values();
   if (target && targets.size === 1) return [{ name: fullName(name), target }];

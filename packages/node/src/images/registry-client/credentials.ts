@@ -132,16 +132,16 @@ function credentialsOf(entry: AuthEntry, key: string): Credentials | undefined {
 /** Runs a Docker credential helper: the registry on standard input, JSON on standard output. */
 function askHelper(name: string, registry: string): Promise<Credentials | undefined> {
   const program = `docker-credential-${name}`;
-  const denied = (why: string): ImageError =>
+  const deniedError = (why: string): ImageError =>
     new ImageError("denied", `Cannot get credentials for ${registry}: ${why}`);
   return new Promise((resolve, reject) => {
     const child = execFile(program, ["get"], { timeout: HELPER_MS_MAX }, (error, output) => {
       // Helpers report missing credentials with this sentence and exit code 1.
       if (/credentials not found/i.test(output)) return resolve(undefined);
-      if (error) return reject(denied(`${program}: ${error.message.trim()}`));
+      if (error) return reject(deniedError(`${program}: ${error.message.trim()}`));
       const found = parseHelperOutput(output);
       if (found) return resolve(found);
-      reject(denied(`${program} does not print "Username" and "Secret" as JSON`));
+      reject(deniedError(`${program} does not print "Username" and "Secret" as JSON`));
     });
     // If the program does not exist, the callback gets the error.
     child.stdin?.on("error", () => undefined);

@@ -34,7 +34,7 @@ export function endpointsOf(
   settings: RegistrySettings,
 ): readonly RegistryEndpoint[] {
   const { mirrors = {}, insecure = [] } = settings;
-  const allowed = (host: string): boolean =>
+  const mayBeInsecure = (host: string): boolean =>
     isLoopback(host) || insecure.some((name) => name === host || name === hostName(host));
   const own = registry === DOCKER_HUB ? HUB_HOST : registry;
   return [
@@ -45,11 +45,11 @@ export function endpointsOf(
         host,
         protocol,
         path,
-        isInsecure: protocol === "http:" || allowed(host),
+        isInsecure: protocol === "http:" || mayBeInsecure(host),
         mirrorOf: registry,
       };
     }),
-    { host: own, path: "", isInsecure: allowed(registry) || allowed(own) },
+    { host: own, path: "", isInsecure: mayBeInsecure(registry) || mayBeInsecure(own) },
   ];
 }
 

@@ -161,12 +161,12 @@ class Registry {
         response.writeHead(202).end();
         return;
       default:
-        throw notAllowed(request);
+        throw methodNotAllowedError(request);
     }
   }
 
   async #blob({ request, response, reference: digest }: RegistryRequest): Promise<void> {
-    if (request.method !== "GET" && request.method !== "HEAD") throw notAllowed(request);
+    if (request.method !== "GET" && request.method !== "HEAD") throw methodNotAllowedError(request);
     const found = isDigest(digest) ? await this.#store.blobs.find(digest) : undefined;
     if (!found) throw new RegistryError(404, "BLOB_UNKNOWN", `There is no ${digest}`);
     const { size } = found;
@@ -201,8 +201,9 @@ class Registry {
     if (digest !== "" && !isDigest(digest)) {
       throw new RegistryError(400, "DIGEST_INVALID", `${JSON.stringify(digest)} is no digest`);
     }
-    const stored = (blob: string): void => sendCreated(response, `/v2/${repository}/blobs`, blob);
-    const accepted = (status: number, upload: string, size: number): void => {
+    const sendBlobCreated = (blob: string): void =>
+      sendCreated(response, `/v2/${repository}/blobs`, blob);
+    const sendUploadStatus = (status: number, upload: string, size: number): void => {
       const location = `/v2/${repository}/blobs/uploads/${upload}`;
       response
         .writeHead(status, {
@@ -217,29 +218,30 @@ class Registry {
         const mounted = query.get("mount") ?? "";
         // Blobs are shared by all repositories, so a blob of another repository needs no second
         // push.
-        if (isDigest(mounted) && (await this.#store.blobs.touch(mounted))) return stored(mounted);
+        if (isDigest(mounted) && (await this.#store.blobs.touch(mounted)))
+          return sendBlobCreated(mounted);
         const begun = await this.#uploads.begin(repository);
-        if (digest === "") return accepted(202, begun, 0);
+        if (digest === "") return sendUploadStatus(202, begun, 0);
         await this.#uploads.append(repository, begun, request);
         await this.#uploads.finish(repository, begun, digest);
-        return stored(digest);
+        return sendBlobCreated(digest);
       }
       case "GET":
-        return accepted(204, id, this.#uploads.size(repository, id));
+        return sendUploadStatus(204, id, this.#uploads.size(repository, id));
       case "PATCH":
-        return accepted(202, id, await this.#uploads.append(repository, id, request));
+        return sendUploadStatus(202, id, await this.#uploads.append(repository, id, request));
       case "PUT":
         if (digest === "")
           throw new RegistryError(400, "DIGEST_INVALID", "The last piece needs ?digest=sha256:…");
         await this.#uploads.append(repository, id, request);
         await this.#uploads.finish(repository, id, digest);
-        return stored(digest);
+        return sendBlobCreated(digest);
       case "DELETE":
         await this.#uploads.cancel(repository, id);
         response.writeHead(204).end();
         return;
       default:
-        throw notAllowed(request);
+        throw methodNotAllowedError(request);
     }
   }
 }
@@ -280,6 +282,6 @@ function sendJson(response: ServerResponse, status: number, body: object): void 
   response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
 }
 
-function notAllowed({ method }: IncomingMessage): RegistryError {
+function methodNotAllowedError({ method }: IncomingMessage): RegistryError {
   return new RegistryError(405, "UNSUPPORTED", `${method} is not possible here`);
 }

@@ -123,10 +123,10 @@ export class ImageStore {
   /** Creates a hold, which must be released. The hold of a dead process no longer counts. */
   async hold(): Promise<Hold> {
     const path = join(this.dir, "holds", `${process.pid}.${nextHold++}`);
-    await this.#locked(() => writeFile(path, JSON.stringify(identifyProcess(process.pid))));
+    await this.#withLock(() => writeFile(path, JSON.stringify(identifyProcess(process.pid))));
     return {
       claim: (digests) =>
-        this.#locked(async () => {
+        this.#withLock(async () => {
           const there = new Set<Digest>();
           for (const digest of digests) if (await this.blobs.touch(digest)) there.add(digest);
           return there;
@@ -143,7 +143,7 @@ export class ImageStore {
     options: { readonly bytesMax?: number; readonly inUse?: ReadonlySet<string> } = {},
   ): Promise<Collected> {
     const { bytesMax = Infinity, inUse = new Set() } = options;
-    return this.#locked(async () => {
+    return this.#withLock(async () => {
       const blobs = new Map((await this.blobs.list()).map((blob) => [blob.digest, blob]));
       const images = await readIndex(this.dir);
       const contents = new Map<NamedImage, ReadonlySet<Digest>>();
@@ -151,19 +151,19 @@ export class ImageStore {
       const usedMs = ({ target }: NamedImage): number => blobs.get(target.digest)?.usedMs ?? 0;
       const bytesOf = (digests: Iterable<Digest>): number =>
         [...digests].reduce((sum, digest) => sum + (blobs.get(digest)?.size ?? 0), 0);
-      const reached = (kept: readonly NamedImage[]): Set<Digest> =>
+      const digestsUsedBy = (kept: readonly NamedImage[]): Set<Digest> =>
         new Set(kept.flatMap((image) => [...(contents.get(image) ?? [])]));
       const oldestFirst = images
         .filter(({ name }) => !inUse.has(name))
         .toSorted((one, other) => usedMs(one) - usedMs(other));
       let kept = images;
       for (const image of oldestFirst) {
-        if (bytesOf(reached(kept)) <= bytesMax) break;
+        if (bytesOf(digestsUsedBy(kept)) <= bytesMax) break;
         kept = kept.filter((other) => other !== image);
       }
       // Names are removed first: content without a name is harmless, a name without content is not.
       if (kept.length < images.length) await writeIndex(this.dir, kept);
-      const needed = reached(kept);
+      const needed = digestsUsedBy(kept);
       const heldSinceMs = await this.#heldSinceMs();
       const free = [...blobs.values()].filter(
         ({ digest, usedMs: at }) => !needed.has(digest) && at < heldSinceMs - CLOCK_GRAIN_MS,
@@ -213,10 +213,10 @@ export class ImageStore {
   }
 
   #changeNames(change: (images: readonly NamedImage[]) => readonly NamedImage[]): Promise<void> {
-    return this.#locked(async () => writeIndex(this.dir, change(await readIndex(this.dir))));
+    return this.#withLock(async () => writeIndex(this.dir, change(await readIndex(this.dir))));
   }
 
-  #locked<T>(action: () => Promise<T>): Promise<T> {
+  #withLock<T>(action: () => Promise<T>): Promise<T> {
     return withFolderLock(join(this.dir, "holds"), this.#clock, action);
   }
 

@@ -72,10 +72,10 @@ export async function* readTar(
     for (;;) {
       const block = await source.read(TAR_BLOCK);
       // Some programs omit the two empty blocks at the end.
-      if (block.length % TAR_BLOCK !== 0) throw damaged("it ends in the middle of a header");
+      if (block.length % TAR_BLOCK !== 0) throw damagedError("it ends in the middle of a header");
       if (block.every((byte) => byte === 0)) {
         if (own.size + longNames.size > 0)
-          throw damaged("it ends before the entry of an extended header");
+          throw damagedError("it ends before the entry of an extended header");
         break;
       }
       checkSum(block);
@@ -89,7 +89,7 @@ export async function* readTar(
         else if (type === "g") for (const [key, value] of paxRecords(text)) global.set(key, value);
         else longNames.set(type === "L" ? "path" : "linkpath", untilZero(text));
         if (global.size > GLOBAL_RECORDS_MAX)
-          throw damaged(`it has more than ${GLOBAL_RECORDS_MAX} global records`);
+          throw damagedError(`it has more than ${GLOBAL_RECORDS_MAX} global records`);
         continue;
       }
       const entry = entryOf(block, type, new Map([...global, ...own, ...longNames]));
@@ -121,7 +121,7 @@ function contentOf(source: ByteSource, { size, name }: TarEntry): AsyncIterable<
       left -= value.length;
       return { done: false, value };
     }
-    throw damaged(`it ends ${left} bytes before the end of ${JSON.stringify(name)}`);
+    throw damagedError(`it ends ${left} bytes before the end of ${JSON.stringify(name)}`);
   };
   return { [Symbol.asyncIterator]: () => ({ next }) };
 }
@@ -134,7 +134,7 @@ async function readDescription(
   size: number,
   total: number,
 ): Promise<Uint8Array> {
-  if (size < 0) throw damaged(`an extended header has ${size} bytes`);
+  if (size < 0) throw damagedError(`an extended header has ${size} bytes`);
   if (total > DESCRIPTION_BYTES_MAX) {
     throw new ImageError(
       "refused",
@@ -143,7 +143,7 @@ async function readDescription(
   }
   const padded = Math.ceil(size / TAR_BLOCK) * TAR_BLOCK;
   const bytes = await source.read(padded);
-  if (bytes.length < padded) throw damaged("it ends in the middle of a name");
+  if (bytes.length < padded) throw damagedError("it ends in the middle of a name");
   return Uint8Array.from(bytes.subarray(0, size));
 }
 
@@ -157,12 +157,12 @@ function entryOf(block: Uint8Array, flag: string, records: Records): TarEntry {
     if (value === undefined) return other;
     if ((key === "mtime" ? /^-?\d{1,19}(?:\.\d*)?$/ : /^-?\d{1,19}$/).test(value))
       return Number(value);
-    throw damaged(`${key} is ${JSON.stringify(value)}, expected a number`);
+    throw damagedError(`${key} is ${JSON.stringify(value)}, expected a number`);
   };
   // The header also contains a long name, possibly cut in the middle of a character.
   const fileName = (key: string): string => {
     const bytes = records.get(key) ?? new Uint8Array();
-    if (bytes.includes(0)) throw damaged(`${key} contains a zero byte`);
+    if (bytes.includes(0)) throw damagedError(`${key} contains a zero byte`);
     return decodeFileName(bytes);
   };
   const name = fileName("path") || nameAt(block);
@@ -175,7 +175,7 @@ function entryOf(block: Uint8Array, flag: string, records: Records): TarEntry {
     );
   }
   const size = number("size", numberAt(block, 124, 12));
-  if (!Number.isSafeInteger(size) || size < 0) throw damaged(`an entry has ${size} bytes`);
+  if (!Number.isSafeInteger(size) || size < 0) throw damagedError(`an entry has ${size} bytes`);
   return {
     name,
     type,
@@ -198,7 +198,7 @@ function entryOf(block: Uint8Array, flag: string, records: Records): TarEntry {
 
 /** A negative id becomes -1, with which chown changes nothing. */
 function checkedId(key: string, id: number): number {
-  if (id > ID_MAX) throw damaged(`${key} is ${id}, expected at most ${ID_MAX}`);
+  if (id > ID_MAX) throw damagedError(`${key} is ${id}, expected at most ${ID_MAX}`);
   return Math.max(id, -1);
 }
 
@@ -228,7 +228,7 @@ function paxRecords(bytes: Uint8Array): Map<string, Uint8Array> {
       equals >= end ||
       bytes[end - 1] !== 0x0a
     ) {
-      throw damaged("an extended header is none");
+      throw damagedError("an extended header is none");
     }
     records.set(decodeText(bytes.subarray(space + 1, equals)), bytes.subarray(equals + 1, end - 1));
     at = end;
@@ -240,7 +240,7 @@ function paxRecords(bytes: Uint8Array): Map<string, Uint8Array> {
 function checkSum(block: Uint8Array): void {
   let sum = 8 * 0x20;
   for (const [at, byte] of block.entries()) if (at < 148 || at >= 156) sum += byte;
-  if (sum !== numberAt(block, 148, 8)) throw damaged("a header's checksum is wrong");
+  if (sum !== numberAt(block, 148, 8)) throw damagedError("a header's checksum is wrong");
 }
 
 /** Reads a number: octal digits, or binary if the first bit is set (GNU). */
@@ -252,7 +252,8 @@ function numberAt(block: Uint8Array, at: number, length: number): number {
     return field.subarray(1).reduce((sum, byte) => sum * 256 + byte, first & 0x7f);
   }
   const text = textAt(block, at, length).trim();
-  if (!/^[0-7]*$/.test(text)) throw damaged(`a header has ${JSON.stringify(text)} for a number`);
+  if (!/^[0-7]*$/.test(text))
+    throw damagedError(`a header has ${JSON.stringify(text)} for a number`);
   return text === "" ? 0 : Number.parseInt(text, 8);
 }
 
@@ -280,6 +281,6 @@ function decodeText(bytes: Uint8Array): string {
   }
 }
 
-function damaged(why: string): ImageError {
+function damagedError(why: string): ImageError {
   return new ImageError("damaged", `Cannot read the archive: ${why}`);
 }

@@ -23,13 +23,14 @@ export async function* decompress(
     yield first.value;
     yield* { [Symbol.asyncIterator]: () => chunks };
   })();
-  const begins = (bytes: readonly number[]): boolean =>
+  const startsWithBytes = (bytes: readonly number[]): boolean =>
     bytes.every((byte, at) => first.value[at] === byte);
   try {
-    if (begins(GZIP)) yield* through(whole, zlib.createGunzip({ chunkSize: CHUNK_BYTES }));
-    else if (!begins(ZSTD)) yield* whole;
+    if (startsWithBytes(GZIP))
+      yield* pipeThrough(whole, zlib.createGunzip({ chunkSize: CHUNK_BYTES }));
+    else if (!startsWithBytes(ZSTD)) yield* whole;
     else if (createZstdDecompress)
-      yield* through(whole, createZstdDecompress({ chunkSize: CHUNK_BYTES }));
+      yield* pipeThrough(whole, createZstdDecompress({ chunkSize: CHUNK_BYTES }));
     else yield* zstdInScript(whole);
   } catch (error) {
     // zlib's own errors mean that the data is invalid. Other errors come from the source or the
@@ -39,7 +40,7 @@ export async function* decompress(
   }
 }
 
-async function* through(
+async function* pipeThrough(
   source: AsyncIterable<Uint8Array>,
   transform: Transform,
 ): AsyncGenerator<Uint8Array, void, undefined> {

@@ -58,13 +58,13 @@ export async function setAttributes(attributes: readonly Attribute[]): Promise<v
   if (attributes.length === 0) return;
   const text = attributes.map(
     ({ path, name, value }) =>
-      `# file: ${escaped(path)}\n${name}=0s${Buffer.from(value).toString("base64")}\n\n`,
+      `# file: ${escapePath(path)}\n${name}=0s${Buffer.from(value).toString("base64")}\n\n`,
   );
   await run("setfattr", ["--no-dereference", "--restore=-"], text.join(""));
 }
 
 /** Escapes a path as getfattr does. */
-function escaped(path: string): string {
+function escapePath(path: string): string {
   return encodeFileName(path)
     .toString("latin1")
     .replaceAll(

@@ -80,13 +80,13 @@ export async function unpackLayer(
   const within = partsOf(options.within ?? "");
   for await (const item of readTar(archive)) {
     options.signal?.throwIfAborted();
-    if (within.length === 0 || concerns(item.entry.name, within)) await unpacking.add(item);
+    if (within.length === 0 || affectsPath(item.entry.name, within)) await unpacking.add(item);
   }
   return unpacking.end();
 }
 
 /** Whether an entry is at or below a path of the image, is one of its parent folders, or removes one of these. */
-function concerns(name: string, path: readonly string[]): boolean {
+function affectsPath(name: string, path: readonly string[]): boolean {
   const parts = partsOf(name);
   const last = parts.at(-1) ?? "";
   if (last.startsWith(WHITEOUT)) parts.pop();
@@ -157,7 +157,7 @@ class Unpacking {
     // Innermost folders first: changes inside a folder change its time.
     for (const [name, entry] of [...this.#folders].toReversed()) {
       const path = diskPath(name);
-      const isOwned = this.#isOwned(() => lchownSync(path, entry.uid, entry.gid));
+      const isOwned = this.#tryChangeOwner(() => lchownSync(path, entry.uid, entry.gid));
       // Unless root unpacks, the owner gets full access, so that the next layer can be written and
       // the folder can be removed. Root ignores such modes.
       const mode = isOwned && isRoot ? entry.mode : (entry.mode & ~SETUID_AND_SETGID) | OWNER_BITS;
@@ -221,7 +221,7 @@ class Unpacking {
         if (linkName === "") throw refused(name, "it is a link to nothing");
         this.#remove(path);
         symlinkSync(diskPath(linkName), diskPath(path));
-        this.#isOwned(() => lchownSync(diskPath(path), uid, gid));
+        this.#tryChangeOwner(() => lchownSync(diskPath(path), uid, gid));
         lutimesSync(diskPath(path), mtimeSeconds, mtimeSeconds);
         return;
       case "file":
@@ -254,7 +254,7 @@ class Unpacking {
       }
       const { mode, uid, gid, mtimeSeconds } = entry;
       // A setuid program must not run as a different user than intended.
-      const isOwned = this.#isOwned(() => fchownSync(file, uid, gid));
+      const isOwned = this.#tryChangeOwner(() => fchownSync(file, uid, gid));
       fchmodSync(file, isOwned ? mode : mode & ~SETUID_AND_SETGID);
       futimesSync(file, mtimeSeconds, mtimeSeconds);
     } finally {
@@ -319,7 +319,8 @@ class Unpacking {
     for (const { path: name, entry } of files) {
       const path = diskPath(name);
       if (!lstatSync(path, { throwIfNoEntry: false })) continue;
-      if (this.#isOwned(() => lchownSync(path, entry.uid, entry.gid))) chmodSync(path, entry.mode);
+      if (this.#tryChangeOwner(() => lchownSync(path, entry.uid, entry.gid)))
+        chmodSync(path, entry.mode);
     }
   }
 
@@ -343,7 +344,7 @@ class Unpacking {
    * Runs a change of owner and returns whether it was permitted. Only root may change owners, and
    * only to users that exist in its namespace.
    */
-  #isOwned(change: () => void): boolean {
+  #tryChangeOwner(change: () => void): boolean {
     try {
       change();
       return true;

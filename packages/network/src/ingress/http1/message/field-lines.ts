@@ -98,7 +98,7 @@ export function scanFields(text: string, from: number, roles: FieldRoles): Scann
     if (role === "date") {
       found.hasDate = true;
     } else if (role !== undefined) {
-      if (role !== "dropped") note(found, role, trimmed(text, colon + 1, end));
+      if (role !== "dropped") recordField(found, role, sliceWithoutBlanks(text, colon + 1, end));
       found.lines += text.slice(kept, at);
       kept = end + 2;
     }
@@ -118,7 +118,7 @@ function endOf(text: string, from: number, kind: number): number {
 }
 
 /** The value without the spaces and tabs around it. `trim` would also remove other characters. */
-function trimmed(text: string, from: number, to: number): string {
+function sliceWithoutBlanks(text: string, from: number, to: number): string {
   let [start, end] = [from, to];
   while (start < end && isBlank(text.charCodeAt(start))) start++;
   while (end > start && isBlank(text.charCodeAt(end - 1))) end--;
@@ -129,7 +129,11 @@ function isBlank(code: number): boolean {
   return code === 32 || code === 9;
 }
 
-function note(found: Found, role: Exclude<FieldRole, "date" | "dropped">, value: string): void {
+function recordField(
+  found: Found,
+  role: Exclude<FieldRole, "date" | "dropped">,
+  value: string,
+): void {
   switch (role) {
     case "connection":
       found.connection += found.connection === "" ? value.toLowerCase() : `,${value.toLowerCase()}`;
@@ -183,7 +187,7 @@ export function* fieldsIn(lines: string): Generator<readonly [name: string, valu
   for (let at = 0; at < lines.length;) {
     const colon = lines.indexOf(":", at);
     const end = lines.indexOf("\r\n", colon);
-    yield [lines.slice(at, colon), trimmed(lines, colon + 1, end)];
+    yield [lines.slice(at, colon), sliceWithoutBlanks(lines, colon + 1, end)];
     at = end + 2;
   }
 }

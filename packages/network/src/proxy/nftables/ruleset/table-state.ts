@@ -53,7 +53,7 @@ export class TableState {
   } {
     const next = new Map<string, ServiceRule>();
     for (const [key, rule] of set) next.set(key, keepPlaces(rule, this.#rules.get(key)));
-    const before = this.#reader();
+    const before = this.#createFrontReader();
     const touched = new Set<string>();
     const fresh = new Map<string, readonly Front[]>();
     for (const key of [...removed, ...next.keys()]) {
@@ -71,7 +71,7 @@ export class TableState {
       if (rule) this.#rules.set(key, rule);
       else this.#rules.delete(key);
     }
-    const after = this.#reader(fresh);
+    const after = this.#createFrontReader(fresh);
     const script = new Script(this.#table);
     for (const id of touched) this.#replace(script, was.get(id), this.#ownedFront(id, after));
     const refused = new Map<string, string>();
@@ -135,7 +135,7 @@ export class TableState {
    * Returns a function that reads the fronts of a rule. The fronts of each rule are only built
    * once.
    */
-  #reader(known: ReadonlyMap<string, readonly Front[]> = new Map()) {
+  #createFrontReader(known: ReadonlyMap<string, readonly Front[]> = new Map()) {
     const made = new Map(known);
     return (key: string): readonly Front[] => {
       const there = made.get(key);
@@ -225,16 +225,19 @@ function keepPlaces(rule: ServiceRule, before: ServiceRule | undefined): Service
   const { external } = rule;
   return {
     ...rule,
-    endpoints: placed(rule.endpoints, before.endpoints),
+    endpoints: keepEndpointOrder(rule.endpoints, before.endpoints),
     external: {
       ...external,
-      endpoints: placed(external.endpoints, before.external.endpoints),
-      near: placed(external.near, before.external.near),
+      endpoints: keepEndpointOrder(external.endpoints, before.external.endpoints),
+      near: keepEndpointOrder(external.near, before.external.near),
     },
   };
 }
 
-function placed(now: readonly Endpoint[], before: readonly Endpoint[]): readonly Endpoint[] {
+function keepEndpointOrder(
+  now: readonly Endpoint[],
+  before: readonly Endpoint[],
+): readonly Endpoint[] {
   const waiting = new Map(now.map((endpoint) => [endpointKey(endpoint), endpoint]));
   const places = before.slice(0, now.length).map((endpoint) => {
     const key = endpointKey(endpoint);

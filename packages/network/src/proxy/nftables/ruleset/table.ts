@@ -34,7 +34,8 @@ export const NEAR_INDEX = 65_536;
 export function tableText({ name, family, nodePortAddresses }: TableOptions): string {
   const { ip, addressType, loopback } = DIALECTS[family];
   const front = `${ip} daddr . meta l4proto . th dport`;
-  const where = (rule: string): string => ofNodePorts(nodePortAddresses, family, rule);
+  const where = (rule: string): string =>
+    restrictToNodePortAddresses(nodePortAddresses, family, rule);
   return `table ${ip} ${name}
 delete table ${ip} ${name}
 table ${ip} ${name} {
@@ -115,7 +116,7 @@ function allowedRule(ip: string, protocol: string): string {
  * Empty if there are no such addresses. Localhost is excluded, because the kernel cannot forward
  * from there; a process may serve it.
  */
-function ofNodePorts(
+function restrictToNodePortAddresses(
   at: TableOptions["nodePortAddresses"],
   family: IpFamily,
   rule: string,

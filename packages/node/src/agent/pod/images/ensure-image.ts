@@ -44,7 +44,7 @@ export async function ensureImage(
   const { image = "" } = container;
   const policy = pullPolicy(container);
   const present = await images.imageStatus(image).catch((error: unknown) => {
-    throw refused(container, "InspectFailed", { error, event });
+    throw reportImageError(container, "InspectFailed", { error, event });
   });
   let found: Promise<PullCredentials> | undefined;
   const wanted: WantedImage = {
@@ -84,7 +84,7 @@ async function isAllowed(
   try {
     return await puller.access.allows(images, present, request);
   } catch (error) {
-    throw refused(container, "Failed", { error, event });
+    throw reportImageError(container, "Failed", { error, event });
   }
 }
 
@@ -106,7 +106,7 @@ async function pull(
     event({ container, type: "Normal", reason: "Pulled", message });
     return pulled.image;
   } catch (error) {
-    throw refused(container, "Failed", { error, event });
+    throw reportImageError(container, "Failed", { error, event });
   }
 }
 
@@ -114,7 +114,7 @@ async function pull(
  * Reports an image error as an event and returns it as `MissingImageError`. Other errors are
  * returned unchanged, and the caller tries again.
  */
-function refused(
+function reportImageError(
   container: Container,
   reason: string,
   { error, event }: { readonly error: unknown; readonly event: PodEventSink },

@@ -37,7 +37,7 @@ async function obstacleOf(
   { images, sources }: ImageSources,
 ): Promise<PullObstacle | undefined> {
   const { image = "" } = container;
-  const because = (why: string, isRefusal = false): PullObstacle => ({
+  const unavailableBecause = (why: string, isRefusal = false): PullObstacle => ({
     message: `image "${image}" is not available: ${why}`,
     isRefusal,
   });
@@ -46,15 +46,15 @@ async function obstacleOf(
     // With the policy Always, the pod then waits for the registry, as in Kubernetes.
     if (isPresent) return undefined;
     if (pullDecision(pullPolicy(container), false) === "refuse") {
-      return because("it is not on this machine, and its pull policy is Never");
+      return unavailableBecause("it is not on this machine, and its pull policy is Never");
     }
     // An image name that selects host processes is not looked up in a registry.
-    if (isHostImage(image)) return because("it stands for programs of this machine");
+    if (isHostImage(image)) return unavailableBecause("it stands for programs of this machine");
     const { credentials } = await pullCredentials(pod, image, sources);
     const found = await images.findPullObstacle?.(image, { credentials });
-    return found && because(found.message, found.isRefusal);
+    return found && unavailableBecause(found.message, found.isRefusal);
   } catch (error) {
-    if (error instanceof RuntimeError) return because(error.message);
+    if (error instanceof RuntimeError) return unavailableBecause(error.message);
     throw error;
   }
 }

@@ -64,12 +64,12 @@ export class PullRecords {
   }
 
   isComing(names: readonly string[]): boolean {
-    return this.#underWay().some(([, { name }]) => names.includes(name));
+    return this.#readRunningPulls().some(([, { name }]) => names.includes(name));
   }
 
   /** Removes the records of images that are not in `images`, a list from the time `listedAtMs`. */
   keepOnly(images: readonly ListedImage[], listedAtMs: number): void {
-    for (const [path, pull] of this.#underWay()) {
+    for (const [path, pull] of this.#readRunningPulls()) {
       if (pull.process && isSameProcess(pull.process)) continue;
       const image = images.find(({ names }) => names.includes(pull.name));
       if (image && !this.find(image.id)) this.save(emptyRecord(image.id, listedAtMs));
@@ -87,7 +87,7 @@ export class PullRecords {
     return join(this.#pulled, encodeURIComponent(imageId));
   }
 
-  #underWay(): readonly (readonly [path: string, pull: PullUnderWay])[] {
+  #readRunningPulls(): readonly (readonly [path: string, pull: PullUnderWay])[] {
     return filesIn(this.#pulling).flatMap((path) => {
       const pull = readJson<PullUnderWay>(path, { name: "", process: undefined });
       return pull ? [[path, pull] as const] : [];

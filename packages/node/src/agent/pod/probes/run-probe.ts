@@ -54,12 +54,13 @@ export async function runProbe(
       const { timedOut, exitCode, stdout, stderr } = await run;
       if (timedOut) {
         const limit = `${timeoutMs / 1000}s`;
-        return failed(`command timed out: "${command.join(" ")}" timed out after ${limit}`);
+        return failedOutcome(`command timed out: "${command.join(" ")}" timed out after ${limit}`);
       }
-      return exitCode === 0 ? { ok: true } : failed(stdout + stderr);
+      return exitCode === 0 ? { ok: true } : failedOutcome(stdout + stderr);
     }
     const place = probedPlace(probe, target.container);
-    if (!place) return failed("missing probe handler: expected exec, httpGet, tcpSocket or grpc");
+    if (!place)
+      return failedOutcome("missing probe handler: expected exec, httpGet, tcpSocket or grpc");
     const { host = target.podIp, port } = place;
     if (probe.httpGet) {
       const { container, podIp } = target;
@@ -68,9 +69,9 @@ export async function runProbe(
     }
     if (probe.tcpSocket) return await tcpConnect(host, port, timeoutMs);
     const message = await checkGrpcHealth({ host, port, timeoutMs, service: probe.grpc?.service });
-    return message === undefined ? { ok: true } : failed(message);
+    return message === undefined ? { ok: true } : failedOutcome(message);
   } catch (error) {
-    return failed(errorText(error));
+    return failedOutcome(errorText(error));
   }
 }
 
@@ -83,14 +84,15 @@ function probeCommand({ command = [] }: ExecAction, { env = [] }: Container): re
   return command.map((word) => expandVariables(word, variables));
 }
 
-function failed(message: string): Outcome {
+function failedOutcome(message: string): Outcome {
   return { ok: false, message };
 }
 
 /** Judges the response. A redirect to another host is a success, because the kubelet does not follow it. */
 async function askHttp(action: HTTPGetAction, options: HttpGetOptions): Promise<Outcome> {
   const { status, body } = await httpGet(action, options);
-  if (status < 200 || status >= 400) return failed(`HTTP probe failed with statuscode: ${status}`);
+  if (status < 200 || status >= 400)
+    return failedOutcome(`HTTP probe failed with statuscode: ${status}`);
   if (status < 300) return { ok: true };
   return { ok: true, warning: `Probe terminated redirects, Response body: ${body}` };
 }
@@ -103,7 +105,7 @@ function tcpConnect(host: string, port: number, timeoutMs: number): Promise<Outc
       resolve(outcome);
     };
     socket.once("connect", () => finish({ ok: true }));
-    socket.once("timeout", () => finish(failed(`dial tcp ${host}:${port}: i/o timeout`)));
-    socket.once("error", (error) => finish(failed(dialError(error, `${host}:${port}`))));
+    socket.once("timeout", () => finish(failedOutcome(`dial tcp ${host}:${port}: i/o timeout`)));
+    socket.once("error", (error) => finish(failedOutcome(dialError(error, `${host}:${port}`))));
   });
 }

@@ -92,7 +92,10 @@ export class PodAllocation {
 function withResources(pod: Stored<Pod>, given: Stored<Pod>): Stored<Pod> {
   if (!pod.spec) return pod;
   const { containers, initContainers } = pod.spec;
-  const of = (own: readonly Container[], others: readonly Container[] = []): readonly Container[] =>
+  const copyResources = (
+    own: readonly Container[],
+    others: readonly Container[] = [],
+  ): readonly Container[] =>
     own.map((container) => {
       const other = others.find(({ name }) => name === container.name);
       return other ? { ...container, resources: other.resources } : container;
@@ -102,9 +105,9 @@ function withResources(pod: Stored<Pod>, given: Stored<Pod>): Stored<Pod> {
     spec: {
       ...pod.spec,
       resources: given.spec?.resources,
-      containers: of(containers, given.spec?.containers),
+      containers: copyResources(containers, given.spec?.containers),
       ...(initContainers && {
-        initContainers: of(initContainers, given.spec?.initContainers),
+        initContainers: copyResources(initContainers, given.spec?.initContainers),
       }),
     },
   };

@@ -34,16 +34,16 @@ export function groupMode(mode: number, { isReadOnly }: Pick<GroupAccess, "isRea
 export function applyFsGroup(path: string, access: GroupAccess): void {
   const { gid, mode } = lstatSync(path);
   const isGiven = gid === access.group && folderMode(mode, access) === mode;
-  if (!access.isOnceOnly || !isGiven) give(path, access);
+  if (!access.isOnceOnly || !isGiven) chownToGroup(path, access);
 }
 
-function give(path: string, access: GroupAccess): void {
+function chownToGroup(path: string, access: GroupAccess): void {
   const stats = lstatSync(path);
   lchownSync(path, stats.uid, access.group);
   if (stats.isSymbolicLink()) return; // Symbolic links have no mode.
   if (!stats.isDirectory()) return chmodSync(path, groupMode(stats.mode & 0o7777, access));
   // The folder itself is changed last. If it belongs to the group, its content is therefore done.
-  for (const name of readdirSync(path)) give(join(path, name), access);
+  for (const name of readdirSync(path)) chownToGroup(join(path, name), access);
   chmodSync(path, folderMode(stats.mode, access) & 0o7777);
 }
 

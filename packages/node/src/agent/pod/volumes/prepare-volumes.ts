@@ -70,7 +70,7 @@ export function mountSource(
   if (!volume.emptyDir && !volume.hostPath && !isElsewhere(volume)) {
     throw new VolumeError(`subPath "${subPath}" is not in volume "${volume.name}"`);
   }
-  makeLike(root, path);
+  makeSubPathFolders(root, path);
   return { root, path };
 }
 
@@ -83,9 +83,9 @@ function isElsewhere({ persistentVolumeClaim, ephemeral, csi, nfs }: Volume): bo
  * Creates the missing folders of `path` with the mode and group of the volume (the kubelet's
  * SafeMakeDir).
  */
-function makeLike(root: string, path: string): void {
+function makeSubPathFolders(root: string, path: string): void {
   if (existsSync(path)) return;
-  makeLike(root, dirname(path));
+  makeSubPathFolders(root, dirname(path));
   checkWithin(root, dirname(path));
   mkdirSync(path);
   const { mode, gid } = statSync(root);

@@ -57,12 +57,12 @@ export function admitLateReaders(
 ): void {
   let timer: Timer | undefined;
   let hasExited = false;
-  const comeAndGo = (): void => {
+  const openAndCloseWriter = (): void => {
     if (hasExited) return;
     closeSync(openSync(`/dev/fd/${fd}`, constants.O_WRONLY | constants.O_NONBLOCK));
-    timer = clock.schedule(LATE_READER_MS, comeAndGo);
+    timer = clock.schedule(LATE_READER_MS, openAndCloseWriter);
   };
-  if (process.platform === "linux") stream.once("close", comeAndGo);
+  if (process.platform === "linux") stream.once("close", openAndCloseWriter);
   void exited.then(() => {
     hasExited = true;
     timer?.cancel();

@@ -95,18 +95,18 @@ async function upgrade(text: string, { headers, dial }: Upgrade): Promise<Duplex
       ? requestTls(url, { ...options, agent: false })
       : request(url, { ...options, ...own });
   asked.end();
-  const failed = (why: string, cause?: unknown): RuntimeError =>
+  const streamError = (why: string, cause?: unknown): RuntimeError =>
     new RuntimeError(
       "StreamError",
       `Cannot connect to the container runtime's streams at ${url.origin}: ${why}`,
       { cause },
     );
   const { answer, connection } = await answerOf(asked, new AbortController().signal).catch(
-    (error: unknown) => Promise.reject(failed(errorText(error), error)),
+    (error: unknown) => Promise.reject(streamError(errorText(error), error)),
   );
   if (connection) return connection;
   const body = (await readText(answer)).slice(0, REFUSAL_CHARACTERS).trim();
-  throw failed(`HTTP ${answer.statusCode}: ${body}`);
+  throw streamError(`HTTP ${answer.statusCode}: ${body}`);
 }
 
 function sendSize(to: Writable, { columns, rows }: TerminalSize): void {

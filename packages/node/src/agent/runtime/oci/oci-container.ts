@@ -171,9 +171,9 @@ export class OciContainer extends LocalContainer<OciRecord> {
     }
     const { clock, logger } = this.#dependencies;
     const { tty = false } = config;
-    const stdin = config.stdin && this.#monitor.openInput(this.#started);
+    const stdin = config.stdin && this.#monitor.openInput(this.#startedContainer);
     const resize = (size: TerminalSize): void => {
-      this.#monitor.resize(this.#started, size).catch((error: unknown) => {
+      this.#monitor.resize(this.#startedContainer, size).catch((error: unknown) => {
         logger.warn("a terminal keeps its size", { error: errorText(error) });
       });
     };
@@ -214,7 +214,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
   /** Rotates the log file if it is full. */
   async rotateLogIfFull(): Promise<void> {
     if (this.phase !== "running") return;
-    await rotateLog(this.record.logPath, () => this.#monitor.reopenLog(this.#started));
+    await rotateLog(this.record.logPath, () => this.#monitor.reopenLog(this.#startedContainer));
   }
 
   /**
@@ -241,14 +241,14 @@ export class OciContainer extends LocalContainer<OciRecord> {
     return join(this.#dependencies.exitDir, this.record.id);
   }
 
-  get #started(): StartedContainer {
+  get #startedContainer(): StartedContainer {
     const { id, logPath, child, monitor } = this.record;
     return { id, folder: this.folder, logPath, child, monitor };
   }
 
   protected async checkExitOnce(): Promise<void> {
     if (existsSync(this.#exitPath)) return this.#finishWith(this.#exitPath);
-    const monitor = await this.#monitor.watch(this.#started);
+    const monitor = await this.#monitor.watch(this.#startedContainer);
     if (monitor) {
       if (monitor.startTime !== this.record.monitor?.startTime) this.save({ monitor });
       return;
@@ -292,7 +292,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
   /** Handles a container whose start was interrupted by the end of the previous agent. */
   async #resume(): Promise<void> {
     if (this.phase === "created") {
-      await this.#monitor.awaitStart(this.#started);
+      await this.#monitor.awaitStart(this.#startedContainer);
       await this.#finish(START_INTERRUPTED);
     }
     await this.checkExit();

@@ -144,7 +144,7 @@ export function plainText(said: string): string {
   // Warnings may come before the error.
   const from = Math.max(0, said.indexOf("level=error"));
   const [, quoted] = /msg="((?:[^"\\]|\\.)*)"/.exec(said.slice(from)) ?? [];
-  const text = quoted === undefined ? said : unquoted(quoted);
+  const text = quoted === undefined ? said : unescapeText(quoted);
   return text
     .trim()
     .replace(
@@ -157,6 +157,6 @@ export function plainText(said: string): string {
     );
 }
 
-function unquoted(text: string): string {
+function unescapeText(text: string): string {
   return text.replaceAll(/\\(.)/g, (_all, char: string) => (char === "n" ? "\n" : char));
 }

@@ -38,7 +38,7 @@ export class PodGuard {
    */
   admit(config: ContainerConfig, podGroup: number | undefined): ProcessUser | undefined {
     const { agentDir, canChangeUser } = this.#options;
-    const place: PodUserPlace = { agentDir, home: this.#hidden(config).home?.path };
+    const place: PodUserPlace = { agentDir, home: this.#hiddenFiles(config).home?.path };
     if (!canChangeUser || config.user?.uid !== undefined) return undefined;
     if (config.user?.nonRoot !== true && needsRoot(config, place)) return undefined;
     takeOverVolumes(config.mounts, place);
@@ -48,13 +48,13 @@ export class PodGuard {
 
   /** Returns what a container sees in place of the machine's files. */
   view(config: ContainerConfig, user: ProcessUser | undefined): HiddenFiles {
-    const hidden = this.#hidden(config);
+    const hidden = this.#hiddenFiles(config);
     if (user?.uid !== POD_USER) return hidden;
     const passwd = writePasswd(join(this.#options.agentDir, "runtime", "passwd"));
     return { ...hidden, passwd };
   }
 
-  #hidden(config: ContainerConfig): HiddenFiles {
+  #hiddenFiles(config: ContainerConfig): HiddenFiles {
     const { secrets, agentDir, canMount } = this.#options;
     if (!canMount) return { files: [] };
     const mounted = new Set(config.mounts.map(({ hostPath }) => hostPath));

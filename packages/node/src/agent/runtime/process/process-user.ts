@@ -33,7 +33,7 @@ export function processUser(
   const { ownUid, ownGid, podGroup } = place;
   const uid = wanted.uid ?? ownUid;
   if (wanted.nonRoot && uid === 0) {
-    throw refused(
+    throw configError(
       "container has runAsNonRoot and would run as root, as this node agent does: set runAsUser",
     );
   }
@@ -43,7 +43,7 @@ export function processUser(
   // Groups alone are no reason to refuse a container. `features` tells whether they are applied.
   if (isOwn && (groups.length === 0 || ownUid !== 0)) return undefined;
   if (ownUid !== 0) {
-    throw refused(
+    throw configError(
       `Cannot run container as user ${uid} and group ${gid}: this node agent runs as user ${ownUid}, expected root, which alone may change users`,
     );
   }
@@ -76,7 +76,7 @@ export function commandAs(
   if (!user) return hostUser ? asHostUser(hostUser, command) : [...command];
   const setpriv = findSetpriv();
   if (setpriv === undefined) {
-    throw refused(
+    throw configError(
       `Cannot run container as user ${user.uid}: none of ${SETPRIV.join(", ")} is on this host, expected util-linux's setpriv`,
     );
   }
@@ -133,6 +133,6 @@ function primaryGroup(uid: number, passwd: string): number {
   return Number.isInteger(gid) && line !== undefined ? gid : uid;
 }
 
-function refused(message: string): RuntimeError {
+function configError(message: string): RuntimeError {
   return new RuntimeError("CreateContainerConfigError", message);
 }

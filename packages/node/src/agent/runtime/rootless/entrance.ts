@@ -35,14 +35,14 @@ export function userNamespaceObstacle(): string | undefined {
   const missing = [UNSHARE, NSENTER].find((path) => !existsSync(path));
   if (missing !== undefined) return `it needs root, or ${missing} (Debian: util-linux)`;
   const obstacle = machineObstacle();
-  if (obstacle !== undefined || works([...NEW, ...TRIAL])) return obstacle;
-  return works([...NEW, "true"]) ? NO_USER_OVERLAY : NO_NAMESPACES;
+  if (obstacle !== undefined || commandSucceeds([...NEW, ...TRIAL])) return obstacle;
+  return commandSucceeds([...NEW, "true"]) ? NO_USER_OVERLAY : NO_NAMESPACES;
 }
 
 /** Whether containers in the user namespace can have other users than root. */
 export function hasManyIds(): boolean {
   // If the kernel refuses the namespace, the helper process of unshare for these ids waits forever.
-  return works([...NEW, "true"]) && works([...NEW, ALL_IDS, "true"]);
+  return commandSucceeds([...NEW, "true"]) && commandSucceeds([...NEW, ALL_IDS, "true"]);
 }
 
 /** Whether limits can be enforced in the user namespace: systemd delegates groups of version 2 to users. */
@@ -52,7 +52,7 @@ export function hasGroupsWithoutRoot(): boolean {
 
 /** Returns the command prefix that runs the agent of this data folder in a user namespace. */
 export function userNamespaceEntrance(dataDir: string): readonly string[] {
-  const user = hostUserWords();
+  const user = hostUserPrefix();
   const [left] = findInOtherNamespace(`${dataDir}/`);
   if (left !== undefined) {
     const namespaces = ["--user", "--mount", "--preserve-credentials"];
@@ -84,7 +84,7 @@ export function entranceOfProcess(
 ): readonly string[] {
   const namespaces = ["--user", "--net", ...(hasMounts ? ["--mount", "--wd"] : [])];
   const enter = [NSENTER, `--target=${pid}`, ...namespaces, "--preserve-credentials"];
-  return [...enter, "--", ...hostUserWords()];
+  return [...enter, "--", ...hostUserPrefix()];
 }
 
 /**
@@ -110,11 +110,11 @@ export function findLeftContainers(nodeDir: string): readonly number[] {
   return listPids().filter((pid) => namespaces.has(namespaceOf(pid) ?? ""));
 }
 
-function hostUserWords(): readonly string[] {
+function hostUserPrefix(): readonly string[] {
   return ["/usr/bin/env", `${HOST_USER}=${process.getuid?.()}:${process.getgid?.()}`];
 }
 
-function works([program, ...words]: readonly [string, ...string[]]): boolean {
+function commandSucceeds([program, ...words]: readonly [string, ...string[]]): boolean {
   return spawnSync(program, words, { stdio: "ignore" }).status === 0;
 }
 

@@ -53,7 +53,7 @@ export async function serveCommand(
     const leave = (): void => {
       const { stdin } = streams;
       if (!finishesInput || !stdin || !process.stdin) return process.close();
-      endWith(stdin, process.stdin);
+      endWhenSourceCloses(stdin, process.stdin);
       const timer = clock.schedule(LAST_INPUT_MS, () => process.close());
       const cancel = (): void => timer.cancel();
       process.exited.then(cancel, cancel);
@@ -71,7 +71,7 @@ export async function serveCommand(
   }
   const isSilent = streams.statusForm === "text" && status.status === "Success";
   const text = streams.statusForm === "json" ? JSON.stringify(status) : (status.message ?? "");
-  await ended(streams.error, isSilent ? undefined : text);
+  await endStream(streams.error, isSilent ? undefined : text);
 }
 
 /** Forwards all data until the process has ended and its output is sent. */
@@ -107,7 +107,7 @@ function passInput(from: Readable, to: Writable): void {
 }
 
 /** Ends the process's input when it has got everything that the client has sent. */
-function endWith(from: Readable, to: Writable): void {
+function endWhenSourceCloses(from: Readable, to: Writable): void {
   if (from.destroyed) to.end();
   else from.once("close", () => to.end());
 }
@@ -141,13 +141,13 @@ function endWhenQuiet(stream: Readable, clock: Clock): Promise<void> {
     stream.on("data", () => {
       isQuiet = false;
     });
-    const look = (): void => {
+    const destroyIfQuiet = (): void => {
       if (isQuiet) stream.destroy();
       // If the client does not read, more output may be waiting.
       isQuiet = stream.readableLength === 0 && !stream.isPaused();
-      timer = clock.schedule(QUIET_MS, look);
+      timer = clock.schedule(QUIET_MS, destroyIfQuiet);
     };
-    let timer = clock.schedule(QUIET_MS, look);
+    let timer = clock.schedule(QUIET_MS, destroyIfQuiet);
     stream.once("close", () => {
       timer.cancel();
       resolve();
@@ -191,7 +191,7 @@ function exitStatus(code: number): Status {
   };
 }
 
-function ended(stream: Writable, text: string | undefined): Promise<void> {
+function endStream(stream: Writable, text: string | undefined): Promise<void> {
   return new Promise((resolve) => {
     stream.once("close", resolve);
     if (text === undefined) stream.end(() => resolve());

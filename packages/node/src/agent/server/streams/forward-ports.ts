@@ -97,7 +97,7 @@ async function overSpdy(carrier: Duplex, dependencies: PortForwardDependencies):
     },
   });
   watch.start({ ping: () => connection.ping(), close: () => connection.close() });
-  await closed(carrier);
+  await waitUntilClosed(carrier);
   watch.stop();
 }
 
@@ -183,7 +183,7 @@ async function forward(
     sendError(cause);
     data.end();
     data.resume();
-    await written(error);
+    await waitUntilWritten(error);
     return;
   }
   socket.on("error", (cause) => {
@@ -200,14 +200,14 @@ async function forward(
   });
   // The client has reset the stream or disconnected.
   data.once("close", () => socket.end(() => socket.destroy()));
-  const sent = written(data);
+  const sent = waitUntilWritten(data);
   data.pipe(socket);
   socket.pipe(data);
-  await Promise.all([closed(socket), sent]);
+  await Promise.all([waitUntilClosed(socket), sent]);
 }
 
 /** Resolves when everything is written and the stream's writable side has ended, or if it is closed. */
-function written(stream: Duplex): Promise<void> {
+function waitUntilWritten(stream: Duplex): Promise<void> {
   return new Promise((resolve) => {
     if (stream.writableFinished || stream.closed) return resolve();
     stream.once("finish", resolve);
@@ -215,7 +215,7 @@ function written(stream: Duplex): Promise<void> {
   });
 }
 
-function closed(stream: Duplex): Promise<void> {
+function waitUntilClosed(stream: Duplex): Promise<void> {
   return new Promise((resolve) => {
     if (stream.closed) resolve();
     else stream.once("close", () => resolve());

@@ -115,7 +115,8 @@ export class StreamServer {
         // Only for exec without a terminal: a terminal hangs up, and an attached process does not
         // belong to the client.
         finishesInput: stdin && !tty && !isAttach,
-        start: () => (isAttach ? attached(runtime, id) : runtime.exec(id, { command, stdin, tty })),
+        start: () =>
+          isAttach ? attachAsProcess(runtime, id) : runtime.exec(id, { command, stdin, tty }),
       });
       streams.close();
     });
@@ -181,7 +182,10 @@ export class StreamServer {
  * The exit code is always 0: the end of the container is a success for an attached client. The real
  * exit code is in the pod's status.
  */
-async function attached(runtime: ContainerRuntime, containerId: string): Promise<RemoteProcess> {
+async function attachAsProcess(
+  runtime: ContainerRuntime,
+  containerId: string,
+): Promise<RemoteProcess> {
   const streams = await runtime.attach(containerId);
   const exited = new Promise<number>((resolve) => {
     streams.stdout.once("close", () => resolve(0));

@@ -136,11 +136,11 @@ export class OciImages implements ImageService {
   }
 
   async listImages(): Promise<readonly RuntimeImage[]> {
-    return [...(await this.#known()).values()].map(runtimeImage);
+    return [...(await this.#readImagesById()).values()].map(runtimeImage);
   }
 
   async removeImage(id: string): Promise<void> {
-    const images = await this.#known();
+    const images = await this.#readImagesById();
     const image = images.get(id);
     if (!image) return;
     const { store, layers } = await this.#open();
@@ -178,19 +178,20 @@ export class OciImages implements ImageService {
   }
 
   async #find(reference: string): Promise<KnownImage | undefined> {
-    if (/^[\w+.-]+:[\da-f]{64}$/.test(reference)) return (await this.#known()).get(reference);
+    if (/^[\w+.-]+:[\da-f]{64}$/.test(reference))
+      return (await this.#readImagesById()).get(reference);
     const name = parseName(reference);
     const { store } = await this.#open();
     const found = await store.find(name);
     const opened = found && (await this.#read(found));
-    return opened && (await this.#known()).get(opened.manifest.config.digest);
+    return opened && (await this.#readImagesById()).get(opened.manifest.config.digest);
   }
 
   /**
    * Returns the images, keyed by id. Images for other platforms are omitted, and damaged ones too,
    * so that they are pulled again.
    */
-  async #known(): Promise<Map<string, KnownImage>> {
+  async #readImagesById(): Promise<Map<string, KnownImage>> {
     const images = new Map<string, KnownImage>();
     if (!existsSync(this.#options.storeDir)) return images;
     const { store } = await this.#open();

@@ -10,9 +10,9 @@ export function fitToOwnNamespace(spec: RuntimeSpec): RuntimeSpec {
   const ids = readIdMaps();
   if (!ids) return spec;
   const mountInfo = readFileSync("/proc/self/mountinfo", "utf8");
-  const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+  const resolveLinks = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
   return fitToUserNamespace(spec, {
     ids,
-    lockedOptions: (path) => lockedOptions(real(path), mountInfo),
+    lockedOptions: (path) => lockedOptions(resolveLinks(path), mountInfo),
   });
 }

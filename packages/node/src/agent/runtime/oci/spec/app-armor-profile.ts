@@ -20,19 +20,19 @@ export function appArmorProfile(
   { profiles }: AppArmor,
 ): string | undefined {
   if (appArmor?.type === "Unconfined") return "unconfined";
-  if (appArmor?.type === "Localhost") return known(appArmor.name, profiles);
+  if (appArmor?.type === "Localhost") return requireLoadedProfile(appArmor.name, profiles);
   if (privileged) return undefined;
   // If the default profile is requested explicitly, it must exist. Otherwise it is only used if it
   // is available.
   if (appArmor === undefined && !profiles.has(DEFAULT_PROFILE)) return undefined;
-  return known(DEFAULT_PROFILE, profiles);
+  return requireLoadedProfile(DEFAULT_PROFILE, profiles);
 }
 
 /**
  * Returns the name if the profile is loaded. Otherwise throws containerd's message, which
  * Kubernetes' documentation quotes.
  */
-function known(name: string, profiles: ReadonlySet<string>): string {
+function requireLoadedProfile(name: string, profiles: ReadonlySet<string>): string {
   if (profiles.has(name)) return name;
   throw new RuntimeError(
     "CreateContainerError",
@@ -45,8 +45,8 @@ export function defaultProfileText(): string {
   const writing = [
     "/proc/*",
     "/proc/[^0-9/]*/**", // All folders except those of processes.
-    ...allBut("/sys", "fs"),
-    ...allBut("/sys/fs", "cgroup"),
+    ...patternsExcept("/sys", "fs"),
+    ...patternsExcept("/sys/fs", "cgroup"),
   ];
   const any = [
     "/proc/kcore",
@@ -75,6 +75,6 @@ export function defaultProfileText(): string {
  * Returns patterns for all folders beside `name`. This is necessary because AppArmor cannot make an
  * exception to a deny rule.
  */
-function allBut(parent: string, name: string): string[] {
+function patternsExcept(parent: string, name: string): string[] {
   return Array.from(name, (char, at) => `${parent}/${name.slice(0, at)}[^${char}/]*/**`);
 }

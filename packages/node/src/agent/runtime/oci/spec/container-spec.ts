@@ -90,11 +90,11 @@ export function containerSpec(config: ContainerConfig, place: ContainerPlace): R
     linux: {
       namespaces: [
         { type: "mount" },
-        ...(namespaces.user === undefined ? [] : [joined("user", namespaces)]),
+        ...(namespaces.user === undefined ? [] : [namespaceSpecOf("user", namespaces)]),
         ...(sandbox.hostNetwork ? [] : [{ type: "uts" } as const]),
-        ...(sandbox.hostPid ? [] : [joined("pid", namespaces)]),
-        ...(sandbox.hostIpc ? [] : [joined("ipc", namespaces)]),
-        ...(namespaces.network === undefined ? [] : [joined("network", namespaces)]),
+        ...(sandbox.hostPid ? [] : [namespaceSpecOf("pid", namespaces)]),
+        ...(sandbox.hostIpc ? [] : [namespaceSpecOf("ipc", namespaces)]),
+        ...(namespaces.network === undefined ? [] : [namespaceSpecOf("network", namespaces)]),
         // Programs expect their limits at the top of /sys/fs/cgroup.
         ...(machine.hasUnifiedGroups && !privileged ? [{ type: "cgroup" } as const] : []),
       ],
@@ -150,7 +150,7 @@ function environment(
   return [...byName.values()];
 }
 
-function joined(
+function namespaceSpecOf(
   type: NamespaceSpec["type"],
   namespaces: ContainerPlace["namespaces"],
 ): NamespaceSpec {
