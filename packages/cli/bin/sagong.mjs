@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The program of a clone: what `npm run build` or `npm start` built last.
+// Entry point in a clone of the repository. Runs the last output of `npm run build` or `npm start`.
 import { statSync } from "node:fs";
 
 const cache = new URL("../../../node_modules/.cache/", import.meta.url);

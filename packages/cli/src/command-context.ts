@@ -3,7 +3,7 @@ import { realClock } from "@sagong/base/real";
 import { Progress } from "@sagong/orchestrator/parts";
 import type { Io } from "./terminal.js";
 
-/** The surroundings of a command that shows the progress of its steps. */
+/** The context of a command that shows the progress of its steps. */
 export interface CommandContext {
   readonly io: Io;
   readonly clock: Clock;

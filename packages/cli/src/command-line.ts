@@ -108,7 +108,10 @@ export function historyOption(): Option {
   });
 }
 
-/** Runs the reader of a flag's value, and reports its errors of the `expected` types as an invalid value. */
+/**
+ * Runs the parser of a flag's value. Errors of the `expected` types are reported as an invalid
+ * value.
+ */
 export function readFlagValue<T>(
   read: () => T,
   expected: readonly (new (...args: never[]) => Error)[] = [Error],

@@ -70,7 +70,10 @@ export const COMMANDS: Commands = mapOf({
     ),
 });
 
-/** Unlike an object, a map has no `constructor` or `toString` that a user could start. */
+/**
+ * Converts the commands to a map. With an object, users could run `constructor` or `toString` as a
+ * command.
+ */
 function mapOf(commands: Readonly<Record<string, () => Promise<Command>>>): Commands {
   return new Map(Object.entries(commands));
 }

@@ -12,11 +12,14 @@ import { ScriptLoader } from "./code-cache/script-loader.js";
 import { commandFirst } from "./commands/command-first.js";
 import { COMMANDS } from "./commands.js";
 
-/** Loads modules of users, which import `sagong/operator` and must get the same modules as the command. */
+/**
+ * This command loads the user's modules. They import `sagong/operator` and must get the same module
+ * instances as the command.
+ */
 const WITH_MODULES_OF_USERS = "operator";
 
 const LOOK_INTERVAL_MS = 2_000;
-/** CPU time in an interval from which on the process is busy: a tenth of a core. */
+/** CPU time per interval at which the process counts as busy: a tenth of a core. */
 const BUSY_MICROS = 200_000;
 /** Largest heap that is collected. V8 stops the process for about 1 ms per MiB in use. */
 const COLLECTED_BYTES_MAX = 64 * 1024 * 1024;
@@ -28,7 +31,8 @@ const [command = "", ...args] = commandFirst(process.argv.slice(2));
 if (COMMANDS.has(command) && command !== WITH_MODULES_OF_USERS) {
   const folder = dirname(fileURLToPath(import.meta.url));
   const name = args.includes("--single") ? `${command}-single` : command;
-  // Beside the modules, so that the owner of the package can remove the file, even if root has created it.
+  // The cache file is next to the modules, so that the package's owner can remove it even if root
+  // created it.
   const build = JSON.stringify([process.versions, process.config]);
   const cache = new CodeCache(join(folder, `${name}.code-cache`), build);
   process.once("exit", () => cache.close());
@@ -55,9 +59,9 @@ function onceIdle(action: () => void): void {
 }
 
 /**
- * Returns the memory that only the start needed, 6 to 10 MiB of a whole cluster in one process. V8 alone would collect it
- * after hours, and would rarely move objects together to empty whole pages. Functions lose their compiled code, and most
- * are never called again.
+ * Frees the memory that only the start needed: 6 to 10 MiB for a whole cluster in one process. V8
+ * alone would collect it only after hours, and would rarely compact the heap to free whole pages.
+ * Functions lose their compiled code, but most are never called again.
  */
 function collectGarbage(): void {
   if (getHeapStatistics().used_heap_size > COLLECTED_BYTES_MAX) return;

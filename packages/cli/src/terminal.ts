@@ -22,7 +22,7 @@ export interface Io {
   readonly columns: number | undefined;
   /** Controls the terminal of `stdin`; undefined if it is not a terminal. */
   readonly terminal?: TerminalControl | undefined;
-  /** Channel to the process that has started this one; undefined if that wants none. */
+  /** Channel to the parent process. Undefined if the parent did not open one. */
   readonly parent?: ParentChannel | undefined;
   /** Aborted by SIGINT, SIGTERM and SIGHUP. Long-running commands then stop in order and return. */
   readonly signal: AbortSignal;

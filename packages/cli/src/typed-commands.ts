@@ -1,8 +1,8 @@
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Returns advice with commands that the user can type. npx finds `sagong` in the project's
- * folder, where a shell does not look: then `sagong stop` becomes `npx sagong stop`.
+ * Rewrites the commands in a text so that the user can type them. Under npx, `sagong stop` becomes
+ * `npx sagong stop`, because `sagong` is in the project's folder, where a shell does not look.
  */
 export function typedCommands(text: string, env: Environment): string {
   if (env["npm_command"] !== "exec") return text;

@@ -1,6 +1,6 @@
 /**
- * Chooses where a cluster in this process lives. Either in a permanent folder with fixed ports, or
- * in a temporary folder with ports and pod addresses that the system chooses.
+ * Chooses the location of a cluster that runs in this process: a permanent folder with fixed ports,
+ * or a temporary folder with ports and pod addresses that the system chooses.
  */
 import { resolve } from "node:path";
 import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/node/runtime";

@@ -52,10 +52,16 @@ import {
  */
 const OF_OUR_OWN_READS = /^v1 Endpoints is deprecated/;
 
-/** A common mistake. No manifest is a single word. */
+/**
+ * Matches a file name that was passed instead of a manifest, a common mistake. No manifest is a
+ * single word.
+ */
 const FILE_NAME = /^\S+\.(?:ya?ml|json)$/;
 
-/** kubectl's field manager, so that programs and kubectl can take turns on the same object. */
+/**
+ * kubectl's field manager, so that programs and kubectl can change the same object without
+ * conflicts.
+ */
 const FIELD_MANAGER = "kubectl-client-side-apply";
 
 export class ClusterObjects {

@@ -261,8 +261,9 @@ function warn(message: string): void {
 }
 
 /**
- * The client of the program that has started a cluster. It cannot see or delete the control plane's
- * keys. But its `compact()` has all rights, because tests let versions of objects expire with it.
+ * Connects the store client for the program that started the cluster. The client cannot see or
+ * delete the control plane's keys. Only its `compact()` has full rights, because tests use it to
+ * expire versions of objects.
  */
 function connectOwnStore({ clientUrls, storeChannels }: InProcessRun): StoreClient {
   const store = connectStore({ endpoints: clientUrls });

@@ -23,7 +23,7 @@ import { ClusterError } from "./layout/options.js";
 
 /** Pods of images need some time to start. */
 const SETTLE_LIMIT_MS = 30_000;
-/** Time of a first report. Test runners end a test after 5 s, before our error appears. */
+/** Delay before an early warning. Test runners end a test after 5 s, before our error appears. */
 const WARN_AFTER_MS = 4_500;
 const POLL_MS = 20;
 /** Name and namespace of the controllers' service account. */

@@ -89,7 +89,7 @@ const CONTROL_PLANE: RuleGroup = {
   rules: [
     {
       record: "job:apiserver_request_errors:ratio_rate5m",
-      // Without a single error there is no series with such a code.
+      // The series for these codes do not exist until the first error.
       expr: '(sum by (job) (rate(apiserver_request_total{code=~"5.."}[5m])) or 0 * sum by (job) (rate(apiserver_request_total[5m]))) / sum by (job) (rate(apiserver_request_total[5m]))',
     },
     alert("SagongComponentDown", {

@@ -48,7 +48,7 @@ interface Flags {
   readonly authenticationTokenWebhookCacheTtl: number;
 }
 
-/** Flags that exclude each other. The message is that of kube-apiserver. */
+/** Error for flags that exclude each other. The message is that of kube-apiserver. */
 export class AuthenticationFlagsError extends Error {
   override readonly name: string = "AuthenticationFlagsError";
 }

@@ -1,4 +1,7 @@
-/** Runs a cluster at the address of the machine's default route, and again if that address is lost. */
+/**
+ * Runs a cluster at the address of the machine's default route. Restarts the cluster if that
+ * address is lost.
+ */
 import type { Clock } from "@sagong/base";
 import { defaultAddress, isAssigned } from "@sagong/orchestrator/parts";
 import { awaitAddressChange } from "../daemon/address-watch.js";

@@ -30,7 +30,9 @@ export interface ForegroundCluster {
     layout: ClusterLayout,
     dependencies: ClusterDependencies,
   ) => Promise<RunningCluster>;
-  /** Flags for commands that find the cluster running. */
+  /**
+   * The cluster's flags. Later commands that find the cluster running compare their own with them.
+   */
   readonly flags?: ClusterFlags;
   /** Text that is printed when the cluster is ready. */
   readonly summary: (seconds: number) => string | Promise<string>;
@@ -102,7 +104,7 @@ export async function runCluster(
   }
 }
 
-/** The nodes share this machine, so the first one stands for all. */
+/** Checks only the first node, because all nodes share this machine. */
 function checkPods(
   { dataDir, nodes, podIps, containerRuntime: runtime }: ClusterLayout,
   { io, clock, progress }: CommandContext,
@@ -148,7 +150,9 @@ export function exitCodeOf(error: unknown): number {
   return error instanceof MachineRemovedError ? EXIT_REMOVED : EXIT_FAILURE;
 }
 
-/** Whether the error is a bug, which users cannot cause. Then the stack is printed for their bug report. */
+/**
+ * Whether the error is a bug, not a user's mistake. A bug's stack is printed for the bug report.
+ */
 function isBug(error: unknown): error is Error {
   return (
     error instanceof TypeError ||

@@ -97,7 +97,7 @@ export function checkPodNetworks(): void {
   requirePodNetworks({ binDirs: CNI_BIN_DIRS });
 }
 
-/** Named as etcd's flag for the same purpose. */
+/** The flag has the same name and purpose as in etcd. */
 export function forceNewClusterOption(): Option {
   return new Option(
     "--force-new-cluster",

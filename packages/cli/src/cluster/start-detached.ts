@@ -1,7 +1,7 @@
 /**
- * `sagong start --detach`: runs the same command as a process of its own, and returns when its
- * cluster is ready. The lock in the data folder tells when that is, and `sagong stop` finds the
- * process by it.
+ * `sagong start --detach`: runs the same command as a separate process, and returns when its
+ * cluster is ready. The lock file in the data folder shows when the cluster is ready. `sagong stop`
+ * also uses the lock file to find the process.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -31,7 +31,9 @@ export function isRunning(dataDir: string): boolean {
   return clusterProcess(dataDir)?.isStopping === false;
 }
 
-/** Waits for a cluster that another command has started, and says that it runs, with which flags. */
+/**
+ * Waits for a cluster that another command has started. Then prints that it runs, and its flags.
+ */
 export async function joinRunning(
   { dataDir, given }: { readonly dataDir: string; readonly given: ClusterFlags },
   { io, clock, progress }: CommandContext,

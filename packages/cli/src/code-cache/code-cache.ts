@@ -12,7 +12,7 @@ import { cachedDataVersionTag, deserialize, serialize } from "node:v8";
 import { Script } from "node:vm";
 
 const CHECKSUM_BYTES = 32;
-/** Other users may read the file, but not write it, whatever the process lets them do by default. */
+/** Other users may read the file, but not write it, regardless of the process's umask. */
 const MODE = 0o644;
 
 /** Position of the checksum of V8's flags in its data. If a later V8 has something else there, it refuses the data. */
@@ -22,7 +22,10 @@ const FLAGS_END = 16;
 export class CodeCache {
   readonly #file: string;
   readonly #runtime: string;
-  /** By path and content. Modification times are no proof: npm and images of containers set them to a fixed date. */
+  /**
+   * Cached data by the script's path and content. Modification times are unreliable: npm and
+   * container images set them to a fixed date.
+   */
   readonly #found: Map<string, Buffer>;
   readonly #scripts = new Map<string, Script>();
   #isComplete = true;
@@ -35,7 +38,8 @@ export class CodeCache {
    */
   constructor(file: string, build: string) {
     this.#file = file;
-    // Has the flags of V8. Taken at the start, because Sagong changes flags of the garbage collector later.
+    // This value includes V8's flags. Read it at the start, because Sagong changes flags of the
+    // garbage collector later.
     this.#runtime = `${cachedDataVersionTag()} ${build}`;
     this.#found = this.#read();
   }

@@ -43,7 +43,7 @@ export class ScriptLoader {
     const run: ModuleFunction = script.runInThisContext();
     const require = (id: string): unknown =>
       id.startsWith(".") ? this.#load(join(dirname(path), id)) : this.#requireOther(id);
-    // Only Node's own import() gives a package of CommonJS its default export.
+    // Only Node's own import() creates the default export of a CommonJS package.
     const importModule = (id: string): Promise<unknown> =>
       id.startsWith(".") ? Promise.resolve(id).then(require) : import(id);
     return run(exports, require, importModule, pathToFileURL(path).href);

@@ -1,6 +1,6 @@
 /**
- * `sagong container-node`: the part of `--in` that runs inside the container. Both parts have the
- * same version, so this is no interface for users.
+ * `sagong container-node`: the part of `--in` that runs inside the container. This command is
+ * internal: the caller outside always has the same version.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -45,7 +45,7 @@ async function run([members = "", ...args]: readonly string[], io: Io): Promise<
   const close = await openRelays(clusterPorts(layout), isOfUser);
   try {
     const own = [`--data-dir=${dataDir}`, `--members=${members}`, "--network=pods"];
-    // The summary has paths and ports that are wrong outside.
+    // The summary has paths and ports that are wrong outside the container.
     return await startCommand([...own, ...args], { ...io, out: () => {} });
   } finally {
     close();

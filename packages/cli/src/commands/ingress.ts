@@ -38,7 +38,7 @@ interface Flags {
 }
 
 const PORT_MAX = 65_535;
-/** Default limit of processes. One forwards more than 10,000 requests a second. */
+/** Default limit of processes. One process forwards more than 10,000 requests per second. */
 const PROCESSES_MAX = 4;
 
 export async function ingressCommand(args: readonly string[], io: Io): Promise<number> {
@@ -114,7 +114,8 @@ function workerProgram(
   return {
     processesMax,
     commandOf: (worker) => [...program, "ingress", ...args, `--worker=${worker}`],
-    // A supervised process stops when its standard input closes, which is when this one ends.
+    // A supervised process stops when its standard input closes. That happens when this process
+    // ends.
     env: { ...env, SAGONG_SUPERVISED: "1" },
     print: err,
   };

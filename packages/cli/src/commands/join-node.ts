@@ -1,6 +1,6 @@
 /**
- * A machine that has joined a cluster as a node: a node agent, a service proxy, and a balancer that
- * leads both to a working API server.
+ * Runs a machine that has joined a cluster as a node: a node agent, a service proxy, and a load
+ * balancer that connects both to a working API server.
  */
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
@@ -56,12 +56,14 @@ export interface NodeDependencies {
 
 const LOOPBACK = "127.0.0.1";
 /**
- * Number of first-started parts that a leaving machine still needs to report its end: load
- * balancer, client, server list and machine tasks.
+ * Number of parts that a leaving machine still needs to report that it has stopped. These parts
+ * start first: load balancer, client, server list and machine tasks.
  */
 const REPORTING_PARTS = 4;
 
-/** Holds the node's folder while the node runs, so that a second `sagong join` does not disturb it. */
+/**
+ * Locks the node's folder while the node runs, so that a second `sagong join` does not disturb it.
+ */
 export async function runNode(
   server: string | undefined,
   flags: NodeFlags & { readonly dataDir: string },
@@ -70,7 +72,7 @@ export async function runNode(
   const { dataDir } = flags;
   const { clock } = dependencies.around;
   await waitForRelease(dataDir, { clock, signal: dependencies.io.signal });
-  // `sagong uninstall` must not delete what the folder had before.
+  // `sagong uninstall` must not delete files that were in the folder before.
   if (!["membership.json", "runtime"].some((name) => existsSync(join(dataDir, name))))
     keepPresentFiles(dataDir);
   let release = existsSync(dataDir) ? lockDataDir(dataDir) : undefined;

@@ -160,7 +160,7 @@ function joinAsService(
   const dataDir = resolve(folder ?? (controlPlane ? CLUSTER_FOLDER : NODE_FOLDER));
   return inForeground({ command: "join", dataDir }, io, async () => {
     requirePodNetworks({ binDirs });
-    // systemd would start a command that cannot succeed again and again.
+    // systemd would endlessly restart a command that cannot succeed.
     if (server === undefined && !isMachineFolder(dataDir))
       throw new ClusterError(
         `Cannot join: ${dataDir} has not joined a cluster yet, expected HOST:PORT and --token`,
@@ -179,7 +179,7 @@ function isControlPlane({ dataDir }: Flags): boolean {
 const API_PORT = 6443;
 
 function endpoint(text: string): string {
-  // An unknown scheme has no default port, which `URL` would remove.
+  // `URL` removes default ports. Use an unknown scheme, which has no default port.
   const place = `node://${text.replace(/^https:\/\//, "")}`;
   const url = URL.canParse(place) ? new URL(place) : undefined;
   if (url && url.hostname !== "" && url.host === place.slice("node://".length)) {

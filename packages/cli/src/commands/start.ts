@@ -284,7 +284,10 @@ function declareFlags(io: Io): Program {
     .addHelpText("after", EXAMPLES);
 }
 
-/** Only for a terminal: the address lets anyone sign in, and other users may read a log file. */
+/**
+ * Offers the console only in a terminal. The address lets anyone sign in, and other users may read
+ * a log file.
+ */
 async function openConsoleLater(
   { kubeconfig }: ClusterLayout,
   portOffset: number,

@@ -41,8 +41,8 @@ Examples:
   sagong uninstall --data-dir ./.sagong-node      a machine that was started by hand`;
 
 /**
- * Tables of the service proxies of `init` and `join`, with a port that is in use while they run. A
- * cluster that runs now has the tables instead.
+ * nftables tables of the service proxies of `init` and `join`, each with a port that is in use
+ * while the proxy runs. If the port is in use, the table belongs to a running cluster.
  */
 const PROXY_TABLES = { "sagong-6443": 6_443, "sagong-node-10250": 10_250 } as const;
 
@@ -93,7 +93,7 @@ async function confirm(dataDir: string, { err, stdin }: Io): Promise<boolean> {
   return false;
 }
 
-/** Only a machine that was killed has left something. */
+/** Removes the leftovers of a machine that was killed. An orderly stop leaves none. */
 async function removeLeftovers(dataDir: string, { err }: Io): Promise<void> {
   const clock = realClock();
   const logger = streamLogger({ level: "warn", clock, write: err });

@@ -1,7 +1,7 @@
 /**
- * An address for the web console that costs nothing until somebody opens it: `sagong start` only
- * listens there. The first connection starts `sagong console` as a process of its own, so that its
- * memory and faults do not concern the cluster. All connections are passed on to it.
+ * Starts the web console on demand. `sagong start` only listens at the console's address. The first
+ * connection starts `sagong console` as a separate process, so that its memory use and crashes do
+ * not affect the cluster. All connections are forwarded to that process.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -11,13 +11,13 @@ import { createInterface } from "node:readline";
 import { errorText, hasCode } from "@sagong/base";
 import type { Io } from "../terminal.js";
 
-/** Variable with the code of the address that `sagong start` has printed. */
+/** Environment variable with the one-time code of the address that `sagong start` has printed. */
 export const FIRST_CODE = "SAGONG_CONSOLE_CODE";
 const HOST = "127.0.0.1";
 const CODE_BYTES = 32;
 
 export interface AwaitedConsole {
-  /** Signs in one browser. */
+  /** URL that signs in one browser. */
   readonly address: string;
   close(): Promise<void>;
 }
@@ -28,7 +28,7 @@ interface ConsolePlace {
   readonly kubeconfig: string;
 }
 
-/** The same as for `sagong console`. If another program uses it, the system chooses a port. */
+/** Default port, as for `sagong console`. If another program uses it, the system chooses a port. */
 const CONSOLE_PORT = 6440;
 
 export async function awaitConsole(place: ConsolePlace, io: Io): Promise<AwaitedConsole> {
@@ -45,7 +45,7 @@ export async function awaitConsole(place: ConsolePlace, io: Io): Promise<Awaited
     server.close();
     await started.close();
   };
-  // Its open connections would delay the end of the API server.
+  // The console's open connections would delay the shutdown of the API server.
   io.signal.addEventListener("abort", () => void close(), { once: true });
   return { address: `http://${HOST}:${port}/#code=${code}`, close };
 }
@@ -61,7 +61,7 @@ class StartedConsole {
   readonly #kubeconfig: string;
   readonly #io: Io;
   readonly #sockets = new Set<Socket>();
-  /** Given to the first process only, because it is valid once. */
+  /** One-time sign-in code. Only the first console process gets it. */
   #code: string | undefined;
   #child: ChildProcess | undefined;
   /** Port of the running console. */

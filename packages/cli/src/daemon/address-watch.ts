@@ -8,7 +8,7 @@ import { OWN_ADDRESS } from "./own-address.js";
 export interface WatchedAddresses {
   /** The address that the cluster uses. */
   readonly current: string;
-  /** The address that it has used before this one. Other machines may have joined there. */
+  /** The cluster's previous address. Other machines may have joined at that address. */
   readonly previous: string | undefined;
 }
 

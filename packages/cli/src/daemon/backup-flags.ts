@@ -11,10 +11,10 @@ export interface BackupFlags {
   readonly backupKeep?: number;
 }
 
-/** Twice a day, and backups of a week. */
+/** Defaults: back up twice a day, and keep the backups for a week. */
 const DEFAULT_EVERY_MS = 43_200_000;
 const DEFAULT_KEEP = 14;
-/** Backups closer together would only load the store. */
+/** Minimum interval. More frequent backups would only add load to the store. */
 const EVERY_MS_MIN = 60_000;
 
 export function addBackupFlags(program: Program): Program {

@@ -16,7 +16,7 @@ export type ClusterFlags = Readonly<Record<string, string>>;
 
 type FlagValue = string | number | boolean | readonly string[];
 
-/** Flags of the command, not of the cluster. */
+/** Flags that affect only the command, not the cluster. */
 const OF_COMMAND = ["--data-dir", "--detach"];
 
 /** The command's flags and defaults. With `isGiven`, only the flags of the command line. */
@@ -48,7 +48,9 @@ export function flagsWithoutEffect(dataDir: string, given: ClusterFlags): string
   return `The cluster already runs, so these flags have no effect: ${texts.join(", ")}. To use them, stop it first with \`sagong stop\`.`;
 }
 
-/** Some values are also known of clusters that an earlier version has started. */
+/**
+ * The flags of the running cluster. Some values are known even if an earlier version started it.
+ */
 function runningFlags(dataDir: string): ClusterFlags {
   const recorded = {
     "--members": recordedMembers(dataDir),

@@ -1,6 +1,6 @@
 /**
- * An address of this machine without a network connection. Pods with networks of their own reach
- * the cluster there, because loopback addresses lead to themselves.
+ * Gives an address to a machine that has no network connection. Pods with their own networks reach
+ * the cluster at this address. They cannot use a loopback address, which leads to the pod itself.
  */
 import { createHash } from "node:crypto";
 import { networkInterfaces } from "node:os";
@@ -15,7 +15,7 @@ export async function addOwnAddress(dataDir: string): Promise<string> {
   await removeOwnAddress(dataDir); // A killed cluster has left it.
   const { runTool } = await import("@sagong/network/nftables"); // Rarely needed.
   const [name, end] = linkNames(dataDir);
-  // A pair of connected interfaces counts as running, which a single one without a device does not.
+  // Use a veth pair: it counts as running, but a single interface without a device does not.
   await runTool("ip", ["link", "add", name, "up", "type", "veth", "peer", "name", end]);
   await runTool("ip", ["link", "set", end, "up"]);
   await runTool("ip", ["address", "add", `${OWN_ADDRESS}/32`, "dev", name]);

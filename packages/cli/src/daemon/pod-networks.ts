@@ -30,7 +30,7 @@ export function checkPodNetworks(): readonly string[] {
     return [];
   }
   const obstacles = rootlessObstacles();
-  // All are named, so that one command is enough.
+  // List all obstacles, so that the user can fix them with one command.
   if (obstacles.some(({ blocks }) => blocks === "networks"))
     throw new ClusterError(`${CANNOT}: ${obstaclesText(obstacles)}`);
   return Object.entries(LIMITS).flatMap(([feature, limit]) => {

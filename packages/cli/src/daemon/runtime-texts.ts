@@ -22,7 +22,7 @@ export function runtimeOfTexts(flags: ClusterFlags): WantedRuntime {
   const list = (flag: string): readonly string[] => flags[flag]?.split(",").filter(Boolean) ?? [];
   const words = list("--registry-mirror");
   const endpoint = flags["--container-runtime-endpoint"];
-  // The start has checked the value.
+  // The value was validated when the cluster started.
   const kind = (flags["--container-runtime"] ?? "auto") as NonNullable<
     RuntimeFlags["containerRuntime"]
   >;

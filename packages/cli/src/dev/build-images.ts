@@ -55,14 +55,14 @@ export class EarlyBuilds {
     this.#last.catch(() => {}); // Reported to the caller of take().
   }
 
-  /** The image of a service, once. Later builds are for changed files. */
+  /** Returns the service's early build only once. Later builds are for changed files. */
   take({ name }: Workload): Promise<NamedImage> | undefined {
     const image = this.#images.get(name);
     this.#images.delete(name);
     return image;
   }
 
-  /** Ends the builds that nobody has taken. */
+  /** Cancels the builds that were not claimed with `take()`. */
   async close(): Promise<void> {
     this.#ending.abort(new Error("closed"));
     await this.#last.catch(() => {});

@@ -1,7 +1,8 @@
 /**
- * Brings the objects of a project into the cluster. A label marks the objects that `sagong dev` has
- * created for this project. It changes, replaces and deletes only these, apart from the settings of
- * objects that the project also describes. Other projects may run in the same cluster.
+ * Deploys the objects of a project. Other projects may run in the same cluster, so a label marks
+ * the objects that `sagong dev` has created for this project. Only these objects are changed,
+ * replaced and deleted. Exception: an unmarked object gets the project's settings if the project
+ * also describes it.
  */
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
@@ -39,9 +40,12 @@ export function projectLabel([path = "."]: readonly string[]): string {
 
 /** Kinds that other kinds need before they can be created. */
 const FIRST = ["Namespace", "CustomResourceDefinition"];
-/** Resources whose objects hold data. They stay. */
+/** Resources whose objects hold data. These objects are never deleted. */
 const DATA = ["persistentvolumeclaims", "namespaces"];
-/** Resources whose objects nobody creates, or which copy the labels of others and are deleted with them. */
+/**
+ * Resources whose objects users do not create, or whose objects copy the labels of other objects
+ * and are deleted with them.
+ */
 const DERIVED = [
   "componentstatuses",
   "endpoints",

@@ -25,7 +25,9 @@ export interface DevCluster {
   readonly kubeconfig: string;
   /** Whether this program has started it. */
   readonly isOwn: boolean;
-  /** Gives a node elsewhere the image and the volumes of a service. Default: `createVolumes()`. */
+  /**
+   * Provides a remote node with the image and the volumes of a service. Default: `createVolumes()`.
+   */
   readonly prepareNode?: typeof createVolumes;
   stop(): Promise<void>;
 }
@@ -40,9 +42,9 @@ interface ClusterChoice {
 }
 
 /**
- * Kind of network for the cluster in `dataDir`. Default for a new cluster: pods with networks of
- * their own, if this machine can. Says what the machine lacks. Throws if the cluster has another kind
- * than `wanted`, or needs pod networks that the machine cannot give.
+ * Chooses the kind of network for the cluster in `dataDir`. By default, pods of a new cluster get
+ * their own networks if this machine supports that. Prints what the machine lacks. Throws if the
+ * cluster has another kind than `wanted`, or needs pod networks that the machine does not support.
  */
 export function chooseNetwork(
   {

@@ -1,7 +1,7 @@
 /**
  * `sagong dev` with its cluster in a container. The command itself stays on this machine, so that
  * builds, logins, file watches, published ports and tests work as they do without a container. Only
- * images and named volumes must get into it.
+ * images and named volumes must be copied into the container.
  */
 import { statSync } from "node:fs";
 import { join } from "node:path";

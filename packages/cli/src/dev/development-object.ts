@@ -1,4 +1,4 @@
-/** Changes a workload of a compose project so that its author can work on it. Pure. */
+/** Adapts a workload of a compose project for development. Pure. */
 import type { KubeObject } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Container, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
@@ -6,7 +6,7 @@ import { UPDATED_FILES } from "@sagong/api/types";
 import type { StagedFiles } from "./watch/copy-path.js";
 
 export interface Development {
-  /** Digest of the image that was built for it. Pods of an older image are replaced. */
+  /** Digest of the image that was built for the workload. Pods of an older image are replaced. */
   readonly image?: string | undefined;
   /** Changes with every restart that was asked for. */
   readonly restartedAt?: string | undefined;
@@ -20,9 +20,9 @@ const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 /** Like in Compose, changed variables and files restart a service. */
 const RESTART_ON_CHANGE = "sagong.dev/restart-on-change";
 const IMAGE = "sagong.dev/image";
-/** Compose's default. */
+/** Compose's default grace period for stopping a container. */
 const STOP_SECONDS = 10;
-/** The same for images of the project: programs under development rarely handle SIGTERM. */
+/** Grace period for the project's own images. Programs under development rarely handle SIGTERM. */
 const OWN_STOP_SECONDS = 2;
 
 /** Returns other objects unchanged. */

@@ -1,6 +1,6 @@
 /**
- * Keeps the running app equal to the files of its project. Copied files need no deployment. All
- * other changes are collected while one is under way, and the next one takes them together.
+ * Keeps the running app in sync with the files of its project. Copied files need no deployment.
+ * Other changes that occur during a deployment are collected for the next deployment.
  */
 import { basename, join } from "node:path";
 import { isApiError, PODS } from "@sagong/api";
@@ -45,7 +45,7 @@ export interface LiveProjectOptions extends CommandContext {
   /** Label of the project's objects. */
   readonly label: string;
   readonly prepareNode?: typeof createVolumes | undefined;
-  /** Images that are being built since the command began. */
+  /** Image builds that started together with the command. */
   readonly early: EarlyBuilds;
   /** Maximum time until all services are ready. */
   readonly timeoutMs: number;
@@ -73,7 +73,7 @@ export class LiveProject {
   #apps: readonly App[] = [];
   /** Number of folders for shared files. */
   #shared = 0;
-  /** Ends the wait for ready services, so that the next change need not wait for them. */
+  /** Cancels the wait for ready services, so that the next change is not delayed. */
   #next = new AbortController();
 
   constructor(project: DevProject, options: LiveProjectOptions) {
@@ -97,7 +97,10 @@ export class LiveProject {
     return app.ready(this.#apps, portWishes(this.#project), { timeoutMs, signal });
   }
 
-  /** A sentence without its full stop, if the app cannot work although all its services are ready. */
+  /**
+   * Returns the reason, without a full stop, if the app cannot work although all its services are
+   * ready.
+   */
   shortfall(): string | undefined {
     const why = this.#apps.length > 1 ? namesObstacle(this.#options.dataDir) : undefined;
     return why && `The app runs, but its services cannot find each other by name: ${why}`;
@@ -111,7 +114,7 @@ export class LiveProject {
       for (let isAnnounced = false; ;) {
         await this.#reportErrors(async () => {
           if ((await this.ready()) > 0 || isAnnounced) return;
-          // Without names the pod check never passes, but an app of one service works.
+          // The pod check never passes without DNS, but an app with only one service still works.
           const hasNames = namesObstacle(this.#options.dataDir) === undefined;
           if (hasNames && !(await this.#waitForPods())) return;
           progress.say(`${this.shortfall() ?? "The app is ready"}. Ctrl-C stops it.`);
@@ -203,7 +206,7 @@ export class LiveProject {
     const isSame = this.#prepared.get(name) === preparation;
     if (isSame && known?.image === digest) return;
     this.#prepared.set(name, preparation);
-    // Running containers keep their folder. The new one makes the cluster replace them.
+    // Running containers keep their old folder. The new folder makes the cluster replace them.
     const folder = join(dataDir, SHARED, name, String(this.#shared++));
     const isLocal = prepareNode === createVolumes;
     const withoutRoot = isLocal && needsNamespace() && hasManyIds() ? io : undefined;

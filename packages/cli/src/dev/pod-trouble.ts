@@ -1,7 +1,7 @@
-/** Recognizes pods that need help of a person. Pure. */
+/** Recognizes pods that will not become ready without the user's help. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 
-/** Reasons of containers that are only on their way. */
+/** Waiting reasons of containers that are starting normally. */
 const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];
 
 /**

@@ -8,7 +8,9 @@ import type { PortWish } from "./published-ports.js";
 /** Ports by the name of the workload. */
 export type PortWishes = ReadonlyMap<string, readonly PortWish[]>;
 
-/** A compose file names the ports of the machine. Otherwise they follow from the Services. */
+/**
+ * A compose file lists the host ports. For other projects, the ports are taken from the Services.
+ */
 export function portWishes({ workloads, manifests }: DevProject): PortWishes {
   if (workloads.length > 0) {
     return new Map(
@@ -44,7 +46,7 @@ function selects({ metadata, spec }: Service, owner: KubeObject, pod: PodTemplat
 }
 
 function wishesOf({ spec }: Service, { spec: pod }: PodTemplateSpec): readonly PortWish[] {
-  // Services of other types are for other pods, so that their ports may be in use here.
+  // Services of other types are only for other pods, so their ports may be in use on this machine.
   const isPublic = spec?.type === "LoadBalancer" || spec?.type === "NodePort";
   return (spec?.ports ?? []).flatMap(({ port, targetPort = port, protocol = "TCP" }) => {
     const target =

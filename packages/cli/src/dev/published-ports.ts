@@ -110,7 +110,7 @@ export class PublishedPorts {
     }
   }
 
-  /** All connections to a pod share one to the API server. */
+  /** All connections to a pod share one connection to the API server. */
   #portsOf({ metadata }: Pod): Promise<PodPorts> {
     const { uid = "", namespace = "", name = "" } = metadata;
     const open = this.#pods.get(uid);

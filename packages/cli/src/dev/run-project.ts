@@ -1,4 +1,4 @@
-/** `sagong dev` from the cluster's start to its end. */
+/** Runs `sagong dev`, from starting the cluster to stopping it. */
 import { setMaxListeners } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { errorText } from "@sagong/base";
@@ -39,7 +39,9 @@ export interface DevOptions extends ProjectChoice, ContainerFlags {
   readonly timeoutMs: number;
 }
 
-/** Requests at the same time, logs included. Node warns about a leak above this. */
+/**
+ * Maximum number of concurrent requests, including logs. Above this limit, Node warns about a leak.
+ */
 const MAX_REQUESTS = 2_000;
 
 /** Resolves with the exit code of the test, if there is one. */

@@ -1,6 +1,6 @@
 /**
- * Shows an app while it runs: which services are ready and where they answer, why one is not, and
- * what all of them log. One watch of the pods is behind all of this.
+ * Reports on a running app: which services are ready, their addresses, why a service is not ready,
+ * and the logs of all services. All reports are based on one watch of the pods.
  */
 import { type KubeObject, PODS } from "@sagong/api";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
@@ -180,7 +180,7 @@ export class RunningApp {
   }
 }
 
-/** Whether the first container of a workload sets a program in place of its image's. */
+/** Whether the first container of a workload overrides the command of its image. */
 function hasCommand(workload: KubeObject): boolean {
   const { spec } = workload as { spec?: { template?: PodTemplateSpec } }; // Only workloads have a template.
   return spec?.template?.spec?.containers[0]?.command !== undefined;

@@ -4,7 +4,7 @@ import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/types";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
 
-/** Longer than the limit of the node itself. */
+/** Timeout of a pod check request. Longer than the node's own timeout for the check. */
 const POD_CHECK_LIMIT_MS = 70_000;
 
 /** Resolves with the JSON at `path`. Rejects after `limitMs`. */

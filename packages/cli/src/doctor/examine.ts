@@ -48,7 +48,8 @@ export class Examination {
           inContainer,
         ),
       ];
-    // This check blocks the process at times, which the others would take for a slow answer.
+    // This check sometimes blocks the process. Concurrent checks would mistake that for a slow
+    // answer.
     const containers = await this.#containers();
     const [outside, cluster, ports, disk] = await Promise.all([
       this.#outside(registries),
@@ -236,7 +237,10 @@ function isStartFailure({ result }: NodeCheck): boolean {
   );
 }
 
-/** A check that cannot gather its facts says so, and does not keep the others from running. */
+/**
+ * Runs one check. If the check cannot gather its facts, it reports that, and the other checks still
+ * run.
+ */
 function attempt(check: Check, work: () => Promise<Findings>): Promise<Findings> {
   return work().catch((error: unknown) => [
     skipped(check, `The check could not run: ${errorText(error)}`),

@@ -1,4 +1,7 @@
-/** The cluster for which the doctor examines the machine: as flags describe it, or else as its folder does. */
+/**
+ * Describes the cluster for which the doctor examines the machine. Flags take priority over the
+ * cluster's folder.
+ */
 import { relative, resolve } from "node:path";
 import { errorText, hasCode, shellWord } from "@sagong/base";
 import type { WantedRuntime } from "@sagong/node/runtime";

@@ -11,7 +11,7 @@ import { ownNode, readTarget, type TargetChoice } from "./target.js";
 export interface PodCheckOptions extends TargetChoice {
   /** Default: the first node of the data folder. */
   readonly node?: string;
-  /** Whether an earlier result of the node does not count. Default: false. */
+  /** Whether to ignore an earlier result of the node. Default: false. */
   readonly isFresh?: boolean;
   /** Returns the node's last result. Default: asks the API server of the data folder. */
   readonly ask?: () => Promise<PodCheckResult>;
@@ -85,7 +85,7 @@ async function read(
   { io: { signal }, clock }: PodCheckContext,
 ): Promise<PodCheckResult> {
   if (ask) {
-    // The node ends its check only when it closes, which is after this watch.
+    // The node cancels its check only when it shuts down, which is after this watch has ended.
     const result = await Promise.race([
       ask(),
       signal.aborted ? undefined : once(signal, "abort").then(() => undefined),

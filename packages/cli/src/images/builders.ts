@@ -18,13 +18,13 @@ interface BuiltImage {
 }
 
 interface Builder {
-  /** Words before the flags, which are the same for all. */
+  /** Arguments that precede the flags. The flags are the same for all builders. */
   readonly build: readonly string[];
   /** Arguments that write the image as an archive, whose layers are not compressed. */
   readonly save: (image: BuiltImage, file: string) => readonly string[];
 }
 
-/** The order in which they are searched for. The first two need no daemon. */
+/** Builders in search order. The first two need no daemon. */
 export const BUILDERS: Readonly<Record<BuilderName, Builder>> = {
   buildah: {
     // Without `--layers`, buildah has no cache.

@@ -44,7 +44,7 @@ export async function runBuilder(
   request: BuildRequest,
   io: Io,
 ): Promise<NamedImage | number> {
-  // The same folder as that of the builders: it is on a disk, and /tmp may be in memory.
+  // Use the builders' own temporary folder: it is on a disk, and /tmp may be in memory.
   const folder = await mkdtemp(join(io.env["TMPDIR"] || "/var/tmp", "sagong-build-"));
   const [idFile, archive] = [join(folder, "id"), join(folder, "image.tar")];
   try {

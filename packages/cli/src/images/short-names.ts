@@ -30,8 +30,8 @@ export function shortNameSettings(env: Io["env"], folder: string): Io["env"] {
 }
 
 /**
- * The settings with docker.io as the only registry for short names. Mirrors and all else stay.
- * Undefined if somebody has chosen other registries in its place.
+ * Returns the settings with docker.io as the only registry for short names. Mirrors and other
+ * settings are kept. Undefined if the user has chosen other registries instead of docker.io.
  */
 export function withDockerHub(settings: string): string | undefined {
   const list = SEARCH_LIST.exec(settings)?.[1]?.replaceAll(/#.*/g, "").trim() ?? "";

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { Io } from "../terminal.js";
 
-/** Controllers of version 2 on a machine that mounts control groups of version 1 beside them. */
+/** Lists the cgroup v2 controllers on a machine that also mounts cgroup v1. */
 const SECOND_CONTROLLERS = "/sys/fs/cgroup/unified/cgroup.controllers";
 
 /**

@@ -1,6 +1,7 @@
 /**
- * A cluster in one privileged container. The engine knows whether it runs, so no process of this
- * machine has to stay. Each start makes a new container; the data is on a volume of the same name.
+ * A cluster in one privileged container. The engine knows whether it runs, so no process has to
+ * keep running on this machine. Each start creates a new container. The data is on a volume of the
+ * same name.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
@@ -130,7 +131,7 @@ export class ContainerCluster {
       layout,
       workingDir,
       folders: sharedFolders(wanted),
-      // Elsewhere, the engine runs in a virtual machine.
+      // On other platforms than Linux, the engine runs in a virtual machine.
       hasModules: process.platform !== "linux" || existsSync("/lib/modules"),
       env: io.env,
     });
@@ -231,7 +232,7 @@ export class ContainerCluster {
   }
 }
 
-/** Some engines take a port without an error, and then nobody reaches the cluster. */
+/** Some engines publish a port that is in use without an error. The cluster is then unreachable. */
 async function requireFreePorts(layout: ClusterLayout): Promise<void> {
   for (const { port } of clusterPorts(layout)) {
     if (await isPortFree(port)) continue;

@@ -60,7 +60,9 @@ function imageName(text: string): string {
   throw new InvalidArgumentError(`Expected the name of an image, such as ${BASE_IMAGE}.`);
 }
 
-/** The engines' default is all addresses of the machine. */
+/**
+ * Parses a published port. By default, engines would publish it on all addresses of the machine.
+ */
 function publishedPort(text: string): string {
   const [, address = "127.0.0.1", outer, inner, protocol = "tcp"] =
     /^(?:([\d.]+):)?(\d+):(\d+)(?:\/(tcp|udp))?$/.exec(text) ?? [];

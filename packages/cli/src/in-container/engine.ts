@@ -7,7 +7,9 @@ import type { Io } from "../terminal.js";
 import type { EngineName } from "./container-record.js";
 
 export interface EngineCall {
-  /** Ends the command, which then rejects. Without it, not even Ctrl-C ends it. */
+  /**
+   * Cancels the command, which then rejects. Without a signal, not even Ctrl-C cancels the command.
+   */
   readonly signal?: AbortSignal | undefined;
   readonly input?: AsyncIterable<Uint8Array> | Iterable<Uint8Array> | undefined;
   /** Gets both outputs as they arrive. */
@@ -44,7 +46,8 @@ export class Engine {
     args: readonly string[],
     { signal, input = [], show }: EngineCall = {},
   ): Promise<EngineOutcome> {
-    // A process group of its own keeps the terminal's Ctrl-C away. On Windows it would open a window.
+    // A separate process group does not receive the terminal's Ctrl-C. On Windows, this option
+    // would open a window.
     const detached = process.platform !== "win32";
     const child = spawn(this.name, args, { env: this.#env, signal, detached });
     const texts = { out: "", err: "" };

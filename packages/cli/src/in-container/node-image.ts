@@ -40,8 +40,8 @@ chmod 755 /usr/local/bin/sagong
 `;
 
 /**
- * The container's first process. It stays a shell, because Node does not collect the ended processes
- * that pods leave to process 1.
+ * The container's init process. This remains a shell, because Node does not reap the orphaned
+ * processes of pods.
  */
 const ENTRY = `set -e
 mount --make-rshared /
@@ -109,7 +109,7 @@ function buildContext(baseImage: string) {
   return { files: programFiles({ packageDir, codeDir }), texts };
 }
 
-/** Sagong comes last, so that the images of all versions share the rest. */
+/** Sagong is the last layer, so that the images of all versions share the other layers. */
 function containerfile(baseImage: string): string {
   return `FROM ${baseImage}
 USER root

@@ -63,7 +63,7 @@ export function userFilter({
   return (address) => address !== "" && (trusted.has(address) || !others.check(address));
 }
 
-/** Call it before the cluster adds interfaces. */
+/** Reads the container's network. Call this before the cluster adds interfaces. */
 export function readContainerNetwork(podIps: string): ContainerNetwork {
   const own = Object.values(networkInterfaces())
     .flatMap((addresses) => addresses ?? [])

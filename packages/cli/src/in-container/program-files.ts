@@ -61,7 +61,10 @@ export function copyFiles(files: ProgramFiles, folder: string): void {
   for (const path of folders) chmodSync(join(folder, path), 0o755);
 }
 
-/** Installed folders by their place in the copy. A second version of a package lies below its user. */
+/**
+ * Installed folders by their path in the copy. A second version of a package is nested in the
+ * package that depends on it.
+ */
 function placeDependencies(packageDir: string, arch?: string): ReadonlyMap<string, string> {
   const placed = new Map([[".", realpathSync(packageDir)]]);
   // The loop also visits the entries that it adds.

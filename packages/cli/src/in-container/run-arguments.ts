@@ -6,7 +6,10 @@
  */
 import { type ClusterLayout, clusterLayout, HOST, podNetwork } from "@sagong/orchestrator/parts";
 
-/** Place of the volume. It has the images, too: overlayfs does not work on the container's own files. */
+/**
+ * Mount path of the data volume. Images are stored there too, because overlayfs does not work on
+ * the container's own file system.
+ */
 export const DATA_VOLUME = "/var/lib/sagong";
 export const INNER_DATA_DIR: string = `${DATA_VOLUME}/cluster`;
 export const PROGRAM_FOLDER = "/usr/local/lib/sagong-node";

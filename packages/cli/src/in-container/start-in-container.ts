@@ -13,7 +13,7 @@ export interface StartInContainer extends ContainerChoice {
   readonly program: Program;
   readonly args: readonly string[];
   readonly dataDir: string;
-  /** For a new cluster, or as given. */
+  /** Number of store members: the given value, or the default for a new cluster. */
   readonly members: number;
   readonly portOffset: number;
   readonly detach: boolean;

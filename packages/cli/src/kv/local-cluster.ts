@@ -55,7 +55,10 @@ export function wholeStoreAccess(
   return undefined;
 }
 
-/** The same for the cluster in a folder. Undefined without a cluster or its certificate. */
+/**
+ * Credentials for the whole store of the cluster in `folder`. Undefined without a cluster or its
+ * certificate.
+ */
 export function storeAccessIn(folder: string): WholeStoreAccess | undefined {
   const endpoints = readEnvironmentFile(folder)?.["ETCDCTL_ENDPOINTS"]?.split(",");
   const file = (name: string): string => join(folder, "pki", "etcd", name);

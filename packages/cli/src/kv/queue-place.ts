@@ -10,7 +10,9 @@ import type { Session } from "./session.js";
 
 export interface FirstPlace {
   readonly key: Uint8Array;
-  /** The store's response when the place became first. It contains the key's value. */
+  /**
+   * The store's response when this place reached the front of the queue. Contains the key's value.
+   */
   readonly response: RangeResponse;
   /** Aborted when the lease has ended or the command is interrupted. */
   readonly ended: AbortSignal;

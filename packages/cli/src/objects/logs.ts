@@ -134,7 +134,7 @@ async function logs(session: Session, words: readonly string[], flags: LogFlags)
   for (const source of sources) await show(session, source, flags);
 }
 
-/** Follows the logs of selected pods, and of their successors, until all of them have ended for good. */
+/** Follows the logs of selected pods and their replacements, until all of them have terminated. */
 async function followGroup(session: Session, of: LogChoice["of"], flags: LogFlags): Promise<void> {
   const { calls, io, namespace } = session;
   const stop = new AbortController();

@@ -23,7 +23,10 @@ export interface ServiceDependencies {
 }
 
 const UNIT_DIR = "/etc/systemd/system";
-/** systemctl waits until a service has stopped. The rest is for systemd itself on a slow machine. */
+/**
+ * Timeout of systemctl, which waits until a service has stopped. The extra time is for systemd
+ * itself on a slow machine.
+ */
 const SYSTEMCTL_MS = (STOP_SECONDS + 120) * 1_000;
 /** npx deletes the programs in such folders. */
 const PASSING_FOLDER = "/_npx/";

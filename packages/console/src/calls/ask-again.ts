@@ -1,11 +1,11 @@
 /**
- * Repeats a question when its subject changes. A change during a question does not interrupt it:
- * otherwise a subject that changes constantly would never get an answer. Pure.
+ * Repeats a request when its subject changes. A change does not cancel a running request. Otherwise
+ * a subject that changes constantly would never get an answer. Pure.
  */
 export interface RepeatedQuestion {
   /** Asks now, or again after the current answer. */
   again(): void;
-  /** The current answer is still received. No other question follows. */
+  /** Stops further requests. The answer to the current request is still received. */
   stop(): void;
 }
 

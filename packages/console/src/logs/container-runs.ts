@@ -2,7 +2,7 @@
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 
 export interface ContainerRun {
-  /** Same for the same run, also when it is the previous one. */
+  /** Identifies the run. The key stays the same when the run becomes the previous one. */
   readonly key: string;
   readonly pod: string;
   readonly container: string;

@@ -1,7 +1,7 @@
 import { errorText } from "@sagong/base";
 import type { JSX } from "preact";
 
-/** Shows why something failed. Nothing without an error. */
+/** Shows an error. Renders nothing if there is none. */
 export function ErrorNote({ error }: { readonly error: unknown }): JSX.Element | null {
   if (error === undefined) return null;
   return (

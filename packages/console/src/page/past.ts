@@ -14,7 +14,10 @@ export const nowMs: ReadonlySignal<number> = computed(() =>
   moment.value ? Date.parse(moment.value.time) : tick.value,
 );
 
-/** Number of choices so far. Only the latest one counts, whichever is answered first. */
+/**
+ * Number of times that a moment was chosen. Only the latest choice applies, in whichever order the
+ * answers arrive.
+ */
 let choices = 0;
 
 /** Shows the whole console as it was at this time. Rejects before the history begins. */

@@ -19,7 +19,7 @@ export interface Route {
 
 /** The first page: what is wrong now. */
 export const OVERVIEW = "overview";
-/** The page with all that happened. Its place in addresses is that of a type. */
+/** The timeline page. In addresses, this name takes the place of a type. */
 export const TIMELINE = "timeline";
 /** The page of the store. */
 export const STORE = "store";
@@ -47,7 +47,7 @@ export function objectLink(type: string, namespace: string | undefined, name: st
 
 const current = signal(parseRoute(location.hash));
 addEventListener("hashchange", () => {
-  // Somebody has pasted an address that signs in. The page does it while it loads.
+  // The user has pasted a sign-in address. The page signs in only while it loads.
   if (location.hash.startsWith("#code=")) return location.reload();
   current.value = parseRoute(location.hash);
 });

@@ -10,7 +10,7 @@ const OTHER_TABS_MS = 300;
 
 type TabMessage = { readonly kind: "ask" } | { readonly kind: "token"; readonly token: string };
 
-/** An answer of the server that is no success. */
+/** An error response of the server. */
 export class CallFailure extends Error {
   override readonly name: string = "CallFailure";
   readonly status: number;

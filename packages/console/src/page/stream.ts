@@ -1,4 +1,4 @@
-/** The page's connection for everything that changes by itself. Connects again after an interruption. */
+/** The page's connection for live updates. Reconnects after an interruption. */
 import { type ReadonlySignal, signal } from "@preact/signals";
 import {
   STREAM_PROTOCOL,
@@ -76,7 +76,10 @@ export function connect(): void {
   });
 }
 
-/** Browsers do not tell why a WebSocket was refused, so a call finds out. */
+/**
+ * Browsers do not report why a WebSocket was refused, so an ordinary call is sent to find the
+ * reason.
+ */
 async function reconnect(): Promise<void> {
   try {
     await call("cluster", {});

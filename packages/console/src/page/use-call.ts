@@ -12,8 +12,8 @@ export interface CallState<T> {
 }
 
 /**
- * Asks the server about the shown moment, and again whenever `version` or `input` changes. The old
- * answer stays until the new one comes. A new `input` interrupts the question about the old one.
+ * Calls the server for the shown moment, and again whenever `version` or `input` changes. The old
+ * answer stays until the new one arrives. A new `input` cancels the running call.
  */
 export function useCall<N extends CallName>(
   name: N,

@@ -34,7 +34,7 @@ export interface ConsoleCalls {
   readonly why: { readonly input: ObjectPlace; readonly output: Explanation };
   /** Latest first. */
   readonly events: { readonly input: ObjectPlace; readonly output: readonly ObjectEvent[] };
-  /** Finds the owner of all owners of an object, and everything below it. */
+  /** Finds the top-level owner of an object, and everything that it owns. */
   readonly family: { readonly input: ObjectPlace; readonly output: FamilyMember };
   /** Says what saving would change, also for pods and nodes. Changes nothing. */
   readonly plan: { readonly input: EditedObject; readonly output: EditPlan };

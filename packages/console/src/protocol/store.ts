@@ -45,7 +45,9 @@ export interface KeyPage {
   readonly next?: string | undefined;
 }
 
-/** Keys with the same beginning up to a slash are one folder, except in a range with an end. */
+/**
+ * Keys that share a prefix up to a slash form one folder, except in a range with an explicit end.
+ */
 export type KeyRow =
   | { readonly kind: "folder"; readonly prefix: string; readonly count: number }
   | { readonly kind: "key"; readonly key: string; readonly revision: number };

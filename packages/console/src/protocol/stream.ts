@@ -50,6 +50,9 @@ export type StreamUpdate =
   /** The part cannot be opened, or has ended. */
   | { readonly kind: "failed"; readonly id: number; readonly message: string };
 
-/** Subprotocol of the WebSocket. The page offers its token as a second one, since browsers send no headers. */
+/**
+ * Subprotocol of the WebSocket. The page offers its token as a second subprotocol, because browsers
+ * cannot add headers.
+ */
 export const STREAM_PROTOCOL = "console.sagong.dev";
 export const TOKEN_PROTOCOL_PREFIX = "bearer.";

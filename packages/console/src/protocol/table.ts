@@ -33,7 +33,7 @@ export interface Column extends ColumnName {
   readonly width: number;
 }
 
-/** A moment is shown as the time that has passed since then: `5m`, or `3 (5m ago)` after a text. */
+/** A timestamp is shown as an age: `5m`, or `3 (5m ago)` after a text. */
 export type Cell = string | number | { readonly text: string; readonly atMs: number };
 
 /** `bad`: needs somebody's attention. `busy`: not ready yet. */

@@ -19,7 +19,7 @@ export interface ShellPosition {
 
 export type ShellUpdate =
   | { readonly kind: "started"; readonly pod: string; readonly container: string }
-  /** `position` follows the text. */
+  /** `position` is the position in the output after this text. */
   | { readonly kind: "output"; readonly text: string; readonly position: ShellPosition }
   /** `next`: where a new shell can be opened. The pod may have been replaced. */
   | { readonly kind: "ended"; readonly message: string; readonly next: ObjectPlace };

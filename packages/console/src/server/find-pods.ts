@@ -10,7 +10,7 @@ export interface FoundPods {
   readonly pods: readonly Pod[];
 }
 
-/** Reads an object and its pods. A pod is its own only one. */
+/** Reads an object and its pods. For a pod, the result contains only that pod. */
 export async function findPods(place: ObjectPlace, cluster: ClusterAccess): Promise<FoundPods> {
   const { session } = cluster;
   const { resource, key } = await cluster.locate(place);

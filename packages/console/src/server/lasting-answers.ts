@@ -1,6 +1,6 @@
 /**
- * Answers that stay true, such as those about the past. Pages that refresh themselves ask for them
- * again and again.
+ * Caches answers that never change, such as those about the past. Pages request them at every
+ * refresh.
  */
 
 /** Maximum number of answers. The least recently used ones are dropped. */

@@ -11,7 +11,7 @@ export interface FittedColumn {
 const CHARACTER_PX = 8.5;
 /** Headings are smaller. */
 const HEADING_PX = 7.5;
-/** A heading needs room for the arrow of its order. */
+/** A heading needs space for its sort arrow. */
 const ARROW_CHARACTERS = 2;
 const PADDING_PX = 24;
 /** The first column also has the mark of the health, and a wider margin. */
@@ -19,14 +19,16 @@ const MARK_PX = 32;
 const MAX_CHARACTERS = 48;
 /** Width to which a column can shrink if it does not fit. */
 const MIN_CUT_PX = 160;
-/** Columns that say how an object is, or what has happened. The first ones get their room first. */
+/**
+ * Columns that show an object's state or what has happened. Earlier entries get their space first.
+ */
 const IMPORTANT: readonly string[] = ["Status", "Ready", "Message"];
 /** The first column is the name. It may take this share, so that the state is always visible. */
 const FIRST_SHARE = 0.55;
 
 /**
- * The state is more important than other columns, and these than extra ones. Columns without any
- * value are omitted. Spare width is divided among the others.
+ * Priority: state columns, then other columns, then extra columns. Columns without any value are
+ * omitted. Spare width is divided among the remaining columns.
  */
 export function fitColumns(columns: readonly Column[], totalPx: number): readonly FittedColumn[] {
   const [first, ...others] = columns.map((column, index) => ({

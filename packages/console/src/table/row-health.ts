@@ -1,7 +1,7 @@
 /** The state of an object, from the words that kubectl prints for it. Pure, and the same for every kind. */
 import type { Cell, Health } from "../protocol/table.js";
 
-/** Columns with a state, the most telling first. */
+/** Columns with a state, the most informative first. */
 const STATE_COLUMNS: readonly string[] = ["Status", "Phase", "State", "Ready", "Available", "Type"];
 
 const WELL =

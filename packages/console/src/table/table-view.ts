@@ -14,7 +14,7 @@ export interface ViewedRow extends TableRow, Searched {
 
 export type ViewQuery = Pick<TableQuery, "search" | "sort" | "isTroubleOnly">;
 
-/** With more waiting changes, everything is sorted again. */
+/** Above this number of pending changes, all rows are sorted again. */
 const SINGLE_CHANGES_MAX = 500;
 
 export class TableView {
@@ -23,7 +23,7 @@ export class TableView {
   readonly #compare: (a: ViewedRow, b: ViewedRow) => number;
   /** Rows that match the search, by key. */
   readonly #found = new Map<string, ViewedRow>();
-  /** The shown ones of them, in order. */
+  /** The matching rows that are shown, in sort order. */
   #sorted: ViewedRow[] = [];
   #troubled = 0;
   /** Keys that have changed since the last call of `window`, with the row that is in `#sorted`. */

@@ -1,4 +1,4 @@
-/** Sends only the rows that the page does not have yet. Both directions, pure. */
+/** Encodes and decodes table updates, so that only rows that the page lacks are sent. Pure. */
 import type { TableRow, TableUpdate } from "../protocol/table.js";
 
 /** Replaces rows that were visible before by their previous index. Unchanged rows are the same object. */

@@ -1,7 +1,7 @@
 /** Finds the restarts of containers in the history of a pod. Pure. */
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 
-/** A pod from a time on. `pod` is undefined while it does not exist. */
+/** The state of a pod from a given time on. `pod` is undefined while the pod does not exist. */
 export interface PodState {
   readonly fromMs: number;
   readonly pod: Pod | undefined;

@@ -4,7 +4,10 @@ import { isTree, type Tree } from "@sagong/api/codec";
 import type { Health } from "../protocol/table.js";
 import type { HealthPeriod } from "../protocol/timeline.js";
 
-/** An object from a time on. `object` is undefined while it does not exist. */
+/**
+ * The state of an object from a given time on. `object` is undefined while the object does not
+ * exist.
+ */
 export interface ObjectState {
   readonly fromMs: number;
   readonly object: KubeObject | undefined;

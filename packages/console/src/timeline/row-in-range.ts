@@ -6,7 +6,10 @@ interface Range {
   readonly toMs: number;
 }
 
-/** `readMs`: end of the period for which the row was read. What lasted until then has gone on since. */
+/**
+ * `readMs`: end of the period for which the row was read. States that lasted until then are assumed
+ * to continue.
+ */
 export function rowInRange(row: TimelineRow, readMs: number, { fromMs, toMs }: Range): TimelineRow {
   const end = (ms: number): number => (ms === readMs ? toMs : ms);
   const withRollout = (mark: TimelineMark): TimelineMark => {

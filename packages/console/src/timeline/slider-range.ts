@@ -18,7 +18,7 @@ export function sliderRange(firstMs: number, nowMs: number): SliderRange {
   return { min: -Math.max(1, Math.floor(seconds / step)) * step, step };
 }
 
-/** The position of a time. That of the present is only for the present itself. */
+/** The slider position of a time. Only the present itself gets position 0. */
 export function positionOf(atMs: number, nowMs: number, { min, step }: SliderRange): number {
   const steps = Math.round((nowMs - atMs) / 1_000 / step);
   return Math.max(min, -Math.max(1, steps) * step);

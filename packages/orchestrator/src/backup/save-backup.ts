@@ -8,7 +8,10 @@ import { connectStoreAdmin } from "../layout/store-administrator.js";
 import type { WaitDependencies } from "../step-dependencies.js";
 import { writeArchive } from "./backup-archive.js";
 
-/** Timeouts for this machine's store member. No other can replace it, and a busy one answers late. */
+/**
+ * Timeouts for this machine's store member. There is no other member to fail over to, and a busy
+ * member answers late.
+ */
 const PATIENCE = { connectMs: 30_000, silenceMs: 30_000, answerMs: 30_000 };
 
 /**

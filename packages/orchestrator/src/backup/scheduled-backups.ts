@@ -14,7 +14,7 @@ import { backupName, type BackupSchedule, backupsOf } from "../layout/backup-sch
 import { runBackupCommand } from "./run-backup-command.js";
 
 export interface ScheduledBackupsOptions {
-  /** Name of this machine, with which the files begin. */
+  /** Name of this machine. The names of the backup files begin with it. */
   readonly machine: string;
   /** Absolute path of the folder for backups. */
   readonly dir: string;
@@ -32,7 +32,10 @@ export interface ScheduledBackupsDependencies {
   readonly say: (sentence: string) => void;
 }
 
-/** Number of retries after a failure, before the next one waits for the interval. */
+/**
+ * Maximum number of retries after a failure. After that, the next attempt waits for the full
+ * interval.
+ */
 const RETRIES_MAX = 5;
 /** Pause before a retry, if the interval is not shorter. */
 const RETRY_MS = 300_000;
@@ -58,7 +61,7 @@ async function follow(options: ScheduledBackupsOptions, around: Surroundings): P
   const { machine, dir, metricsFile } = options;
   const { everyMs } = options.schedule;
   const { clock, say, signal } = around;
-  // If the folder cannot be read, the first backup says why.
+  // If the folder cannot be read, the first backup reports the error.
   const names = await readdir(dir).catch(() => []);
   let lastMs = backupsOf(machine, names)[0]?.atMs ?? 0;
   let failures = 0;

@@ -21,7 +21,7 @@ import { ownAddress } from "./own-address.js";
 const ANSWER_MS = 5_000;
 
 export interface BootstrapOptions {
-  /** host:port */
+  /** Address of the API server: `host:port`. */
   readonly endpoint: string;
   readonly token?: string | undefined;
   readonly hashes?: readonly string[] | undefined;

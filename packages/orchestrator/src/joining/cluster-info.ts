@@ -14,7 +14,7 @@ export const CLUSTER_INFO = { namespace: "kube-public", name: "cluster-info" } a
 export interface ClusterInfo {
   /** For example https://host:port. */
   readonly server: string;
-  /** PEM. */
+  /** The CA certificate in PEM format. */
   readonly ca: string;
 }
 

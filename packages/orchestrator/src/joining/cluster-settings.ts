@@ -34,7 +34,7 @@ export const KUBELET_CONFIG = { namespace: "kube-system", name: "kubelet-config"
 
 export function writeSettings(
   { podIps, serviceIps, dnsDomain, clusterDns, loadBalancerIps, certSans = [] }: ClusterSettings,
-  /** host:port */
+  /** Address of the control plane: `host:port`. */
   controlPlaneEndpoint: string,
 ): readonly ConfigMap[] {
   const cluster = {
@@ -97,7 +97,10 @@ export function readSettings(kubeadm: ConfigMap, kubelet: ConfigMap): ClusterSet
   };
 }
 
-/** Without a load balancer, the endpoint is the address of one machine, which is not among the names. */
+/**
+ * The endpoint counts as a load balancer only if its host is in `certSans`. Otherwise it is the
+ * address of one machine.
+ */
 function namesOf(
   certSans: readonly string[],
   endpoint: unknown,

@@ -22,7 +22,7 @@ import {
 import { JoinError, UnreachableError } from "./join-error.js";
 
 export interface DiscoveryOptions {
-  /** host:port */
+  /** Address of the API server: `host:port`. */
   readonly endpoint: string;
   /** Undefined: the hashes are sufficient. A node knows them after it has joined once. */
   readonly token?: BootstrapToken | undefined;
@@ -35,7 +35,7 @@ const MAX_ANSWER_BYTES = 1024 * 1024;
 /** Maximum wait for the signature of a new token. */
 const SIGNING_MS = 3_000;
 const POLL_MS = 200;
-/** Certificates are valid from this time before their creation on. */
+/** Tolerated clock skew. The validity of certificates begins this long before their creation. */
 const MAX_SKEW_MS = 300_000;
 const NEW_TOKEN =
   "`sagong token create --print-join-command` on a machine of the cluster creates one";

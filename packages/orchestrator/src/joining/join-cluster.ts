@@ -56,7 +56,8 @@ export async function joinCluster(
     );
   }
   const { endpoint = known.endpoint } = options;
-  // The other servers may belong to the cluster from whose backup the one at the new endpoint began.
+  // The cluster at the new endpoint may have been restored from a backup. The other known servers
+  // may still belong to the original cluster.
   if (endpoint !== known.endpoint) rmSync(serversFileOf(dataDir), { force: true });
   const config = readConfig(dataDir);
   const endMs = Date.parse(new X509Certificate(config.certData ?? "").validTo);

@@ -1,6 +1,7 @@
 /**
- * The address at which other machines join. The cluster publishes one, which without a load balancer
- * is that of one machine. This machine may be off, removed, or at another address since.
+ * Finds a working address at which other machines can join. Without a load balancer, the cluster
+ * publishes the address of one machine. That machine may since have been turned off, removed, or
+ * given another address.
  */
 import { isIP } from "node:net";
 import { CONFIG_MAPS, ENDPOINT_SLICES, ifFound } from "@sagong/api";
@@ -10,7 +11,10 @@ import { CLUSTER_INFO, type ClusterInfo, readClusterInfo } from "./cluster-info.
 import { KUBEADM_CONFIG, KUBELET_CONFIG, readSettings } from "./cluster-settings.js";
 import { publishCluster } from "./publish-cluster.js";
 
-/** The published server, or one of the `live` ones if it is a machine that is not among them. */
+/**
+ * Returns the published server. If that is a machine that is not in `live`, returns a server from
+ * `live`.
+ */
 export function liveServer(
   {
     server,
@@ -44,7 +48,7 @@ export async function publishLiveServer(
   if (server !== info.server) await publishCluster({ ...info, server }, settings, client);
 }
 
-/** Without the brackets of an IPv6 address. */
+/** The host of a URL, without the brackets of an IPv6 address. */
 function hostOf(url: string): string {
   return new URL(url).hostname.replaceAll(/[[\]]/g, "");
 }

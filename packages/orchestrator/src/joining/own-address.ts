@@ -1,6 +1,6 @@
 /**
- * The address with which this machine reaches a server. The server's machine can reach this one at
- * the same address.
+ * Finds the local address from which this machine reaches a server. The server's machine can reach
+ * this machine at that address.
  */
 import { once } from "node:events";
 import { connect } from "node:net";

@@ -15,7 +15,10 @@ export interface AskedCertificate {
 }
 
 const POLL_MS = 100;
-/** Time after which the user is asked. Automatic approval takes less than a second. */
+/**
+ * Delay before the user is asked to approve the request. Automatic approval takes less than a
+ * second.
+ */
 const ASK_USER_AFTER_MS = 5_000;
 
 /** Rejects with `JoinError` if the request is denied. */

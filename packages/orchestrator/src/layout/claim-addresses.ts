@@ -1,7 +1,8 @@
 /**
  * Claims the addresses of a cluster's services for a process. Two running clusters with the same
- * addresses would answer each other's clients. A process owns a range while it listens at a place
- * that belongs to the range, so the kernel frees it when the process ends.
+ * addresses would answer each other's clients. A process owns a range while it listens on a socket
+ * address that is derived from the range. The kernel therefore frees the range when the process
+ * ends.
  */
 import { once } from "node:events";
 import { createServer } from "node:net";
@@ -11,12 +12,12 @@ import { hostNetwork, type NetworkRecord, OCTETS, podNetwork } from "./network.j
 import { ClusterError } from "./options.js";
 
 const PORT = 64_127;
-/** Each kind of network has a loopback subnet, whose last octet stands for the range. */
+/** One loopback subnet per kind of network. The last octet of an address identifies the range. */
 const SUBNETS = { host: "127.0.2", pods: "127.0.3" } as const;
 
 /**
- * Returns the function that releases the addresses. A new cluster gets others if its own are taken.
- * Rejects with `ClusterError` if those of an existing cluster are.
+ * Returns the function that releases the addresses. If the addresses are taken, a new cluster gets
+ * different ones, and an existing cluster rejects with `ClusterError`.
  */
 export async function claimAddresses(dataDir: string, portOffset: number): Promise<() => void> {
   const record = readRecord(dataDir);

@@ -31,7 +31,8 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
     const record = readRecord(dataDir);
     if (record) {
       checkClusterRecord(record, options);
-      // The first start may have failed because of its ports, and this one has others.
+      // The first start may have failed because its ports were in use, and this start uses other
+      // ports.
       if (record.hasRun === false && !record.machine)
         writeRecord(dataDir, { ...record, network: newNetwork(options, record.network?.kind) });
     } else {

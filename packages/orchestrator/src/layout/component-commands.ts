@@ -17,8 +17,8 @@ export interface Part {
   readonly logFile: string;
   readonly env?: Readonly<Record<string, string>>;
   /**
-   * Components that run in the same process, with logs of their own. They stop after this one. Each
-   * process less saves about 15 MB.
+   * Components that run in the same process, each with its own log. They stop after this component.
+   * Each process that is avoided saves about 15 MB.
    */
   readonly beside?: readonly Part[];
 }
@@ -51,7 +51,7 @@ export function processesOf(
   isAlone: (name: string) => boolean = () => false,
 ): readonly Part[] {
   const parts = partsOf(layout);
-  // Several nodes have a process each, so that each can fail alone.
+  // If there are several nodes, each gets its own process, so that it can fail independently.
   const [node, ...otherNodes] = layout.nodes;
   const pairs = [
     ["controller-manager", "scheduler"],

@@ -112,13 +112,18 @@ export async function waitForRelease(
     await delay(clock, POLL_MS, signal);
 }
 
-/** The process that runs a cluster on the folder, and not on another one from which the lock was copied. */
+/**
+ * The process that runs a cluster in this folder. Ignores a lock that was copied from another
+ * folder.
+ */
 export function clusterProcess(dataDir: string): ClusterProcess | undefined {
   const lock = readLock(dataDir);
   return lock && belongsTo(lock, dataDir) ? lock.process : undefined;
 }
 
-/** The folder from which this one was copied, if the process that used it then still runs. */
+/**
+ * The folder from which this folder was copied, if the process that used the original still runs.
+ */
 function copiedFrom(dataDir: string): string | undefined {
   const lock = readLock(dataDir);
   return lock && !belongsTo(lock, dataDir) ? lock.folder : undefined;

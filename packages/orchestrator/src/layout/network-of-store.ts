@@ -18,8 +18,8 @@ const RESERVED = "/registry/ranges/serviceips/";
 /** Host number of the service `kubernetes`, which every cluster has. */
 const API_HOST = 1;
 /**
- * Key with which an API server reports its port and address. If pods have networks of their own, it
- * is no loopback address, because pods cannot reach one.
+ * Key under which an API server publishes its port and address. If pods have their own networks,
+ * the address is not a loopback address, because pods could not reach it.
  */
 const LOCAL_SERVER = /^\/registry\/masterleases\/(\d+)\/127\./;
 

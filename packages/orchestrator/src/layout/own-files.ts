@@ -1,6 +1,6 @@
 /**
- * Tells the files that Sagong made in a data folder from those of its user, who may have chosen a
- * folder such as that of a project. Everything that deletes a data folder goes through this file.
+ * Distinguishes Sagong's files in a data folder from the user's files. The user may have chosen an
+ * existing folder, such as that of a project. All code that deletes a data folder uses this module.
  */
 import {
   existsSync,
@@ -29,7 +29,7 @@ const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
       "cni|runtime|pods|logs|images|volumes|plugins|plugins_registry|device-plugins|pod-check",
   ),
 };
-/** Files that users have, too, with the content that Sagong gives them. */
+/** File names that users also use, each with the content that Sagong writes. */
 const OWN_TEXTS: ReadonlyMap<string, string> = new Map([
   [".gitignore", "*\n"],
   ["package.json", "{}\n"],
@@ -37,9 +37,12 @@ const OWN_TEXTS: ReadonlyMap<string, string> = new Map([
 /** Folders of `sagong dev`. Projects often have folders with these names, so ours contain `MARK`. */
 const MARKED: readonly string[] = ["dev", "volumes"];
 const MARK = ".made-by-sagong";
-/** Lists the entries that are the user's, whatever their names, one per line. */
+/**
+ * File that lists the user's entries, one per line. A listed entry is the user's, whatever its
+ * name.
+ */
 const FOREIGN_LIST = ".sagong-keeps";
-/** macOS puts this file into every folder that a person looks at. */
+/** macOS creates this file in every folder that is opened in Finder. */
 const FINDER = ".DS_Store";
 
 function names(pattern: string): RegExp {
@@ -54,7 +57,8 @@ export function ownEntries(dataDir: string, kind: FolderKind): readonly string[]
     name === FOREIGN_LIST ||
     (!listed.includes(name) && (OWN_NAMES[kind].test(name) || hasOwnText(dataDir, name)));
   const others = all.filter((name) => !isOwn(name));
-  // Earlier versions set no mark. Their folders count if nothing shows that a user works here.
+  // Earlier versions wrote no mark. Their folders count as Sagong's if there is no sign of a user's
+  // files.
   const isAlone = others.every(
     (name) => name === FINDER || (MARKED.includes(name) && !listed.includes(name)),
   );
@@ -63,11 +67,14 @@ export function ownEntries(dataDir: string, kind: FolderKind): readonly string[]
   return all.filter((name) => isOwn(name) || (kind === "cluster" && (isAlone || isMarked(name))));
 }
 
-/** Deletes what Sagong made, and the folder if nothing else is in it. Returns the names that stay. */
+/**
+ * Deletes Sagong's files, and then the folder if it is empty. Returns the names of the remaining
+ * entries.
+ */
 export function removeOwnFiles(dataDir: string, kind: FolderKind): readonly string[] {
   const own = ownEntries(dataDir, kind);
   const kept = readdirSync(dataDir).filter((name) => !own.includes(name));
-  // The record goes last, so that an interrupted deletion can be repeated.
+  // The record is deleted last, so that an interrupted deletion can be repeated.
   const isLast = (name: string): boolean => RECORDS.test(name) || name === FOREIGN_LIST;
   for (const name of own.toSorted((a, b) => Number(isLast(a)) - Number(isLast(b))))
     removeFolder(join(dataDir, name));
@@ -80,7 +87,10 @@ export function removeOwnFiles(dataDir: string, kind: FolderKind): readonly stri
   return kept;
 }
 
-/** Notes that everything in the folder is the user's. A new cluster may then begin beside it. */
+/**
+ * Records all current entries of the folder as the user's. A new cluster can then be created next
+ * to them.
+ */
 export function keepPresentFiles(dataDir: string): void {
   const present = existsSync(dataDir) ? readdirSync(dataDir) : [];
   if (present.length === 0 || present.includes(FOREIGN_LIST)) return;
@@ -88,7 +98,7 @@ export function keepPresentFiles(dataDir: string): void {
   if (foreign.length > 0) writeFileSync(join(dataDir, FOREIGN_LIST), `${foreign.join("\n")}\n`);
 }
 
-/** Returns the names that keep a new cluster from using the folder. */
+/** Returns the entries that prevent a new cluster from using the folder. */
 export function unexpectedEntries(dataDir: string): readonly string[] {
   const expected = new Set([".gitignore", FOREIGN_LIST, ...readForeignList(dataDir)]);
   return existsSync(dataDir) ? readdirSync(dataDir).filter((name) => !expected.has(name)) : [];

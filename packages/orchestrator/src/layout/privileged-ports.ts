@@ -2,7 +2,10 @@
 import { readFileSync } from "node:fs";
 
 const HTTP_PORT = 80;
-/** Few programs use the 1,024 ports from here on. Node ports and those of outgoing connections are higher. */
+/**
+ * First of 1,024 substitute ports, which few programs use. Node ports and the ports of outgoing
+ * connections are higher.
+ */
 const SUBSTITUTES_FROM = 28_000;
 /** Bit of CAP_NET_BIND_SERVICE (capabilities(7)). */
 const BIND_SERVICE = 1n << 10n;

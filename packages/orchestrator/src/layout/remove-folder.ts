@@ -3,8 +3,8 @@ import { rmSync } from "node:fs";
 import { newUserNamespace } from "@sagong/node/runtime";
 
 /**
- * Deletes a folder, also if users of containers own files in it. Without root, only the root of a user
- * namespace with their ids may delete those. Does nothing if the folder does not exist.
+ * Deletes a folder, even if users of containers own files in it. Without root, deleting those files
+ * requires a user namespace that maps their ids. Does nothing if the folder does not exist.
  */
 export function removeFolder(folder: string): void {
   try {

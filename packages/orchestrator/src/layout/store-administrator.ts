@@ -33,7 +33,7 @@ export function connectStoreAdmin(
   return createEtcdClient({ endpoints, tls, patience }, { clock });
 }
 
-/** Runs `work` with such a connection, and closes it. */
+/** Runs `work` with a connection as the store's administrator, and then closes the connection. */
 export async function withStoreAdmin<T>(
   endpoints: readonly string[],
   access: StoreAccess,

@@ -51,6 +51,7 @@ export async function continueAlone(
     const names = others.map(({ name }) => name).toSorted();
     say(`Continuing without ${names.join(" and ")}: never start them again with their data`);
   }
-  // Also if an earlier start was interrupted here, so that the lost machines leave the cluster.
+  // Also runs if an earlier start was interrupted here, so that the lost machines are still removed
+  // from the cluster.
   recordMachine(dataDir, { machine: { ...machine, storeEndpoints: [], isAlone: true } });
 }

@@ -23,7 +23,10 @@ export interface ControlPlaneAdmin {
   close(): Promise<void>;
 }
 
-/** Time for which a machine may be silent before it counts as lost. A busy one is for a moment. */
+/**
+ * Time for which a machine may be unresponsive before it counts as lost. A busy machine may be
+ * unresponsive briefly.
+ */
 export const SLOW_MOMENT_MS = 10_000;
 const POLL_MS = 200;
 const ANSWER_MS = 2_000;

@@ -29,7 +29,8 @@ export async function forgetMachines(
   }
   const left = await leftClaims(lost, client);
   if (left !== undefined) say(left);
-  // After all of their nodes, which still count as ready. Otherwise new pods would be placed there.
+  // Delete the pods only after all lost nodes are deleted. These nodes still count as ready, so new
+  // pods would be placed on them.
   const pods = await client.list(PODS);
   const orphans = pods.items.filter(({ spec }) => lost.has(spec?.nodeName ?? ""));
   await Promise.all(orphans.map((pod) => deletePod(pod, client)));

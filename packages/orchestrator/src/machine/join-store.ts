@@ -74,8 +74,8 @@ export async function promoteMember(
 }
 
 /**
- * Tells the store the new address of a member, where the others connect to it. Does nothing if the
- * store has no such member. Rejects with `ClusterError`.
+ * Updates a member's peer address in the store. Does nothing if the store has no such member.
+ * Rejects with `ClusterError`.
  */
 export async function moveMember(
   client: EtcdClient,

@@ -46,7 +46,7 @@ const POLL_MS = 2_000;
 /** Interval of the notes that say that a restart is still running. */
 const RESTARTING_MS = 10_000;
 
-/** The cluster has removed this machine, so that no later start can succeed. */
+/** Error for a machine that the cluster has removed. No later start can succeed. */
 export class MachineRemovedError extends ClusterError {}
 
 export class MachineTasks {
@@ -168,7 +168,7 @@ export class MachineTasks {
     }
   }
 
-  /** Lets the operator see that a long restart goes on. */
+  /** Sends heartbeats, so that the operator sees that a long restart is still in progress. */
   async #withHeartbeat(
     node: Node,
     { restarts, work }: { readonly restarts: string; readonly work: () => Promise<void> },

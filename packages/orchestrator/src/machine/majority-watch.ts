@@ -1,4 +1,4 @@
-/** Says which machines the control plane waits for while its store has no leader. */
+/** Reports which machines the control plane waits for while its store has no leader. */
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import { ClusterService, type Member, MemberListRequest } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.js";
@@ -22,7 +22,10 @@ export function watchMajority(
   const closing = new AbortController();
   const { signal } = closing;
   const store = connectStoreAdmin(own ? [own.secureClientUrl] : [], { storePkiDir, clock });
-  /** Undefined while there is a leader, none of the others is missing, or this machine still joins. */
+  /**
+   * Undefined if there is a leader, if no other machine is missing, or while this machine is still
+   * joining.
+   */
   const obstacle = async (): Promise<string | undefined> => {
     const { leader, isLearner } = await store.status({ timeoutMs: ANSWER_MS, signal });
     if (leader !== 0n || isLearner) return undefined;

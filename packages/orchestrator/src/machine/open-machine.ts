@@ -153,7 +153,7 @@ export function storeArgsOfRunning(dataDir: string, apiServerArgs: readonly stri
   return true;
 }
 
-/** The settings that are given. The others keep their values. */
+/** Returns the settings that were given. Omitted settings keep their values. */
 export function settingsOf({
   apiServerArgs,
   certSans,
@@ -256,7 +256,10 @@ function memberChangeOf(
   return { what: `announcing the new address ${machine.address}`, apply };
 }
 
-/** Asks the other machines first, if there are any: without them, this member has no leader. */
+/**
+ * Sends the new address to the other machines first, if there are any. Without them, this member
+ * has no leader.
+ */
 async function announceAddress(
   layout: ClusterLayout,
   machine: MachineRecord,

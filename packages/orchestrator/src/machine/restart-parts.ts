@@ -59,7 +59,10 @@ export async function restartParts(
   }
 }
 
-/** Whether the node's agent has started since then. The report has whole seconds. */
+/**
+ * Whether the node's agent has started since the given time. The reported time has a precision of
+ * one second.
+ */
 function hasReported({ status }: Node, sinceMs: number): boolean {
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
   return Date.parse(ready?.lastHeartbeatTime ?? "") >= Math.floor(sinceMs / 1_000) * 1_000;

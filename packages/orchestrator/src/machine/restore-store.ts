@@ -26,7 +26,8 @@ export async function restoreStore(
   const [member] = layout.members;
   const loaded = loadStoreConfig(member ? storeArgs(layout, member) : [], {});
   if (loaded.kind !== "config") throw new Error("the flags of a machine's member are valid");
-  // With a token of its own, the store has nothing in common with the old one, even at the same address.
+  // A new cluster token gives the store a different identity from the old store, even at the same
+  // address.
   const config = { ...loaded.config, initialClusterToken: randomUUID() };
   const snapshotPath = join(layout.dataDir, "snapshot.db");
   await readArchive(path, snapshotPath);

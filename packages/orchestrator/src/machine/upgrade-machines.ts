@@ -18,8 +18,8 @@ import {
 import { CONTROL_PLANE_LABEL, noteOf, notes } from "./machine-messages.js";
 
 /**
- * Time without news from a machine after which its restart has failed. A restart itself may take
- * longer: a busy machine with a large store needs minutes, and says so.
+ * A restart has failed if the machine reports nothing for this long. The restart itself may take
+ * longer: a busy machine with a large store needs minutes, and sends heartbeats meanwhile.
  */
 const SILENCE_MS = 180_000;
 const RESTART_MS = 3_600_000;

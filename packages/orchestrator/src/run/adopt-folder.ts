@@ -57,9 +57,9 @@ export function formerFolder(dataDir: string): string | undefined {
 }
 
 /**
- * Changes the paths of volumes to the new folder, in the store and in the folders of pods. Resolves with
- * the claims whose files are in the former folder only. Rejects with `ClusterError` if a volume could
- * still lead to an existing cluster's files.
+ * Changes the paths of volumes to the new folder, in the store and in the folders of pods. Resolves
+ * with the claims whose files exist only in the former folder. Rejects with `ClusterError` if a
+ * volume could still point to an existing cluster's files.
  */
 export async function moveVolumes(
   client: EtcdClient,
@@ -142,7 +142,7 @@ async function replace(
     throw new ClusterError(`${decodeUtf8(key)} was changed by another machine; start again`);
 }
 
-/** A pod that is started again finds the volumes of its claims by links. */
+/** Updates the symbolic links through which a restarted pod finds the volumes of its claims. */
 function relinkPods(podsDir: string, { from, to }: FolderMove): void {
   if (!existsSync(podsDir)) return;
   for (const uid of readdirSync(podsDir)) {

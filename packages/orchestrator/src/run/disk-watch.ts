@@ -27,7 +27,10 @@ export interface DiskWatchOptions extends ClusterFolder {
 }
 
 const CHECK_MS = 2_000;
-/** The alarm is polled only at every fifth check while all is in order, because that costs more. */
+/**
+ * While there is no problem, only every fifth check polls for the NOSPACE alarm, because polling
+ * costs more.
+ */
 const CHECKS_PER_ALARM_POLL = 5;
 const MEBIBYTE = 1024 * 1024;
 
@@ -86,7 +89,8 @@ export class DiskWatch {
       this.#space = await diskSpace(dataDir);
       const state = await this.#readState();
       if (this.#isClosed) return;
-      // Except at first, a state must be seen twice: the store's own view is up to a second older.
+      // Except for the first check, a state must be seen twice, because the store's own view is up
+      // to a second old.
       const isSettled = state === (this.#seen ?? state);
       this.#seen = state;
       if (isSettled && state !== this.#reported) {

@@ -8,7 +8,7 @@ import type { ProgressReporter } from "./progress.js";
 
 /**
  * Ends the pods of nodes that the folder's previous start had and this start does not have
- * (`--nodes`). If the previous start was killed, their processes still run, and no agent cares for
+ * (`--nodes`). If the previous start was killed, their processes still run, and no agent manages
  * them.
  */
 export async function endRemovedNodes(

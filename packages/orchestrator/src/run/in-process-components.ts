@@ -288,7 +288,7 @@ function nodeRanges({ podIps, serviceIps }: ClusterLayout): NodeRangeSettings | 
   return { clusterCidrs, maskSizes: NODE_MASK_SIZES, serviceCidrs: serviceIps.split(",") };
 }
 
-/** The user that a component would have with the certificate of its own process. */
+/** The identity that a component would get from its certificate if it ran as a separate process. */
 function componentUser(name: string, ...groups: string[]): User {
   return { name, groups: [...groups, "system:authenticated"] };
 }

@@ -15,7 +15,7 @@ export async function publishJoinInfo(
   { client, ca }: { readonly client: ObjectClient; readonly ca: string },
 ): Promise<void> {
   const { podIps, serviceIps, podDns, loadBalancerIps, certSans } = layout;
-  // The first machine has already published this. Its address works for all while it runs there.
+  // The first machine has already published this. Its address works for all machines while it runs.
   if (layout.machine !== undefined && layout.hasRun) {
     await publishAuthority(ca, client);
     return publishLiveServer(client);

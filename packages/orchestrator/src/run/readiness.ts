@@ -32,9 +32,9 @@ export async function storeAnswers(
 }
 
 /**
- * Resolves when every store member is healthy, which includes that it has a leader. On a machine of
- * a control plane, a member that answers may wait for the other machines without a limit:
- * `watchMajority()` tells the user for which.
+ * Resolves when every store member is healthy, which requires a leader. On a machine of a control
+ * plane, a member that answers may wait for the other machines without a timeout. `watchMajority()`
+ * tells the user which machines are missing.
  */
 export async function storeReady(
   { members, machine }: ClusterLayout,
@@ -161,8 +161,8 @@ export async function until(
 }
 
 /**
- * Whether the first store member has a leader, now or in a moment. A member that has just lost the
- * majority still believes in its leader, and leaves the question open.
+ * Whether the first store member has a leader now or gets one shortly. A member that has just lost
+ * the majority still believes in its leader, and does not answer the request.
  */
 export async function hasLeader(
   { members: [first] }: ClusterLayout,

@@ -63,7 +63,8 @@ export async function runSingle(
   // Components stop in the reverse order of their start: node agents end their pods while the API
   // server can still store their status.
   const close = async (): Promise<void> => {
-    // Without a majority of the machines, nothing can be stored, and each would wait in vain.
+    // Without a majority of the machines, nothing can be stored, and each component would wait in
+    // vain.
     if (layout.machine !== undefined && !(await hasLeader(layout, clock)))
       await Promise.all(parts.splice(1).map((part) => part.close()));
     for (const part of parts.toReversed()) await part.close();

@@ -63,7 +63,8 @@ export async function runProcesses(
     await endRenewal();
     await namespace?.localhost.endWatches();
     const order = stopOrder(layout);
-    // Without a majority of the machines, nothing can be stored, and each would wait in vain.
+    // Without a majority of the machines, nothing can be stored, and each component would wait in
+    // vain.
     const isLost = layout.machine !== undefined && !(await hasLeader(layout, clock));
     await supervisor.stop(isLost ? [order.flat()] : order);
     await companion?.close();

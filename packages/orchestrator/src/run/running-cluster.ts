@@ -18,7 +18,7 @@ export interface ClusterDependencies {
   readonly obstacle?: ((part: string) => string | undefined) | undefined;
   /** The parsed `apiServerArgs` of the layout, for an API server in this process. */
   readonly apiServer?: Partial<StartApiServerOptions> | undefined;
-  /** Undefined if the store already knows this machine's member as it is. */
+  /** Undefined if the store's membership already has the current data of this machine's member. */
   readonly memberChange?: MemberChange | undefined;
   /** Runs beside the components: starts before them and closes after them. */
   readonly companion?: ((parts: RunningParts, pki: ClusterPki) => Promise<Companion>) | undefined;

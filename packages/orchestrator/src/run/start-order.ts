@@ -1,7 +1,7 @@
 /**
- * The moment of a cluster's start at which each process begins. Loading its code keeps a processor
- * busy for about 0.4 s. If there are fewer processors than processes, those that the others wait for
- * load first.
+ * Decides at which step of a cluster's start each process is launched. Loading a process's code
+ * keeps a CPU busy for about 0.4 s. If there are fewer CPUs than processes, the processes that
+ * others wait for load first.
  */
 import { groupBy } from "@sagong/base";
 import type { Part } from "../layout/component-commands.js";

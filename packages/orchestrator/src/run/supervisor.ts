@@ -39,7 +39,7 @@ const EXIT_USAGE = 2;
 
 interface Running {
   readonly part: Part;
-  /** Log of the component, and of each one beside it. */
+  /** The logs of the component and of the components that share its process. */
   readonly logs: readonly [LogFile, ...LogFile[]];
   child: ChildProcess | undefined;
   readonly restarts: RestartBackoff;
@@ -176,7 +176,7 @@ export class Supervisor {
     const command = [node, ...(part.nodeFlags ?? []), ...words, ...components];
     const [program = node, ...args] = [...(entrance?.(part.name) ?? []), ...command];
     const child = spawn(program, args, {
-      // Each component beside the first one has an output of its own.
+      // Each additional component in the process has its own output pipe.
       stdio: ["pipe", "pipe", "pipe", ...beside.map(() => "pipe" as const)],
       // Separate process group: Ctrl-C in the terminal reaches only the supervisor, which stops the
       // components in order.
@@ -211,8 +211,8 @@ export class Supervisor {
   }
 
   /**
-   * Starts each component of a shared process in its own. An earlier version of the program, which
-   * may be installed again while the cluster runs, knows no shared processes.
+   * Starts each component of a shared process as a separate process. An earlier version of the
+   * program may be reinstalled while the cluster runs, and it does not support shared processes.
    */
   #separate({ part, logs }: Running): void {
     for (const log of logs) void log.close();

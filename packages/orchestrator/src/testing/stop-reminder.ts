@@ -1,12 +1,12 @@
 /**
- * Names the reason if a test file does not end because it has not stopped its cluster or store.
- * `node --test` waits for such a file without a word. vitest and jest report it themselves.
+ * Prints a reminder if a test file does not end because it has not stopped its cluster or store.
+ * `node --test` waits silently for such a file. vitest and jest report it themselves.
  */
 import type { Clock, Timer } from "@sagong/base";
 import { backgroundClock } from "@sagong/base/real";
 
 export interface StopReminderOptions {
-  /** Its timers must not keep the process alive. */
+  /** A clock whose timers do not keep the process alive. */
   readonly clock: Clock;
   /** For example `startCluster()`. */
   readonly startedBy: string;

@@ -7,7 +7,7 @@ import { type Clock, errorText } from "@sagong/base";
 
 /** Time limit of a test in vitest and jest, unless its user changes it. */
 const USUAL_LIMIT_MS = 5_000;
-/** Time between the report and the limit. The look itself takes some time, too. */
+/** Time between the report and the limit. The diagnosis itself also takes some time. */
 const TELL_BEFORE_MS = 1_700;
 /** Time that a test may spend before it waits, and still see the report. */
 const SPENT_MS = 2_000;
@@ -40,9 +40,8 @@ export function reportTimeMs(
 }
 
 /**
- * Settles like `work`. The report comes after a third of the timeout, but leaves a test that begins
- * with this work all its time except `SPENT_MS`. It comes earlier if the test may have started the
- * cluster itself.
+ * Settles like `work`. The report comes after a third of the timeout, but not before `tellAfterMs -
+ * SPENT_MS`. It comes earlier if the test may have started the cluster itself.
  */
 export async function warnBeforeTimeout<T>(
   work: Promise<T>,

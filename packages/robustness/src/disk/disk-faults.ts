@@ -40,7 +40,7 @@ export class DiskFaults {
   slowUntilMs = 0;
   /** No operation ends before this simulated time. */
   stalledUntilMs = 0;
-  /** The same for each device. */
+  /** No operation on a device ends before the simulated time given for that device. */
   readonly hungUntilMs: Record<DiskDevice, number> = { log: 0, database: 0 };
   /**
    * The possible results of a power loss for writes that were in progress or not synced. `sectors`:

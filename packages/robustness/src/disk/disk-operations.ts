@@ -114,6 +114,7 @@ function doneOrNot(effect: () => unknown, random: Random): void {
   try {
     effect();
   } catch {
-    // The call would have failed, but there is nobody to tell, and it has no effect.
+    // The call would have failed. The error is ignored: the process is dead, and the call has no
+    // effect.
   }
 }

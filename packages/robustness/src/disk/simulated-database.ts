@@ -144,7 +144,7 @@ export class SimulatedDatabase {
 
   /** Simulates a power loss (B1). */
   losePower(random: Random, tearing: Tearing): void {
-    // Names last: a file whose name is restored has lost power, too.
+    // Handle names last: a file whose name is restored has also lost power.
     for (const file of this.files.known()) file.losePower(random, tearing);
     this.files.losePower(random);
     const cut = new Map<number, number>();
@@ -227,7 +227,7 @@ export class SimulatedDatabase {
     return files[randomBelow(random, files.length)] as readonly [string, SimulatedFile];
   }
 
-  /** Reverts all other batches. */
+  /** Keeps the batches for which `isKept` is true, and reverts all others. */
   #keep(isKept: (batch: LoggedBatch) => boolean): void {
     const batches = this.#batches;
     for (const { writes, before } of batches.toReversed()) {

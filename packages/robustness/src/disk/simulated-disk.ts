@@ -120,7 +120,7 @@ export class SimulatedDisk {
       return;
     }
     let unsynced = this.#log.unsyncedChanges + this.#member.unsyncedChanges;
-    // Names last: a file whose name is restored has lost power, too.
+    // Handle names last: a file whose name is restored has also lost power.
     for (const file of this.#log.known()) {
       unsynced += file.unsyncedChanges;
       file.losePower(this.#fate, this.faults.tearing);

@@ -117,7 +117,7 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
       const untilMs = context.world.nowMs + planned.durationMs;
       faults.stalledUntilMs = Math.max(faults.stalledUntilMs, untilMs);
       return () => {
-        // A longer stall of the same disk goes on.
+        // Do not end a longer stall of the same disk.
         if (faults.stalledUntilMs <= untilMs) faults.stalledUntilMs = 0;
       };
     },

@@ -37,16 +37,19 @@ function alone(
   };
 }
 
-/** Time after which the member's knowledge is on its disk. */
+/** Time until the member has written its current state to disk. */
 const ALONE_MS = 100;
-/** Interval of the requests. Until members notice that the leader is gone, they forward them in vain. */
+/**
+ * Interval between requests. Until members notice that the leader is gone, they forward requests to
+ * it in vain.
+ */
 const ASK_MS = 200;
 const ASK_TIMEOUT_MS = 3_000;
 const REPLACED = "nothing acknowledged is lost, and the new member is like the others";
 
 /**
- * Replaces a member from those that may be damaged. So the members that lose data are never so many
- * that no complete majority remains.
+ * A fault that replaces one of the members that may be damaged. This choice ensures that a majority
+ * with complete data remains.
  */
 function replaced(name: string, item: string, learnsFirst: boolean): Fault {
   return {

@@ -144,12 +144,15 @@ export const NETWORK_FAULTS: readonly Fault[] = [
   clientFault("half-open", "half-open TCP", { resets: false }),
 ];
 
-/** Interval of the writes that only the old leader gets, and of the checks who leads. */
+/**
+ * Interval between the writes that only the old leader gets, and between checks for the current
+ * leader.
+ */
 const RETURN_STEP_MS = 10;
 
 /**
- * Disconnects a leader, which accepts many more writes. When the next leader has committed an entry
- * of its own, it dies, and the old one returns with a longer log.
+ * Disconnects a leader, which accepts many more writes. The next leader is killed when it has
+ * committed an entry of its own. Then the old leader returns with a longer log.
  */
 function leaderReturns(context: FaultContext, operations: number): Undo {
   const old = context.leader ?? context.member(0);

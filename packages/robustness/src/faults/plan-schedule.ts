@@ -31,7 +31,10 @@ export interface ScheduleOptions {
 }
 
 const FROM_MS = 3_000;
-/** Mean time between two faults: from runs that hardly have time to recover to quiet ones. */
+/**
+ * Mean times between two faults. With the shortest, a run hardly has time to recover. With the
+ * longest, it is mostly quiet.
+ */
 const PAUSES_MS = [1_500, 3_000, 6_000, 12_000] as const;
 /** A fault may begin this long before a burst, and is then in progress when the burst begins. */
 const LEAD_MS = 2_000;

@@ -8,7 +8,10 @@ import { between } from "../traffic/random-choices.js";
 import { type Fault, numberOf } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
-/** If a member's log keeps more entries than this, they are not written only to cause a snapshot. */
+/**
+ * Maximum number of entries that are written to force a snapshot. No snapshot is forced if a
+ * member's log keeps more.
+ */
 const ENTRIES_MAX = 1_500;
 /** Interval between writes. Operations that arrive together become a single entry. */
 const ENTRY_EVERY_MS = 4;

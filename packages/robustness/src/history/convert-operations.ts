@@ -1,6 +1,6 @@
 /**
- * Converts between the language of histories and etcd's messages, in both directions. Load
- * generators only use the former.
+ * Converts between the types of histories and etcd's messages, in both directions. Load generators
+ * use only the types of histories.
  */
 import { decodeUtf8, encodeUtf8, unreachable } from "@sagong/base";
 import {

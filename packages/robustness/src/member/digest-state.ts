@@ -33,7 +33,8 @@ export function digestState(state: OpenState): AppliedDigest | undefined {
 export function servedStateOf({ state, raft }: RunningMember): ServedState | undefined {
   if (state.machine.replacement || state.refillable.isHeld) return undefined;
   return {
-    // Each restart adds an empty entry. Without these, states before and after it have one index.
+    // Each restart adds an empty entry. Empty entries are ignored, so that the states before and
+    // after a restart have the same index.
     index: lastEntryWithData(raft.inspect().log, state.machine.appliedIndex),
     rebuilds: state.store.loads,
     digests: () => digestServed(state),
@@ -45,7 +46,10 @@ function digestServed(state: OpenState): Record<string, string> {
   return { keys: digestKeys(state), leases: digestLeases(state), users: digestUsers(state) };
 }
 
-/** Covers each live key with the place of its value, as a range and as a single key finds it. */
+/**
+ * Digests each live key with the location of its value, both through a range read and through a
+ * single-key read.
+ */
 function digestKeys({ store }: OpenState): string {
   const digest = new Digest();
   const all = { start: "", end: undefined };

@@ -31,7 +31,10 @@ export interface MachineOptions {
 const STOP_MS = 10_000;
 /** Small, so that a short run creates and removes several segments. */
 const SEGMENT_BYTES = 64 * 1024;
-/** From less than one block to more than most runs write. Other values are read from the database. */
+/**
+ * Upper bound for the size of values held in memory. The size ranges from less than one block to
+ * more than most runs write. Other values are read from the database.
+ */
 const HELD_BYTES_MAX = 256 * 1024;
 /** Maximum uptime of a machine when a run begins: one day. */
 const UPTIME_MS_MAX = 86_400_000;

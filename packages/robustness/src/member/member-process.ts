@@ -98,7 +98,8 @@ export class MemberProcess {
     const connectPeer = ({ peerUrls: [url = ""] }: MemberIdentity): Channel =>
       this.#connect(nodeOf(url));
     const disk = this.#options.disk.mount(this.gate);
-    // In an existing cluster the others tell a member without data who it is, as in the daemon.
+    // In an existing cluster, a member without data gets its identity from the other members, as in
+    // the daemon.
     const isKnown = config.initialClusterState !== "existing" || (await hasIdentity(disk));
     const identity = isKnown
       ? await identityOf(config, disk)

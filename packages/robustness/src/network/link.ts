@@ -95,7 +95,7 @@ export class Link {
     });
   }
 
-  /** Whether the link is slow or lossy, or still carries what it took while it was slow. */
+  /** Whether the link is slow or lossy, or still has a backlog from the time when it was slow. */
   get isPoor(): boolean {
     return this.state !== GOOD_LINK || this.#freeAtMs > this.#world.nowMs;
   }

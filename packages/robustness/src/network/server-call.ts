@@ -58,7 +58,7 @@ class CallOnServer implements ServerCall, Carried {
     return this.#controller.signal;
   }
 
-  /** Whether the client accepts nothing more of this call. */
+  /** Whether the client accepts no more messages for this call. */
   get isOver(): boolean {
     return this.#connection === undefined;
   }

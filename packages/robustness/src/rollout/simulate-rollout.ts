@@ -37,7 +37,10 @@ export interface RolloutResult {
   readonly events: readonly TraceEvent[];
 }
 
-/** Enough for ten replicas one by one with minReadySeconds, and the longest backoff after an outage. */
+/**
+ * Enough time to roll out ten replicas one by one with minReadySeconds, plus the longest backoff
+ * after an outage.
+ */
 const LIVENESS_MS = 240_000;
 /** Time for which the final state must not change. */
 const STABLE_MS = 3_000;

@@ -175,7 +175,7 @@ export class SimulatedApiClient implements ObjectClient {
     });
   }
 
-  /** The server of the last request while it is running, otherwise a new one. */
+  /** Returns the server of the last request if it still runs, otherwise another server. */
   #pick(): ApiServer | undefined {
     const { servers, process } = this.#options;
     if (!this.#server?.isRunning) this.#server = servers.pick(process.random);

@@ -1,6 +1,6 @@
 /**
- * Facts about a simulated run for the checkers, besides the history: periods in which leases cannot
- * be expected to end, and the final content of the members.
+ * Additional input for the checkers: the periods in which leases cannot be expected to end, and the
+ * final content of the members.
  */
 import type { CheckContext, FinalState } from "../check/check-context.js";
 import { leaseBounds, type LeaseBounds } from "../check/lease-bounds.js";

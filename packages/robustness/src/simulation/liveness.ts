@@ -84,7 +84,7 @@ export class Liveness {
 
   async becomeEqual(): Promise<Violation | undefined> {
     const { world } = this.#cluster;
-    // One member is damaged, and all others were emptied once: none of them has to come back.
+    // One member is damaged and all others were emptied, so no member is required to recover.
     if (this.members.length === 0) return undefined;
     const untilMs = world.nowMs + EQUAL_MS;
     let states: string[] = [];

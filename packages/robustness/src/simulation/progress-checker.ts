@@ -22,7 +22,7 @@ import type { Machine } from "../member/machine.js";
 import type { MemberHealth } from "./member-health.js";
 
 const ELECTION_TIMEOUTS = 3;
-/** No fault is shorter. */
+/** Check interval. No fault is shorter than this. */
 const LOOK_MS = 50;
 /** A request to a former leader may be lost, so a client repeats it. */
 const RETRY_MS = 200;
@@ -118,7 +118,7 @@ export class ProgressChecker {
     const troubles = members.flatMap((member) => this.#troublesOf(member)).join(", ");
     if (troubles !== this.#troubles) this.#changedMs = world.nowMs;
     this.#troubles = troubles;
-    // The leader of the last look, because a killed one no longer leads.
+    // Use the leader of the previous check, because a killed member no longer leads.
     for (const trouble of this.#leader ? this.#troublesOf(this.#leader.member) : []) {
       const key = `${trouble} in term ${this.#leader?.term}`;
       if (!this.#leaderTroubles.has(key)) this.#leaderStruckMs = world.nowMs;
@@ -130,7 +130,7 @@ export class ProgressChecker {
     if (mayAlarm || (isExcused && troubles !== "")) this.#mayBeFullUntilMs = world.nowMs + ALARM_MS;
   }
 
-  /** E3. */
+  /** Whether the member may have raised the space alarm for the whole cluster (E3). */
   #mayAlarmAll(member: Machine): boolean {
     const { health } = this.#options;
     if (member.runningFlags.quotaBackendBytes !== undefined) return true;
@@ -199,7 +199,7 @@ export class ProgressChecker {
     await asking.channel.close();
   }
 
-  /** E3. */
+  /** Whether the request failed with an excused "database space exceeded" (E3). */
   #isFull({ error }: Exclude<Outcome, { readonly kind: "answered" }>): boolean {
     const isExcused = this.#options.cluster.world.nowMs < this.#mayBeFullUntilMs;
     return isExcused && error.includes("database space exceeded");

@@ -221,7 +221,9 @@ class Administrator {
   }
 }
 
-/** Errors that mean that an earlier attempt has already made the change, and its answer was lost. */
+/**
+ * Errors that mean that an earlier attempt has already made the change, but its answer was lost.
+ */
 const IS_SO = [
   "already exists",
   "user name not found",

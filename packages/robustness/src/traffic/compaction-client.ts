@@ -79,8 +79,8 @@ async function chooseRevision(client: TrafficClient): Promise<number> {
 }
 
 /**
- * Makes a deletion and returns its revision. A compaction at a delete is where etcd has lost the
- * deletion (#18089, #19179).
+ * Deletes a key and returns the revision. etcd has lost deletions when it compacted at their
+ * revision (#18089, #19179).
  */
 async function ownDelete(client: TrafficClient): Promise<number> {
   const { random, run } = client;

@@ -21,7 +21,10 @@ const MS_PER_SECOND = 1_000;
 /** Shorter than the shortest lease, so that a renewal can be retried on another member. */
 const RENEWAL_TIMEOUT_MS = 1_000;
 const LEASES_LOOK_MS = 500;
-/** Shows the checkers that a call comes after an answer. They compare the times of leases. */
+/**
+ * A small delay that shows the checkers that a call comes after an answer. The checkers compare
+ * lease operations by time.
+ */
 const LATER_MS = 0.001;
 
 export class OwnedLease {

@@ -24,7 +24,7 @@ export interface RequestMaterial {
   readonly lease: string | undefined;
 }
 
-/** Keys that begin with each other, and two long ones that differ only in their last byte. */
+/** Keys that are prefixes of each other, and two long keys that differ only in their last byte. */
 export function unusualKeys(longKeyBytes: number): readonly string[] {
   const long = "b".padEnd(longKeyBytes - 2, "~");
   return ["", "\0", "a", "a\0", "é", `${long}1`, `${long}2`].map((end) => UNUSUAL_PREFIX + end);
@@ -72,7 +72,10 @@ class Generator {
     }
   }
 
-  /** Some branches have the same open deletion at both ends. Chance alone rarely makes that. */
+  /**
+   * Some branches begin and end with the same open-ended deletion. Random choice alone would rarely
+   * produce that.
+   */
   #branch(depth: number): TxnStep[] {
     const { random, keys } = this.#material;
     const steps = Array.from({ length: between(random, STEPS) - depth }, () => this.step(depth));
@@ -101,7 +104,10 @@ class Generator {
     return rangeEnd === undefined ? { key } : { key, rangeEnd };
   }
 
-  /** Never asks for equality, because check/locks.ts takes such a transaction for a lock. */
+  /**
+   * Never compares for equality, because check/locks.ts would mistake such a transaction for a
+   * lock.
+   */
   #compare(): TxnCompare {
     const { random } = this.#material;
     const result = oneOf(random, ["!=", "<", ">"] as const);

@@ -1,6 +1,7 @@
 /**
- * Copies of a container's files in a folder of this machine, which the container mounts. A file
- * that is copied there is at once in all containers of the service, also in those that start later.
+ * Keeps copies of a container's files in a folder of this machine, which the container mounts. A
+ * file that is copied there appears immediately in all containers of the service, including those
+ * that start later.
  */
 import { copyFileSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -25,7 +26,7 @@ export function stagedPath(staged: readonly StagedFiles[], path: string): string
 
 /**
  * Makes `to` equal to `from`, or removes it if `from` does not exist. An existing file keeps its
- * identity, because a mounted file is found by it.
+ * inode, because the mount of a file refers to the inode.
  */
 export function copyPath(from: string, to: string): void {
   const found = lstatSync(from, { throwIfNoEntry: false });

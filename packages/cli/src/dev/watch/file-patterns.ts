@@ -23,7 +23,7 @@ export class FilePatterns {
     return last !== undefined && !last.isException;
   }
 
-  /** Whether no path below the folder can count. */
+  /** Whether the patterns match everything below the folder. */
   matchesAllOf(folder: string): boolean {
     return this.matches(folder) && !this.#rules.some(({ isException }) => isException);
   }

@@ -1,6 +1,6 @@
 /**
- * Decides which files of a watched folder never count: those of version control, installed packages
- * and editors, those that the rule ignores, and those in `.dockerignore`.
+ * Decides which files of a watched folder are ignored: files of version control, installed packages
+ * and editors, files that the rule ignores, and files in `.dockerignore`.
  */
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -24,7 +24,7 @@ export const ALWAYS_IGNORED: readonly string[] = [
 ];
 
 export interface RuleFilter {
-  /** Whether neither a relative path nor anything below it can count. */
+  /** Whether a relative path and everything below it are ignored. */
   readonly isIgnored: (path: string) => boolean;
   readonly isWanted: (path: string) => boolean;
 }
@@ -43,7 +43,10 @@ export function ruleFilter(workload: Workload, rule: WatchRule, dataDir: string)
   };
 }
 
-/** Tells which absolute paths the build ignores. A rule for a single file counts in any case. */
+/**
+ * Returns a test for the absolute paths that the build ignores. A rule for a single file always
+ * applies.
+ */
 function dockerIgnore(
   { buildArguments = [] }: Workload,
   rule: WatchRule,

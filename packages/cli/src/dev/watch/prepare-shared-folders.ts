@@ -95,8 +95,9 @@ interface StagedTarget {
 }
 
 /**
- * Lets every user of a container write. The files cannot belong to their owner in the image, because
- * this program must replace them. A closed folder above keeps the machine's other users out.
+ * Makes the files writable for all users of a container. The files cannot belong to their owner in
+ * the image, because this program must replace them. The permissions of a parent folder keep the
+ * machine's other users out.
  */
 function shareWithAllUsers(place: string): void {
   chmodSync(dirname(place), 0o700);
@@ -117,7 +118,7 @@ function stagedTargets({ watch = [], mounts, buildArguments }: Workload): readon
   const files = paths
     .filter(({ source }) => isFile(source))
     .map(({ target, source }) => ({ target, file: source }));
-  // Docker copies the image's files into a new volume without a name.
+  // Docker copies the image's files into a new anonymous volume.
   const volumes = mounts.filter(
     ({ storage }) =>
       buildArguments !== undefined &&

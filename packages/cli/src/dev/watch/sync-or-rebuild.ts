@@ -26,9 +26,9 @@ export function effectOf({ action, target }: Pick<WatchRule, "action" | "target"
 }
 
 /**
- * The rules of `develop.watch`, and one for each mounted file, because a container keeps the old
- * one if an editor replaces it. Without any of them, a service with an own image is built again
- * after a change.
+ * Returns the rules of `develop.watch`, plus one rule per mounted file: a container keeps the old
+ * file if an editor replaces it. Without any rules, a service with its own image is rebuilt after a
+ * change.
  */
 export function rulesOf(
   { watch = [], mounts, buildArguments = [] }: Workload,

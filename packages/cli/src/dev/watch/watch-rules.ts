@@ -1,4 +1,7 @@
-/** Watches the files of a compose project, and reports which rule of which service a change is for. */
+/**
+ * Watches the files of a compose project, and reports the service and the rule that each change
+ * matches.
+ */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Clock } from "@sagong/base";

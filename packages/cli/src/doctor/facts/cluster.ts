@@ -35,7 +35,7 @@ export async function readClusterFacts(
       ),
     ];
     const own = ownNode(target);
-    // The nodes of `sagong start` share this machine, so one of them stands for all.
+    // The nodes of `sagong start` share this machine, so checking one of them is enough.
     const others = states.filter(
       ({ kind, name, fault }) =>
         kind === "node" &&

@@ -95,7 +95,8 @@ async function runTrials(
   };
   try {
     const options = ["upperdir=upper", "workdir=work", ...(machine.mayMount ? [] : ["userxattr"])];
-    // The options cannot contain every path, so they start at the folder.
+    // Mount options cannot contain every character of a path, so the paths are relative to the
+    // folder.
     const overlay = await run(
       "sh",
       "-c",

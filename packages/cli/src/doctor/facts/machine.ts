@@ -18,7 +18,9 @@ export function readMachineFacts(): MachineFacts {
   };
 }
 
-/** The path itself, or the nearest one above it that exists. A start would create the others there. */
+/**
+ * Returns the path, or its nearest existing parent. A start would create the missing folders there.
+ */
 export function nearestExisting(path: string): string {
   return existsSync(path) || path === dirname(path) ? path : nearestExisting(dirname(path));
 }

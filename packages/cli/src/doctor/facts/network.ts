@@ -28,7 +28,8 @@ export function readPodNetworkFacts(machine: MachineFacts): PodNetworkFacts {
     requirePodNetworks({ binDirs: CNI_BIN_DIRS });
     return { obstacles: [] };
   } catch (error) {
-    // Root can only lack programs, which the first obstacle of any user names.
+    // For root, only missing programs are an obstacle. The first obstacle names them, whoever the
+    // user is.
     const fix = machine.install("containernetworking-plugins");
     const [first = { blocks: "networks", cause: errorText(error), fix }] = rootlessObstacles();
     return { obstacles: [first] };

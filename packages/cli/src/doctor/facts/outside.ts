@@ -106,7 +106,7 @@ async function askServer(
     await resolver.resolve4(name);
     return { host };
   } catch (error) {
-    // A server that does not know the name works all the same.
+    // A "not found" answer shows that the server works.
     if (hasCode(error, "ENOTFOUND") || hasCode(error, "ENODATA")) return { host };
     const isLate = hasCode(error, "ECANCELLED") || hasCode(error, "ETIMEOUT");
     const code = /\bE[A-Z]+\b/.exec(errorText(error))?.[0] ?? errorText(error);

@@ -65,7 +65,7 @@ function judgeRuntime(
   const again = install("runc")
     .replace("apt-get install", "$& --reinstall")
     .replace("dnf install", "dnf reinstall");
-  // The package manager cannot repair a program that hides its own.
+  // The package manager cannot repair a program that shadows the packaged one.
   const isOfPackage = /^(?:\/usr)?\/s?bin\/\w+$/.test(runc.path);
   const fix = isOfPackage
     ? again

@@ -12,7 +12,7 @@ export interface DiskFacts extends DiskReserve {
 }
 
 const MEBIBYTE = 1024 * 1024;
-/** Room for a few usual images. */
+/** Space for a few typical images. */
 const ROOMY_BYTES = 1024 * MEBIBYTE;
 
 export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {

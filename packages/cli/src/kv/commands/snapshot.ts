@@ -12,7 +12,10 @@ import { asGroup } from "./group.js";
 import { isFolder, withFile } from "./backup-source.js";
 import { addRestoreFlags, restore, type RestoreFlags } from "./restore.js";
 
-/** `namesEndpoints`: the user gave the endpoints, as opposed to a variable or the cluster's folder. */
+/**
+ * `namesEndpoints`: whether the endpoints come from a flag, and not from a variable or the
+ * cluster's folder.
+ */
 export function addSnapshotCommands(
   program: Program,
   withSession: WithSession,

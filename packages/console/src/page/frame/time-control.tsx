@@ -9,7 +9,10 @@ import { ErrorNote } from "../error-note.js";
 import { goTo, goToNow, past } from "../past.js";
 import { call } from "../session.js";
 
-/** Pause after the last movement. Somebody who holds an arrow key wants only the last moment. */
+/**
+ * Debounce time after the last movement. A user who holds an arrow key wants only the final
+ * position.
+ */
 const PAUSE_MS = 300;
 
 export function TimeControl(): JSX.Element {
@@ -50,7 +53,7 @@ function TimeSlider({ onClose }: { readonly onClose: () => void }): JSX.Element 
   const go = async (position: number): Promise<void> => {
     if (position === 0) goToNow();
     else await goTo(tick.value + position * 1_000).catch(fail);
-    // Somebody may have moved it again in the meantime.
+    // The user may have moved the slider again in the meantime.
     if (chosen.value === position) chosen.value = undefined;
   };
   const choose = (position: number): void => {

@@ -1,4 +1,4 @@
-/** Restarts a workload, and deletes any object, each after a question. */
+/** Buttons that restart a workload or delete any object, each after a confirmation. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { ObjectAction } from "../../protocol/objects.js";

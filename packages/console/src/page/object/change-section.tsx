@@ -1,4 +1,4 @@
-/** The changes of an object with their authors, and the way back. */
+/** Lists the changes of an object with their authors, and offers to undo them. */
 import type { JSX } from "preact";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { ChangeMark } from "../../protocol/timeline.js";

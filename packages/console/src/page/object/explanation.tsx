@@ -17,7 +17,7 @@ export interface SectionProps {
 }
 
 export function Explanation({ place, version }: SectionProps): JSX.Element {
-  /** Number of changes that were taken back here. Each one may change the answer. */
+  /** Number of changes that were undone here. Each undo may change the answer. */
   const undone = useSignal(0);
   const { output, error } = useCall("why", place, `${undone.value} ${version}`).value;
   return (
@@ -57,7 +57,7 @@ export function Explanation({ place, version }: SectionProps): JSX.Element {
 
 const QUESTION = /^sagong why (\S+)/;
 
-/** One piece of advice. If it is to ask about another object, that object's page has the answer. */
+/** One piece of advice. Advice to examine another object becomes a link to that object's page. */
 function Help({ line, places }: HelpProps): JSX.Element {
   const name = QUESTION.exec(line)?.[1] ?? "";
   const place = places[name];
@@ -80,7 +80,7 @@ interface CauseProps {
   readonly places?: Readonly<Record<string, ObjectPlace>>;
   /** Object of the page. It gets no link. */
   readonly current?: ObjectPlace;
-  /** Default: changes cannot be taken back here. */
+  /** Called after an undo. Default: changes cannot be undone here. */
   readonly onUndo?: () => void;
 }
 

@@ -1,4 +1,4 @@
-/** A node: who uses how much of it, and what would happen if it were drained. */
+/** Shows the resource usage on a node, and the effects of draining it. */
 import { useSignal } from "@preact/signals";
 import type { Outcome } from "@sagong/insight/fork";
 import { amountText } from "@sagong/insight/why";

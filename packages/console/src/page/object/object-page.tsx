@@ -1,4 +1,4 @@
-/** One object: why it is in its state, its relatives, events and YAML. */
+/** The page of one object: the reason for its state, related objects, events and YAML. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";

@@ -28,7 +28,7 @@ type Extension = ReturnType<typeof autocompletion>;
 
 export function schemaHelp({ listFields, onField }: SchemaHelp): Extension {
   const known = new Map<string, Promise<FieldList>>();
-  /** Asks once for each path. */
+  /** Sends only one request per path. */
   const list = (path: readonly string[]): Promise<FieldList> => {
     const key = JSON.stringify(path);
     const answer = known.get(key) ?? listFields(path);
@@ -58,7 +58,7 @@ export function schemaHelp({ listFields, onField }: SchemaHelp): Extension {
 class FieldExplainer {
   readonly #list: SchemaHelp["listFields"];
   readonly #onField: SchemaHelp["onField"];
-  /** Path of the latest question. Earlier answers are ignored. */
+  /** Path of the latest request. Answers to earlier requests are ignored. */
   #asked: readonly string[] | undefined;
 
   constructor(list: SchemaHelp["listFields"], onField: SchemaHelp["onField"]) {

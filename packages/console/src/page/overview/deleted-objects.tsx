@@ -1,4 +1,4 @@
-/** Objects that people have deleted, with the way back. */
+/** Lists objects that users have deleted, and offers to restore them. */
 import type { JSX } from "preact";
 import { tick } from "../clock.js";
 import { ErrorNote } from "../error-note.js";
@@ -7,7 +7,7 @@ import { objectLink } from "../route.js";
 import { UndoButton } from "../timeline/undo-button.js";
 import { useCall } from "../use-call.js";
 
-/** The answer takes the server some work, and people delete few things. */
+/** Refresh interval. The request is expensive for the server, and users rarely delete objects. */
 const REFRESH_MS = 60_000;
 
 interface DeletedObjectsProps {

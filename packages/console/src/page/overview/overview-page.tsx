@@ -1,4 +1,4 @@
-/** The first page, for somebody who was called: everything that is wrong now. */
+/** The start page, for an engineer on call: lists all current problems. */
 import type { JSX } from "preact";
 import type { ObjectType } from "../../protocol/calls.js";
 import { past } from "../past.js";

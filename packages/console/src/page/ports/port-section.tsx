@@ -12,7 +12,7 @@ export function PortSection({ place }: { readonly place: ObjectPlace }): JSX.Ele
 }
 
 function Ports({ place }: { readonly place: ObjectPlace }): JSX.Element {
-  /** Grows with each port that is opened or closed. */
+  /** Incremented whenever a port is opened or closed. */
   const version = useSignal(0);
   const { output = [], error } = useCall("ports", place, version.value).value;
   const failure = useSignal<unknown>(undefined);

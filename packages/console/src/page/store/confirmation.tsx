@@ -3,7 +3,7 @@ import { useEffect, useRef } from "preact/hooks";
 
 interface ConfirmationProps {
   readonly question: string;
-  /** Name of the button that does it. */
+  /** Label of the confirm button. */
   readonly action: string;
   readonly onConfirm: () => void;
   readonly onCancel: () => void;

@@ -11,7 +11,7 @@ import { KeyPath } from "./key-path.js";
 export function KeyList({ settings }: Pick<Route, "settings">): JSX.Element {
   const { from = "", to, next, follow } = settings;
   const isFollowed = follow !== undefined;
-  /** Grows with each change in the followed range. */
+  /** Incremented for each change in the watched range. */
   const version = useSignal(0);
   const query = { from, to, next };
   const input = JSON.stringify([query, version.value]);

@@ -1,4 +1,4 @@
-/** The members of the store: the leader, the distance of the others to it, and alarms. */
+/** Table of the store's members: the leader, the lag of the other members, and alarms. */
 import type { JSX } from "preact";
 import { tick } from "../clock.js";
 import { ErrorNote } from "../error-note.js";

@@ -32,7 +32,7 @@ export function ObjectTable(props: ObjectTableProps): JSX.Element {
   const { type, content, sort, search, emptyText, onSort, onWindow } = props;
   const frame = useRef<HTMLDivElement>(null);
   const widthPx = useSignal(0);
-  /** Index of a row that gets the keyboard as soon as it is drawn. */
+  /** Index of a row that gets the keyboard focus as soon as it is drawn. */
   const awaited = useRef<number | undefined>(undefined);
 
   const look = (): void => {
@@ -47,7 +47,7 @@ export function ObjectTable(props: ObjectTableProps): JSX.Element {
     if (frame.current) observer.observe(frame.current);
     return () => observer.disconnect();
   }, []);
-  // Another order or selection has other rows at the same place, so the table begins at its top.
+  // A new order or filter shows other rows, so the table scrolls to the top.
   useLayoutEffect(() => {
     if (frame.current) frame.current.scrollTop = 0;
   }, [sort?.column, sort?.isDescending, search]);
@@ -182,7 +182,7 @@ function Row({ type, row, columns, index }: RowProps): JSX.Element {
   );
 }
 
-/** Longer texts are often cut, so the pointer shows them. */
+/** Longer texts are often truncated, so they get a tooltip. */
 const SHORT_CHARACTERS = 16;
 
 function wholeText(cell: Cell | undefined): string | undefined {

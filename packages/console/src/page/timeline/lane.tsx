@@ -1,4 +1,6 @@
-/** The line of one object: its health as bars; its changes, warnings and restarts as marks. */
+/**
+ * The timeline lane of one object. Bars show its health. Marks show changes, warnings and restarts.
+ */
 import type { JSX } from "preact";
 import type { HealthPeriod, TimelineMark, TimelineRow } from "../../protocol/timeline.js";
 import { groupMarks, groupText, type MarkGroup } from "../../timeline/group-marks.js";

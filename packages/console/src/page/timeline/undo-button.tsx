@@ -1,4 +1,4 @@
-/** Takes a change back: first says what this changes, then does it. */
+/** Undoes a change. Shows a preview first. */
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import type { ObjectPlace } from "../../protocol/objects.js";
@@ -18,7 +18,10 @@ interface UndoButtonProps {
 
 type UndoState =
   | { readonly kind: "idle" | "busy" }
-  /** `lines`: differences that undoing would make, or has made. Also objects that were refused. */
+  /**
+   * `lines`: the differences that the undo would make or has made, and the objects that were
+   * refused.
+   */
   | { readonly kind: "planned" | "done"; readonly lines: readonly string[] };
 
 const NOTHING = "This would change nothing.";

@@ -1,4 +1,4 @@
-/** Saves edited objects, and says before what that would change. */
+/** Saves edited objects, and previews what saving would change. */
 import { isApiError, type KubeObject, keyOf } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { changedFields, fieldChangeText } from "@sagong/api/patch";
@@ -60,7 +60,9 @@ async function readCurrent(
   );
 }
 
-/** The edit, which the server refuses if the object is no longer in this version. */
+/**
+ * Adds the object's version to the edit, so that the server refuses it after a concurrent change.
+ */
 function onlyAt({ metadata }: KubeObject, edit: Edit): Edit {
   const at = (object: KubeObject, resourceVersion: string | undefined): KubeObject => ({
     ...object,

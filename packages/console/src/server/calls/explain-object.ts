@@ -44,7 +44,7 @@ function placeOf(
   }
 }
 
-/** The page has a button for this, beside the change. */
+/** Removes the advice to undo a change. The page has a button for that next to the change. */
 function withoutUndo({ help, causes, ...answer }: Answer): Answer {
   return {
     ...answer,

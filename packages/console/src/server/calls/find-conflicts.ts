@@ -10,7 +10,7 @@ export interface EditVersions {
   readonly current: KubeObject;
 }
 
-/** Changes of the other, as they are on the server. */
+/** Returns the other user's conflicting changes, with their values on the server. */
 export function findConflicts({ before, after, current }: EditVersions): readonly FieldChange[] {
   const own = changedFields(before, after);
   const differences = changedFields(current, after);

@@ -19,7 +19,7 @@ const OWNED_TYPES: readonly string[] = [
   "secrets",
   "persistentvolumeclaims",
 ];
-/** Maximum number of owners above each other. */
+/** Maximum length of a chain of owners. */
 const MAX_HEIGHT = 10;
 
 export async function findOwnerTree(
@@ -46,7 +46,7 @@ interface FoundObject extends LocatedObject {
   readonly object: KubeObject;
 }
 
-/** The owner of all owners, such as the deployment of a pod, or the object itself. */
+/** The top-level owner, such as the deployment of a pod, or the object itself. */
 export async function findTopOwner(
   place: ObjectPlace,
   cluster: ClusterAccess,

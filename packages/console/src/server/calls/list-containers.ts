@@ -3,7 +3,10 @@ import type { ObjectPlace } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { findPods } from "../find-pods.js";
 
-/** Lists the running containers of a pod, or of the best pod of an object. The usual one is first. */
+/**
+ * Lists the running containers of a pod, or of the best pod of an object. The default container is
+ * first.
+ */
 export async function listContainers(
   place: ObjectPlace,
   cluster: ClusterAccess,

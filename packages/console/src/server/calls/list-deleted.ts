@@ -9,10 +9,13 @@ import {
 import type { DeletedObject } from "../../protocol/timeline.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
-/** Per type. Controllers delete objects, too, for example those of a deleted namespace. */
+/**
+ * Maximum number of deletions to read per type. Controllers also delete objects, for example those
+ * of a deleted namespace.
+ */
 const MAX_READ = 200;
 
-/** Types whose deletion by mistake stops something. Those of pods, for example, do not matter. */
+/** Types whose accidental deletion causes an outage. Deleted pods, for example, do not matter. */
 const TYPES: readonly string[] = [
   "namespaces",
   "nodes",

@@ -1,7 +1,7 @@
 /**
- * Reads the warnings and the restarts of containers in a period. An event is deleted after an hour,
- * so the history has the earlier ones: the lists of all full hours contain all of them. These lists
- * do not change, so each is read once.
+ * Reads the warnings and container restarts in a period. Events are deleted after an hour, so older
+ * ones are read from the history. One list per full hour covers all of them. These lists do not
+ * change, so each is read only once.
  */
 import { EVENTS, isApiError, PODS, qualifiedResource } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";

@@ -1,7 +1,7 @@
 /**
- * Reads what happened in a period. The objects now and at its beginning tell which ones have
- * changed, and only their histories are read. The page asks every few seconds, so rows are read
- * again only if their objects have changed.
+ * Reads what happened in a period. Compares the current objects with those at the period's
+ * beginning, and reads only the histories of changed objects. The page polls every few seconds, so
+ * a row is read again only if its object has changed.
  */
 import { isApiError, type KubeObject, keyOf, qualifiedResource } from "@sagong/api";
 import { fieldChangeText } from "@sagong/api/patch";
@@ -37,11 +37,11 @@ const MAX_ROWS = 100;
 /** Changes of one object, including those of its status. */
 const MAX_CHANGES = 500;
 const HOUR_MS = 3_600_000;
-/** The longest period. Rows are read for it, and shown in shorter ones, too. */
+/** The longest period. Rows are always read for this period, and reused for shorter ones. */
 const MAX_HOURS = 24;
 /**
- * The objects at the beginning are those of up to this time before it, so that several refreshes
- * need only one list.
+ * The beginning of the period is rounded down to this step, so that several refreshes share one
+ * list of objects.
  */
 const BEGINNING_STEP_MS = 10 * 60_000;
 /** Another API server may need some seconds to tell who made a change, and when. */

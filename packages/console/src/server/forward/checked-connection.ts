@@ -1,4 +1,4 @@
-/** A connection whose input is held back until its first request is known to be the user's own. */
+/** A connection whose input is held back until its first request is known to come from the user. */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { judgeConnection } from "./foreign-request.js";

@@ -85,7 +85,7 @@ class PortForward {
     const bound = this.#server.address();
     const own = typeof bound === "object" && bound ? bound.port : 0;
     const scheme = [port, this.choice.port].some(isForTls) ? "https" : "http";
-    // Another site than the console at 127.0.0.1, so that browsers keep their processes apart.
+    // Use a different site than the console's 127.0.0.1, so that browsers use separate processes.
     this.address = `${scheme}://localhost:${own}/`;
   }
 

@@ -20,7 +20,7 @@ export async function readMembers(
   { store }: ClusterAccess,
 ): Promise<readonly StoreMember[]> {
   const { members } = await store.request((client) =>
-    // Only this form is answered by a member that has lost the others.
+    // A member without a quorum answers only this form of the request.
     client.call(ClusterService.methods.memberList, MemberListRequest.create(), {
       timeoutMs: TIMEOUT_MS,
     }),

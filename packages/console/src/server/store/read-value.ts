@@ -35,7 +35,9 @@ export async function readValue(
   return { value: found && describeValue(found, cluster) };
 }
 
-/** Whether the API server owns the key. Changes in the store go around its rules. */
+/**
+ * Whether the API server owns the key. Direct changes in the store bypass the API server's rules.
+ */
 export function isGuarded(key: string): boolean {
   return key.startsWith(`${STORE_ROOT}/`);
 }
@@ -88,7 +90,7 @@ function placeOf(
   return resource && { type: qualifiedResource(resource), namespace, name };
 }
 
-/** Numbers and words are JSON as well, but gain nothing from it. */
+/** Numbers and single words are valid JSON too, but formatting them has no benefit. */
 function isJson(text: string): boolean {
   if (!/^\s*[[{]/.test(text)) return false;
   try {

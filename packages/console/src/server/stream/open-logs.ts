@@ -1,6 +1,6 @@
 /**
- * The logs of all pods of an object. New pods and restarted containers are added, so the stream goes
- * on during a rollout, and begins with the end of the previous run.
+ * Streams the logs of all pods of an object. New pods and restarted containers are added, so the
+ * stream continues during a rollout. The stream begins with the end of the previous run.
  */
 import { isApiError, PODS } from "@sagong/api";
 import { delay } from "@sagong/base";

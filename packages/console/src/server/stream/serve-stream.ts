@@ -1,4 +1,4 @@
-/** Serves the WebSocket of one page: everything that it shows and that changes by itself. */
+/** Serves the WebSocket of one page, which carries all its live updates. */
 import { decodeUtf8, errorText } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
 import type { AcceptedSocket } from "@sagong/client/streaming";
@@ -73,7 +73,7 @@ function openPart(request: OpeningRequest, options: PartOptions): OpenPart {
   }
 }
 
-/** A part that cannot change: another object or range is another part. */
+/** A part whose request cannot change. Another object or range needs a new part. */
 function followedPart<Request extends { readonly id: number }>(
   request: Request,
   options: PartOptions,

@@ -1,4 +1,7 @@
-/** The tables that the server follows. Pages that show the same type share one, and it is kept for a while. */
+/**
+ * The tables that the server watches. Pages that show the same type share one table. An unused
+ * table is kept for a while.
+ */
 import type { Clock, Timer } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { TableReflector, type TableReflectorOptions } from "./table-reflector.js";

@@ -59,7 +59,7 @@ export class TableReflector {
     return this.#rows;
   }
 
-  /** Another array means that the columns have changed. */
+  /** The array is replaced whenever the columns change. */
   get columns(): readonly ColumnName[] {
     return this.#columns;
   }

@@ -16,13 +16,16 @@ export interface ShellOptions {
   /** Name that nobody can guess. */
   readonly name: string;
   readonly source: LogSource;
-  /** Finds the place for the next shell after the end of this one. Never rejects. */
+  /** Finds the object in which to open the next shell after this one has ended. Never rejects. */
   readonly findNext: () => Promise<ObjectPlace>;
 }
 
-/** The better shell, if the container has it. */
+/** Command that starts the best shell that the container has. */
 const COMMAND: readonly string[] = ["sh", "-c", "command -v bash >/dev/null && exec bash; exec sh"];
-/** Characters of output that are kept at least. A page that is slower misses the oldest ones. */
+/**
+ * Minimum number of output characters that are kept. A page that falls further behind misses the
+ * oldest output.
+ */
 const MIN_KEPT = 256 * 1024;
 const MAX_SENT = 64 * 1024;
 

@@ -82,8 +82,9 @@ async function isGone({ metadata }: Pod, cluster: ClusterAccess): Promise<boolea
 }
 
 /**
- * The object that replaces a pod: its workload. A pod of a stateful set comes back with its name.
- * Found at the start of a shell, because a rollout may delete what leads to it.
+ * Finds where a pod's replacement will appear: in its workload. A pod of a stateful set returns
+ * with the same name. Called when a shell starts, because a rollout may delete the objects that
+ * link the pod to its workload.
  */
 async function ownerPlace(pod: ObjectPlace, cluster: ClusterAccess): Promise<ObjectPlace> {
   try {

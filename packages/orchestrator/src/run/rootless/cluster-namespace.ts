@@ -79,7 +79,7 @@ function networkScript({ address, serviceIps, loadBalancerIps }: ClusterLayout):
   const ranges = [serviceIps, loadBalancerIps].flatMap((all) => all.split(","));
   return [
     "ip link set lo up",
-    // A pair of connected interfaces counts as running, which a single one without a device does not.
+    // Use a veth pair: it counts as running, but a single interface without a device does not.
     "ip link show node >/dev/null 2>&1 || ip link add node up type veth peer name node-end",
     "ip link set node-end up",
     `ip address replace ${address}/32 dev node`,

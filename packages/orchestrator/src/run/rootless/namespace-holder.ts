@@ -106,7 +106,7 @@ export class NamespaceHolder implements Sockets {
     const request = this.#requests.get(id);
     this.#requests.delete(id);
     if (socket) return request?.resolve(socket);
-    // A socket is lost on its way if this process has too many open files.
+    // A socket that is passed to this process is lost if the process has too many open files.
     request?.reject(Object.assign(new Error(error?.message ?? "no socket has arrived"), error));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Decides which ports lead from the machine's localhost into the cluster's network namespace, and
- * which lead out of it. Pure.
+ * Decides which ports are forwarded from the machine's localhost into the cluster's network
+ * namespace, and which are forwarded out of it. Pure.
  */
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { type ClusterLayout, HOST } from "../../layout/layout.js";
@@ -67,8 +67,8 @@ const DNS_PORT = 53;
 const IPV6_LOOPBACK = "0:0:0:0:0:0:0:1";
 
 /**
- * The machine's servers at localhost, which components need: registries, proxies, webhooks and name
- * servers. `taken` are the ports that lead the other way.
+ * Relays for servers on the machine's localhost that components need: registries, proxies, webhooks
+ * and name servers. `taken` lists the ports that are forwarded in the other direction.
  */
 export function machineRelays(
   listeners: readonly Listener[],

@@ -5,7 +5,7 @@ import type { Place, Sockets } from "./sockets.js";
 
 export interface RelayRoute {
   readonly protocol: "TCP" | "UDP";
-  /** The place for clients. Port 0: any free one. */
+  /** The address at which clients connect. Port 0: any free port. */
   readonly from: Place;
   readonly to: Place;
 }
@@ -22,7 +22,10 @@ export interface Relay {
   close(): void;
 }
 
-/** Each UDP client needs a socket for its answers. The one that was silent for longest loses it. */
+/**
+ * Maximum number of UDP clients. Each needs a socket for its answers. At the limit, the client that
+ * was idle longest loses its socket.
+ */
 const UDP_CLIENTS_MAX = 256;
 
 /** Called when a client cannot be accepted or forwarded. */

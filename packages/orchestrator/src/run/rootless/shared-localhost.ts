@@ -23,7 +23,10 @@ export interface LocalhostDependencies {
   readonly say: (sentence: string) => void;
 }
 
-/** Interval of looks at the machine's servers. A new pod also causes one, because it may need a new registry. */
+/**
+ * How often to scan for the machine's servers. A new pod also triggers a scan, because it may need
+ * a new registry.
+ */
 const LOOK_MS = 5_000;
 /** Minimum time between two updates. */
 const PAUSE_MS = 50;
@@ -113,7 +116,8 @@ export class SharedLocalhost {
       ...componentRelays(this.#layout),
       ...objectRelays({ services, pods }, this.#layout.address),
     ];
-    // A port that led both ways would lead in a circle, so the outward relays close first.
+    // A port that is forwarded in both directions would form a loop, so the outward relays close
+    // first.
     const taken = new Set([...inward.map(({ from }) => from.port), ...this.#inward.ports()]);
     await this.#outward.update(machineRelays(await readListeners(), taken));
     await this.#inward.update(inward);

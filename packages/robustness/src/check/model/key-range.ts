@@ -14,7 +14,7 @@ export function isInRange({ key, rangeEnd }: KeyRange, candidate: string): boole
   return candidate >= key && (rangeEnd === TO_THE_END || candidate < rangeEnd);
 }
 
-/** The filling of a long key. */
+/** Matches the padding of a long key. */
 const PADDING = /~{8,}/;
 
 /** Returns a key as printable text of a readable length. */

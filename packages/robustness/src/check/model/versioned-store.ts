@@ -119,8 +119,8 @@ export class VersionedStore {
 }
 
 /**
- * The first of `count` positions for which `isSo` is true; `count` if there is none. `isSo` must
- * also be true for all later positions.
+ * Binary search: the first of `count` positions for which `isSo` is true, or `count` if there is
+ * none. `isSo` must also be true for all later positions.
  */
 function firstPlace(count: number, isSo: (place: number) => boolean): number {
   let [low, high] = [0, count];

@@ -29,10 +29,13 @@ import {
 /** @typedef {import("../timeline.js").Span} Span */
 /** @typedef {import("../../trace/trace.js").TraceEvent} TraceEvent */
 
-/** More arrows in view are a grey field: they are drawn from here down. */
+/** Arrows are drawn only if at most this many are in view. More would merge into a grey area. */
 export const ARROWS_IN_VIEW_MAX = 1_500;
 
-/** A page that nobody sees, or that a busy machine does not show, has no frames. */
+/**
+ * Timeout for a missing animation frame. A hidden page, or a page on a busy machine, gets no
+ * frames.
+ */
 const UNSEEN_MS = 50;
 
 let isAsked = false;
@@ -88,7 +91,11 @@ function drawAxis(context) {
   }
 }
 
-/** A fault lies behind all lanes. @param {CanvasRenderingContext2D} context @param {Span} span */
+/**
+ * Draws a fault as a band behind all lanes.
+ * @param {CanvasRenderingContext2D} context
+ * @param {Span} span
+ */
 function drawBand(context, span) {
   context.fillStyle = color("fault-band");
   const x = xOf(span.fromMs);
@@ -96,7 +103,7 @@ function drawBand(context, span) {
 }
 
 /**
- * Gives what writes its label, over the arrows.
+ * Draws a span. Returns a function that draws its label later, on top of the arrows.
  * @param {CanvasRenderingContext2D} context
  * @param {Span} span
  */

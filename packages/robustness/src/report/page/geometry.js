@@ -1,5 +1,5 @@
 // @ts-check
-/** Places on the canvas in CSS pixels, and the moments that they stand for. */
+/** Converts between times and positions on the canvas, in CSS pixels. */
 import { lanes } from "./elements.js";
 import { run, view } from "./run.js";
 /** @typedef {import("../timeline.js").Arrow} Arrow */
@@ -11,7 +11,7 @@ export const MAP_PX = 34;
 export const ROW_PX = { faults: 19, member: 30, client: 15 };
 const LANE_GAP_PX = 14;
 
-/** Top of each lane, and behind the last the height of all. */
+/** The top of each lane, followed by the total height. */
 export const tops = run.lanes.reduce(
   (sums, lane) => [...sums, (sums.at(-1) ?? 0) + lane.rows * ROW_PX[lane.kind] + LANE_GAP_PX],
   [AXIS_PX],
@@ -44,6 +44,6 @@ export function lineOf(arrow) {
 export function placeOf(mark) {
   const lane = laneOf.get(mark.who ?? "") ?? 0;
   const size = mark.kind === "violation" ? 8 : 5;
-  // On a lane's upper edge, so that it hides neither label nor arrow.
+  // Marks are on a lane's upper edge, so that they hide neither labels nor arrows.
   return { y: mark.kind === "violation" ? AXIS_PX : (tops[lane] ?? 0) + 5, size };
 }

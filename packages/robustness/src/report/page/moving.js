@@ -7,7 +7,9 @@ import { hover } from "./hover.js";
 import { endMs, view } from "./run.js";
 
 const VIEW_MS_MIN = 0.02;
-/** Before and after a violation, when the page is opened or a violation is chosen. */
+/**
+ * Time that is shown before and after a violation, when the page opens or a violation is selected.
+ */
 const AROUND_MS = [3_000, 1_000];
 
 /** @param {number} fromMs @param {number} toMs */

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * The page of a run: builds it, listens to who looks at it. Text of the run goes into `textContent`
- * and onto the canvas only.
+ * Builds the page of a run and handles user input. Text from the run is only written to
+ * `textContent` and to the canvas.
  */
 import { redraw } from "./drawing.js";
 import { lanes, list, listNote, make, map, note, tip } from "./elements.js";

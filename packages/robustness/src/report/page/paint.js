@@ -1,5 +1,5 @@
 // @ts-check
-/** Colours and shapes: nothing here knows of runs, but for the looks of a span. */
+/** Colours and shapes for the canvas. Only the style of a span depends on the data of a run. */
 import { GUTTER_PX } from "./geometry.js";
 /** @typedef {import("../timeline.js").Span} Span */
 
@@ -62,7 +62,7 @@ export function stripe(context, { x, y, width, height, stroke }) {
 }
 
 /**
- * Text where it fits, cut where it does not, none where nothing could be read.
+ * Draws text, truncated to fit. Draws nothing if the space is too small to read it.
  * @param {CanvasRenderingContext2D} context
  * @param {string} text
  * @param {{ x: number, y: number, width: number, ink: string }} place

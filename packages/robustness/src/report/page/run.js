@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * The run that stands in the page as JSON (see ../timeline.ts), what of it is looked at, and which of
- * its shapes are in view.
+ * The run that is embedded in the page as JSON (see ../timeline.ts), the current view, and the
+ * shapes that are in view.
  */
 
 /** @typedef {import("../timeline.js").Timeline} Timeline */
@@ -51,7 +51,7 @@ export const arrowsInView = () =>
         (arrow) => arrow.toMs >= view.fromMs && arrow.fromMs <= view.toMs && matches(arrow.text),
       );
 
-/** Events that are no end of a span: they are marks. */
+/** Events that are drawn as marks at a single point in time. */
 const marks = run.events.filter(
   ({ kind, phase, role }) =>
     kind === "violation" ||
