@@ -121,7 +121,7 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--service-account-issuer <url>",
       "issuer of service account tokens; repeat the flag to accept tokens of further issuers",
-      repeated,
+      appendValue,
       [],
     )
     .option(
@@ -176,7 +176,7 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--oidc-required-claim <claim=value>",
       "claim and value that a token must have; may be repeated",
-      repeated,
+      appendValue,
       [],
     )
     .option(
@@ -316,7 +316,7 @@ function webhookOf(flags: Flags): AuthenticationOptions["webhook"] {
   }
 }
 
-function repeated(text: string, before: readonly string[]): readonly string[] {
+function appendValue(text: string, before: readonly string[]): readonly string[] {
   return [...before, text];
 }
 

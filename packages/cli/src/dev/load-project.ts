@@ -46,10 +46,10 @@ export function loadProject(choice: ProjectChoice, io: Io): Promise<DevProject> 
   const isCompose = files.some((file) => /(?:^|[-.])compose\b/.test(basename(file)));
   if (isCompose) return Promise.resolve(composeProject(files, choice, io));
   if (!isFolder) return manifestProject(files, io);
-  const holds = (names: readonly string[]): boolean =>
+  const containsAnyFile = (names: readonly string[]): boolean =>
     names.some((name) => existsSync(join(first, name)));
-  if (holds(KUSTOMIZATIONS)) return renderedProject(first, kustomize(first, io));
-  if (holds(["Chart.yaml"])) return renderedProject(first, helm(first, io));
+  if (containsAnyFile(KUSTOMIZATIONS)) return renderedProject(first, kustomize(first, io));
+  if (containsAnyFile(["Chart.yaml"])) return renderedProject(first, helm(first, io));
   if (readdirSync(first).some((name) => MANIFESTS.includes(extname(name))))
     return manifestProject([first], io);
   throw new CommandError(
@@ -65,7 +65,7 @@ function composeProject(
   const disk = diskFiles(undefined);
   const [source = ""] = paths;
   const sources = new Set([join(dirname(resolve(source)), ".env")]);
-  const noted = (path: string): string => {
+  const recordSource = (path: string): string => {
     sources.add(resolve(path));
     return path;
   };
@@ -73,9 +73,9 @@ function composeProject(
     paths,
     files: {
       ...disk,
-      tree: (path) => disk.tree(noted(path)),
-      text: (path) => disk.text(noted(path)),
-      bytes: (path) => disk.bytes(noted(path)),
+      tree: (path) => disk.tree(recordSource(path)),
+      text: (path) => disk.text(recordSource(path)),
+      bytes: (path) => disk.bytes(recordSource(path)),
     },
     environment: io.env,
     profiles,

@@ -70,10 +70,11 @@ function placeDependencies(packageDir: string, arch?: string): ReadonlyMap<strin
   // The loop also visits the entries that it adds.
   for (const [place, folder] of placed) {
     for (const [name, installed] of dependenciesOf(folder, arch)) {
-      const below = (parent: string): string => posix.join(parent, "node_modules", name);
-      const visible = ancestors(place).find((parent) => placed.has(below(parent)));
-      if (visible === undefined) placed.set(below("."), installed);
-      else if (placed.get(below(visible)) !== installed) placed.set(below(place), installed);
+      const modulePathIn = (parent: string): string => posix.join(parent, "node_modules", name);
+      const visible = ancestors(place).find((parent) => placed.has(modulePathIn(parent)));
+      if (visible === undefined) placed.set(modulePathIn("."), installed);
+      else if (placed.get(modulePathIn(visible)) !== installed)
+        placed.set(modulePathIn(place), installed);
     }
   }
   placed.delete(".");

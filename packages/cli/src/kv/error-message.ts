@@ -7,7 +7,7 @@ export function errorMessage(error: unknown): string {
   if (error.code === StatusCode.deadlineExceeded) return "context deadline exceeded";
   if (error.code === StatusCode.cancelled) return "context canceled";
   const reason = CONNECTION_FAILED.exec(error.message)?.[1];
-  return reason === undefined ? error.message : `cannot connect: ${shortened(reason)}`;
+  return reason === undefined ? error.message : `cannot connect: ${shortenReason(reason)}`;
 }
 
 /** grpc-js's connection error. Its last part may have several lines. */
@@ -15,7 +15,7 @@ const CONNECTION_FAILED =
   /^No connection established\. Last error: ([^]*?)(?: Resolution note[^]*)?$/;
 
 /** Removes the names of error classes, OpenSSL's source lines and timestamps. */
-function shortened(reason: string): string {
+function shortenReason(reason: string): string {
   const [, alert] = /SSL routines:[^:]*:([^:]*)/.exec(reason) ?? [];
   if (alert !== undefined) return alert;
   return reason

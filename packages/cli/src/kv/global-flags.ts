@@ -122,11 +122,11 @@ export function normalizeArguments(
 
 /** Finds a command by name, by alias, or by a unique prefix of either (cobra's rule). */
 function commandOf(program: Program, word: string): Program | undefined {
-  const named = (test: (name: string) => boolean): readonly Program[] =>
+  const findCommands = (test: (name: string) => boolean): readonly Program[] =>
     program.commands.filter((command) => [command.name(), ...command.aliases()].some(test));
-  const [exact] = named((name) => name === word);
+  const [exact] = findCommands((name) => name === word);
   if (exact || word === "") return exact;
-  const [only, ...others] = named((name) => name.startsWith(word));
+  const [only, ...others] = findCommands((name) => name.startsWith(word));
   return others.length === 0 ? only : undefined;
 }
 

@@ -62,7 +62,7 @@ async function copyKeys(source: EtcdClient, target: EtcdClient, spec: MirrorSpec
     for (let at = 0; at < page.kvs.length; at += CONCURRENT_PUTS) {
       const puts = page.kvs
         .slice(at, at + CONCURRENT_PUTS)
-        .map((kv) => target.put({ key: renamed(kv.key, spec), value: kv.value }, { signal }));
+        .map((kv) => target.put({ key: replacePrefix(kv.key, spec), value: kv.value }, { signal }));
       await Promise.all(puts);
       onCopied(puts.length);
     }
@@ -88,7 +88,7 @@ function transactions(
 }
 
 function operation({ type, kv }: Event, spec: MirrorSpec): RequestOp {
-  const key = renamed(kv?.key ?? new Uint8Array(0), spec);
+  const key = replacePrefix(kv?.key ?? new Uint8Array(0), spec);
   if (type === EventType.DELETE) {
     return { request: { kind: "requestDeleteRange", value: DeleteRangeRequest.create({ key }) } };
   }
@@ -96,6 +96,6 @@ function operation({ type, kv }: Event, spec: MirrorSpec): RequestOp {
   return { request: { kind: "requestPut", value } };
 }
 
-function renamed(key: Uint8Array, { prefix, toPrefix }: MirrorSpec): Uint8Array {
+function replacePrefix(key: Uint8Array, { prefix, toPrefix }: MirrorSpec): Uint8Array {
   return concatBytes([encodeUtf8(toPrefix), key.subarray(encodeUtf8(prefix).length)]);
 }

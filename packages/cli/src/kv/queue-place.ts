@@ -49,10 +49,10 @@ export async function withFirstPlace(
     const place = await queue.join(id, value);
     await queue.waitFor(place);
     const response = await client.range({ key: place.key }, session.callOptions);
-    if (response.kvs[0]?.createRevision !== place.revision) throw expired();
+    if (response.kvs[0]?.createRevision !== place.revision) throw sessionExpiredError();
     await action({ key: place.key, response, ended });
   } catch (error) {
-    if (ended.aborted && !signal.aborted) throw expired();
+    if (ended.aborted && !signal.aborted) throw sessionExpiredError();
     throw error;
   } finally {
     stop.abort();
@@ -65,6 +65,6 @@ export async function withFirstPlace(
   }
 }
 
-function expired(): KvError {
+function sessionExpiredError(): KvError {
   return new KvError(KV_EXIT.failure, "session expired");
 }

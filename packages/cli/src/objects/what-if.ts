@@ -105,7 +105,7 @@ async function whatIf(
 ): Promise<void> {
   const changes: Change[] = [
     ...flags.addNode.map((text, i) => addNode(parseNewNode(text, i + 1))),
-    ...(await Promise.all(flags.scale.map((text) => scaled(session, text)))),
+    ...(await Promise.all(flags.scale.map((text) => readScaleChange(session, text)))),
     ...flags.drain.map(drain),
     ...flags.removeNode.map(removeNode),
   ];
@@ -115,7 +115,7 @@ async function whatIf(
   session.io.out(formatOutcome(flags.output, outcome, () => outcomeText(outcome)));
 }
 
-async function scaled(session: Session, text: string): Promise<Change> {
+async function readScaleChange(session: Session, text: string): Promise<Change> {
   const { target, replicas } = parseScale(text);
   const [found] = parseTargets([target], session.resources, "what-if");
   const { resource, name = "" } = found ?? {};

@@ -123,7 +123,7 @@ async function why(
     }
   }
   if (format.kind === "table") io.out(restText(answers));
-  else printFormatted(io, format, printed(chosen.length === 1 ? answers[0] : answers, format));
+  else printFormatted(io, format, formatValue(chosen.length === 1 ? answers[0] : answers, format));
   for (const one of unseen) io.err(`Cannot read ${one}\n`);
 }
 
@@ -144,7 +144,7 @@ function restText(answers: readonly Answer[]): string {
     : `\n${count === 1 ? "1 more is" : `${count} more are`} healthy.\n`;
 }
 
-function printed(value: unknown, format: OutputFormat): string {
+function formatValue(value: unknown, format: OutputFormat): string {
   if (format.kind === "yaml") return yamlText(value);
   return format.kind === "jsonpath" ? renderTemplate(format.template, value) : prettyJson(value);
 }

@@ -40,7 +40,7 @@ export function serviceOption(): Option {
 export async function installService(
   { words, dataDir }: ServiceOptions,
   { program, env }: Pick<Io, "program" | "env">,
-  { unitDir = UNIT_DIR, run = runPatiently }: ServiceDependencies = {},
+  { unitDir = UNIT_DIR, run = runWithLongTimeout }: ServiceDependencies = {},
 ): Promise<string> {
   const path = join(unitDir, SERVICE);
   if (program.some((word) => word.includes(PASSING_FOLDER))) {
@@ -93,13 +93,13 @@ export function serviceFolder({ unitDir = UNIT_DIR }: ServiceDependencies = {}):
 /** Stops the service, and removes its unit. */
 export async function removeService({
   unitDir = UNIT_DIR,
-  run = runPatiently,
+  run = runWithLongTimeout,
 }: ServiceDependencies = {}): Promise<void> {
   await run("systemctl", ["disable", "--now", SERVICE]);
   rmSync(join(unitDir, SERVICE));
   await run("systemctl", ["daemon-reload"]);
 }
 
-function runPatiently(program: string, args: readonly string[]): Promise<string> {
+function runWithLongTimeout(program: string, args: readonly string[]): Promise<string> {
   return runTool(program, args, "", SYSTEMCTL_MS);
 }

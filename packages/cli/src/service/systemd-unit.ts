@@ -44,7 +44,7 @@ const DATA_FIELD = "X-Sagong-Data";
 export function writeUnit({ command, workingDir, dataDir, env }: UnitOptions): string {
   const variables = KEPT_VARIABLES.flatMap((name) => {
     const value = env[name];
-    return value === undefined ? [] : [`Environment=${quoted(`${name}=${value}`)}\n`];
+    return value === undefined ? [] : [`Environment=${quoteWord(`${name}=${value}`)}\n`];
   });
   // Without its disk, the machine would start with an empty folder.
   const paths = [
@@ -57,13 +57,13 @@ export function writeUnit({ command, workingDir, dataDir, env }: UnitOptions): s
 Description=Sagong, a machine of a Kubernetes cluster
 Wants=network-online.target
 After=network-online.target
-RequiresMountsFor=${[...new Set(paths)].map(quoted).join(" ")}
-${DATA_FIELD}=${escaped(dataDir)}
+RequiresMountsFor=${[...new Set(paths)].map(quoteWord).join(" ")}
+${DATA_FIELD}=${escapeSpecifiers(dataDir)}
 
 [Service]
 Type=exec
-WorkingDirectory=${escaped(workingDir)}
-${variables.join("")}ExecStart=${command.map((word) => quoted(word).replaceAll("$", "$$$$")).join(" ")}
+WorkingDirectory=${escapeSpecifiers(workingDir)}
+${variables.join("")}ExecStart=${command.map((word) => quoteWord(word).replaceAll("$", "$$$$")).join(" ")}
 Restart=on-failure
 RestartSec=5
 RestartPreventExitStatus=${EXIT_USAGE} ${EXIT_REMOVED}
@@ -97,11 +97,11 @@ function checkPath(path: string): void {
 }
 
 /** `%` begins a specifier. */
-function escaped(text: string): string {
+function escapeSpecifiers(text: string): string {
   return text.replaceAll("%", "%%");
 }
 
 /** Within quotes, systemd reads `\n` and `\u001b` as JSON does. */
-function quoted(word: string): string {
-  return `"${escapeLine(escaped(word).replaceAll(/["\\]/g, String.raw`\$&`))}"`;
+function quoteWord(word: string): string {
+  return `"${escapeLine(escapeSpecifiers(word).replaceAll(/["\\]/g, String.raw`\$&`))}"`;
 }

@@ -55,19 +55,19 @@ export class TableView {
 
   /** Returns the rows from `first` on, and the number of all shown rows. */
   window(first: number, count: number): { rows: readonly ViewedRow[]; matching: number } {
-    this.#arrange();
+    this.#applyChanges();
     return { rows: this.#sorted.slice(first, first + count), matching: this.#sorted.length };
   }
 
-  #arrange(): void {
+  #applyChanges(): void {
     if (this.#changed.size > SINGLE_CHANGES_MAX) {
       const shown = [...this.#found.values()].filter((row) => this.#isVisible(row));
       this.#sorted = shown.sort(this.#compare);
     } else {
       for (const [key, before] of this.#changed) {
-        if (this.#isVisible(before)) this.#sorted.splice(this.#place(before), 1);
+        if (this.#isVisible(before)) this.#sorted.splice(this.#findSortedIndex(before), 1);
         const now = this.#found.get(key);
-        if (this.#isVisible(now)) this.#sorted.splice(this.#place(now), 0, now);
+        if (this.#isVisible(now)) this.#sorted.splice(this.#findSortedIndex(now), 0, now);
       }
     }
     this.#changed.clear();
@@ -78,7 +78,7 @@ export class TableView {
   }
 
   /** Index of the first row that is not before this one. */
-  #place(row: ViewedRow): number {
+  #findSortedIndex(row: ViewedRow): number {
     let [low, high] = [0, this.#sorted.length];
     while (low < high) {
       const middle = (low + high) >> 1;

@@ -18,14 +18,14 @@ const REPLICA_SET = new RegExp(`^(.+)-${GENERATED}{1,10}$`);
 export function possibleOwners({ kind, name }: NamedObject): readonly NamedObject[] {
   const owners: readonly (NamedObject | undefined)[] =
     kind === "Pod"
-      ? PATTERNS.map((pattern) => matching(pattern.kind, pattern.name, name))
+      ? PATTERNS.map((pattern) => matchOwner(pattern.kind, pattern.name, name))
       : kind === "ReplicaSet"
-        ? [matching("Deployment", REPLICA_SET, name)]
+        ? [matchOwner("Deployment", REPLICA_SET, name)]
         : [];
   return [{ kind, name }, ...owners.filter((owner) => owner !== undefined)];
 }
 
-function matching(kind: string, pattern: RegExp, name: string): NamedObject | undefined {
+function matchOwner(kind: string, pattern: RegExp, name: string): NamedObject | undefined {
   const [, owner] = pattern.exec(name) ?? [];
   return owner === undefined ? undefined : { kind, name: owner };
 }

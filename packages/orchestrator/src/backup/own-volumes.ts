@@ -64,16 +64,16 @@ export class OwnVolumes {
       .map(({ from, to }) => `from ${dirname(from)} to ${dirname(to)}`);
     const sentences: string[] = [];
     if (empty.length > 0) {
-      const claims = listed(empty.map(({ claim }) => claim).toSorted());
+      const claims = formatNames(empty.map(({ claim }) => claim).toSorted());
       sentences.push(
         `These claims begin empty, because a backup contains no files of volumes: ${claims}.`,
       );
     }
     if (places.length > 0)
-      sentences.push(`Their former files can be copied: ${listed([...new Set(places)])}.`);
+      sentences.push(`Their former files can be copied: ${formatNames([...new Set(places)])}.`);
     const [why] = this.#unreadable.values();
     if (why !== undefined) {
-      const names = listed([...this.#unreadable.keys()]);
+      const names = formatNames([...this.#unreadable.keys()]);
       sentences.push(
         `These volumes keep their paths, which may lead to the original cluster's files: ${names} (${why}).`,
       );
@@ -141,7 +141,7 @@ function isSameFolder(a: string, b: string): boolean {
   return existsSync(a) && existsSync(b) && realpathSync(a) === realpathSync(b);
 }
 
-function listed(names: readonly string[]): string {
+function formatNames(names: readonly string[]): string {
   const more = names.length - NAMES_MAX;
   const shown = names.slice(0, NAMES_MAX).join(", ");
   return more > 0 ? `${shown} and ${more} more` : shown;

@@ -33,7 +33,7 @@ export async function upgradeMachines(
   const { say, clock } = dependencies;
   const { items } = await operator.client.list(NODES);
   const isPart = ({ metadata }: Node): boolean => metadata.labels?.[CONTROL_PLANE_LABEL] === "";
-  const machines = await inOrder(items.filter(isPart), operator);
+  const machines = await sortForUpgrade(items.filter(isPart), operator);
   let obstacle: string | undefined;
   const areHealthy = async (): Promise<boolean> => {
     obstacle = await obstacleOf(machines, { ...operator, clock });
@@ -64,7 +64,7 @@ export async function upgradeMachines(
  * Machine names in upgrade order. The machine with the store's leader is last, so that the
  * leadership moves only once.
  */
-async function inOrder(
+async function sortForUpgrade(
   nodes: readonly Node[],
   { store }: ControlPlaneAdmin,
 ): Promise<readonly string[]> {
@@ -81,9 +81,9 @@ async function obstacleOf(
   { client, store, ...around }: ControlPlaneAdmin & Pick<StepDependencies, "clock">,
 ): Promise<string | undefined> {
   const { items } = await client.list(NODES);
-  const isWell = (name: string): boolean =>
+  const isNodeReady = (name: string): boolean =>
     isReady(items.find(({ metadata }) => metadata.name === name));
-  const unready = machines.filter((name) => !isWell(name));
+  const unready = machines.filter((name) => !isNodeReady(name));
   if (unready.length > 0) return `${unready.join(", ")} not ready (kubectl get nodes)`;
   const { members } = await store.memberList();
   const silent = await silentMembers(members, around);

@@ -74,7 +74,7 @@ export async function moveVolumes(
   const empty: string[] = [];
   for (const stored of kvs) {
     const path = decodeUtf8(stored.key).slice(STORE_ROOT.length);
-    const volume = decoded(codec, { path, value: stored.value }, move);
+    const volume = decodeVolume(codec, { path, value: stored.value }, move);
     const folder = volume && movedPath(volume, move);
     if (!folder) continue;
     if (!existsSync(folder)) {
@@ -91,7 +91,7 @@ export async function moveVolumes(
 }
 
 /** Undefined if the volume cannot be read, and there is no other cluster whose files it could change. */
-function decoded(
+function decodeVolume(
   codec: ObjectCodec,
   { path, value }: { readonly path: string; readonly value: Uint8Array },
   { from, to }: FolderMove,

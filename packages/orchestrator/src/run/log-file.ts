@@ -38,7 +38,7 @@ export class LogFile {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#former, ended(this.#stream)]);
+    await Promise.all([this.#former, endStream(this.#stream)]);
   }
 
   #begin(): void {
@@ -47,7 +47,7 @@ export class LogFile {
   }
 
   #rotate(): void {
-    this.#former = ended(this.#stream);
+    this.#former = endStream(this.#stream);
     this.#stream = undefined;
     renameSync(this.#path, `${this.#path}.1`);
     this.#bytes = 0;
@@ -79,7 +79,7 @@ export class LogFile {
   }
 }
 
-function ended(stream: WriteStream | undefined): Promise<void> {
+function endStream(stream: WriteStream | undefined): Promise<void> {
   return new Promise((resolve) => {
     if (!stream || stream.destroyed) resolve();
     else stream.end(resolve);

@@ -61,14 +61,14 @@ export class RestartBackoff {
         : `restarting it as soon as this is resolved: ${why}`;
     this.#isSilent = !this.#reportOnce(`${how}; ${next}${details}`);
     this.#isWaiting = why !== undefined;
-    this.#after(delayMs);
+    this.#scheduleStart(delayMs);
   }
 
   cancel(): void {
     this.#timer?.cancel();
   }
 
-  #after(ms: number): void {
+  #scheduleStart(ms: number): void {
     this.#timer = this.#options.clock.schedule(ms, () => this.#start());
   }
 
@@ -78,7 +78,7 @@ export class RestartBackoff {
     if (why !== undefined) {
       if (!this.#isWaiting) report(`${name} cannot restart yet: ${why}`);
       this.#isWaiting = true;
-      return this.#after(OBSTACLE_POLL_MS);
+      return this.#scheduleStart(OBSTACLE_POLL_MS);
     }
     if (!this.#isSilent) report(`${name} restarted`);
     start();

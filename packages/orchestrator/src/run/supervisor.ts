@@ -204,8 +204,8 @@ export class Supervisor {
       child.once("exit", (code, signal) => {
         resolve();
         if (this.#stopping || running.isEnding) return;
-        if (code === EXIT_USAGE && beside.length > 0) this.#separate(running);
-        else this.#exited(running, signal === null ? `exit code ${code}` : signal);
+        if (code === EXIT_USAGE && beside.length > 0) this.#splitSharedProcess(running);
+        else this.#handleExit(running, signal === null ? `exit code ${code}` : signal);
       });
     });
   }
@@ -214,13 +214,13 @@ export class Supervisor {
    * Starts each component of a shared process as a separate process. An earlier version of the
    * program may be reinstalled while the cluster runs, and it does not support shared processes.
    */
-  #separate({ part, logs }: Running): void {
+  #splitSharedProcess({ part, logs }: Running): void {
     for (const log of logs) void log.close();
     const { beside = [], ...first } = part;
     for (const component of [first, ...beside]) this.start(component);
   }
 
-  #exited(running: Running, how: string): void {
+  #handleExit(running: Running, how: string): void {
     const last = running.lastOutput.trimEnd().split("\n").at(-1) ?? "";
     running.restarts.ended(
       `${titleOf(running.part)} ended (${how})`,

@@ -38,7 +38,7 @@ function checkDelivered(
   watches: readonly WatchRecord[],
   { store, writers }: StoreSequence,
 ): readonly Violation[] {
-  const ofAll = watches.flatMap((watch) => seenBy(watch) ?? []);
+  const ofAll = watches.flatMap((watch) => eventsSeenBy(watch) ?? []);
   const violations: Violation[] = [];
   for (const [revision, writer] of writers) {
     const seen = ofAll.filter(({ first, last }) => revision > first && revision < last);
@@ -68,7 +68,7 @@ interface Seen {
 }
 
 /** The events of a watch; undefined if it does not cover all keys. */
-function seenBy(watch: WatchRecord): Seen | undefined {
+function eventsSeenBy(watch: WatchRecord): Seen | undefined {
   const { key, rangeEnd } = rangeOfWatch(watch);
   const isOfAll = key === ALL_KEYS.key && rangeEnd === ALL_KEYS.rangeEnd;
   if (!isOfAll || watch.filters.length > 0) return undefined;

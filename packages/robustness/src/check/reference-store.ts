@@ -45,26 +45,31 @@ export class ReferenceStore {
     const change = new Change(this.#states, now);
     const refusal = (revision: number | undefined): Outcome | undefined => {
       if (revision === undefined || revision <= 0) return undefined;
-      if (revision > now) return refused("mvcc: required revision is a future revision");
-      if (revision < compacted) return refused("mvcc: required revision has been compacted");
+      if (revision > now) return refusalOutcome("mvcc: required revision is a future revision");
+      if (revision < compacted) return refusalOutcome("mvcc: required revision has been compacted");
       return undefined;
     };
     const isLeaseGone = (step: TxnStep): boolean =>
       step.kind === "put" && step.lease !== undefined && !this.leases.includes(step.lease);
     if (request.kind !== "txn") {
-      if (isLeaseGone(request)) return refused("requested lease not found");
+      if (isLeaseGone(request)) return refusalOutcome("requested lease not found");
       const no = request.kind === "range" ? refusal(request.revision) : undefined;
-      return no ?? this.#done(change, change.step(request));
+      return no ?? this.#commitAndAnswer(change, change.step(request));
     }
     const succeeded = request.compares.every((compare) => holds(change.get(compare.key), compare));
     const steps = succeeded ? request.success : request.failure;
     for (const step of steps) {
-      if (isLeaseGone(step)) return refused("requested lease not found");
+      if (isLeaseGone(step)) return refusalOutcome("requested lease not found");
       const no = step.kind === "range" ? refusal(step.revision) : undefined;
       if (no) return no;
     }
     const answers = steps.map((step) => change.step(step));
-    return this.#done(change, { kind: "txn", revision: change.revision, succeeded, answers });
+    return this.#commitAndAnswer(change, {
+      kind: "txn",
+      revision: change.revision,
+      succeeded,
+      answers,
+    });
   }
 
   endLease(lease: string): void {
@@ -75,22 +80,24 @@ export class ReferenceStore {
     for (const pair of pairs.toSorted((a, b) => (a.key < b.key ? -1 : 1))) {
       if (pair.lease === lease) change.step({ kind: "delete", key: pair.key });
     }
-    this.#keep(change);
+    this.#commitChange(change);
   }
 
   #compact(revision: number): Outcome {
-    if (revision > this.revision) return refused("mvcc: required revision is a future revision");
-    if (revision <= this.compacted) return refused("mvcc: required revision has been compacted");
+    if (revision > this.revision)
+      return refusalOutcome("mvcc: required revision is a future revision");
+    if (revision <= this.compacted)
+      return refusalOutcome("mvcc: required revision has been compacted");
     this.compacted = revision;
     return { kind: "answered", response: { kind: "compact", revision: this.revision } };
   }
 
-  #done(change: Change, response: KvResponse): Outcome {
-    this.#keep(change);
+  #commitAndAnswer(change: Change, response: KvResponse): Outcome {
+    this.#commitChange(change);
     return { kind: "answered", response };
   }
 
-  #keep({ events, pairs }: Change): void {
+  #commitChange({ events, pairs }: Change): void {
     if (events.length === 0) return;
     this.#states.push(pairs);
     this.events.set(this.revision, events);
@@ -122,7 +129,7 @@ class Change {
       case "range": {
         const past = step.revision !== undefined && step.revision > 0;
         const pairs = past ? (this.#states[step.revision] ?? new Map()) : this.pairs;
-        const all = within(pairs, step);
+        const all = pairsInRange(pairs, step);
         const limit = step.limit ?? 0;
         const cut = limit > 0 ? all.slice(0, limit) : all;
         const kvs = step.countOnly
@@ -143,7 +150,7 @@ class Change {
         return { kind: "put", revision: modRevision, ...(prevKv && old && { prevKv: old }) };
       }
       case "delete": {
-        const found = within(this.pairs, step);
+        const found = pairsInRange(this.pairs, step);
         for (const { key } of found) {
           this.pairs.delete(key);
           this.events.push({ kind: "delete", key, modRevision: this.#now + 1 });
@@ -163,7 +170,7 @@ class Change {
   }
 }
 
-function within(
+function pairsInRange(
   pairs: Pairs,
   keys: { readonly key: string; readonly rangeEnd?: string },
 ): KvPair[] {
@@ -196,6 +203,6 @@ function holds(pair: KvPair | undefined, { target, result, operand }: TxnCompare
   }[result];
 }
 
-function refused(text: string): Outcome {
+function refusalOutcome(text: string): Outcome {
   return { kind: "refused", error: `etcdserver: ${text}` };
 }

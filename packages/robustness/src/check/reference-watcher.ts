@@ -62,7 +62,7 @@ export class ReferenceWatcher {
   ): void {
     const events: WatchEvent[] = [];
     for (; this.#next <= upTo; this.#next++) {
-      events.push(...this.#seen(store, this.#next));
+      events.push(...this.#matchingEvents(store, this.#next));
     }
     if (events.length === 0) return;
     const headerRevision = store.revision;
@@ -72,7 +72,7 @@ export class ReferenceWatcher {
     this.#respond(at, { headerRevision, events: events.slice(cut) });
   }
 
-  #seen(store: ReferenceStore, revision: number): readonly WatchEvent[] {
+  #matchingEvents(store: ReferenceStore, revision: number): readonly WatchEvent[] {
     const { filters, prevKv } = this.#asked;
     return (store.events.get(revision) ?? []).flatMap((event): readonly WatchEvent[] => {
       const key = event.kind === "put" ? event.kv.key : event.key;

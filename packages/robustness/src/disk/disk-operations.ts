@@ -84,7 +84,7 @@ export class DiskOperations {
       };
       const one: Underway = {
         timer: this.#world.after(this.#durationMs(call), end),
-        interrupt: call.interrupt ?? ((random) => doneOrNot(call.effect, random)),
+        interrupt: call.interrupt ?? ((random) => maybeRunEffect(call.effect, random)),
       };
       this.#underway.add(one);
     });
@@ -109,7 +109,7 @@ export class DiskOperations {
   }
 }
 
-function doneOrNot(effect: () => unknown, random: Random): void {
+function maybeRunEffect(effect: () => unknown, random: Random): void {
   if (random.nextUint32() % 2 === 0) return;
   try {
     effect();

@@ -150,18 +150,20 @@ export class SimulatedDisk {
   /** Flips a random bit. Returns a description for the trace; undefined if the area is empty. */
   flipBit(area: DiskArea): string | undefined {
     const random = this.#fate;
-    if (area !== "log") return this.#traced(this.#database(area)?.flipBit(random));
+    if (area !== "log") return this.#traceIfDefined(this.#database(area)?.flipBit(random));
     const [name, file] = this.#anyLogFile() ?? [];
     const bit = file?.flipBit(random);
-    return this.#traced(bit === undefined ? undefined : `bit ${bit} of ${name} is flipped`);
+    return this.#traceIfDefined(bit === undefined ? undefined : `bit ${bit} of ${name} is flipped`);
   }
 
   truncateFile(area: DiskArea): string | undefined {
     const random = this.#fate;
-    if (area !== "log") return this.#traced(this.#database(area)?.loseEnd(random));
+    if (area !== "log") return this.#traceIfDefined(this.#database(area)?.loseEnd(random));
     const [name, file] = this.#anyLogFile() ?? [];
     const length = file?.loseEnd(random);
-    return this.#traced(length === undefined ? undefined : `${name} is cut off at ${length}`);
+    return this.#traceIfDefined(
+      length === undefined ? undefined : `${name} is cut off at ${length}`,
+    );
   }
 
   /**
@@ -211,7 +213,7 @@ export class SimulatedDisk {
     return isIt;
   }
 
-  #traced(text: string | undefined): string | undefined {
+  #traceIfDefined(text: string | undefined): string | undefined {
     if (text !== undefined) this.#trace(text);
     return text;
   }

@@ -11,10 +11,10 @@ const ERROR_MS: readonly [number, number] = [200, 8_000];
 const FOREIGN_BYTES = 16 * 1024 * 1024;
 
 export const DISK_ERROR_FAULTS: readonly Fault[] = [
-  refusing("disk-full-log", "ENOSPC in log", ["log"], (faults) => faults.full),
-  refusing("disk-full-image", "ENOSPC in snapshot", ["image"], (faults) => faults.full),
-  refusing("disk-full-database", "ENOSPC in LevelDB", ["database"], (faults) => faults.full),
-  refusing(
+  diskErrorFault("disk-full-log", "ENOSPC in log", ["log"], (faults) => faults.full),
+  diskErrorFault("disk-full-image", "ENOSPC in snapshot", ["image"], (faults) => faults.full),
+  diskErrorFault("disk-full-database", "ENOSPC in LevelDB", ["database"], (faults) => faults.full),
+  diskErrorFault(
     "write-error",
     "EIO on write",
     ["log", "database", "image"],
@@ -77,7 +77,7 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
       };
     },
   },
-  refusing(
+  diskErrorFault(
     "read-error",
     "EIO on read",
     ["log", "database", "image"],
@@ -169,7 +169,7 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
   },
 ];
 
-function refusing(
+function diskErrorFault(
   name: string,
   item: string,
   areas: readonly DiskArea[],

@@ -43,18 +43,18 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
       return up;
     },
   },
-  lying("lying-sync", "lost synced writes (a sync that lies)", ({ disk }, planned) => {
+  lyingDiskFault("lying-sync", "lost synced writes (a sync that lies)", ({ disk }, planned) => {
     const area = areaOf(textOf(planned, "area"));
     disk.faults.lyingSyncs.add(area);
     return () => void disk.faults.lyingSyncs.delete(area);
   }),
-  lying("lost-names", "rename without dir fsync", ({ disk }) => {
+  lyingDiskFault("lost-names", "rename without dir fsync", ({ disk }) => {
     disk.faults.ignoresFolderSyncs = true;
     return () => {
       disk.faults.ignoresFolderSyncs = false;
     };
   }),
-  lying("misdirected-write", "misdirected write", ({ disk }) => {
+  lyingDiskFault("misdirected-write", "misdirected write", ({ disk }) => {
     disk.misdirectNextWrite();
     return () => {};
   }),
@@ -134,7 +134,7 @@ function powerLoss(
 }
 
 /** A fault in which the disk lies for a while, followed by a power loss. */
-function lying(
+function lyingDiskFault(
   name: string,
   item: string,
   begin: (member: SimulatedMember, planned: ScheduledFault) => Undo,

@@ -257,16 +257,16 @@ export class FaultContext {
     this.#options.onForget(member);
     member.disk.wipe();
     member.initialClusterState = "new";
-    const tell = (): void => {
+    const requestRefill = (): void => {
       member.initialClusterState = "existing";
       if (!member.isRunning) this.start(member);
     };
-    if (toldAfterMs === 0) tell();
+    if (toldAfterMs === 0) requestRefill();
     up();
-    const cancel = this.after(toldAfterMs, tell);
+    const cancel = this.after(toldAfterMs, requestRefill);
     return () => {
       cancel();
-      tell();
+      requestRefill();
     };
   }
 

@@ -9,7 +9,7 @@ export function faultTable(faults: readonly Fault[] = FAULTS): string {
       const isCovered = fault.isCovered === true;
       const name = isCovered ? `\`${fault.name}\`` : "not covered";
       const text = fault.isCovered === true ? fault.promise : fault.isCovered;
-      return `| ${[fault.group, item, name, text].map(escaped).join(" | ")} |`;
+      return `| ${[fault.group, item, name, text].map(escapeCell).join(" | ")} |`;
     }),
   );
   return [
@@ -20,6 +20,6 @@ export function faultTable(faults: readonly Fault[] = FAULTS): string {
   ].join("\n");
 }
 
-function escaped(text: string): string {
+function escapeCell(text: string): string {
   return text.replaceAll("|", "\\|");
 }

@@ -10,7 +10,7 @@ import { updateMember } from "./replace-member.js";
  * Disconnects a member: the others do not hear it, and it hears them only if `hears` is true. A
  * killed member is back before the others can be reached.
  */
-function alone(
+function isolateMember(
   context: FaultContext,
   member: SimulatedMember,
   { hears, isKilled }: { readonly hears: boolean; readonly isKilled: boolean },
@@ -51,7 +51,7 @@ const REPLACED = "nothing acknowledged is lost, and the new member is like the o
  * A fault that replaces one of the members that may be damaged. This choice ensures that a majority
  * with complete data remains.
  */
-function replaced(name: string, item: string, learnsFirst: boolean): Fault {
+function replacementFault(name: string, item: string, learnsFirst: boolean): Fault {
   return {
     group: "membership",
     name,
@@ -70,8 +70,8 @@ function replaced(name: string, item: string, learnsFirst: boolean): Fault {
 }
 
 export const MEMBERSHIP_FAULTS: readonly Fault[] = [
-  replaced("member-change", "add/remove/replace during load", false),
-  replaced("learner-promote", "learner promote under cut", true),
+  replacementFault("member-change", "add/remove/replace during load", false),
+  replacementFault("learner-promote", "learner promote under cut", true),
   {
     group: "membership",
     name: "remove-leader",
@@ -92,7 +92,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
       let end: Undo = () => {};
       const stop = context.whenRemoving(leader, () => {
         if (what !== "nothing")
-          end = alone(context, leader, { hears: true, isKilled: what === "kill" });
+          end = isolateMember(context, leader, { hears: true, isKilled: what === "kill" });
       });
       context.replaced(leader, { learnsFirst: false, leavesByItself: true });
       return () => {
@@ -115,7 +115,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
     apply: (context, planned) => {
       const member = context.member(numberOf(planned, "member"));
       if (!context.isWhole) return undefined;
-      const back = alone(context, member, { hears: false, isKilled: false });
+      const back = isolateMember(context, member, { hears: false, isKilled: false });
       context.replaced(member, { learnsFirst: false, leavesByItself: true });
       return back;
     },

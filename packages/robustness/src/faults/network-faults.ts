@@ -132,14 +132,18 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     }),
     apply: (context, planned) => leaderReturns(context, numberOf(planned, "operations")),
   },
-  bad("drop", "drop", (random) => ({ dropShare: between(random, [5, 50]) / 100 })),
-  bad("duplicate", "duplicate", (random) => ({ duplicateShare: between(random, [10, 80]) / 100 })),
-  bad("reorder", "reorder", (random) => ({ reorderShare: between(random, [10, 80]) / 100 })),
-  bad("delay", "delay", (random) => {
+  linkFault("drop", "drop", (random) => ({ dropShare: between(random, [5, 50]) / 100 })),
+  linkFault("duplicate", "duplicate", (random) => ({
+    duplicateShare: between(random, [10, 80]) / 100,
+  })),
+  linkFault("reorder", "reorder", (random) => ({ reorderShare: between(random, [10, 80]) / 100 })),
+  linkFault("delay", "delay", (random) => {
     const least = between(random, [10, 300]);
     return { delayMs: [least, least + between(random, [0, 400])] };
   }),
-  bad("slow-link", "slow link", (random) => ({ bytesPerSecond: between(random, [5, 200]) * 1024 })),
+  linkFault("slow-link", "slow link", (random) => ({
+    bytesPerSecond: between(random, [5, 200]) * 1024,
+  })),
   clientFault("client-cut", "client-side cut", { resets: true }),
   clientFault("half-open", "half-open TCP", { resets: false }),
 ];
@@ -223,7 +227,7 @@ function cut(
 }
 
 /** A fault of all links between members, or of those of one member. */
-function bad(
+function linkFault(
   name: string,
   item: string,
   state: (random: Parameters<CoveredFault["plan"]>[0]) => Partial<LinkState>,

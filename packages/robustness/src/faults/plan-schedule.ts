@@ -49,7 +49,7 @@ export function planSchedule(random: Random, options: ScheduleOptions): Schedule
   const whole = { fromMs, toMs: untilMs };
   const windows = windowsOf(options.busy ?? [whole], whole);
   const setting = { members, damageable: chooseDamageable(random, members) };
-  const kinds = chooseKinds(random, possible(chooseFaults(faults), setting));
+  const kinds = chooseKinds(random, filterPossibleFaults(chooseFaults(faults), setting));
   const meanMs = oneOf(random, PAUSES_MS);
   const schedule: ScheduledFault[] = [];
   let behindMs = 0;
@@ -92,7 +92,7 @@ function timeAt(windows: readonly BusyTime[], behindMs: number): number | undefi
   return undefined;
 }
 
-function possible(
+function filterPossibleFaults(
   faults: readonly CoveredFault[],
   { members, damageable: some }: PlanSetting,
 ): CoveredFault[] {

@@ -37,14 +37,14 @@ export async function shrinkSchedule(
     attempts++;
     return await stillFails(candidate);
   };
-  const fewer = await withFewer(schedule, fails);
+  const fewer = await removeFaults(schedule, fails);
   const isMinimal = attempts < limits.attemptsMax;
-  const shorter = await withShorter(fewer, fails, limits.durationMsMin ?? DURATION_MS_MIN);
+  const shorter = await shortenFaults(fewer, fails, limits.durationMsMin ?? DURATION_MS_MIN);
   return { schedule: shorter, attempts, isMinimal };
 }
 
 /** Removes parts, large ones first, until no single fault can be removed. */
-async function withFewer(
+async function removeFaults(
   whole: Schedule,
   fails: (schedule: Schedule) => Promise<boolean>,
 ): Promise<Schedule> {
@@ -78,7 +78,7 @@ async function firstFailing(
   return undefined;
 }
 
-async function withShorter(
+async function shortenFaults(
   schedule: Schedule,
   fails: (schedule: Schedule) => Promise<boolean>,
   durationMsMin: number,

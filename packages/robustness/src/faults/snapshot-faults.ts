@@ -25,23 +25,27 @@ const LOOK_MS = 0.5;
 const SWAP_SHARE = 0.01;
 
 export const SNAPSHOT_FAULTS: readonly Fault[] = [
-  interrupted("install-killed", "install interrupted by kill", (context, member, afterMs) => {
-    let up: Undo = () => {};
-    const cancel = context.after(afterMs, () => {
-      up = context.down([member], "process");
-    });
-    return () => {
-      cancel();
-      up();
-    };
-  }),
-  interrupted(
+  interruptedSnapshotFault(
+    "install-killed",
+    "install interrupted by kill",
+    (context, member, afterMs) => {
+      let up: Undo = () => {};
+      const cancel = context.after(afterMs, () => {
+        up = context.down([member], "process");
+      });
+      return () => {
+        cancel();
+        up();
+      };
+    },
+  ),
+  interruptedSnapshotFault(
     "install-overtaken",
     "install interrupted by second snapshot",
     (context, member, afterMs) => {
       let back: Undo = () => {};
       const cancel = context.after(afterMs, () => {
-        back = away(context, member);
+        back = isolateUntilSnapshotNeeded(context, member);
         context.after(2_000, () => back());
       });
       return () => {
@@ -50,34 +54,41 @@ export const SNAPSHOT_FAULTS: readonly Fault[] = [
       };
     },
   ),
-  interrupted("install-power-loss", "install interrupted by kill", (context, member, afterMs) => {
-    let end: Undo = () => {};
-    let isDone = false;
-    const stop = context.repeat(
-      () => LOOK_MS,
-      () => {
-        if (isDone || !member.disk.isSnapshotComplete) return;
-        isDone = true;
-        end = context.after(afterMs * SWAP_SHARE, () => {
-          end = context.down([member], "power");
-        });
-      },
-    );
-    return () => {
-      stop();
-      end();
-    };
-  }),
-  interrupted("install-compacted", "install interrupted by compaction", (context, _, afterMs) =>
-    context.repeat(
-      () => afterMs,
-      () => context.clients?.compactNow(),
-    ),
+  interruptedSnapshotFault(
+    "install-power-loss",
+    "install interrupted by kill",
+    (context, member, afterMs) => {
+      let end: Undo = () => {};
+      let isDone = false;
+      const stop = context.repeat(
+        () => LOOK_MS,
+        () => {
+          if (isDone || !member.disk.isSnapshotComplete) return;
+          isDone = true;
+          end = context.after(afterMs * SWAP_SHARE, () => {
+            end = context.down([member], "power");
+          });
+        },
+      );
+      return () => {
+        stop();
+        end();
+      };
+    },
   ),
-  interrupted("blackhole-until-snapshot", "blackhole until snapshot", () => () => {}),
+  interruptedSnapshotFault(
+    "install-compacted",
+    "install interrupted by compaction",
+    (context, _, afterMs) =>
+      context.repeat(
+        () => afterMs,
+        () => context.clients?.compactNow(),
+      ),
+  ),
+  interruptedSnapshotFault("blackhole-until-snapshot", "blackhole until snapshot", () => () => {}),
 ];
 
-function interrupted(
+function interruptedSnapshotFault(
   name: string,
   item: string,
   interrupt: (context: FaultContext, member: SimulatedMember, afterMs: number) => Undo,
@@ -95,7 +106,7 @@ function interrupted(
     }),
     apply: (context, planned) => {
       const member = context.follower;
-      const back = away(context, member);
+      const back = isolateUntilSnapshotNeeded(context, member);
       let end: Undo = () => {};
       const cancel = context.after(planned.durationMs * AWAY_SHARE, () => {
         back();
@@ -115,7 +126,7 @@ function interrupted(
  * connections are broken, as TCP does after some time. Otherwise they would still contain the
  * missing entries when the link is restored, and no snapshot would be needed.
  */
-function away(context: FaultContext, member: SimulatedMember): Undo {
+function isolateUntilSnapshotNeeded(context: FaultContext, member: SimulatedMember): Undo {
   const { network, clients } = context;
   const others = context.others(member);
   for (const { name } of others) {

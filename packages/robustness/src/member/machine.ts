@@ -142,7 +142,7 @@ export class Machine implements SimulatedMember {
       heldBytesMax: randomBelow(world.chance(`held by ${name}`), HELD_BYTES_MAX),
       idleFollowers: idleFollowersOf(world.chance(`sparing of ${name}`)),
       aroundLog: this.#options.aroundLog,
-      onLogLine: () => this.#logged(process),
+      onLogLine: () => this.#pauseIfLogBlocked(process),
     });
     this.#process = process;
     this.runningFlags = this.flags;
@@ -228,7 +228,7 @@ export class Machine implements SimulatedMember {
    * On Linux, writes to a pipe are blocking, and stop the event loop. In the simulation this begins
    * at the end of the event.
    */
-  #logged(process: MemberProcess): void {
+  #pauseIfLogBlocked(process: MemberProcess): void {
     if (!this.#isLogBlocked || this.#isInLogWrite || this.#process !== process) return;
     this.#isInLogWrite = true;
     this.#trace("waits for the reader of its log");

@@ -73,7 +73,7 @@ export class HalfStream implements HalfStreamReader {
   }
 
   lost(): void {
-    this.#consumed();
+    this.#returnCredit();
   }
 
   /**
@@ -115,13 +115,13 @@ export class HalfStream implements HalfStreamReader {
   #take<T>(type: MessageType<T>): IteratorResult<T> | undefined {
     const bytes = this.#queue.shift();
     if (bytes !== undefined) {
-      this.#consumed();
+      this.#returnCredit();
       return { done: false, value: type.decode(bytes) };
     }
     return this.#end === "ended" ? { done: true, value: undefined } : undefined;
   }
 
-  #consumed(): void {
+  #returnCredit(): void {
     this.#taken++;
     if (this.#taken < CREDIT) return;
     const count = this.#taken;

@@ -33,18 +33,18 @@ export class Network implements SimulatedNetwork, CarrierTap {
 
   cut(from: string, to: string): void {
     this.#cuts.add(pairOf(from, to));
-    this.#review();
+    this.#updateBlockedLinks();
   }
 
   mend(from: string, to: string): void {
     this.#cuts.delete(pairOf(from, to));
-    this.#review();
+    this.#updateBlockedLinks();
   }
 
   heal(): void {
     this.#cuts.clear();
     for (const link of this.#links.values()) link.state = GOOD_LINK;
-    this.#review();
+    this.#updateBlockedLinks();
   }
 
   isCut(from: string, to: string): boolean {
@@ -82,7 +82,7 @@ export class Network implements SimulatedNetwork, CarrierTap {
     const node = this.#node(name);
     node.isOff = false;
     node.host = new Host(gate);
-    this.#review();
+    this.#updateBlockedLinks();
     return node.host;
   }
 
@@ -97,7 +97,7 @@ export class Network implements SimulatedNetwork, CarrierTap {
       for (const connection of host.connections) connection.serverDied({ isTold: hasPower });
       for (const connection of node.outgoing) connection.clientDied({ isTold: hasPower });
     }
-    this.#review();
+    this.#updateBlockedLinks();
   }
 
   /** Creates a channel. `clock` is that of the client. The channel connects on use, and again after a break. */
@@ -171,19 +171,19 @@ export class Network implements SimulatedNetwork, CarrierTap {
     if (known) return known;
     const link = new Link(this.#world, from, to);
     this.#links.set(pair, link);
-    this.#reviewLink(link);
+    this.#updateBlockedLink(link);
     return link;
   }
 
   /** Must be called after every change that may block or unblock links. */
-  #review(): void {
-    for (const link of this.#links.values()) this.#reviewLink(link);
+  #updateBlockedLinks(): void {
+    for (const link of this.#links.values()) this.#updateBlockedLink(link);
     for (const { connection } of this.#open()) {
       if (connection.there.isBlocked || connection.back.isBlocked) connection.watchSilence();
     }
   }
 
-  #reviewLink(link: Link): void {
+  #updateBlockedLink(link: Link): void {
     const isBlocked = this.isCut(link.from, link.to) || this.#node(link.to).isOff;
     if (isBlocked) link.block();
     else link.unblock();

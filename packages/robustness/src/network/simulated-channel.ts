@@ -120,7 +120,7 @@ export class SimulatedChannel implements Channel {
     options: CallOptions = {},
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      const connection = this.#connected();
+      const connection = this.#ensureConnection();
       const bytes = encodeMessage(method.request, request);
       const call = new ClientCall(connection, this.#options, options, reject);
       if (call.isOver) return;
@@ -137,7 +137,7 @@ export class SimulatedChannel implements Channel {
       };
       connection.toServer(bytes.length, (host) => {
         told?.(false);
-        const served = this.#served(host, method, refuse);
+        const served = this.#findMethodOrRefuse(host, method, refuse);
         const metadata = options.metadata ?? {};
         if (!served) return;
         call.server = serveUnary(connection, served, { bytes, metadata }, { answer, refuse });
@@ -202,13 +202,13 @@ export class SimulatedChannel implements Channel {
     return Promise.resolve();
   }
 
-  #connected(): Connection {
+  #ensureConnection(): Connection {
     if (this.#isClosed) throw new RpcError(StatusCode.unavailable, "the channel was closed");
     if (!this.#connection?.isUsable) this.#connection = this.#options.connect();
     return this.#connection;
   }
 
-  #served(
+  #findMethodOrRefuse(
     host: Host,
     method: AnyMethod,
     refuse: (error: RpcError) => void,
@@ -233,7 +233,7 @@ export class SimulatedChannel implements Channel {
     readonly call: ClientCall;
     readonly responses: AsyncIterable<Response>;
   } {
-    const connection = this.#connected();
+    const connection = this.#ensureConnection();
     const down = new HalfStream(this.#downCarrier(connection));
     const over: { wake?: () => void } = {};
     const call = new ClientCall(connection, this.#options, options, (error) => {
@@ -245,7 +245,7 @@ export class SimulatedChannel implements Channel {
     if (!call.isOver) {
       const refuse = (error: RpcError): void => connection.toClient(0, () => call.broken(error));
       connection.toServer(0, (host) => {
-        const served = this.#served(host, method, refuse);
+        const served = this.#findMethodOrRefuse(host, method, refuse);
         if (!served) return;
         call.server = serveStream(connection, served, { up, down }, options.metadata ?? {});
       });

@@ -109,31 +109,31 @@ export function renderSummary(summary: Summary): string {
   const { mutants, violations, notCovered } = summary;
   const caught = mutants.filter(({ caughtBy }) => caughtBy !== undefined).length;
   const figures = [
-    ["seeds", grouped(summary.seeds)],
+    ["seeds", formatThousands(summary.seeds)],
     ["simulated", `${summary.simulatedHours.toFixed(2)} h`],
     ["real", `${summary.realSeconds.toFixed(1)} s`],
     ["of one core", `${summary.cpuSeconds.toFixed(1)} s`],
-    ["× real time on one core", grouped(Math.round(summary.timesRealTime))],
-    ["operations checked", grouped(summary.operations)],
-    ["operations a second of a core", grouped(Math.round(summary.operationsPerCpuSecond))],
-    ["faults", grouped(summary.faults)],
-    ["faults that met operations", grouped(summary.faultsMet)],
-    ["violations", grouped(violations.length)],
+    ["× real time on one core", formatThousands(Math.round(summary.timesRealTime))],
+    ["operations checked", formatThousands(summary.operations)],
+    ["operations a second of a core", formatThousands(Math.round(summary.operationsPerCpuSecond))],
+    ["faults", formatThousands(summary.faults)],
+    ["faults that met operations", formatThousands(summary.faultsMet)],
+    ["violations", formatThousands(violations.length)],
     ...(mutants.length === 0 ? [] : [["mutants caught", `${caught} of ${mutants.length}`]]),
   ];
-  const kinds = Object.entries(summary.faultsByKind).map(([kind, n]) => [kind, grouped(n)]);
+  const kinds = Object.entries(summary.faultsByKind).map(([kind, n]) => [kind, formatThousands(n)]);
   const sections = [
-    aligned(figures, ["left", "right"]),
-    titled("faults by kind", aligned(kinds, ["left", "right"])),
-    titled("mutants", aligned(mutants.map(mutantRow), ["left", "left", "left", "right"])),
-    titled(
+    alignRows(figures, ["left", "right"]),
+    formatSection("faults by kind", alignRows(kinds, ["left", "right"])),
+    formatSection("mutants", alignRows(mutants.map(mutantRow), ["left", "left", "left", "right"])),
+    formatSection(
       "not covered",
-      aligned(
+      alignRows(
         notCovered.map(({ name, reason }) => [name, reason]),
         ["left", "left"],
       ),
     ),
-    titled("violations", violationLines(violations)),
+    formatSection("violations", violationLines(violations)),
   ];
   return `${sections
     .filter((lines) => lines.length > 0)
@@ -157,16 +157,16 @@ function violationLines(violations: readonly FoundViolation[]): string[] {
     ]);
   const more = violations.length - rows.length;
   return [
-    ...aligned(rows, ["left", "left", "left"]),
-    ...(more > 0 ? [`… and ${grouped(more)} more`] : []),
+    ...alignRows(rows, ["left", "left", "left"]),
+    ...(more > 0 ? [`… and ${formatThousands(more)} more`] : []),
   ];
 }
 
-function titled(title: string, lines: readonly string[]): string[] {
+function formatSection(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [`${title}:`, ...lines.map((line) => `  ${line}`)];
 }
 
-function aligned(
+function alignRows(
   rows: readonly (readonly string[])[],
   sides: readonly ("left" | "right")[],
 ): string[] {
@@ -184,6 +184,6 @@ function aligned(
 }
 
 /** Formats `1234567` as `1,234,567`, the same on every machine. */
-function grouped(value: number): string {
+function formatThousands(value: number): string {
   return String(value).replaceAll(/\B(?=(?:\d{3})+$)/g, ",");
 }

@@ -56,7 +56,7 @@ const LEGEND =
 /** Returns lines that end with a newline. */
 export function renderTable(events: readonly TraceEvent[], options: TableOptions): string {
   const { members, violations = [], isColored = false } = options;
-  const { rows, before, within, after } = choose(withClients(events, options.history), options);
+  const { rows, before, within, after } = chooseRows(withClients(events, options.history), options);
   const digits = digitsOf(rows);
   const heads = ["time", ...members.map(cleanText)];
   const cells = rows.map(({ event, states }) => [
@@ -87,10 +87,10 @@ export function renderTable(events: readonly TraceEvent[], options: TableOptions
       paint(violationLine(violation), isColored ? COLORS.violation : undefined),
     ),
     head.trimEnd(),
-    ...leftOut(before, "earlier"),
+    ...describeOmitted(before, "earlier"),
     ...lines,
-    ...leftOut(within, "other"),
-    ...leftOut(after, "later"),
+    ...describeOmitted(within, "other"),
+    ...describeOmitted(after, "later"),
     LEGEND,
     "",
   ].join("\n");
@@ -115,7 +115,7 @@ interface Chosen {
   readonly after: Counts;
 }
 
-function choose(
+function chooseRows(
   events: readonly TraceEvent[],
   { kinds = ALL_BUT_MESSAGES, members, violations = [], rowsMax = ROWS_MAX }: TableOptions,
 ): Chosen {
@@ -155,7 +155,7 @@ function count(counts: Counts, kind: TraceKind): void {
   counts.set(kind, (counts.get(kind) ?? 0) + 1);
 }
 
-function leftOut(counts: Counts, which: string): string[] {
+function describeOmitted(counts: Counts, which: string): string[] {
   if (counts.size === 0) return [];
   const parts = [...counts].toSorted(([, a], [, b]) => b - a).map(([kind, n]) => `${n} ${kind}`);
   const all = [...counts.values()].reduce((sum, n) => sum + n, 0);

@@ -82,13 +82,21 @@ export function timelineOf(run: RecordedRun): Timeline {
     ...memberDrafts(events, { members, durationMs }),
     ...calls,
   ];
-  const { spans, rows } = placed(drafts, { laneOf, durationMs });
+  const { spans, rows } = assignRows(drafts, { laneOf, durationMs });
   const arrows = arrowsOf(events, laneOf);
   const others = withClients(events, run.history)
     .filter(({ kind }) => kind !== "message")
     .map((event) => ({ ...event, text: cleanText(event.text) }));
-  const keptArrows = nearest(arrows, { count: ARROWS_MAX, anchorMs, atMs: ({ fromMs }) => fromMs });
-  const keptEvents = nearest(others, { count: EVENTS_MAX, anchorMs, atMs: ({ atMs }) => atMs });
+  const keptArrows = selectNearest(arrows, {
+    count: ARROWS_MAX,
+    anchorMs,
+    atMs: ({ fromMs }) => fromMs,
+  });
+  const keptEvents = selectNearest(others, {
+    count: EVENTS_MAX,
+    anchorMs,
+    atMs: ({ atMs }) => atMs,
+  });
   return {
     title: run.title,
     durationMs,
@@ -285,7 +293,7 @@ function pairs(
 }
 
 /** Places each span in the first free row of its lane. */
-function placed(
+function assignRows(
   drafts: readonly Draft[],
   { laneOf, durationMs }: { laneOf: ReadonlyMap<string, number>; durationMs: number },
 ): { readonly spans: Span[]; readonly rows: number[] } {
@@ -308,7 +316,7 @@ function placed(
 }
 
 /** The `count` items that are nearest to a moment, in their original order. */
-function nearest<T>(
+function selectNearest<T>(
   items: readonly T[],
   options: {
     readonly count: number;

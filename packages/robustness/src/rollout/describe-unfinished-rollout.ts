@@ -13,13 +13,13 @@ export function describeUnfinishedRollout(store: SimulatedStore): string | undef
   const replicaSets = store.list("/replicasets/") as ReplicaSet[];
   const pods = store.list("/pods/") as Pod[];
   for (const deployment of deployments) {
-    const missing = missingTo(deployment, { replicaSets, pods });
+    const missing = describeMissingPart(deployment, { replicaSets, pods });
     if (missing !== undefined) return `${deployment.metadata.name}: ${missing}`;
   }
   return undefined;
 }
 
-function missingTo(
+function describeMissingPart(
   { metadata, spec, status = {} }: Deployment,
   all: { readonly replicaSets: readonly ReplicaSet[]; readonly pods: readonly Pod[] },
 ): string | undefined {

@@ -46,7 +46,7 @@ export async function openRolloutBench(pods: number): Promise<RolloutBench> {
   const { begin } = workload.plan(world.chance("bench"), { ...size, ...times });
   const plan = { ...size, ...times, begin, steps: [], settle: [] };
   const cluster = new RolloutCluster(world, plan, workload);
-  const settled = async (): Promise<void> => {
+  const runUntilSettled = async (): Promise<void> => {
     const untilMs = world.nowMs + LIMIT_MS;
     // Not checked after each change, because the check reads all pods.
     while (cluster.missing() !== undefined && world.nowMs < untilMs) {
@@ -56,7 +56,7 @@ export async function openRolloutBench(pods: number): Promise<RolloutBench> {
     const wrong = violation?.text ?? cluster.missing();
     if (wrong !== undefined) throw new Error(`Cannot measure the rollout: ${wrong}`);
   };
-  await settled();
+  await runUntilSettled();
   return {
     boundMs: READY_MS / WAVE_SHARE,
     changes: () => cluster.changes,
@@ -64,7 +64,7 @@ export async function openRolloutBench(pods: number): Promise<RolloutBench> {
       const startMs = world.nowMs;
       const template = templateOf({ version: 2, readyMs: READY_MS });
       cluster.take({ atMs: startMs, ...patch("template", [DEPLOYMENTS, NAME], { template }) });
-      await settled();
+      await runUntilSettled();
       return world.nowMs - startMs;
     },
     end: () => cluster.end(),

@@ -118,19 +118,19 @@ export class RolloutChecker implements RequestObserver {
     if (key.startsWith("/deployments/"))
       set(this.#deployments, uid, after as Deployment | undefined);
     else if (key.startsWith("/replicasets/"))
-      this.#replicaSetChanged(
+      this.#onReplicaSetChanged(
         uid,
         before as ReplicaSet | undefined,
         after as ReplicaSet | undefined,
       );
     else if (key.startsWith("/pods/"))
-      this.#podChanged(uid, before as Pod | undefined, after as Pod | undefined);
-    else if (key.startsWith("/events/") && after) this.#eventWritten(after as Event);
+      this.#onPodChanged(uid, before as Pod | undefined, after as Pod | undefined);
+    else if (key.startsWith("/events/") && after) this.#checkEvent(after as Event);
   }
 
   // ── Replica sets ─────────────────────────────────────────────────────────────────────────────
 
-  #replicaSetChanged(
+  #onReplicaSetChanged(
     uid: string,
     before: ReplicaSet | undefined,
     after: ReplicaSet | undefined,
@@ -197,7 +197,7 @@ export class RolloutChecker implements RequestObserver {
 
   // ── Pods ─────────────────────────────────────────────────────────────────────────────────────
 
-  #podChanged(uid: string, before: Pod | undefined, after: Pod | undefined): void {
+  #onPodChanged(uid: string, before: Pod | undefined, after: Pod | undefined): void {
     const replicaSet = this.#replicaSets.get(ownerOf(after ?? before));
     const deployment = replicaSet && ownerOf(replicaSet);
     const wasAvailable = before !== undefined && this.#isAvailable(before, replicaSet);
@@ -207,7 +207,7 @@ export class RolloutChecker implements RequestObserver {
     const isTaken = before !== undefined && isActive(before) && (!after || !isActive(after));
     if (isTaken) return this.#onPodDeleted(before, { replicaSet, deployment, wasAvailable });
     const isAvailable = after !== undefined && this.#isAvailable(after, replicaSet);
-    if (wasAvailable && !isAvailable) this.#lose(uid, deployment);
+    if (wasAvailable && !isAvailable) this.#recordLoss(uid, deployment);
   }
 
   #onPodCreated(replicaSet: ReplicaSet, deployment: string): void {
@@ -246,7 +246,7 @@ export class RolloutChecker implements RequestObserver {
     const asked = this.#asked.get(`delete pods/${podName}`);
     if (!asked?.process.name.startsWith("controller-manager")) {
       // Deleted by others, whatever happens to it.
-      this.#lose(podUid, deployment);
+      this.#recordLoss(podUid, deployment);
       return;
     }
     const left = this.#activePods(uid).length;
@@ -258,7 +258,7 @@ export class RolloutChecker implements RequestObserver {
     }
     if (!wasAvailable) return;
     const least = this.#least.get(uid);
-    if (least === undefined) return this.#lose(podUid, deployment);
+    if (least === undefined) return this.#recordLoss(podUid, deployment);
     const available = this.#availableOf(deployment);
     const credit = this.#lostOf(deployment);
     if (available + credit >= least) return;
@@ -266,7 +266,7 @@ export class RolloutChecker implements RequestObserver {
     this.#violationLog.violated("rollout-max-unavailable", text);
   }
 
-  #lose(uid: string, owner: string): void {
+  #recordLoss(uid: string, owner: string): void {
     this.#lost.set(uid, { owner, atMs: this.#world.nowMs });
   }
 
@@ -286,7 +286,7 @@ export class RolloutChecker implements RequestObserver {
 
   // ── Events ───────────────────────────────────────────────────────────────────────────────────
 
-  #eventWritten({ reason, message = "" }: Event): void {
+  #checkEvent({ reason, message = "" }: Event): void {
     if (reason !== "ScalingReplicaSet") return;
     const told = /Scaled (?:up|down) replica set (\S+) from (\d+) to (\d+)$/.exec(message);
     if (told && this.#scalings.has(`${told[1]} ${told[2]} ${told[3]}`)) return;
@@ -300,15 +300,15 @@ export class RolloutChecker implements RequestObserver {
 
   #shownDeployments(asked: Asked | undefined, uid: string): readonly Deployment[] {
     const known = asked && this.#knowledge.get(asked.process)?.deployments.get(uid);
-    return since(known ?? [], asked) ?? this.#present(this.#deployments.get(uid));
+    return since(known ?? [], asked) ?? this.#toList(this.#deployments.get(uid));
   }
 
   #shownReplicaSets(asked: Asked | undefined, uid: string): readonly ReplicaSet[] {
     const known = asked && this.#knowledge.get(asked.process)?.replicaSets.get(uid);
-    return since(known ?? [], asked) ?? this.#present(this.#replicaSets.get(uid));
+    return since(known ?? [], asked) ?? this.#toList(this.#replicaSets.get(uid));
   }
 
-  #present<T>(object: T | undefined): readonly T[] {
+  #toList<T>(object: T | undefined): readonly T[] {
     return object === undefined ? [] : [object];
   }
 

@@ -70,7 +70,7 @@ export class SimulatedApiClient implements ObjectClient {
     { signal, ...options }: WriteOptions = {},
   ): Promise<Stored<T>> {
     const { name, ownerReferences } = object.metadata;
-    this.#asked("create", resource, { name: name ?? ownerReferences?.[0]?.uid ?? "" });
+    this.#reportRequest("create", resource, { name: name ?? ownerReferences?.[0]?.uid ?? "" });
     return this.#call(signal, (client) => client.create(resource, object, options));
   }
 
@@ -80,7 +80,7 @@ export class SimulatedApiClient implements ObjectClient {
     { signal, ...options }: UpdateOptions = {},
   ): Promise<Stored<T>> {
     const verb = options.subresource === "scale" ? "scale" : "change";
-    this.#asked(verb, resource, { name: object.metadata.name ?? "" });
+    this.#reportRequest(verb, resource, { name: object.metadata.name ?? "" });
     return this.#call(signal, (client) => client.update(resource, object, options));
   }
 
@@ -90,7 +90,7 @@ export class SimulatedApiClient implements ObjectClient {
     patch: unknown,
     { signal, ...options }: PatchOptions,
   ): Promise<Stored<T>> {
-    this.#asked("change", resource, key);
+    this.#reportRequest("change", resource, key);
     return this.#call(signal, (client) => client.patch(resource, key, patch, options));
   }
 
@@ -99,7 +99,7 @@ export class SimulatedApiClient implements ObjectClient {
     key: ObjectKey,
     { signal, ...options }: DeleteOptions = {},
   ): Promise<void> {
-    this.#asked("delete", resource, key);
+    this.#reportRequest("delete", resource, key);
     return this.#call(signal, (client) => client.delete(resource, key, options));
   }
 
@@ -110,7 +110,7 @@ export class SimulatedApiClient implements ObjectClient {
     body: KubeObject,
     { signal, ...options }: WriteOptions = {},
   ): Promise<KubeObject> {
-    if (subresource === "eviction") this.#asked("evict", resource, key);
+    if (subresource === "eviction") this.#reportRequest("evict", resource, key);
     return this.#call(signal, (client) =>
       client.createSubresource(resource, key, subresource, body, options),
     );
@@ -133,7 +133,7 @@ export class SimulatedApiClient implements ObjectClient {
     { signal, ...options }: WatchOptions = {},
   ): AsyncGenerator<WatchEvent<Stored<T>>> {
     if (signal?.aborted) return;
-    const server = await this.#connected(signal);
+    const server = await this.#reachServer(signal);
     if (signal?.aborted) return;
     const watch = new SimulatedWatch(resource, { ...this.#options, server });
     const stop = (): void => watch.end(undefined);
@@ -151,20 +151,20 @@ export class SimulatedApiClient implements ObjectClient {
     }
   }
 
-  #asked(verb: Verb, resource: Resource, { name }: ObjectKey): void {
+  #reportRequest(verb: Verb, resource: Resource, { name }: ObjectKey): void {
     const { observer, process } = this.#options;
     observer.asked(process, verb, `${resource.resource}/${name}`);
   }
 
-  async #connected(signal: AbortSignal | undefined): Promise<ApiServer> {
+  async #reachServer(signal: AbortSignal | undefined): Promise<ApiServer> {
     const server = this.#pick();
-    await this.#pass(signal);
-    if (!server?.isRunning || this.#options.state.isCut) throw unreachable();
+    await this.#awaitNetworkDelay(signal);
+    if (!server?.isRunning || this.#options.state.isCut) throw unreachableError();
     return server;
   }
 
   /** Waits for the delay of one direction, in the process. */
-  #pass(signal: AbortSignal | undefined): Promise<void> {
+  #awaitNetworkDelay(signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
         signal?.removeEventListener("abort", done);
@@ -199,14 +199,14 @@ export class SimulatedApiClient implements ObjectClient {
     const { random } = process;
     return new Promise<T>((resolve, reject) => {
       const call = new PendingCall(this.#options, { server, signal, reject });
-      if (!server?.isRunning) return call.fail(this.#delayMs(), unreachable());
+      if (!server?.isRunning) return call.fail(this.#delayMs(), unreachableError());
       const isLost = state.isCut || randomFraction(random) < state.loseRequestShare;
       const isAnswerLost = randomFraction(random) < state.loseAnswerShare;
       const silenceMs = silenceOf(randomBelow(random, NO_ANSWER_MS));
-      if (isLost) return call.fail(silenceMs, unanswered());
+      if (isLost) return call.fail(silenceMs, noAnswerError());
       const backMs = this.#delayMs();
       const back = (settle: () => void): void => {
-        if (isAnswerLost || state.isCut) return call.fail(silenceMs, unanswered());
+        if (isAnswerLost || state.isCut) return call.fail(silenceMs, noAnswerError());
         if (server.isRunning) process.gate.after(backMs, () => call.settle(settle));
       };
       world.after(this.#delayMs(), () => {
@@ -240,7 +240,7 @@ class PendingCall {
     const { signal, server } = of;
     const onAbort = (): void => this.settle(() => of.reject(signal?.reason));
     signal?.addEventListener("abort", onAbort);
-    const onDown = (): void => world.defer(() => this.fail(0, unreachable()));
+    const onDown = (): void => world.defer(() => this.fail(0, unreachableError()));
     const offDown = server?.onDown(onDown) ?? ((): void => {});
     this.#leave = (): void => {
       signal?.removeEventListener("abort", onAbort);
@@ -266,10 +266,10 @@ function silenceOf(ms: number): number {
 }
 
 /** The same error as that of the gRPC client without a connection. */
-function unreachable(): ApiError {
+function unreachableError(): ApiError {
   return new ApiError("ServiceUnavailable", "Cannot reach the API server: the connection is gone");
 }
 
-function unanswered(): ApiError {
+function noAnswerError(): ApiError {
   return new ApiError("Timeout", "the API server gave no answer: whether it is done is not known");
 }

@@ -94,7 +94,7 @@ export class SimulatedNode {
       dependencies,
     );
     informer.onChange((now, before) => {
-      if (now) this.#take(agent, now);
+      if (now) this.#syncPod(agent, now);
       else if (before) this.#drop(before.metadata.uid);
     });
     informer.start();
@@ -114,7 +114,8 @@ export class SimulatedNode {
     }
     if (!power) return;
     this.#hasPower = false;
-    for (const one of this.#containers.values()) if (one.exitCode === undefined) this.#crashed(one);
+    for (const one of this.#containers.values())
+      if (one.exitCode === undefined) this.#recordCrash(one);
   }
 
   /**
@@ -141,7 +142,7 @@ export class SimulatedNode {
     return true;
   }
 
-  #take(agent: Agent, pod: Stored<Pod>): void {
+  #syncPod(agent: Agent, pod: Stored<Pod>): void {
     const uid = pod.metadata.uid;
     const known = this.#containers.get(uid);
     const container = known ?? {
@@ -174,7 +175,7 @@ export class SimulatedNode {
     container.timer = agent.process.gate.after(isDoomed ? CRASH_MS : readyMs, () => {
       container.timer = undefined;
       if (!isDoomed) return this.#setReady(agent, container, true);
-      this.#crashed(container);
+      this.#recordCrash(container);
       this.#report(agent, container);
       // A pod that never becomes ready is restarted with growing delays. One restart is enough
       // here.
@@ -182,7 +183,7 @@ export class SimulatedNode {
     });
   }
 
-  #crashed(container: Container): void {
+  #recordCrash(container: Container): void {
     container.isReady = false;
     container.restarts++;
     container.changedAt = this.#nowText();

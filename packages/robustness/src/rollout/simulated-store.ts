@@ -45,15 +45,15 @@ export class SimulatedStore {
   }
 
   async create(key: string, object: KubeObject): Promise<number | undefined> {
-    return this.#changed(key, object, await this.memory.create(key, object));
+    return this.#recordChange(key, object, await this.memory.create(key, object));
   }
 
   async update(key: string, object: KubeObject, expected: number): Promise<number | undefined> {
-    return this.#changed(key, object, await this.memory.update(key, object, expected));
+    return this.#recordChange(key, object, await this.memory.update(key, object, expected));
   }
 
   async delete(key: string, expected: number): Promise<number | undefined> {
-    return this.#changed(key, undefined, await this.memory.delete(key, expected));
+    return this.#recordChange(key, undefined, await this.memory.delete(key, expected));
   }
 
   async commit(
@@ -62,12 +62,12 @@ export class SimulatedStore {
     removed: readonly StorageCondition[] = [],
   ): Promise<number | undefined> {
     const version = await this.memory.commit(changes, others, removed);
-    for (const { key, object } of changes) this.#changed(key, object, version);
-    for (const { key } of removed) this.#changed(key, undefined, version);
+    for (const { key, object } of changes) this.#recordChange(key, object, version);
+    for (const { key } of removed) this.#recordChange(key, undefined, version);
     return version;
   }
 
-  #changed(
+  #recordChange(
     key: string,
     after: KubeObject | undefined,
     version: number | undefined,
@@ -103,31 +103,31 @@ export class StoreLink implements Storage {
   }
 
   get(key: string): Promise<StorageEntry | undefined> {
-    return this.#through(() => this.#options.store.memory.get(key));
+    return this.#executeOverLink(() => this.#options.store.memory.get(key));
   }
 
   list(prefix: string, request?: ListRequest): Promise<StoredList> {
-    return this.#through(() => this.#options.store.memory.list(prefix, request));
+    return this.#executeOverLink(() => this.#options.store.memory.list(prefix, request));
   }
 
   create(key: string, object: KubeObject): Promise<number | undefined> {
-    return this.#through(() => this.#options.store.create(key, object));
+    return this.#executeOverLink(() => this.#options.store.create(key, object));
   }
 
   update(key: string, object: KubeObject, expected: number): Promise<number | undefined> {
-    return this.#through(() => this.#options.store.update(key, object, expected));
+    return this.#executeOverLink(() => this.#options.store.update(key, object, expected));
   }
 
   delete(key: string, expected: number): Promise<number | undefined> {
-    return this.#through(() => this.#options.store.delete(key, expected));
+    return this.#executeOverLink(() => this.#options.store.delete(key, expected));
   }
 
   commit(...asked: Parameters<Storage["commit"]>): Promise<number | undefined> {
-    return this.#through(() => this.#options.store.commit(...asked));
+    return this.#executeOverLink(() => this.#options.store.commit(...asked));
   }
 
   currentVersion(): Promise<number> {
-    return this.#through(() => this.#options.store.memory.currentVersion());
+    return this.#executeOverLink(() => this.#options.store.memory.currentVersion());
   }
 
   supportsProgressRequests(): Promise<boolean> {
@@ -144,7 +144,7 @@ export class StoreLink implements Storage {
   }
 
   /** Executes the request even if its sender dies in the meantime. The sender then gets no answer. */
-  #through<T>(act: () => Promise<T>): Promise<T> {
+  #executeOverLink<T>(act: () => Promise<T>): Promise<T> {
     const { world, process, delayMs } = this.#options;
     const [thereMs, backMs] = [delayMs(), delayMs()];
     if (thereMs === 0 && backMs === 0) return act();

@@ -112,10 +112,10 @@ export class SimulatedUser {
   async #drain(node: string, limitMs: number): Promise<void> {
     const { clock } = this.#process;
     const untilMs = clock.monotonicMs() + limitMs;
-    await this.#untilTaken(() => this.#cordon(node, true));
+    await this.#retryUntilAccepted(() => this.#cordon(node, true));
     for (;;) {
       const fieldSelector = `spec.nodeName=${node}`;
-      const pods = await this.#untilTaken(() =>
+      const pods = await this.#retryUntilAccepted(() =>
         this.#client.list(PODS, { namespace: NAMESPACE, fieldSelector }),
       );
       const left = pods.items.filter((pod) => !isOfDaemonSet(pod));
@@ -125,7 +125,7 @@ export class SimulatedUser {
       }
       await delay(clock, EVICTION_RETRY_MS);
     }
-    await this.#untilTaken(() => this.#cordon(node, false));
+    await this.#retryUntilAccepted(() => this.#cordon(node, false));
   }
 
   async #cordon(node: string, unschedulable: boolean): Promise<void> {
@@ -179,12 +179,12 @@ export class SimulatedUser {
   #do(act: () => Promise<void>): void {
     this.#waiting++;
     this.#last = this.#last.then(async () => {
-      await this.#untilTaken(act);
+      await this.#retryUntilAccepted(act);
       this.#waiting--;
     });
   }
 
-  async #untilTaken<T>(act: () => Promise<T>): Promise<T> {
+  async #retryUntilAccepted<T>(act: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         return await act();

@@ -74,15 +74,15 @@ export class SimulatedWatch<T extends KubeObject> {
 
   begin(options: Omit<WatchOptions, "signal">): void {
     const { server, state, process, world } = this.#options;
-    const broken = (): void => {
+    const breakConnection = (): void => {
       this.#abort.abort(new Error("the connection is broken"));
       world.defer(() => process.gate.enter(() => this.end(undefined)));
     };
-    state.watches.add(broken);
-    const offDown = server.onDown(broken);
+    state.watches.add(breakConnection);
+    const offDown = server.onDown(breakConnection);
     const offKill = process.onKill(() => this.#abort.abort(new Error("the client is dead")));
     this.#leave = (): void => {
-      state.watches.delete(broken);
+      state.watches.delete(breakConnection);
       offDown();
       offKill();
     };
@@ -116,16 +116,16 @@ export class SimulatedWatch<T extends KubeObject> {
     try {
       for await (const event of events) {
         if (this.#abort.signal.aborted) return;
-        this.#later(() => this.#show(event));
+        this.#scheduleDelivery(() => this.#show(event));
       }
-      this.#later(() => this.end(undefined));
+      this.#scheduleDelivery(() => this.end(undefined));
     } catch (error) {
-      this.#later(() => this.end(error));
+      this.#scheduleDelivery(() => this.end(error));
     }
   }
 
   /** Delivers an event after all earlier ones, and not while watches of this resource are delayed. */
-  #later(arrive: () => void): void {
+  #scheduleDelivery(arrive: () => void): void {
     const { world, state, process } = this.#options;
     const held = Math.max(
       state.heldUntilMs.get(this.#resource.resource) ?? 0,

@@ -33,7 +33,8 @@ export class MemberMonitor {
     this.#seen = members.map((member) => ({ member, role: undefined, term: 0, steps: undefined }));
     const byName = new Map(members.map((member) => [member.name, member]));
     this.#rebuilt = new RebuiltStates((name) => byName.get(name)?.servedState());
-    for (const member of members) member.onEnding(() => this.#note(this.#rebuilt.end(member.name)));
+    for (const member of members)
+      member.onEnding(() => this.#recordViolation(this.#rebuilt.end(member.name)));
   }
 
   /** Calls `listener` each time a member becomes leader. */
@@ -54,7 +55,7 @@ export class MemberMonitor {
         continue;
       }
       views.push(view);
-      this.#note(this.#rebuilt.observe(seen.member.name));
+      this.#recordViolation(this.#rebuilt.observe(seen.member.name));
       if (seen.role === view.role && seen.term === view.term) continue;
       seen.role = view.role;
       seen.term = view.term;
@@ -68,7 +69,7 @@ export class MemberMonitor {
     return (views.length === 0 ? undefined : this.#invariants.observe(views)) ?? ofState;
   }
 
-  #note(violation: Violation | undefined): void {
+  #recordViolation(violation: Violation | undefined): void {
     this.#stateViolation ??= violation;
   }
 }

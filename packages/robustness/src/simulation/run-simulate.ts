@@ -135,7 +135,9 @@ async function explain(
 ): Promise<void> {
   const worker = new SimulationWorker();
   try {
-    const shrunk = flags.shrinks ? await smaller(result, options, worker, io) : undefined;
+    const shrunk = flags.shrinks
+      ? await findSmallestSchedule(result, options, worker, io)
+      : undefined;
     const schedule = shrunk && { schedule: shrunk };
     const run = await worker.run({ ...options, ...schedule, keepEvents: KEPT_EVENTS });
     const title = `seed ${run.seed}, ${run.members.length} members`;
@@ -177,7 +179,7 @@ async function explain(
 }
 
 /** The smallest schedule with which the run still fails; undefined if the failure does not depend on the schedule. */
-async function smaller(
+async function findSmallestSchedule(
   { violations, schedule }: MeasuredResult,
   options: SimulateOptions,
   worker: SimulationWorker,

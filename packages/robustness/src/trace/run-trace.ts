@@ -42,9 +42,9 @@ export class RunTrace implements Trace {
   }
 
   add(event: NewEvent): void {
-    this.#digest.word(this.#number(event.kind));
-    this.#digest.word(this.#number(event.who));
-    this.#digest.word(this.#number(event.phase));
+    this.#digest.word(this.#hashName(event.kind));
+    this.#digest.word(this.#hashName(event.who));
+    this.#digest.word(this.#hashName(event.phase));
     this.note(event);
   }
 
@@ -64,7 +64,7 @@ export class RunTrace implements Trace {
     }
   }
 
-  #number(name: string | undefined): number {
+  #hashName(name: string | undefined): number {
     const known = this.#names.get(name);
     if (known !== undefined) return known;
     const number = name === undefined ? 0 : hashText(name);

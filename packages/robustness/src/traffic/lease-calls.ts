@@ -52,7 +52,7 @@ export class OwnedLease {
   async grant(): Promise<boolean> {
     const request = LeaseGrantRequest.create({ id: this.id, ttl: this.#ttlMs / MS_PER_SECOND });
     const client = this.#client;
-    const answer = await asked(client, () =>
+    const answer = await callOrSwitchMember(client, () =>
       client.channel().unary(leaseGrant, request, { timeoutMs: client.timeoutMs() }),
     );
     if (!answer) return false;
@@ -64,7 +64,7 @@ export class OwnedLease {
   /** Sends one renewal, by default to the client's current member. Returns "gone" only if the store says so. */
   async renew(member?: string): Promise<"renewed" | "gone" | "unknown"> {
     const answered = this.record.renew();
-    const answer = await asked(this.#client, async () => {
+    const answer = await callOrSwitchMember(this.#client, async () => {
       const call = this.#client
         .channel(member)
         .duplex(leaseKeepAlive, { timeoutMs: RENEWAL_TIMEOUT_MS });
@@ -95,7 +95,7 @@ export class OwnedLease {
     const client = this.#client;
     const acknowledged = this.record.revoke();
     const request = LeaseRevokeRequest.create({ id: this.id });
-    const answer = await asked(client, () =>
+    const answer = await callOrSwitchMember(client, () =>
       client.channel().unary(leaseRevoke, request, { timeoutMs: client.timeoutMs() }),
     );
     if (!answer) return;
@@ -130,7 +130,7 @@ export class OwnedLease {
       id: this.id,
       keys: happens(client.random, 0.5),
     });
-    const answer = await asked(client, () =>
+    const answer = await callOrSwitchMember(client, () =>
       client.channel(member).unary(leaseTimeToLive, request, { timeoutMs: RENEWAL_TIMEOUT_MS }),
     );
     if (answer) answered({ exists: answer.ttl >= 0, ttlMs: answer.ttl * MS_PER_SECOND });
@@ -139,7 +139,7 @@ export class OwnedLease {
   async #askList(member: string): Promise<void> {
     const client = this.#client;
     const answered = this.record.lookUp();
-    const answer = await asked(client, () =>
+    const answer = await callOrSwitchMember(client, () =>
       client.channel(member).unary(leaseLeases, {}, { timeoutMs: RENEWAL_TIMEOUT_MS }),
     );
     if (answer) answered({ exists: answer.leases.some(({ id }) => id === this.id) });
@@ -156,7 +156,7 @@ export async function awaitNoLeases(run: TrafficRun, withinMs: number): Promise<
   const untilMs = run.nowMs + withinMs;
   const request = LeaseLeasesRequest.create();
   for (;;) {
-    const answer = await asked(client, () =>
+    const answer = await callOrSwitchMember(client, () =>
       client.channel().unary(leaseLeases, request, { timeoutMs: client.timeoutMs() }),
     );
     const isDone = answer?.leases.length === 0;
@@ -173,7 +173,10 @@ export async function awaitNoLeases(run: TrafficRun, withinMs: number): Promise<
  * Returns the answer; undefined if there was none or the call was refused. The client then switches
  * to another member.
  */
-async function asked<T>(client: TrafficClient, call: () => Promise<T>): Promise<T | undefined> {
+async function callOrSwitchMember<T>(
+  client: TrafficClient,
+  call: () => Promise<T>,
+): Promise<T | undefined> {
   try {
     return await call();
   } catch (error) {

@@ -110,26 +110,26 @@ export class Traffic implements TrafficSurges {
     const onHash = (hash: MemberHash): number => this.hashes.push(hash);
     const compacts = profile.compactionMs !== undefined;
     this.#writers.run("auditor", () => compareMemberHashes(run, { onHash, compacts }));
-    each(profile.watchClients, (i) => {
+    repeatNumbered(profile.watchClients, (i) => {
       const name = `watcher${i}`;
       const isSlow = i <= profile.slowWatchClients;
       const options = { name, run, keys: profile.keys, isSlow };
       this.#watchers.run(name, () => runWatchClient(options));
     });
-    each(profile.kvClients, (i) => {
+    repeatNumbered(profile.kvClients, (i) => {
       const name = `kv${i}`;
       const failsOver = i <= profile.failoverClients;
       this.#writers.run(name, () => runKvClient({ name, run, profile, failsOver }));
     });
-    each(profile.leaseClients, (i) => {
+    repeatNumbered(profile.leaseClients, (i) => {
       const name = `tenant${i}`;
       this.#writers.run(name, () => runLeaseClient(run, { name, profile }));
     });
-    each(profile.lockClients, (i) => {
+    repeatNumbered(profile.lockClients, (i) => {
       const name = `locker${i}`;
       this.#writers.run(name, () => runLockClient(run, { name }));
     });
-    each(profile.unusualClients, (i) => {
+    repeatNumbered(profile.unusualClients, (i) => {
       const name = `unusual${i}`;
       this.#writers.run(name, () => runUnusualClient(run, { name, profile }));
     });
@@ -243,20 +243,20 @@ export class Traffic implements TrafficSurges {
 
   async #awaitWatches(revision: number, withinMs: number): Promise<string[]> {
     const run = this.#run;
-    const late = (): number =>
+    const countLateStreams = (): number =>
       [...run.openStreams].filter((stream) => !stream.hasReached(revision)).length;
-    const isSeen = (): boolean => run.observedRevision >= revision && late() === 0;
+    const isSeen = (): boolean => run.observedRevision >= revision && countLateStreams() === 0;
     const isComplete = await run.until(isSeen, withinMs);
     for (const stream of run.openStreams) {
       if (stream.hasReached(revision)) stream.conclude();
     }
     if (isComplete) return [];
     return [
-      `revision ${revision} is not known to ${late()} watch streams; the observer is at ${run.observedRevision}`,
+      `revision ${revision} is not known to ${countLateStreams()} watch streams; the observer is at ${run.observedRevision}`,
     ];
   }
 }
 
-function each(count: number, start: (number: number) => void): void {
+function repeatNumbered(count: number, start: (number: number) => void): void {
   for (let i = 1; i <= count; i++) start(i);
 }

@@ -52,7 +52,7 @@ export async function runWatchClient(options: WatchClientOptions): Promise<void>
       await stream.read();
       over.cancel();
       const isWanted = run.isStopping || run.nowMs < wantedUntilMs;
-      requests = isWanted ? continued(client, stream) : [];
+      requests = isWanted ? resumeRequests(client, stream) : [];
       client.leave();
       await run.sleep(between(random, RETRY_MS));
     }
@@ -68,7 +68,7 @@ function giveUp({ random }: TrafficClient, stream: WatchStream): void {
 }
 
 /** The requests with which the live watches continue. Cancelled ones (compacted) are given up. */
-function continued({ random }: TrafficClient, stream: WatchStream): WatchCreateRequest[] {
+function resumeRequests({ random }: TrafficClient, stream: WatchStream): WatchCreateRequest[] {
   return stream.watches
     .filter(({ isCanceled }) => !isCanceled)
     .map((watch) => ({ ...watch.request, startRevision: nextRevision(watch, random) }));

@@ -135,7 +135,7 @@ export class WatchStream {
   #take(response: WatchResponse): void {
     const { run } = this.#options.client;
     run.newestRevision = Math.max(run.newestRevision, response.header?.revision ?? 0);
-    for (const watch of this.#addressees(response)) {
+    for (const watch of this.#findTargetWatches(response)) {
       watch.record.received(response);
       const { created, canceled, events, header } = response;
       if (created) watch.createdRevision = header?.revision;
@@ -147,10 +147,10 @@ export class WatchStream {
     }
   }
 
-  #addressees({ created, watchId }: WatchResponse): readonly OpenWatch[] {
+  #findTargetWatches({ created, watchId }: WatchResponse): readonly OpenWatch[] {
     if (created) {
       const next = this.watches.find(({ createdRevision }) => createdRevision === undefined);
-      if (!next) return this.#unasked(`a watch of id ${watchId} was created`);
+      if (!next) return this.#reportUnrequested(`a watch of id ${watchId} was created`);
       next.id = watchId;
       return [next];
     }
@@ -158,10 +158,12 @@ export class WatchStream {
     const watch = this.watches.find(({ id }) => id === watchId);
     // Responses that were sent before a cancellation may still arrive (etcd acknowledges it after
     // them).
-    return watch && !watch.isCanceled ? [watch] : this.#unasked(`id ${watchId} was addressed`);
+    return watch && !watch.isCanceled
+      ? [watch]
+      : this.#reportUnrequested(`id ${watchId} was addressed`);
   }
 
-  #unasked(what: string): readonly OpenWatch[] {
+  #reportUnrequested(what: string): readonly OpenWatch[] {
     const { run, member, name } = this.#options.client;
     const text = `${member} answered on a watch stream of ${name} that ${what}: nobody asked`;
     run.violations.push({ guarantee: "watch-ids", text, atMs: run.nowMs });

@@ -35,14 +35,14 @@ export function copyPath(from: string, to: string): void {
   if (there && (!isSameKind || there.isSymbolicLink())) rmSync(to, { recursive: true });
   try {
     if (found?.isDirectory()) mkdirSync(to, { recursive: true });
-    else if (found?.isSymbolicLink()) symlinkSync(readlinkSync(from), placed(to));
-    else if (found?.isFile()) copyFileSync(from, placed(to));
+    else if (found?.isSymbolicLink()) symlinkSync(readlinkSync(from), createParentFolder(to));
+    else if (found?.isFile()) copyFileSync(from, createParentFolder(to));
   } catch (error) {
     if (!hasCode(error, "ENOENT")) throw error; // Deleted in the meantime: the next change tells.
   }
 }
 
-function placed(path: string): string {
+function createParentFolder(path: string): string {
   mkdirSync(dirname(path), { recursive: true });
   return path;
 }

@@ -58,7 +58,7 @@ export function initialPaths(
   dataDir: string,
 ): readonly string[] {
   const filter = ruleFilter(workload, rule, dataDir);
-  const below = (path: string): readonly string[] => {
+  const listPathsBelow = (path: string): readonly string[] => {
     const absolute = join(rule.path, path);
     const names = isFile(absolute) ? [] : readdirSync(absolute, { withFileTypes: true });
     return names
@@ -66,11 +66,11 @@ export function initialPaths(
       .filter(({ name }) => !filter.isIgnored(name))
       .flatMap(({ name, isFolder }) => [
         ...(filter.isWanted(name) ? [name] : []),
-        ...(isFolder ? below(name) : []),
+        ...(isFolder ? listPathsBelow(name) : []),
       ]);
   };
   if (isFile(rule.path)) return [""];
-  return existsSync(rule.path) ? below("") : [];
+  return existsSync(rule.path) ? listPathsBelow("") : [];
 }
 
 /** Watches the files that describe the project itself. */

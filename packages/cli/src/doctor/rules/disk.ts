@@ -29,13 +29,14 @@ export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
       `The disk of ${folder} is read-only`,
       asRoot(`mount -o remount,rw ${mountPoint}`, machine),
     );
-  const largest = (unit: string): string => `du -x ${unit} -d 2 ${mountPoint} | sort -n | tail`;
+  const largestFoldersCommand = (unit: string): string =>
+    `du -x ${unit} -d 2 ${mountPoint} | sort -n | tail`;
   const advice = "Delete files in the largest folders";
   if (!hasInodes)
     return problem(
       "disk",
       `The disk of ${folder} has no inodes left. ${advice}`,
-      largest("--inodes"),
+      largestFoldersCommand("--inodes"),
     );
   const free = `${Math.floor(freeBytes / MEBIBYTE)} MiB free`;
   if (freeBytes < neededBytesOf(facts)) {
@@ -43,10 +44,14 @@ export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
     return problem(
       "disk",
       `The disk of ${folder} is full (${free}), and the store needs ${needed}. ${advice}`,
-      largest("-m"),
+      largestFoldersCommand("-m"),
     );
   }
   const message = `The disk of ${folder} has ${free}`;
   if (freeBytes >= ROOMY_BYTES) return ok("disk", message);
-  return warning("disk", `${message}, which is little for images. ${advice}`, largest("-m"));
+  return warning(
+    "disk",
+    `${message}, which is little for images. ${advice}`,
+    largestFoldersCommand("-m"),
+  );
 }

@@ -20,9 +20,9 @@ export async function residentMemory({
     const bytes = Number(METRIC.exec(await get(url, options))?.[1]);
     if (bytes > 0) return bytes;
   } catch (error) {
-    throw unreadable(url, errorText(error));
+    throw unreadableMemoryError(url, errorText(error));
   }
-  throw unreadable(url, "there is no process_resident_memory_bytes");
+  throw unreadableMemoryError(url, "there is no process_resident_memory_bytes");
 }
 
 function get(url: string, options: Parameters<typeof requestHttps>[1]): Promise<string> {
@@ -41,6 +41,6 @@ function get(url: string, options: Parameters<typeof requestHttps>[1]): Promise<
   });
 }
 
-function unreadable(url: string, why: string): KvError {
+function unreadableMemoryError(url: string, why: string): KvError {
   return new KvError(KV_EXIT.failure, `cannot read the member's memory from ${url}: ${why}`);
 }

@@ -7,7 +7,7 @@ export function asGroup(group: Program, name: string): Program {
   return group.argument("[command...]").action((words: readonly string[]) => {
     const [word] = words;
     if (word === undefined) return group.outputHelp();
-    const meant = meantCommand(word, group);
+    const meant = suggestCommand(word, group);
     const advice = meant === undefined ? "" : ` (did you mean ${meant}?)`;
     const message = `unknown command ${JSON.stringify(word)} for ${JSON.stringify(name)}${advice}`;
     throw new KvError(KV_EXIT.failure, message);
@@ -15,7 +15,7 @@ export function asGroup(group: Program, name: string): Program {
 }
 
 /** Suggests a command, including those of subgroups: `restore` is a command of `snapshot`. */
-function meantCommand(typed: string, { commands }: Program): string | undefined {
+function suggestCommand(typed: string, { commands }: Program): string | undefined {
   const [owner, ...others] = commands.filter((below) =>
     below.commands.some((command) => command.name() === typed),
   );

@@ -34,7 +34,7 @@ export function addRoleCommands(program: Program, withSession: WithSession): voi
     examples: EXAMPLES,
   });
   const examples = EXAMPLES;
-  const named = (
+  const addRoleNameCommand = (
     name: "add" | "delete" | "get",
     description: string,
     run: (session: Session, role: string) => Promise<void>,
@@ -48,14 +48,14 @@ export function addRoleCommands(program: Program, withSession: WithSession): voi
       run: (session, words) => run(session, onlyWord(words, otherwise)),
     });
   };
-  named("add", "Create a role without permissions.", (session, name) =>
+  addRoleNameCommand("add", "Create a role without permissions.", (session, name) =>
     session.do(`Role ${name} created`, methods.roleAdd, AuthRoleAddRequest.create({ name })),
   );
-  named("delete", "Delete a role, and revoke it from all users.", (session, name) => {
+  addRoleNameCommand("delete", "Delete a role, and revoke it from all users.", (session, name) => {
     const request = AuthRoleDeleteRequest.create({ role: name });
     return session.do(`Role ${name} deleted`, methods.roleDelete, request);
   });
-  named("get", "Show the permissions of a role.", async (session, name) => {
+  addRoleNameCommand("get", "Show the permissions of a role.", async (session, name) => {
     const print = session.printer("role get");
     const request = AuthRoleGetRequest.create({ role: name });
     print({ name, response: await session.call(methods.roleGet, request) });

@@ -15,7 +15,7 @@ export function parseCompare(line: string): Compare {
   const target = line.slice(0, paren);
   const { key, operator, value } = scan(line, paren + 1);
   if (value === undefined) {
-    const got = `${byteStringText(target)}(${quoted(key)}) ${byteStringText(operator)} ""`;
+    const got = `${byteStringText(target)}(${quoteByteString(key)}) ${byteStringText(operator)} ""`;
     return refuse(`malformed comparison: ${byteStringText(line)}; got ${got}`);
   }
   const result = OPERATORS[operator];
@@ -109,7 +109,7 @@ function targetOf(
   }
 }
 
-function quoted(text: string): string {
+function quoteByteString(text: string): string {
   return quote(fromByteString(text));
 }
 

@@ -7,7 +7,7 @@ import type { Pieces, Printer } from "./results.js";
 
 export const ADMINISTRATION: Printer = {
   "member change": ({ id, change, response: { header } }) => [
-    `Member ${padded(id)} ${change} cluster ${padded(header?.clusterId ?? 0n)}\n`,
+    `Member ${formatPaddedHex(id)} ${change} cluster ${formatPaddedHex(header?.clusterId ?? 0n)}\n`,
   ],
   done: ({ sentence }) => [`${sentence}\n`],
   alarms: ({ alarms }) =>
@@ -45,7 +45,7 @@ export const ADMINISTRATION: Printer = {
 };
 
 /** Formats like Go's `%16x`. */
-function padded(id: bigint): string {
+function formatPaddedHex(id: bigint): string {
   return unpaddedHex(id).padStart(16);
 }
 

@@ -17,11 +17,17 @@ export interface SimpleOptions {
 }
 
 export function simplePrinter({ isHex }: SimpleOptions): Printer {
-  const shown = (bytes: Uint8Array): string | Uint8Array => (isHex ? escapedHex(bytes) : bytes);
-  const pair = ({ key, value }: KeyValue): Pieces => [shown(key), "\n", shown(value), "\n"];
+  const formatBytes = (bytes: Uint8Array): string | Uint8Array =>
+    isHex ? escapedHex(bytes) : bytes;
+  const pair = ({ key, value }: KeyValue): Pieces => [
+    formatBytes(key),
+    "\n",
+    formatBytes(value),
+    "\n",
+  ];
   const get = ({ response, show = "everything" }: Results["get"]): Pieces => {
     if (show === "count") return [`${response.count}\n`];
-    if (show === "values") return response.kvs.flatMap(({ value }) => [shown(value), "\n"]);
+    if (show === "values") return response.kvs.flatMap(({ value }) => [formatBytes(value), "\n"]);
     return response.kvs.flatMap(pair);
   };
   const put = ({ prevKv }: Results["put"]): Pieces => ["OK\n", ...(prevKv ? pair(prevKv) : [])];

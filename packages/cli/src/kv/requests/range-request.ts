@@ -88,8 +88,8 @@ export function rangeRequest(
   }
   const serializable = isSerializable(flags.consistency);
   const { order: orderName = "", sortBy = "" } = flags;
-  const order = ORDERS[orderName.toUpperCase()] ?? unsupported(`bad sort order ${orderName}`);
-  const sortTarget = TARGETS[sortBy.toUpperCase()] ?? unsupported(`bad sort target ${sortBy}`);
+  const order = ORDERS[orderName.toUpperCase()] ?? throwUnsupported(`bad sort order ${orderName}`);
+  const sortTarget = TARGETS[sortBy.toUpperCase()] ?? throwUnsupported(`bad sort target ${sortBy}`);
   // Keys have this order by default. Without an explicit sort, the store can stop reading at the limit.
   const isNatural = sortTarget === SortTarget.KEY && order === SortOrder.ASCEND;
   return {
@@ -111,9 +111,9 @@ export function rangeRequest(
 /** Parses the value of `--consistency`. Throws `KvError` if it is unknown. */
 export function isSerializable(consistency: string): boolean {
   if (consistency === "l" || consistency === "s") return consistency === "s";
-  return unsupported(`unknown consistency flag ${JSON.stringify(consistency)}`);
+  return throwUnsupported(`unknown consistency flag ${JSON.stringify(consistency)}`);
 }
 
-function unsupported(message: string): never {
+function throwUnsupported(message: string): never {
   throw new KvError(KV_EXIT.unsupported, message);
 }

@@ -132,7 +132,7 @@ function bindingOf(kind: string, name: string, flags: BindingFlags): ReturnType<
   const { role, clusterrole, user = [], group = [], serviceaccount = [] } = flags;
   if ((role === undefined) === (clusterrole === undefined))
     throw new CommandError("exactly one of clusterrole or role must be specified");
-  const named = (of: string, names: readonly string[]): readonly object[] =>
+  const toSubjects = (of: string, names: readonly string[]): readonly object[] =>
     names.map((one) => ({ apiGroup: RBAC, kind: of, name: one }));
   const accounts = serviceaccount.map((text) => {
     const [namespace = "", account = "", ...rest] = text.split(":");
@@ -142,7 +142,7 @@ function bindingOf(kind: string, name: string, flags: BindingFlags): ReturnType<
   });
   return objectOf(`${RBAC}/v1`, kind, {
     name,
-    subjects: [...named("User", user), ...named("Group", group), ...accounts],
+    subjects: [...toSubjects("User", user), ...toSubjects("Group", group), ...accounts],
     roleRef: {
       apiGroup: RBAC,
       kind: role === undefined ? "ClusterRole" : "Role",

@@ -46,22 +46,22 @@ function entry<T extends KubeObject>(
 const ENTRIES: Readonly<Record<string, Entry>> = {
   pods: entry(describePod),
   "deployments.apps": entry<Deployment>(describeDeployment, async (session, owner) => ({
-    replicaSets: await listed(session, REPLICA_SETS, selectedBy(owner)),
+    replicaSets: await listItems(session, REPLICA_SETS, selectedBy(owner)),
   })),
   "replicasets.apps": entry<ReplicaSet>(describeReplicaSet, async (session, owner) => ({
-    pods: await listed(session, PODS, selectedBy(owner)),
+    pods: await listItems(session, PODS, selectedBy(owner)),
   })),
   services: entry(describeService, async (session, { metadata }) => {
     const labelSelector = `kubernetes.io/service-name=${metadata.name ?? ""}`;
     const call = { namespace: metadata.namespace, labelSelector };
-    return { endpointSlices: await listed(session, ENDPOINT_SLICES, call) };
+    return { endpointSlices: await listItems(session, ENDPOINT_SLICES, call) };
   }),
   endpoints: entry(describeEndpoints),
   "endpointslices.discovery.k8s.io": entry(describeEndpointSlice),
   nodes: entry(describeNode, async (session, { metadata }) => {
     const { name = "" } = metadata;
     const call = { fieldSelector: `spec.nodeName=${name}` };
-    return { pods: await listed(session, PODS, call), lease: await leaseOf(session, name) };
+    return { pods: await listItems(session, PODS, call), lease: await leaseOf(session, name) };
   }),
   namespaces: entry(describeNamespace),
   configmaps: entry(describeConfigMap),
@@ -90,7 +90,7 @@ export async function describeObject(
   return text.toString();
 }
 
-async function listed<T extends KubeObject>(
+async function listItems<T extends KubeObject>(
   { calls }: Session,
   resource: Resource<T>,
   call: ListCall,

@@ -55,7 +55,7 @@ function describeReplicaSets(
   const old = owned
     .filter((one) => one !== current)
     .toSorted((a, b) => (createdAt(a) < createdAt(b) ? -1 : 1));
-  const shown = (replicaSets: readonly ReplicaSet[]): string =>
+  const formatReplicaSets = (replicaSets: readonly ReplicaSet[]): string =>
     orNone(
       replicaSets
         .map(
@@ -64,8 +64,8 @@ function describeReplicaSets(
         )
         .join(", "),
     );
-  text.field(0, "OldReplicaSets", shown(old));
-  text.field(0, "NewReplicaSet", shown(current ? [current] : []));
+  text.field(0, "OldReplicaSets", formatReplicaSets(old));
+  text.field(0, "NewReplicaSet", formatReplicaSets(current ? [current] : []));
 }
 
 function createdAt({ metadata }: ReplicaSet): string {

@@ -17,12 +17,12 @@ export function comparedTexts(
   { live, merged }: ObjectStates,
   showManagedFields: boolean,
 ): ComparedTexts {
-  const shown = (object: KubeObject): string => {
+  const toComparableYaml = (object: KubeObject): string => {
     const bare = withoutRecord(object);
     return yamlText(showManagedFields ? bare : withoutManagedFields(bare));
   };
   const { before, after } = hideChangedValues(live, merged);
-  return { live: before && shown(before), merged: shown(after) };
+  return { live: before && toComparableYaml(before), merged: toComparableYaml(after) };
 }
 
 /** Removes the annotation in which `apply` stores its manifest, because it would repeat every change. */

@@ -46,14 +46,14 @@ export function explainType(
     ...enumLines(resolved(document, found)),
     ...(name === undefined ? [] : ["", ""]),
     "DESCRIPTION:",
-    ...(description === undefined ? [`${INDENT}<empty>`] : [...wrapped(description), INDENT]),
+    ...(description === undefined ? [`${INDENT}<empty>`] : [...wrapText(description), INDENT]),
     ...(fields.length === 0 ? [] : ["FIELDS:"]),
     ...(isRecursive
       ? tree(document, found, { depth: 1, within: [] })
       : fields.flatMap(([field, schema]) => [
           fieldLine(document, { field, schema, required, depth: 1 }),
           ...enumLine(resolved(document, schema)),
-          ...wrapped(resolved(document, schema).description ?? NO_DESCRIPTION),
+          ...wrapText(resolved(document, schema).description ?? NO_DESCRIPTION),
           "",
         ])),
     "",
@@ -105,7 +105,7 @@ function enumLine({ enum: values = [] }: TypeSchema): string[] {
 }
 
 /** Wraps and indents text. Paragraphs stay separate. */
-function wrapped(text: string): string[] {
+function wrapText(text: string): string[] {
   return text.split("\n").flatMap((paragraph) => {
     const lines = [INDENT];
     for (const word of paragraph.split(/\s+/).filter((one) => one !== "")) {

@@ -48,7 +48,7 @@ export function podRows(
   const headers = [...place, ...(view.containers ? ["POD", "NAME"] : ["NAME"])];
   return [
     [...headers, "CPU(cores)", "MEMORY(bytes)"],
-    ...sorted(rows, view.order).map((row) => [...row.names, cpu(row), memory(row)]),
+    ...sortRows(rows, view.order).map((row) => [...row.names, cpu(row), memory(row)]),
   ];
 }
 
@@ -62,7 +62,7 @@ export function nodeRows(
   }));
   return [
     ["NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"],
-    ...sorted(rows, view.order).map((row) => {
+    ...sortRows(rows, view.order).map((row) => {
       const whole = amountsOf(view.capacities.get(row.names[0] ?? "") ?? {});
       return [
         ...row.names,
@@ -92,7 +92,7 @@ function sum(parts: readonly Amounts[]): Amounts {
   };
 }
 
-function sorted(rows: readonly Row[], order: Order): readonly Row[] {
+function sortRows(rows: readonly Row[], order: Order): readonly Row[] {
   return rows.toSorted((a, b) =>
     order === undefined ? compareText(a.names.join("/"), b.names.join("/")) : b[order] - a[order],
   );

@@ -69,7 +69,7 @@ function Logs({ place }: { readonly place: ObjectPlace }): JSX.Element {
     const { current } = frame;
     if (current && isAtEnd.value) current.scrollTop = current.scrollHeight;
   }, [found]);
-  const look = ({ currentTarget }: { readonly currentTarget: HTMLDivElement }): void => {
+  const trackScroll = ({ currentTarget }: { readonly currentTarget: HTMLDivElement }): void => {
     const { scrollTop, clientHeight, scrollHeight } = currentTarget;
     top.value = scrollTop;
     isAtEnd.value = scrollTop + clientHeight >= scrollHeight - LINE_PX;
@@ -100,7 +100,7 @@ function Logs({ place }: { readonly place: ObjectPlace }): JSX.Element {
         aria-live="off"
         aria-label="Logs"
         tabIndex={0}
-        onScroll={look}
+        onScroll={trackScroll}
       >
         <div style={{ height: `${found.length * LINE_PX}px`, paddingTop: `${first * LINE_PX}px` }}>
           {shown.map(({ time, pod, container, text }, index) => (

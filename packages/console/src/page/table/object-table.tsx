@@ -35,7 +35,7 @@ export function ObjectTable(props: ObjectTableProps): JSX.Element {
   /** Index of a row that gets the keyboard focus as soon as it is drawn. */
   const awaited = useRef<number | undefined>(undefined);
 
-  const look = (): void => {
+  const updateVisibleRows = (): void => {
     if (!frame.current) return;
     const { scrollTop, clientHeight, clientWidth } = frame.current;
     widthPx.value = clientWidth;
@@ -43,7 +43,7 @@ export function ObjectTable(props: ObjectTableProps): JSX.Element {
     onWindow(first - (first % SPARE_ROWS), Math.ceil(clientHeight / ROW_PX) + 3 * SPARE_ROWS);
   };
   useLayoutEffect(() => {
-    const observer = new ResizeObserver(look);
+    const observer = new ResizeObserver(updateVisibleRows);
     if (frame.current) observer.observe(frame.current);
     return () => observer.disconnect();
   }, []);
@@ -78,7 +78,7 @@ export function ObjectTable(props: ObjectTableProps): JSX.Element {
   const columns = fitColumns(content.columns, widthPx.value);
   const { first, rows, matching } = content;
   return (
-    <div class="table" ref={frame} onScroll={look} onKeyDown={move} tabIndex={-1}>
+    <div class="table" ref={frame} onScroll={updateVisibleRows} onKeyDown={move} tabIndex={-1}>
       <table aria-rowcount={matching + 1}>
         <colgroup>
           {columns.map((column) => (

@@ -36,7 +36,7 @@ export async function saveEdit(edited: EditedObject, cluster: ClusterAccess): Pr
   for (let attempt = 1; ; attempt++) {
     const current = await readCurrent(edit, cluster);
     try {
-      await patchEdited(cluster.session, onlyAt(current, edit), options);
+      await patchEdited(cluster.session, withVersionPrecondition(current, edit), options);
       return {};
     } catch (error) {
       if (!isApiError(error, "Conflict") || attempt === MAX_ATTEMPTS) throw error;
@@ -63,7 +63,7 @@ async function readCurrent(
 /**
  * Adds the object's version to the edit, so that the server refuses it after a concurrent change.
  */
-function onlyAt({ metadata }: KubeObject, edit: Edit): Edit {
+function withVersionPrecondition({ metadata }: KubeObject, edit: Edit): Edit {
   const at = (object: KubeObject, resourceVersion: string | undefined): KubeObject => ({
     ...object,
     metadata: { ...object.metadata, resourceVersion },

@@ -55,7 +55,9 @@ export async function readEventMarks(
   ]);
   const warnings = lists.flatMap((list) => list.warnings);
   const allStarts = lists.flatMap((list) => list.starts);
-  const starts = latest(allStarts, ({ uid }) => uid).toSorted((a, b) => b.lastMs - a.lastMs);
+  const starts = keepLatestVersions(allStarts, ({ uid }) => uid).toSorted(
+    (a, b) => b.lastMs - a.lastMs,
+  );
   const restarts = await Promise.all(
     starts
       .filter(({ lastMs }) => lastMs >= fromMs)
@@ -69,7 +71,7 @@ export async function readEventMarks(
       ),
   );
   // A pod with several containers has an event for each of them.
-  return latest([...warnings, ...restarts.flat()], ({ id }) => id)
+  return keepLatestVersions([...warnings, ...restarts.flat()], ({ id }) => id)
     .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
     .toSorted((a, b) => a.atMs - b.atMs);
 }
@@ -83,7 +85,7 @@ function fullHours({ fromMs, toMs }: EventRange): readonly number[] {
 }
 
 /** The last version of each object or mark. */
-function latest<T>(all: readonly T[], identityOf: (one: T) => string): readonly T[] {
+function keepLatestVersions<T>(all: readonly T[], identityOf: (one: T) => string): readonly T[] {
   return [...new Map(all.map((one) => [identityOf(one), one])).values()];
 }
 

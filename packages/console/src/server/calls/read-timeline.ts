@@ -75,7 +75,7 @@ export async function readTimeline(
         past(resource, namespace),
       ]);
       const isWorkload = WORKLOADS.includes(type);
-      return candidates(now, before, isWorkload).map((object) => ({
+      return findCandidates(now, before, isWorkload).map((object) => ({
         resource,
         object,
         isWorkload,
@@ -88,7 +88,7 @@ export async function readTimeline(
     readEventMarks(cluster, { namespace, ...range }),
   ]);
   const rows = addMarks(read, events)
-    .filter(isTelling)
+    .filter(isWorthShowing)
     .toSorted((a, b) => compareNumbers(latestMark(b), latestMark(a)));
   return { ...range, rows, omitted: Math.max(0, all.length - MAX_ROWS) };
 }
@@ -97,7 +97,7 @@ export async function readTimeline(
  * Whether a row is shown: workloads always, and other objects if they were in trouble or if a person
  * has changed them. Components of the cluster have users such as `system:kube-controller-manager`.
  */
-function isTelling({ type, periods, marks }: TimelineRow): boolean {
+function isWorthShowing({ type, periods, marks }: TimelineRow): boolean {
   return (
     WORKLOADS.includes(type) ||
     periods.some(({ health }) => health !== "ok") ||
@@ -147,7 +147,7 @@ function objectsBefore(cluster: ClusterAccess, { fromMs }: Range): PastList {
 }
 
 /** All workloads, and other objects that were created, changed or deleted. */
-function candidates(
+function findCandidates(
   now: readonly KubeObject[],
   before: readonly KubeObject[],
   isWorkload: boolean,

@@ -79,7 +79,7 @@ class PortForward {
 
   /** Rejects if there is no pod. */
   async start(): Promise<void> {
-    const { port } = await this.#current();
+    const { port } = await this.#refreshTarget();
     this.#server.listen({ host: HOST, port: 0 });
     await once(this.#server, "listening");
     const bound = this.#server.address();
@@ -100,7 +100,7 @@ class PortForward {
     this.#connections.add(connection);
     connection.once("close", () => this.#connections.delete(connection));
     try {
-      const { ports, port } = await this.#current();
+      const { ports, port } = await this.#refreshTarget();
       await ports.forward(connection, port);
     } catch {
       connection.destroy(); // The browser says that there is no answer. The object's page says why.
@@ -108,11 +108,11 @@ class PortForward {
   }
 
   /** Finds the pod again. It may have been deleted, which its connection does not report. */
-  async #current(): Promise<Target> {
+  async #refreshTarget(): Promise<Target> {
     const last = this.#target;
     const known = await last;
     if (known && (await isThere(known.pod, this.#cluster))) return known;
-    if (this.#target !== last) return this.#current(); // Another connection has found a new pod.
+    if (this.#target !== last) return this.#refreshTarget(); // Another connection has found a new pod.
     known?.ports.close();
     const target = openTarget(this.choice, this.#cluster);
     this.#target = target;

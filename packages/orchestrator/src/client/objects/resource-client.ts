@@ -77,15 +77,23 @@ export class TypedResourceClient<T extends KubeObject> implements ResourceClient
   }
 
   async list(options: Selection & { readonly signal?: AbortSignal } = {}): Promise<readonly T[]> {
-    return (await this.#client.list(this.#resource, this.#selected(options))).items;
+    return (await this.#client.list(this.#resource, this.#withSelectionNamespace(options))).items;
   }
 
   create(object: T, { namespace, ...options }: ObjectWriteOptions = {}): Promise<T> {
-    return this.#client.create(this.#resource, this.#placed(object, namespace), options);
+    return this.#client.create(
+      this.#resource,
+      this.#withObjectNamespace(object, namespace),
+      options,
+    );
   }
 
   update(object: T, { namespace, ...options }: ObjectWriteOptions = {}): Promise<T> {
-    return this.#client.update(this.#resource, this.#placed(object, namespace), options);
+    return this.#client.update(
+      this.#resource,
+      this.#withObjectNamespace(object, namespace),
+      options,
+    );
   }
 
   patch(
@@ -102,7 +110,7 @@ export class TypedResourceClient<T extends KubeObject> implements ResourceClient
   }
 
   informer(options: InformerOptions = {}): Promise<LiveObjects<T>> {
-    return followObjects(this.#resource, this.#selected(options), this.#dependencies);
+    return followObjects(this.#resource, this.#withSelectionNamespace(options), this.#dependencies);
   }
 
   get #client(): ObjectClient {
@@ -117,12 +125,12 @@ export class TypedResourceClient<T extends KubeObject> implements ResourceClient
     return { name, namespace: this.#place(namespace) };
   }
 
-  #selected<O extends Selection>(options: O): O {
+  #withSelectionNamespace<O extends Selection>(options: O): O {
     return { ...options, namespace: this.#place(options.namespace) };
   }
 
   /** Sets the namespace: from the call's options, else from the object, else from the client. */
-  #placed(object: T, namespace: string | undefined): T {
+  #withObjectNamespace(object: T, namespace: string | undefined): T {
     const { metadata } = object;
     return {
       ...object,

@@ -174,7 +174,8 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
   async watch(range: KeyRange, options: WatchOptions = {}): Promise<Watch<Value>> {
     const { previous = false, onLost, signal } = options;
     // Reads the revision first, so that the watch sees every put that follows.
-    const revision = options.after ?? revisionOf((await this.#now(range, signal)).header);
+    const revision =
+      options.after ?? revisionOf((await this.#readCurrentRevision(range, signal)).header);
     const signals = [this.#closed, ...(signal ? [signal] : [])];
     const dependencies = { client: this.#client, codec: this.#codec, signals };
     return new ChangeWatch(range, { ...dependencies, revision, previous, onLost });
@@ -199,7 +200,11 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
   }
 
   election(name: string): Election<Value> {
-    return new QueueElection(name, { ...this.#places(), closed: this.#closed }, this.#codec);
+    return new QueueElection(
+      name,
+      { ...this.#queueDependencies(), closed: this.#closed },
+      this.#codec,
+    );
   }
 
   namespace(prefix: string): StoreClient<Value> {
@@ -250,11 +255,11 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
   }
 
   /** The current revision, from the cheapest possible read. */
-  #now(range: KeyRange, signal: AbortSignal | undefined): Promise<RangeResponse> {
+  #readCurrentRevision(range: KeyRange, signal: AbortSignal | undefined): Promise<RangeResponse> {
     return this.#read(range, { limit: 1, signal }, { keysOnly: true });
   }
 
-  #places(): PlaceDependencies {
+  #queueDependencies(): PlaceDependencies {
     const lease = (ttl: number, signal?: AbortSignal): Promise<Lease> =>
       this.lease(ttl, { signal });
     return { client: this.#client, lease };
@@ -265,7 +270,7 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
     options: HoldOptions & { readonly waits: boolean },
   ): Promise<Lock | undefined> {
     const request = { ...options, name, value: NO_VALUE };
-    return claimLocation((parts) => new HeldLock(parts), this.#places(), request);
+    return claimLocation((parts) => new HeldLock(parts), this.#queueDependencies(), request);
   }
 }
 

@@ -92,13 +92,13 @@ async function relayDatagrams(
   /** Sockets by client, in the order of their last use. */
   const backs = new Map<string, Promise<DatagramSocket | undefined>>();
   let isOpen = true;
-  const lose = (error: unknown): undefined => {
+  const reportFailure = (error: unknown): undefined => {
     onFailure(error);
     return undefined; // The client tries again.
   };
   const openBack = async ({ address, port }: RemoteInfo): Promise<DatagramSocket> => {
     const back = await sides.server.bind({ host: to.host, port: 0 });
-    return back.on("error", lose).on("message", (answer) => {
+    return back.on("error", reportFailure).on("message", (answer) => {
       if (isOpen) front.send(answer, port, address);
     });
   };
@@ -106,9 +106,9 @@ async function relayDatagrams(
     void backs.get(client)?.then((back) => back?.close());
     backs.delete(client);
   };
-  front.on("error", lose).on("message", (datagram, sender) => {
+  front.on("error", reportFailure).on("message", (datagram, sender) => {
     const client = `${sender.address} ${sender.port}`;
-    const back = backs.get(client) ?? openBack(sender).catch(lose);
+    const back = backs.get(client) ?? openBack(sender).catch(reportFailure);
     backs.delete(client);
     backs.set(client, back);
     void back.then((socket) => socket?.send(datagram, to.port, to.host));

@@ -175,19 +175,23 @@ function runDelete(draft: Draft, op: DeleteOp): DeleteAnswer {
 function holds(pair: KvPair | undefined, { target, result, operand }: TxnCompare): boolean {
   switch (target) {
     case "value":
-      return pair !== undefined && isSo(pair.value, result, String(operand));
+      return pair !== undefined && compareValues(pair.value, result, String(operand));
     case "mod":
-      return isSo(pair?.modRevision ?? 0, result, Number(operand));
+      return compareValues(pair?.modRevision ?? 0, result, Number(operand));
     case "create":
-      return isSo(pair?.createRevision ?? 0, result, Number(operand));
+      return compareValues(pair?.createRevision ?? 0, result, Number(operand));
     case "version":
-      return isSo(pair?.version ?? 0, result, Number(operand));
+      return compareValues(pair?.version ?? 0, result, Number(operand));
     default:
       return unreachable(target, "target");
   }
 }
 
-function isSo<T extends string | number>(a: T, result: TxnCompare["result"], b: T): boolean {
+function compareValues<T extends string | number>(
+  a: T,
+  result: TxnCompare["result"],
+  b: T,
+): boolean {
   switch (result) {
     case "=":
       return a === b;

@@ -63,7 +63,10 @@ export function readWatch(
 }
 
 /** The events that the watch must deliver. */
-function concerning(record: WatchRecord, events: readonly StoreEvent[]): readonly StoreEvent[] {
+function filterWatchedEvents(
+  record: WatchRecord,
+  events: readonly StoreEvent[],
+): readonly StoreEvent[] {
   const range = rangeOfWatch(record);
   return events.filter(
     (event) => isInRange(range, keyOf(event)) && !record.filters.includes(event.kind),
@@ -93,7 +96,7 @@ function expectedOf(
   const expected: Expected[] = [];
   const end = Math.min(last, store.lastRevision);
   for (let revision = Math.max(2, first); revision <= end; revision++) {
-    const events = concerning(record, store.eventsOf(revision) ?? []);
+    const events = filterWatchedEvents(record, store.eventsOf(revision) ?? []);
     if (events.length > 0) expected.push({ revision, events });
   }
   return expected;

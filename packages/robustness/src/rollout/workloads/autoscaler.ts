@@ -146,13 +146,13 @@ class AutoscalerChecker implements WorkloadChecker {
     const isSilent = (after.metadata.annotations?.[LOAD_ANNOTATION] ?? "") === "";
     this.#silentSinceMs = isSilent ? (this.#silentSinceMs ?? this.#scene.world.nowMs) : undefined;
     const [from, to] = [sizeOf(before), sizeOf(after)];
-    if (before && from !== to) this.#scaled(from, to);
+    if (before && from !== to) this.#checkScaling(from, to);
   }
 
-  #scaled(from: number, to: number): void {
+  #checkScaling(from: number, to: number): void {
     const { violationLog, world } = this.#scene;
     const { atMs = world.nowMs } = this.#asked ?? {};
-    const known = this.#known();
+    const known = this.#knownBounds();
     const what = `from ${from} to ${to}`;
     if (!known.some(({ minReplicas, maxReplicas }) => minReplicas <= to && to <= maxReplicas)) {
       const bounds = known.map((one) => `${one.minReplicas} to ${one.maxReplicas}`).join(", ");
@@ -181,7 +181,7 @@ class AutoscalerChecker implements WorkloadChecker {
   }
 
   /** Bounds that the program may have used. */
-  #known(): readonly Bounds[] {
+  #knownBounds(): readonly Bounds[] {
     if (!this.#asked) return [];
     const { process, atMs } = this.#asked;
     const shown = this.#shown.get(process) ?? [];

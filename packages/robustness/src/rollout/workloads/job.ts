@@ -38,7 +38,7 @@ function planJobs(random: Random, { safetyMs }: { readonly safetyMs: number }): 
       parallelism: 1 + below(4),
       completionMode: below(2) === 0 ? "Indexed" : "NonIndexed",
       backoffLimit: BACKOFF_LIMIT,
-      template: neverRestarted({ runMs: 200 + below(4_000), failPercent: below(3) * 10 }),
+      template: jobPodTemplate({ runMs: 200 + below(4_000), failPercent: below(3) * 10 }),
     },
   });
   const begin = Array.from({ length: JOBS_AT_ONCE }, () => create(JOBS, newJob()));
@@ -56,7 +56,7 @@ function planJobs(random: Random, { safetyMs }: { readonly safetyMs: number }): 
   return { begin, steps, settle };
 }
 
-function neverRestarted(pod: { readonly runMs: number; readonly failPercent: number }) {
+function jobPodTemplate(pod: { readonly runMs: number; readonly failPercent: number }) {
   const template = templateOf({ version: 1, readyMs: 100, ...pod });
   return { ...template, spec: { containers: [], ...template.spec, restartPolicy: "Never" } };
 }
@@ -75,7 +75,7 @@ class JobChecker implements WorkloadChecker {
 
   changed({ key, before, after }: StoreChange): void {
     // The folder determines the type.
-    if (key.startsWith("/jobs/") && after) this.#jobChanged(before as Job, after as Job);
+    if (key.startsWith("/jobs/") && after) this.#onJobChanged(before as Job, after as Job);
     if (!key.startsWith("/pods/")) return;
     const pod = (after ?? before) as Pod;
     const { phase } = pod.status ?? {};
@@ -108,7 +108,7 @@ class JobChecker implements WorkloadChecker {
     return known;
   }
 
-  #jobChanged(before: Job | undefined, after: Job): void {
+  #onJobChanged(before: Job | undefined, after: Job): void {
     const { uid = "", name } = after.metadata;
     const most = Math.max(this.#parallelism.get(uid) ?? 0, after.spec?.parallelism ?? 1);
     this.#parallelism.set(uid, most);
