@@ -2,7 +2,7 @@
 /** Runs tests on the built code with vitest, and prints a short report. The caller builds first. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { bundleProgram } from "../build/bundled-program.mjs";
 import { root } from "../lib/prepare.mjs";
@@ -74,6 +74,7 @@ async function retry(suite, first) {
 /** @param {Suite} suite @returns {Promise<Run>} */
 async function runVitest({ words, isQuiet = false, hasOnlyStandardPrograms = false }) {
   const folder = mkdtempSync(`${tmpdir()}/sagong-test-`);
+  chmodSync(folder, 0o755); // Pods of root run as another user, who must find the programs.
   const results = `${folder}/results.json`;
   const env = {
     ...process.env,
