@@ -1,3 +1,4 @@
+/** The kubelet's metrics of calls to the container runtime. */
 import {
   type CallObserver,
   type Clock,

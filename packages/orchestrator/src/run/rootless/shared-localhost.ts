@@ -24,7 +24,7 @@ export interface LocalhostDependencies {
 }
 
 /**
- * How often to scan for the machine's servers. A new pod also triggers a scan, because it may need
+ * Interval of the scans for local servers. A new pod also triggers a scan, because it may need
  * a new registry.
  */
 const LOOK_MS = 5_000;
