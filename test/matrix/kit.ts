@@ -67,7 +67,7 @@ async function addPrograms(kit: string): Promise<void> {
       .with({ FROM: from, TO: `${kit}/${to}` })
       .must('cp -aHT --link "$FROM" "$TO" || cp -aHT "$FROM" "$TO"');
   }
-  await here.must('"$NODE" "$CLONE/scripts/lib/write-package.mjs" "$KIT/sagong"');
+  await here.must('"$NODE" "$CLONE/scripts/build/write-package.mjs" "$KIT/sagong"');
   symlinkSync("../sagong/bin/sagong.mjs", `${kit}/bin/sagong`);
 }
 
