@@ -90,6 +90,8 @@ function check(input: Buffer, dice: Dice, isRequest: boolean): boolean {
   const { messages, stop } = readWithLlhttp(input, isRequest);
   for (const [index, own] of ours.entries()) {
     const other = messages[index];
+    // Another protocol follows after 101.
+    if (!isRequest && own.start === "101") break;
     // RFC 9112 §6.3: no interim response has a body. llhttp knows only 100 to 103.
     if (!isRequest && own.start > "103" && own.start < "200") break;
     if (
