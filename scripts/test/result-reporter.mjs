@@ -10,7 +10,7 @@ const ERROR_LENGTH_MAX = 300;
  * @property {string} path
  * @property {number} seconds
  * @property {number} passed
- * @property {number} failed
+ * @property {number} failed Failed tests, imports and hooks.
  * @property {number} skipped
  * @property {readonly string[]} failures One line per failed test, import or hook.
  * @property {readonly string[]} retried One line per test that passed only at its second try.
@@ -40,7 +40,7 @@ function resultOf(module) {
     path,
     seconds: module.diagnostic().duration / 1000,
     passed: passed.length,
-    failed: failed.length,
+    failed: failed.length + setupErrors.length,
     skipped: tests.length - passed.length - failed.length,
     failures: [
       ...failed.map(describe),

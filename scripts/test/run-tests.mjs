@@ -27,7 +27,7 @@ export const QUICK_TESTS = {
   words: ["--project=unit"],
   isQuiet: true,
   hasOnlyStandardPrograms: true,
-  title: "Running the unit tests and the main job. This takes about three minutes on two cores.",
+  title: "Running the unit tests and the main job. This takes about four minutes on two cores.",
   notRun: `the long suites: *.long.test.* and the folders of test/. They are slow, or need root or other
 programs. To run them: npm run tools (once; Debian, root), then npm test -- --long
 simulations, chaos and comparisons: npm run verify lists them`,

@@ -79,7 +79,7 @@ export const SERVICE_FAULTS: readonly Fault[] = [
     name: "token-expiry",
     items: ["token expiry mid-stream"],
     isCovered:
-      "simulated clients are known by their certificates; tokens are tried on real members (packages/kv/test/users.test.ts)",
+      "simulated clients are known by their certificates; tokens are tried on real members (packages/kv/test/users.long.test.ts)",
   },
   {
     group: "service",
