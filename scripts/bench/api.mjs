@@ -23,7 +23,6 @@ const HELP = `npm run bench -- api [flags]
   --kube-apiserver FILE
                   instead of the loads above, create pods in a whole cluster of \`sagong start\`
                   and in this kube-apiserver on three members of etcd, in alternation
-  --json FILE     with --kube-apiserver: write the rates and facts about the machine to FILE
   --no-build      use the existing build`;
 
 const { flags } = readCommandLine(HELP, {
@@ -35,13 +34,12 @@ const { flags } = readCommandLine(HELP, {
   before: { type: "string" },
   profile: { type: "string" },
   "kube-apiserver": { type: "string" },
-  json: { type: "string" },
   "no-build": { type: "boolean" },
 });
 if (!flags["no-build"]) prepare();
 if (flags["kube-apiserver"] !== undefined) {
   const { besideKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
-  await besideKubeApiServer(flags["kube-apiserver"], flags.json);
+  await besideKubeApiServer(flags["kube-apiserver"]);
   process.exit(0);
 }
 // Imported after the build, which creates these modules.

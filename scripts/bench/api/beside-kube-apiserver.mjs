@@ -4,14 +4,13 @@
  * real kube-apiserver on three members of etcd, without any other component. One of them runs at a
  * time, in alternation.
  */
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { root } from "../../lib/prepare.mjs";
 import { KubeApiServer } from "../../verify/compare/kube-apiserver.mjs";
 import { Cluster, freePorts } from "../shared/clusters.mjs";
-import { machineFacts } from "../shared/machine.mjs";
 import { median } from "../shared/statistics.mjs";
 import { ApiClient } from "./api-client.mjs";
 import { pod } from "./api-loads.mjs";
@@ -35,18 +34,8 @@ const SCHEDULER = "none";
  * @property {() => Promise<void>} stop
  */
 
-/**
- * @typedef {object} CreatesRecord
- * @property {import("../shared/machine.mjs").Machine} machine
- * @property {string} kubeApiServer its version
- * @property {Record<"sagong" | "kube-apiserver", number[]>} rates pods per second in each round
- */
-
-/**
- * @param {string} binary path of a kube-apiserver
- * @param {string | undefined} json file for a `CreatesRecord`
- */
-export async function besideKubeApiServer(binary, json) {
+/** @param {string} binary path of a kube-apiserver */
+export async function besideKubeApiServer(binary) {
   const targets = { sagong: startSagong, "kube-apiserver": startKubeApiServer(binary) };
   /** @type {Record<keyof typeof targets, number[]>} */
   const rates = { sagong: [], "kube-apiserver": [] };
@@ -61,18 +50,6 @@ export async function besideKubeApiServer(binary, json) {
   console.log(
     `median   ${ours.toFixed(0)} and ${theirs.toFixed(0)} pods/s: ${(ours / theirs).toFixed(2)} ×`,
   );
-  if (json === undefined) return;
-  const folder = mkdtempSync(`${tmpdir()}/sagong-bench-creates-`);
-  const machine = machineFacts({
-    date: new Date().toISOString().slice(0, 10),
-    folder,
-    etcd: "etcd",
-  });
-  rmSync(folder, { recursive: true });
-  const version = execFileSync(binary, ["--version"], { encoding: "utf8" });
-  /** @type {CreatesRecord} */
-  const record = { machine, kubeApiServer: version.replace("Kubernetes v", "").trim(), rates };
-  writeFileSync(json, `${JSON.stringify(record, undefined, 2)}\n`);
 }
 
 /** @param {(folder: string) => Promise<Target>} start */
