@@ -11,8 +11,9 @@ import { table } from "./markdown.mjs";
 /** Returns the text of each section by its name. */
 export function figureSections() {
   const store = readRecord(`${root}docs/bench/store.json`);
+  const current = readRecord(`${root}docs/bench/store-current.json`);
   return {
-    "current-releases": currentReleases(readJson("current-releases")),
+    "current-releases": currentReleases(current, readJson("api-current")),
     "store-run": storeRun(store),
     "store-three-members": storeTable(store, 3),
     "store-one-member": storeTable(store, 1),
@@ -21,12 +22,24 @@ export function figureSections() {
   };
 }
 
-/** @param {{ commit: string, rows: { load: string, peer: string, ratio: number }[] }} record */
-function currentReleases({ commit, rows }) {
-  const cells = rows.map(({ load, peer, ratio }) => [load, peer, `${ratio.toFixed(1)} ×`]);
+/**
+ * @param {StoreRecord} store
+ * @param {{ commit: string, rows: { load: string, peer: string, ratio: number }[] }} api
+ */
+function currentReleases({ machine, options, rows }, api) {
+  const peer = `etcd ${machine.etcd}`;
+  const storeRows = rows
+    .filter(({ isFirst }) => isFirst)
+    .map(({ title, ratios }) => ({ load: title, peer, ratio: ratios["etcd"] ?? NaN }));
+  const cells = [...storeRows, ...api.rows].map((row) => [
+    row.load,
+    row.peer,
+    `${row.ratio.toFixed(1)} ×`,
+  ]);
   return [
     table(["load", "compared with", "Sagong's rate:"], cells),
-    `Each row is from one run of commit ${commit}, on two shared cores.`,
+    `Measured on two shared cores. The store's rows are medians of ${options.rounds} rounds with three members, at commit ${machine.commit}.
+The API server's rows are single runs of commit ${api.commit}.`,
   ].join("\n\n");
 }
 
