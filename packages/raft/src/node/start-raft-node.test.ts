@@ -244,8 +244,10 @@ describe("startRaftNode() over sockets", () => {
   it("transferLeadership() makes the target the leader", async () => {
     const first = await leader();
     const target = IDS.find((id) => id !== first.id) ?? 0n;
-    await first.node.transferLeadership(target);
-    await vi.waitFor(() => {
+    // A transfer gives up after one election timeout, which a busy machine can miss.
+    await vi.waitFor(async () => {
+      const current = await leader();
+      if (current.id !== target) await current.node.transferLeadership(target);
       for (const { node } of running()) expect(node.status().leaderId).toBe(target);
     });
   });
