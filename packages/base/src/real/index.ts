@@ -13,6 +13,7 @@ export { exitWithNpm } from "./exit-with-npm.js";
 export { diskSpace } from "./disk-space.js";
 export { makeFolders, syncFolder } from "./folders.js";
 export { readStream } from "./read-stream.js";
+export { waitForDrain } from "./wait-for-drain.js";
 export { replaceFile, replaceFileDurably } from "./replace-file.js";
 export { DirectFile, type DirectFileOptions } from "./direct-file.js";
 export { shareReadBuffer } from "./share-read-buffer.js";

@@ -1,4 +1,5 @@
 import type { ClientRequest } from "node:http";
+import { waitForDrain } from "@sagong/base/real";
 import type { HttpRequest } from "@sagong/rpc";
 
 /** Sends the body of a request. Never rejects: if the client disconnects, the outgoing request is destroyed. */
@@ -18,14 +19,4 @@ export async function sendBody(
     // A server may respond before it has read the whole body. That response is still forwarded.
     if (!outgoing.closed) outgoing.destroy();
   }
-}
-
-function waitForDrain(outgoing: ClientRequest): Promise<void> {
-  return new Promise((resolve) => {
-    const done = (): void => {
-      outgoing.off("drain", done).off("close", done);
-      resolve();
-    };
-    outgoing.on("drain", done).on("close", done);
-  });
 }

@@ -13,6 +13,7 @@ import { writeJson } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { POD_CHECK_PATH } from "@sagong/api/types";
 import { type Clock, errorText, HealthMetrics, type Logger, PROMETHEUS_TEXT } from "@sagong/base";
+import { waitForDrain } from "@sagong/base/real";
 import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
 import { type FlagTexts, ZPages } from "@sagong/client/controller";
 import type { PodRequest } from "../find-pod.js";
@@ -209,8 +210,7 @@ export class AgentServer {
     response.flushHeaders();
     for await (const text of readLog({ ...log, clock, signal: abort.signal }, query)) {
       if (abort.signal.aborted) return;
-      if (!response.write(text))
-        await Promise.race([once(response, "drain"), once(response, "close")]);
+      if (!response.write(text)) await waitForDrain(response);
     }
     response.end();
   }

@@ -5,10 +5,10 @@
 import { statSync } from "node:fs";
 import { PassThrough, type Writable } from "node:stream";
 import { type Clock, delay } from "@sagong/base";
-import { type LogFile, openNewest, openNext } from "../../logs/open-log-files.js";
+import { waitForDrain } from "@sagong/base/real";
 import { parseCriLine } from "../../logs/log-query.js";
 import { type Position, recordsFrom } from "../../logs/log-records.js";
-import { drained } from "../commands/drained.js";
+import { type LogFile, openNewest, openNext } from "../../logs/open-log-files.js";
 import type { ContainerStreams, TerminalSize } from "../runtime.js";
 
 export interface AttachPlace {
@@ -71,7 +71,7 @@ async function follow(
         if (!line) continue;
         const text = Buffer.from(line.partial ? line.text : `${line.text}\n`, "latin1");
         const target = line.stream === "stderr" ? stderr : stdout;
-        if (!target.write(text)) await drained(target);
+        if (!target.write(text)) await waitForDrain(target);
         if (signal.aborted) return;
       }
       if (next) {

@@ -12,11 +12,11 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
 import { Socket } from "node:net";
+import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type Clock, hasCode, type Timer } from "@sagong/base";
-import { drained } from "../commands/drained.js";
+import { waitForDrain } from "@sagong/base/real";
 import { CriLogWriter, type LogStreamName } from "./cri-log-writer.js";
 
 export interface OutputPumpOptions {
@@ -147,7 +147,7 @@ export class OutputPump {
       }
       for (const { [stream]: client } of this.#taps) {
         if (client.destroyed || client.write(chunk)) continue;
-        waits.push(Promise.race([drained(client), this.#finishing]));
+        waits.push(Promise.race([waitForDrain(client), this.#finishing]));
       }
       if (waits.length === 0) return;
       socket.pause();
