@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { findKubeconfig } from "./find-kubeconfig.js";
 
 let home: string;
@@ -14,6 +14,10 @@ const config = (name: string): string =>
 
 beforeAll(() => {
   home = mkdtempSync(`${tmpdir()}/sagong-home-`);
+  // The clone may have a cluster of `npm start` in ./.sagong.
+  const before = process.cwd();
+  process.chdir(home);
+  onTestFinished(() => process.chdir(before));
   mkdirSync(`${home}/.kube`);
   for (const name of ["a", "b"]) writeFileSync(`${home}/${name}`, config(name));
   writeFileSync(`${home}/.kube/config`, config("home"));

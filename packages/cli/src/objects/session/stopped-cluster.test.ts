@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { identifyProcess } from "@sagong/base/real";
 import { writeKubeconfig } from "@sagong/client/pki";
 import { ConnectionError, findKubeconfig } from "@sagong/client/rest";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { errorLine } from "./errors.js";
 import { startCommand, stoppedCluster } from "./stopped-cluster.js";
 
@@ -16,6 +16,10 @@ const refused = refusal("ECONNREFUSED");
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(`${tmpdir()}/sagong-stopped-`);
+  // The clone may have a cluster of `npm start` in ./.sagong.
+  const before = process.cwd();
+  process.chdir(folder);
+  onTestFinished(() => process.chdir(before));
   const pair = { cert: "c", key: "k" };
   writeKubeconfig(`${folder}/kubeconfig`, { server, ca: "ca", user: "u", pair });
   writeFileSync(`${folder}/env`, "export ETCDCTL_ENDPOINTS='http://127.0.0.1:2379'\n");
