@@ -1,8 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findKubeconfig } from "./find-kubeconfig.js";
 
+const startFolder = process.cwd();
 let home: string;
 const config = (name: string): string =>
   JSON.stringify({
@@ -15,14 +16,15 @@ const config = (name: string): string =>
 beforeAll(() => {
   home = mkdtempSync(`${tmpdir()}/sagong-home-`);
   // The clone may have a cluster of `npm start` in ./.sagong.
-  const before = process.cwd();
   process.chdir(home);
-  onTestFinished(() => process.chdir(before));
   mkdirSync(`${home}/.kube`);
   for (const name of ["a", "b"]) writeFileSync(`${home}/${name}`, config(name));
   writeFileSync(`${home}/.kube/config`, config("home"));
 });
-afterAll(() => rmSync(home, { recursive: true }));
+afterAll(() => {
+  process.chdir(startFolder);
+  rmSync(home, { recursive: true });
+});
 
 const serverOf = (choice: { kubeconfig?: string; context?: string; KUBECONFIG?: string }): string =>
   findKubeconfig({

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { identifyProcess } from "@sagong/base/real";
 import { writeKubeconfig } from "@sagong/client/pki";
 import { ConnectionError, findKubeconfig } from "@sagong/client/rest";
-import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
 import { errorLine } from "./errors.js";
 import { startCommand, stoppedCluster } from "./stopped-cluster.js";
 
@@ -13,18 +13,20 @@ const refusal = (code: string) =>
   new ConnectionError("…", { cause: Object.assign(new Error("…"), { code }) });
 const refused = refusal("ECONNREFUSED");
 
+const startFolder = process.cwd();
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(`${tmpdir()}/sagong-stopped-`);
   // The clone may have a cluster of `npm start` in ./.sagong.
-  const before = process.cwd();
   process.chdir(folder);
-  onTestFinished(() => process.chdir(before));
   const pair = { cert: "c", key: "k" };
   writeKubeconfig(`${folder}/kubeconfig`, { server, ca: "ca", user: "u", pair });
   writeFileSync(`${folder}/env`, "export ETCDCTL_ENDPOINTS='http://127.0.0.1:2379'\n");
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => {
+  process.chdir(startFolder);
+  rmSync(folder, { recursive: true, force: true });
+});
 
 const configOf = () =>
   findKubeconfig({ kubeconfig: `${folder}/kubeconfig`, context: undefined, env: {} });
