@@ -1,6 +1,8 @@
+import type { Fields } from "../source/fields.js";
 import type { ObjectNames } from "../source/object-names.js";
 import type { Remarks } from "../source/remarks.js";
 import type { SourceFiles } from "../source/source-files.js";
+import type { Needs } from "./depends-on.js";
 import type { ComposeProject } from "./load-project.js";
 
 /** Settings for a project whose containers use the developer's own files and folders. */
@@ -18,4 +20,13 @@ export interface ComposeContext {
   readonly configMaps: ObjectNames;
   readonly secrets: ObjectNames;
   readonly claims: ObjectNames;
+}
+
+export interface NamedService {
+  readonly name: string;
+  readonly label: string;
+  readonly service: Fields;
+  readonly needs: Needs;
+  /** Names of all services in the cluster. */
+  readonly labels: ReadonlyMap<string, string>;
 }

@@ -1,19 +1,21 @@
 /** Converts a compose project to workloads. Pure except for the files that it reads. */
-import { shellWord } from "@sagong/base";
-import { Fields } from "../source/fields.js";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import type { Remarks } from "../source/remarks.js";
 import { splitLabels } from "../source/split-labels.js";
 import type { Workload } from "../workload.js";
 import { checkReferences } from "./check-references.js";
 import { checkValues } from "./check-values.js";
-import type { ComposeContext, LiveSettings } from "./compose-context.js";
-import { awaitedWorkloads, type Needs, needsOf } from "./depends-on.js";
+import { chooseServices } from "./choose-services.js";
+import type { ComposeContext, LiveSettings, NamedService } from "./compose-context.js";
+import { awaitedWorkloads, needsOf } from "./depends-on.js";
 import { watchRulesOf } from "./develop.js";
 import { readinessOf } from "./healthcheck.js";
 import { type ComposeInput, loadProject } from "./load-project.js";
+import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
+import { lifeOf } from "./service-life.js";
 import { mountsOf } from "./service-mounts.js";
+import { otherNamesOf, remarkOnNetworks } from "./service-names.js";
 import { portsOf } from "./service-ports.js";
 import { routesOf } from "./service-routes.js";
 import { containerSettings, podSettings, some } from "./service-settings.js";
@@ -38,21 +40,7 @@ export function readCompose(choice: ComposeChoice): readonly Workload[] {
     secrets: new ObjectNames(),
     claims: new ObjectNames(),
   };
-  const all = new Fields(project.services, "services", remarks);
-  const chosen = all.keys
-    .map((name) => ({ name, service: all.fields(name) }))
-    .filter(({ service }) => {
-      if (service.tree("provider") !== undefined) {
-        remarks.lose(service.path, "not converted: its provider is a program outside Compose");
-        return false;
-      }
-      const own = service.texts("profiles");
-      const isChosen =
-        own.length === 0 || own.some((one) => profiles.includes(one)) || profiles.includes("*");
-      if (!isChosen)
-        remarks.note(service.path, `not converted: only with --profile ${own.join(" or ")}`);
-      return isChosen;
-    });
+  const chosen = chooseServices(context, profiles);
   for (const { service } of chosen) checkValues(service);
   checkReferences(
     chosen.map(({ service }) => service),
@@ -87,36 +75,6 @@ function remarkOnSharedVolumes(workloads: readonly Workload[], remarks: Remarks)
       `${name} is empty at first: Docker copies the image's files into it; in Kubernetes, use an init container for this`,
     );
   }
-}
-
-/**
- * Adds a remark about separate networks: in Kubernetes, all pods of a namespace can reach each
- * other.
- */
-function remarkOnNetworks(services: readonly Fields[], { project, remarks }: ComposeContext): void {
-  const used = new Set(
-    services.map((service) => {
-      const names = service.fields("networks").keys.toSorted();
-      return names.length === 0 ? "default" : names.join(" ");
-    }),
-  );
-  const networks = new Fields(project.networks, "networks", remarks);
-  const isInternal = networks.keys.some((name) => networks.fields(name).flag("internal"));
-  if (used.size > 1 || isInternal) {
-    remarks.lose(
-      "networks",
-      "separate services in Compose; in Kubernetes, all pods reach each other unless a NetworkPolicy forbids it",
-    );
-  }
-}
-
-interface NamedService {
-  readonly name: string;
-  readonly label: string;
-  readonly service: Fields;
-  readonly needs: Needs;
-  /** Names of all services in the cluster. */
-  readonly labels: ReadonlyMap<string, string>;
 }
 
 function readService(named: NamedService, context: ComposeContext): Workload {
@@ -176,82 +134,4 @@ function textPairs(
   pairs: Readonly<Record<string, string | null>>,
 ): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(pairs).map(([key, value]) => [key, value ?? ""]));
-}
-
-/**
- * Whether the service runs forever or completes. This follows from the conditions of dependent
- * services and from its restart policy.
- */
-function lifeOf(
-  { name, service, needs }: NamedService,
-  isServer: boolean,
-): Pick<Workload, "runs" | "retries"> {
-  const deploy = service.fields("deploy");
-  const policy = deploy.fields("restart_policy");
-  const mode = deploy.text("mode") ?? "replicated";
-  const restart = policy.text("condition") ?? service.text("restart");
-  const attempts =
-    policy.integer("max_attempts") ?? Number(/^on-failure:(\d+)$/.exec(restart ?? "")?.[1] ?? 0);
-  policy.pass("delay", "window");
-  policy.loseRest();
-  const conditions = needs.get(name) ?? new Set();
-  const isOnce =
-    mode.endsWith("-job") ||
-    conditions.has("service_completed_successfully") ||
-    (/^(?:no|none|false)$/.test(restart ?? "") && !isServer && conditions.size === 0);
-  if (isOnce) return { runs: "once", ...(attempts > 0 ? { retries: attempts } : {}) };
-  return { runs: mode === "global" ? "on-every-node" : "always" };
-}
-
-function imageOf(
-  { name, service }: NamedService,
-  { project, remarks }: ComposeContext,
-): { readonly image: string; readonly buildArguments?: readonly string[] } {
-  // Empty if a variable is missing, which was already reported.
-  const image = service.text("image") || undefined;
-  const isBuilt = service.tree("build") !== undefined;
-  service.pass("build");
-  if (image === undefined && !isBuilt) {
-    remarks.lose(service.path, "has neither image nor build: set an image");
-  }
-  const own = image ?? `${project.name}-${name}`;
-  if (!isBuilt) return { image: own };
-  const words = buildArguments(own, service.fields("build"));
-  const command = `sagong image build ${words.map(shellWord).join(" ")}`;
-  remarks.note(
-    service.at("build"),
-    `build the image on each node, or push it to a registry: ${command}`,
-    { buildArguments: words },
-  );
-  return { image: own, buildArguments: words };
-}
-
-/** Additional names under which Docker's DNS resolves the service. */
-function otherNamesOf({ name, service }: NamedService): readonly string[] {
-  const networks = service.fields("networks");
-  const aliases = networks.keys.flatMap((network) => networks.fields(network).texts("aliases"));
-  const container = service.text("container_name");
-  return [...new Set([...aliases, ...(container === undefined ? [] : [container])])].filter(
-    (other) => other !== name,
-  );
-}
-
-/** Arguments of `sagong image build` for the image of a service, from its `build`. */
-function buildArguments(image: string, build: Fields): readonly string[] {
-  const context = build.text("context") ?? ".";
-  const file = build.text("dockerfile");
-  const target = build.text("target");
-  return [
-    "--tag",
-    image,
-    // Compose resolves the Dockerfile's path in the build context. Builders resolve it in the
-    // current folder.
-    ...(file === undefined ? [] : ["--file", file.startsWith("/") ? file : `${context}/${file}`]),
-    ...(target === undefined ? [] : ["--target", target]),
-    ...Object.entries(build.pairs("args")).flatMap(([name, value]) => [
-      "--build-arg",
-      value === null ? name : `${name}=${value}`,
-    ]),
-    context,
-  ];
 }
