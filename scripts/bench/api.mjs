@@ -21,8 +21,11 @@ const HELP = `npm run bench -- api [flags]
   --before DIR    measure the build of another checkout
   --profile DIR   write CPU profiles of the API server and the store members to DIR
   --kube-apiserver FILE
-                  instead of the loads above, create pods in a whole cluster of \`sagong start\`
-                  and in this kube-apiserver on three members of etcd, in alternation
+                  instead of the loads above, create and get pods in a whole cluster of
+                  \`sagong start\` and in this kube-apiserver on three etcd members, in alternation
+  --etcd FILE     with --kube-apiserver: the etcd below it (default: the one on the PATH)
+  --rounds N      with --kube-apiserver: number of rounds (default 3)
+  --json FILE     with --kube-apiserver: write the rates and their ratios to FILE
   --no-build      use the existing build`;
 
 const { flags } = readCommandLine(HELP, {
@@ -34,12 +37,20 @@ const { flags } = readCommandLine(HELP, {
   before: { type: "string" },
   profile: { type: "string" },
   "kube-apiserver": { type: "string" },
+  etcd: { type: "string", default: "etcd" },
+  rounds: { type: "whole", default: 3 },
+  json: { type: "string" },
   "no-build": { type: "boolean" },
 });
+if (flags.json !== undefined && flags["kube-apiserver"] === undefined) {
+  console.error("--json records a comparison: expected --kube-apiserver FILE, too");
+  process.exit(2);
+}
 if (!flags["no-build"]) prepare();
 if (flags["kube-apiserver"] !== undefined) {
   const { besideKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
-  await besideKubeApiServer(flags["kube-apiserver"]);
+  const { "kube-apiserver": binary, "warm-up": warmUp, etcd, rounds, pods, json } = flags;
+  await besideKubeApiServer({ binary, etcd, rounds, pods, warmUp, json });
   process.exit(0);
 }
 // Imported after the build, which creates these modules.

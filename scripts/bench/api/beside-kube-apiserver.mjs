@@ -1,26 +1,24 @@
 // @ts-check
 /**
- * Pods created a second: in a whole cluster of `sagong start`, with all its components, and in a
+ * Pods created and read per second: in a whole cluster of `sagong start`, with all its components, and in a
  * real kube-apiserver on three members of etcd, without any other component. One of them runs at a
  * time, in alternation.
  */
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { root } from "../../lib/prepare.mjs";
 import { KubeApiServer } from "../../verify/compare/kube-apiserver.mjs";
 import { Cluster, freePorts } from "../shared/clusters.mjs";
+import { machineFacts } from "../shared/machine.mjs";
 import { median } from "../shared/statistics.mjs";
 import { ApiClient } from "./api-client.mjs";
 import { pod } from "./api-loads.mjs";
 
-const ROUNDS = 3;
 const CONNECTIONS = 4;
 const IN_FLIGHT = 50;
-/** V8 compiles during these requests. */
-const WARM_UP_PODS = 12_000;
-const PODS = 8_000;
+const GETS_PER_POD = 5;
 /** Keeps the ports of `sagong start` free for a cluster that the user runs. */
 const PORT_OFFSET = 27_000;
 /** No scheduler answers to this name, so that no pod is written a second time. */
@@ -34,53 +32,101 @@ const SCHEDULER = "none";
  * @property {() => Promise<void>} stop
  */
 
-/** @param {string} binary path of a kube-apiserver */
-export async function besideKubeApiServer(binary) {
-  const targets = { sagong: startSagong, "kube-apiserver": startKubeApiServer(binary) };
-  /** @type {Record<keyof typeof targets, number[]>} */
-  const rates = { sagong: [], "kube-apiserver": [] };
-  for (let round = 1; round <= ROUNDS; round++) {
-    for (const name of /** @type {const} */ (["sagong", "kube-apiserver"])) {
-      const rate = await createsPerSecond(targets[name]);
-      rates[name].push(rate);
-      console.log(`round ${round}  ${name.padEnd(14)}  ${rate.toFixed(0)} pods/s`);
+/**
+ * @typedef {object} Options
+ * @property {string} binary path of a kube-apiserver
+ * @property {string} etcd path of the etcd below it
+ * @property {number} rounds
+ * @property {number} pods number of pods in each measurement
+ * @property {number} warmUp number of pods between the first measurement and the second
+ * @property {string | undefined} json file for the record
+ *
+ * @typedef {Record<string, number>} Rates requests per second, by load
+ */
+
+/** @param {Options} options */
+export async function besideKubeApiServer(options) {
+  /** @type {{ sagong: Rates, peer: Rates }[]} */
+  const runs = [];
+  for (let round = 1; round <= options.rounds; round++) {
+    const sagong = await measureRates(startSagong, options);
+    const peer = await measureRates((folder) => startKubeApiServer(options, folder), options);
+    runs.push({ sagong, peer });
+    for (const [load, rate] of Object.entries(sagong)) {
+      const rates = `Sagong ${rate.toFixed(0)}/s, kube-apiserver ${peer[load].toFixed(0)}/s`;
+      console.log(`round ${round}  ${load.padEnd(32)} ${rates}`);
     }
   }
-  const [ours, theirs] = [median(rates.sagong), median(rates["kube-apiserver"])];
-  console.log(
-    `median   ${ours.toFixed(0)} and ${theirs.toFixed(0)} pods/s: ${(ours / theirs).toFixed(2)} ×`,
-  );
+  const record = recordOf(runs, options);
+  for (const { load, ratio } of record.rows)
+    console.log(`median   ${load.padEnd(32)} ${ratio.toFixed(2)} ×`);
+  if (options.json !== undefined)
+    writeFileSync(options.json, `${JSON.stringify(record, undefined, 2)}\n`);
 }
 
-/** @param {(folder: string) => Promise<Target>} start */
-async function createsPerSecond(start) {
+/** @param {readonly { sagong: Rates, peer: Rates }[]} runs @param {Options} options */
+function recordOf(runs, { binary, etcd, rounds }) {
+  const folder = mkdtempSync(`${tmpdir()}/sagong-bench-machine-`);
+  const machine = machineFacts({ date: new Date().toISOString().slice(0, 10), folder, etcd });
+  rmSync(folder, { recursive: true });
+  const version = execFileSync(binary, ["--version"], { encoding: "utf8" });
+  const peer = `${version.trim().replace("Kubernetes v", "kube-apiserver ")} on etcd ${machine.etcd}`;
+  const rows = Object.keys(runs[0].sagong).map((load) => ({
+    load,
+    peer,
+    ratio: median(runs.map((run) => run.sagong[load] / run.peer[load])),
+  }));
+  return { commit: machine.commit, machine, rounds, rows, runs };
+}
+
+/**
+ * @param {(folder: string) => Promise<Target>} start
+ * @param {Options} options
+ * @returns {Promise<Rates>}
+ */
+async function measureRates(start, { pods, warmUp }) {
   const folder = mkdtempSync(`${tmpdir()}/sagong-bench-creates-`);
   const target = await start(folder);
   try {
     const client = await ApiClient.connect(target, CONNECTIONS);
-    await create({ client, target, namespace: "kube-public", count: WARM_UP_PODS });
-    const began = performance.now();
-    await create({ client, target, namespace: "default", count: PODS });
-    const seconds = (performance.now() - began) / 1_000;
+    const { headers = {} } = target;
+    const path = "/api/v1/namespaces/default/pods";
+    let created = 0;
+    const create = () => {
+      const body = pod(`web-${created++}`, { schedulerName: SCHEDULER });
+      return client.send(path, { method: "POST", body, headers });
+    };
+    const get = (/** @type {number} */ i) => client.send(`${path}/web-${i % pods}`, { headers });
+    const cold = await measureRate(create, pods);
+    await measureRate(create, warmUp); // V8 compiles during these requests.
+    const warm = await measureRate(create, pods);
+    await measureRate(get, pods);
+    const gets = await measureRate(get, pods * GETS_PER_POD);
     client.close();
-    return PODS / seconds;
+    return {
+      [`pod creation, first ${pods.toLocaleString("en")}`]: cold,
+      [`pod creation, after ${warmUp.toLocaleString("en")} more`]: warm,
+      gets,
+    };
   } finally {
     await target.stop();
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-/** @param {{ client: ApiClient, target: Target, namespace: string, count: number }} load */
-async function create({ client, target: { headers = {} }, namespace, count }) {
-  const path = `/api/v1/namespaces/${namespace}/pods`;
+/**
+ * Sends `count` requests, and returns their number per second.
+ * @param {(index: number) => Promise<unknown>} send
+ * @param {number} count
+ */
+async function measureRate(send, count) {
+  const began = performance.now();
   let next = 0;
   const worker = async () => {
-    while (next < count) {
-      const body = pod(`web-${next++}`, { schedulerName: SCHEDULER });
-      await client.send(path, { method: "POST", body, headers });
-    }
+    while (next < count) await send(next++);
   };
   await Promise.all(Array.from({ length: IN_FLIGHT }, worker));
+  return count / ((performance.now() - began) / 1_000);
 }
 
 /** @param {string} folder @returns {Promise<Target>} */
@@ -116,10 +162,11 @@ async function startSagong(folder) {
   };
 }
 
-/** @param {string} binary @returns {(folder: string) => Promise<Target>} */
-const startKubeApiServer = (binary) => async (folder) => {
+/** @param {Options} options @param {string} folder @returns {Promise<Target>} */
+async function startKubeApiServer({ binary, etcd }, folder) {
   const store = new Cluster("etcd", {
     folder,
+    etcd,
     ports: await freePorts(6),
     profile: undefined,
     flags: { snapshotCount: 100_000, logLevel: "error" },
@@ -140,4 +187,4 @@ const startKubeApiServer = (binary) => async (folder) => {
     throw error;
   }
   return { url: server.url, tls: server.options, headers: server.headers, stop };
-};
+}

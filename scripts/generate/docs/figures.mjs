@@ -24,7 +24,7 @@ export function figureSections() {
 
 /**
  * @param {StoreRecord} store
- * @param {{ commit: string, rows: { load: string, peer: string, ratio: number }[] }} api
+ * @param {{ commit: string, rounds?: number, rows: { load: string, peer: string, ratio: number }[] }} api
  */
 function currentReleases({ machine, options, rows }, api) {
   const peer = `etcd ${machine.etcd}`;
@@ -36,10 +36,11 @@ function currentReleases({ machine, options, rows }, api) {
     row.peer,
     `${row.ratio.toFixed(1)} ×`,
   ]);
+  const apiRuns = api.rounds ? `medians of ${api.rounds} rounds at` : "single runs of";
   return [
     table(["load", "compared with", "Sagong's rate:"], cells),
     `Measured on two shared cores. The store's rows are medians of ${options.rounds} rounds with three members, at commit ${machine.commit}.
-The API server's rows are single runs of commit ${api.commit}.`,
+The API server's rows are ${apiRuns} commit ${api.commit}.`,
   ].join("\n\n");
 }
 
