@@ -67,7 +67,7 @@ it("a detached start that fails says why, and leaves no process", async () => {
 it("a backup of a lost folder starts as a new cluster, whose pods resolve services", async () => {
   await sagong(...START);
   await sagong("create", "configmap", "kept");
-  expect(await sagong("kv", "snapshot", "save", "backup.db")).toMatchObject({ code: 0 });
+  expect(await sagong("backup", "save", "backup.db")).toMatchObject({ code: 0 });
   const addressOf = async (service: string) =>
     (await sagong("get", "service", service, "-n=kube-system", "-o=jsonpath={.spec.clusterIP}"))
       .stdout;

@@ -22,6 +22,6 @@ export {
 export { resolvePercent } from "./percent.js";
 export { milliOf, parseQuantity, unitsOf } from "./quantity.js";
 export { removeNodeCommand } from "./remove-node-command.js";
-export { parseSocketAddress, type SocketAddress, socketAddressText } from "./socket-address.js";
+export { parseSocketAddress, type SocketAddress } from "./socket-address.js";
 export { microTimeText, timeText } from "./time-text.js";
 export { compareVersions, preferredVersions } from "./version-order.js";

@@ -1,4 +1,3 @@
-import { hostAndPort } from "@sagong/base";
 import { ipFamilyOf } from "./ip-address.js";
 
 export interface SocketAddress {
@@ -19,8 +18,4 @@ export function parseSocketAddress(text: string, defaultPort: number): SocketAdd
   const port = digits === undefined ? defaultPort : Number(digits);
   const isWhole = ipFamilyOf(host) === (bracketed === undefined ? "IPv4" : "IPv6");
   return isWhole && port <= PORT_MAX ? { host, port } : undefined;
-}
-
-export function socketAddressText({ host, port }: SocketAddress): string {
-  return hostAndPort(host, port);
 }

@@ -1,4 +1,4 @@
-/** `sagong backup save`: saves the control plane to which this machine belongs. */
+/** `sagong backup save`: saves the cluster that runs on this machine. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
@@ -9,21 +9,20 @@ import { humanBytes } from "../kv/text/human-bytes.js";
 import type { Io } from "../terminal.js";
 
 const ABOUT = `
-The file contains the store, the keys of the cluster and its settings. It gives full control of the cluster, so only
-its owner can read it. It does not contain the files of volumes.
-
-For a cluster of \`sagong start\`, use \`sagong kv snapshot save\`.
+The file contains the store with all secrets, so only its owner can read it. For a cluster of \`sagong init\`, it also
+contains the cluster's keys and settings. It does not contain the files of volumes.
 
 Examples:
-  sagong backup save cluster.tar
-  sagong init --restore-from cluster.tar      on a new machine`;
+  sagong backup save cluster.backup
+  sagong start --restore-from cluster.backup     restore a cluster of sagong start
+  sagong init --restore-from cluster.backup      restore a cluster of sagong init, on a new machine`;
 
 export async function backupCommand(args: readonly string[], io: Io): Promise<number> {
   const program = createProgram("sagong backup", io)
-    .description("Back up the control plane of `sagong init` that runs on this machine.")
+    .description("Back up the cluster that runs on this machine.")
     .addArgument(new Argument("<action>", "what to do").choices(["save"]))
-    .argument("<file>", "the new file, such as cluster.tar")
-    .option("--data-dir <folder>", "data folder of this machine's control plane", "./.sagong")
+    .argument("<file>", "the new file, such as cluster.backup")
+    .option("--data-dir <folder>", "data folder of the cluster", "./.sagong")
     .addHelpText("after", ABOUT);
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;

@@ -38,7 +38,7 @@ Examples:
   sagong init --control-plane-endpoint api.example.com:6443   with a load balancer
   sagong init --service                             let systemd start it with the machine
   sagong init --backup-dir /var/backups/sagong      twice a day
-  sagong init --restore-from cluster.tar            on a new machine
+  sagong init --restore-from cluster.backup         on a new machine
   sagong init --apiserver-arg enable-admission-plugins=AlwaysPullImages   kept for later starts
   sagong init                                       start it again with all its data`;
 

@@ -2,18 +2,8 @@
  * Metrics of the DNS server with the names and labels of CoreDNS, for its public dashboards. The
  * labels are those of a CoreDNS server that has one block for all names: the zone is ".".
  */
-import { type SocketAddress, socketAddressText } from "@sagong/api/meta";
-import {
-  type Clock,
-  type Counter,
-  exponentialBuckets,
-  type Labels,
-  errorText,
-  type Logger,
-  type MetricOptions,
-  MetricsRegistry,
-  PROMETHEUS_TEXT,
-} from "@sagong/base";
+import type { SocketAddress } from "@sagong/api/meta";
+import { type Clock, type Counter, errorText, exponentialBuckets, hostAndPort, type Labels, type Logger, type MetricOptions, MetricsRegistry, PROMETHEUS_TEXT } from "@sagong/base";
 import { registerProcessMetrics } from "@sagong/base/real";
 import type { ListeningServer } from "@sagong/client/controller";
 import { DNSSEC_OK } from "dns-packet";
@@ -134,7 +124,7 @@ export class DnsMetrics {
         path === "/metrics" ? { type: PROMETHEUS_TEXT, body: this.#registry.render() } : undefined,
       );
     } catch (error) {
-      const address = socketAddressText(at);
+      const address = hostAndPort(at.host, at.port);
       logger.warn("metrics of DNS are not served", { address, error: errorText(error) });
       return undefined;
     }

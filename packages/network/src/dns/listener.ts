@@ -3,8 +3,8 @@ import { createSocket, type Socket as DatagramSocket } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
-import { type SocketAddress, socketAddressText } from "@sagong/api/meta";
-import { errorText, hasCode, type Logger, TaskGroup } from "@sagong/base";
+import type { SocketAddress } from "@sagong/api/meta";
+import { errorText, hasCode, hostAndPort, type Logger, TaskGroup } from "@sagong/base";
 import { framed, MessageFrames } from "./message-frames.js";
 import type { Protocol } from "./query.js";
 
@@ -133,7 +133,7 @@ async function bind(wanted: SocketAddress): Promise<BoundSockets> {
       datagrams.close();
       if (wanted.port === 0 && tries < PORT_TRIES && hasCode(error, "EADDRINUSE")) continue;
       throw new Error(
-        `Cannot answer DNS at ${socketAddressText(wanted)}: ${errorText(error)}; choose another address`,
+        `Cannot answer DNS at ${hostAndPort(wanted.host, wanted.port)}: ${errorText(error)}; choose another address`,
         { cause: error },
       );
     }

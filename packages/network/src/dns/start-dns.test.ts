@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { ENDPOINT_SLICES, NAMESPACES, SERVICES } from "@sagong/api";
 import { SERVICE_LABEL } from "@sagong/api/kinds";
-import { type SocketAddress, socketAddressText } from "@sagong/api/meta";
-import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
+import type { SocketAddress } from "@sagong/api/meta";
+import { hostAndPort, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { decode, encode, type Packet, TRUNCATED_RESPONSE } from "dns-packet";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -46,7 +46,7 @@ async function serve(options: Partial<DnsOptions> = {}): Promise<RunningDns> {
 
 function resolverOf({ address }: RunningDns): Resolver {
   const resolver = new Resolver({ timeout: 30_000, tries: 1 });
-  resolver.setServers([socketAddressText(address)]);
+  resolver.setServers([hostAndPort(address.host, address.port)]);
   return resolver;
 }
 

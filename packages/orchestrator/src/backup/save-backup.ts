@@ -1,45 +1,61 @@
-/** Saves a backup of the control plane to which the machine in a data folder belongs. */
+/** Saves a backup of the cluster in a data folder. */
 import { rm } from "node:fs/promises";
 import { readSharedKeys } from "@sagong/client/pki";
 import { readRecord } from "../layout/cluster-record.js";
+import { lastPortOffset } from "../layout/environment-file.js";
+import { type ClusterLayout, clusterLayout } from "../layout/layout.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { ClusterError } from "../layout/options.js";
-import { connectStoreAdmin } from "../layout/store-administrator.js";
+import { withStoreAdmin } from "../layout/store-administrator.js";
 import type { WaitDependencies } from "../step-dependencies.js";
 import { writeArchive } from "./backup-archive.js";
 
-/**
- * Timeouts for this machine's store member. There is no other member to fail over to, and a busy
- * member answers late.
- */
+/** Timeouts for the store members on this machine. A busy member answers late. */
 const PATIENCE = { connectMs: 30_000, silenceMs: 30_000, answerMs: 30_000 };
 
 /**
- * Resolves with the size in bytes when the backup is on disk. Needs only this machine's store
- * member, so it also works while the store has no majority. Rejects with `ClusterError`.
+ * Resolves with the size in bytes when the backup is on disk. Needs only one store member, so it
+ * also works while the store has no majority. Rejects with `ClusterError`.
+ *
+ * The backup of a machine is an archive with the cluster's keys. That of a cluster of `sagong start`
+ * is only the store's snapshot, because a restored cluster gets new keys.
  */
 export async function saveBackup(
   { dataDir, path }: { readonly dataDir: string; readonly path: string },
-  { clock, signal }: WaitDependencies,
+  dependencies: WaitDependencies,
 ): Promise<number> {
   const record = readRecord(dataDir);
-  const { machine, network } = record ?? {};
-  if (!record || !machine || !network) {
-    const found = record ? "a cluster of `sagong start`" : "no cluster";
+  if (!record) {
     throw new ClusterError(
-      `Cannot back up ${dataDir}: it contains ${found}, expected --data-dir of \`sagong init\` or \`sagong join --control-plane\`; to back up a cluster of \`sagong start\`: sagong kv snapshot save FILE`,
+      `Cannot back up ${dataDir}: it contains no cluster, expected --data-dir of \`sagong start\`, \`sagong init\` or \`sagong join --control-plane\``,
     );
   }
-  const { members, pkiDir, storePkiDir } = machineLayout(dataDir, { machine, network });
-  const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);
-  const store = connectStoreAdmin(endpoints, { storePkiDir, clock, patience: PATIENCE });
+  const { machine, network, members } = record;
+  if (!machine || !network) {
+    const portOffset = lastPortOffset(dataDir);
+    const layout = clusterLayout({ dataDir, members, nodes: 0, portOffset });
+    return await saveStore(layout, path, dependencies);
+  }
+  const layout = machineLayout(dataDir, { machine, network });
   const snapshotPath = `${path}.part.db`;
   try {
-    const { saveSnapshot } = await import("@sagong/kv/backup"); // Only needed for backups.
-    await saveSnapshot(store.snapshot({ signal }), snapshotPath);
-    return await writeArchive(path, { record, keys: readSharedKeys(pkiDir) }, snapshotPath);
+    await saveStore(layout, snapshotPath, dependencies);
+    return await writeArchive(path, { record, keys: readSharedKeys(layout.pkiDir) }, snapshotPath);
   } finally {
-    await store.close();
     await rm(snapshotPath, { force: true });
   }
+}
+
+async function saveStore(
+  { members, storePkiDir }: ClusterLayout,
+  path: string,
+  { clock, signal }: WaitDependencies,
+): Promise<number> {
+  const { saveSnapshot } = await import("@sagong/kv/backup"); // Only needed for backups.
+  const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);
+  return await withStoreAdmin(endpoints, { storePkiDir, clock, patience: PATIENCE }, async (store) => {
+    // With several endpoints, the client stays with the first one that answers this request.
+    if (endpoints.length > 1) await store.status({ signal });
+    return await saveSnapshot(store.snapshot({ signal }), path);
+  });
 }

@@ -1,8 +1,8 @@
 /** Sends one query to one server, over UDP or TCP. Rejects if there is no response in time. */
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
-import { type SocketAddress, socketAddressText } from "@sagong/api/meta";
-import type { Clock } from "@sagong/base";
+import type { SocketAddress } from "@sagong/api/meta";
+import { type Clock, hostAndPort } from "@sagong/base";
 import { framed, MessageFrames } from "../message-frames.js";
 import type { Protocol } from "../query.js";
 
@@ -40,7 +40,7 @@ export async function exchange(
       }
     };
     const timer = clock.schedule(LIMIT_MS, () =>
-      fail(new Error(`no answer from ${socketAddressText(server)} in ${LIMIT_MS / 1000} s`)),
+      fail(new Error(`no answer from ${hostAndPort(server.host, server.port)} in ${LIMIT_MS / 1000} s`)),
     );
     const stop = (protocol === "udp" ? askByDatagram : askByStream)({ server, query, take, fail });
     signal.addEventListener("abort", abort);
@@ -80,7 +80,7 @@ function askByStream({ server, query, take, fail }: Asking): () => void {
     for (const message of frames.take(chunk)) take(message);
   });
   socket.on("error", fail);
-  socket.on("end", () => fail(new Error(`${socketAddressText(server)} ended without an answer`)));
+  socket.on("end", () => fail(new Error(`${hostAndPort(server.host, server.port)} ended without an answer`)));
   socket.write(framed(query));
   return () => socket.destroy();
 }
