@@ -3,9 +3,9 @@
  * value get different placeholders exactly when they differ. The placeholders are not valid base64,
  * so an API server refuses to store them. Pure.
  */
-import { encodeUtf8 } from "@sagong/base";
+import { encodeUtf8, isRecord } from "@sagong/base";
 import { encodeBase64 } from "./codec/base64.js";
-import { equalTrees, isTree, type Tree } from "./codec/json-tree.js";
+import { equalTrees, type Tree } from "./codec/json-tree.js";
 
 /** Placeholder of a value, as in `kubectl diff`. */
 export const HIDDEN = "***";
@@ -15,7 +15,7 @@ const WITH_MANIFEST = /"(?:data|stringData)"\s*:/;
 
 /** Whether the object is a secret. Objects from lists and informers may lack their kind. */
 export function isSecret(object: unknown): object is Tree {
-  if (!isTree(object)) return false;
+  if (!isRecord(object)) return false;
   const { apiVersion = "v1", kind } = object;
   if (kind !== undefined) return kind === "Secret" && apiVersion === "v1";
   return "stringData" in object || ("type" in object && "data" in object);
@@ -30,8 +30,8 @@ export function hideSecretValues<T>(object: T): T {
 export function hideChangedValues<B, A>(before: B, after: A): { before: B; after: A } {
   if (!isSecret(before) && !isSecret(after)) return { before, after };
   return {
-    before: (isTree(before) ? withPlaceholders(before, after, " (before)") : before) as B, // Only values have changed.
-    after: (isTree(after) ? withPlaceholders(after, before, " (after)") : after) as A,
+    before: (isRecord(before) ? withPlaceholders(before, after, " (before)") : before) as B, // Only values have changed.
+    after: (isRecord(after) ? withPlaceholders(after, before, " (after)") : after) as A,
   };
 }
 
@@ -45,7 +45,7 @@ function withPlaceholders(secret: Tree, other: unknown, mark: string): Tree {
   if (data !== undefined || stringData !== undefined) {
     shown["data"] = hide(valuesOf(secret), valuesOf(other));
   }
-  if (isTree(metadata) && isTree(metadata["annotations"])) {
+  if (isRecord(metadata) && isRecord(metadata["annotations"])) {
     const annotations = { ...metadata["annotations"], ...hide(copiesOf(secret), copiesOf(other)) };
     shown["metadata"] = { ...metadata, annotations };
   }
@@ -68,8 +68,8 @@ function copiesOf(secret: unknown): Tree {
 }
 
 function partOf(tree: unknown, name: string): Tree {
-  const part = isTree(tree) ? tree[name] : undefined;
-  return isTree(part) ? part : {};
+  const part = isRecord(tree) ? tree[name] : undefined;
+  return isRecord(part) ? part : {};
 }
 
 function mapValues(tree: Tree, map: (value: unknown, key: string) => unknown): Tree {

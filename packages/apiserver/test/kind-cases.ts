@@ -7,6 +7,7 @@
  * - separate writes of the status,
  * - objects that lack any one field, which must never cause an internal error.
  */
+import { isRecord } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.js";
 
@@ -126,8 +127,8 @@ function byMessage(changes: KindCase["refused"]): (readonly [message: string, ch
 
 /** Applies a JSON merge patch (RFC 7396). */
 function merged(target: unknown, change: unknown): unknown {
-  if (!isTree(change)) return change;
-  const result: Record<string, unknown> = isTree(target) ? { ...target } : {};
+  if (!isRecord(change)) return change;
+  const result: Record<string, unknown> = isRecord(target) ? { ...target } : {};
   for (const [key, value] of Object.entries(change)) {
     if (value === null) delete result[key];
     else result[key] = merged(result[key], value);
@@ -137,7 +138,7 @@ function merged(target: unknown, change: unknown): unknown {
 
 /** Variants of the object: each lacks one field at any depth, or has an empty value in it. */
 function withoutEach(value: unknown): Tree[] {
-  return variants(value).filter(isTree);
+  return variants(value).filter(isRecord);
 }
 
 function variants(value: unknown): unknown[] {
@@ -146,15 +147,11 @@ function variants(value: unknown): unknown[] {
     const [first, ...rest]: readonly unknown[] = value;
     return variants(first).map((one) => [one, ...rest]);
   }
-  if (!isTree(value)) return [];
+  if (!isRecord(value)) return [];
   return Object.entries(value).flatMap(([key, inner]) => {
     const { [key]: _without, ...rest } = value;
-    const empty = Array.isArray(inner) ? [[], [{}]] : isTree(inner) ? [{}] : [];
+    const empty = Array.isArray(inner) ? [[], [{}]] : isRecord(inner) ? [{}] : [];
     const inside = [...empty, ...variants(inner)].map((one) => ({ ...value, [key]: one }));
     return [rest, ...inside];
   });
-}
-
-function isTree(value: unknown): value is Tree {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

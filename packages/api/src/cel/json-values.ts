@@ -1,6 +1,7 @@
 /** JSON as values of expressions. Nothing is copied: parts that an expression does not read stay as they are. */
+import { isRecord } from "@sagong/base";
 import { integerOf, isInteger } from "../codec/integer.js";
-import { isTree, type Tree } from "../codec/json-tree.js";
+import type { Tree } from "../codec/json-tree.js";
 import { keyOf, MapValue, type Value } from "./language/values.js";
 
 /** Converts JSON to a CEL value. Whole numbers become ints, not doubles; objects become maps. */
@@ -9,7 +10,7 @@ export function jsonValue(json: unknown): Value {
   if (typeof json === "bigint") return json;
   if (typeof json === "string" || typeof json === "boolean") return json;
   if (Array.isArray(json)) return json.map(jsonValue);
-  return isTree(json) ? new JsonMap(json) : null;
+  return isRecord(json) ? new JsonMap(json) : null;
 }
 
 class JsonMap extends MapValue {

@@ -3,6 +3,7 @@
  * validation refuses them, Warn reports them. Wrong types are refused with the message of Go's
  * decoder.
  */
+import { isRecord } from "@sagong/base";
 import { MAX_QUANTITY_CHARACTERS } from "../limits.js";
 import { parseQuantity, QUANTITY_ERROR } from "../meta/quantity.js";
 import { canonicalTime } from "../meta/time-text.js";
@@ -12,7 +13,7 @@ import { base64FaultAt, canonicalBase64, isBase64 } from "./base64.js";
 import { isInteger, isNumber } from "./integer.js";
 import { writeJson } from "./json.js";
 import type { Occurrences, WholeFloats } from "./json-parser.js";
-import { isTree, type Tree } from "./json-tree.js";
+import type { Tree } from "./json-tree.js";
 
 const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
 
@@ -86,7 +87,7 @@ class Walker {
     const facts = this.#schema.typeOf(name);
     if (!facts) return this.#scalar(name, value, place);
     if (!facts.fields) return this.#checkOpaque({ ...facts, name: shortName(name) }, value, place);
-    if (!isTree(value))
+    if (!isRecord(value))
       throw mismatch(value, `struct`, { ...place, owner: place.owner || shortName(name) });
     if (++this.#depth > MAX_DEPTH)
       throw new FieldTypeError(`the body is nested more than ${MAX_DEPTH} deep`);
@@ -123,7 +124,7 @@ class Walker {
         }),
       );
     }
-    if (!isTree(value)) throw mismatch(value, "map", place);
+    if (!isRecord(value)) throw mismatch(value, "map", place);
     return this.#map(type["*"], value, place);
   }
 
@@ -187,9 +188,9 @@ class Walker {
     value: unknown,
     place: Place,
   ): unknown {
-    if (facts.name === "JSONSchemaPropsOrBool" && !isTree(value) && typeof value !== "boolean")
+    if (facts.name === "JSONSchemaPropsOrBool" && !isRecord(value) && typeof value !== "boolean")
       throw new FieldTypeError(`boolean or JSON schema expected in ${place.path}`);
-    if (facts.name.startsWith("JSONSchemaPropsOr") && isTree(value))
+    if (facts.name.startsWith("JSONSchemaPropsOr") && isRecord(value))
       return this.type(SCHEMA_PROPS, value, place);
     if (facts.format === "int-or-string") {
       this.#refuseFloat("int32", place);

@@ -2,6 +2,7 @@
  * Checks JSON against the limits for its size and shape: as a text before it is parsed, or as a
  * value. All functions throw `ApiError`, whose message names `subject` and the limit.
  */
+import { isRecord } from "@sagong/base";
 import {
   MAX_BODY_VALUES,
   MAX_DEPTH_LEVELS,
@@ -14,7 +15,6 @@ import {
   tooDeep,
   tooMany,
 } from "../limits.js";
-import { isTree } from "./json-tree.js";
 
 const [SPACE, QUOTE, COMMA, COLON, BACKSLASH] = [0x20, 0x22, 0x2c, 0x3a, 0x5c];
 const [OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = [0x7b, 0x7d, 0x5b, 0x5d];
@@ -75,8 +75,8 @@ export function checkTree(tree: unknown, subject: string): number {
 
 /** Checks an object or a patch. Its managed fields have a limit of their own. */
 export function checkObjectSize(object: unknown, subject: string): void {
-  const metadata = isTree(object) ? object["metadata"] : undefined;
-  const managedFields = isTree(metadata) ? metadata["managedFields"] : undefined;
+  const metadata = isRecord(object) ? object["metadata"] : undefined;
+  const managedFields = isRecord(metadata) ? metadata["managedFields"] : undefined;
   new Measure(subject, MAX_OBJECT_VALUES, managedFields).add(object, 0, 0);
   checkManagedSize(managedFields);
 }
@@ -111,7 +111,7 @@ class Measure {
       throw tooMany(this.#subject, MAX_OBJECT_CHARACTERS, "characters");
     if (typeof value !== "object" || value === null || value === this.#skipped) return;
     if (depth >= MAX_DEPTH_LEVELS) throw tooDeep(this.#subject);
-    if (isTree(value)) {
+    if (isRecord(value)) {
       let keys = 0;
       for (const key in value) {
         if (key !== "." && ++keys > MAX_MAP_ENTRIES)

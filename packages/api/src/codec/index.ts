@@ -17,7 +17,7 @@ export {
 export { readJson, writeJson } from "./json.js";
 export { JsonParser, JsonSyntaxError, type WholeFloats } from "./json-parser.js";
 export { compactJson, escaped, prettyJson, sorted } from "./json-text.js";
-export { copyTree, equalTrees, fieldOf, isTree, type Tree } from "./json-tree.js";
+export { copyTree, equalTrees, fieldOf, type Tree } from "./json-tree.js";
 export { KUBERNETES_YAML, parseKubernetesYaml, type YamlOptions } from "./kubernetes-yaml.js";
 export { layoutOf, type MessageLayout, shortName } from "./message-layout.js";
 export { messageTypeOf } from "./message-type.js";

@@ -1,7 +1,6 @@
 /** JSON as Go writes it for Kubernetes: fields sorted by name, and <, >, & escaped. Pure. */
-import { compareText } from "@sagong/base";
+import { compareText, isRecord } from "@sagong/base";
 import { writeJson } from "./json.js";
-import { isTree } from "./json-tree.js";
 
 /** JSON on one line, without a newline at the end. */
 export function compactJson(value: unknown): string {
@@ -16,7 +15,7 @@ export function prettyJson(value: unknown): string {
 /** A copy in which the fields of every object are sorted by name, by code unit as in Go. */
 export function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
-  if (!isTree(value)) return value;
+  if (!isRecord(value)) return value;
   return Object.fromEntries(
     Object.keys(value)
       .filter((key) => value[key] !== undefined)

@@ -1,9 +1,7 @@
 /** Helpers for JSON values. */
-export type Tree = Readonly<Record<string, unknown>>;
+import { isRecord } from "@sagong/base";
 
-export function isTree(value: unknown): value is Tree {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
+export type Tree = Readonly<Record<string, unknown>>;
 
 /** Reads a field with a user-chosen name. Ignores inherited properties such as `constructor`. */
 export function fieldOf(tree: Tree, name: string): unknown {
@@ -24,7 +22,7 @@ export function equalTrees(a: unknown, b: unknown): boolean {
   }
   // A large double becomes a bigint when it is written and read again.
   if (typeof a === "bigint" || typeof b === "bigint") return String(a) === String(b);
-  if (!isTree(a) || !isTree(b)) return false;
+  if (!isRecord(a) || !isRecord(b)) return false;
   let fields = 0;
   for (const key of Object.keys(a)) {
     if (a[key] === undefined) continue;
@@ -38,7 +36,7 @@ export function equalTrees(a: unknown, b: unknown): boolean {
 /** A deep copy of the value. */
 export function copyTree<T>(value: T): T {
   if (Array.isArray(value)) return value.map(copyTree) as T; // Same length and same items.
-  if (!isTree(value)) return value;
+  if (!isRecord(value)) return value;
   // The spread operator treats a key called `__proto__` like any other.
   const copy: Record<string, unknown> = { ...value };
   for (const key in copy) {

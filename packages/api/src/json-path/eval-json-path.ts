@@ -1,8 +1,7 @@
 /** Evaluates parsed JSONPath templates over JSON values. Pure. */
-import { compareText } from "@sagong/base";
+import { compareText, isRecord } from "@sagong/base";
 import { compareIntegers, isNumber } from "../codec/integer.js";
 import { compactJson } from "../codec/json-text.js";
-import { isTree } from "../codec/json-tree.js";
 import {
   type Filter,
   type JsonPath,
@@ -74,7 +73,7 @@ function visit(step: Step, value: unknown, scope: Scope): readonly unknown[] {
 function applyStep(step: Step, value: unknown, scope: Scope): readonly unknown[] {
   switch (step.kind) {
     case "field":
-      return isTree(value) && Object.hasOwn(value, step.name) && value[step.name] !== undefined
+      return isRecord(value) && Object.hasOwn(value, step.name) && value[step.name] !== undefined
         ? [value[step.name]]
         : [];
     case "wildcard":
@@ -102,7 +101,7 @@ function applyStep(step: Step, value: unknown, scope: Scope): readonly unknown[]
 
 function childrenOf(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
-  return isTree(value) ? Object.values(value) : [];
+  return isRecord(value) ? Object.values(value) : [];
 }
 
 function descendants(value: unknown, found: unknown[] = []): readonly unknown[] {

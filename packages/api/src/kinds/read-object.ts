@@ -2,11 +2,12 @@
  * Turns a decoded body or patch into an object of the expected kind. Reports unknown fields for
  * strict validation and for warnings, with the messages of Kubernetes' decoders.
  */
+import { isRecord } from "@sagong/base";
 import { type ApiError, badRequest } from "../api-status.js";
 import { checkFields, type FieldCheck, FieldTypeError } from "../codec/check-fields.js";
 import { type FieldValidation, validateFields } from "../codec/field-validation.js";
 import type { Occurrences, WholeFloats } from "../codec/json-parser.js";
-import { isTree, type Tree } from "../codec/json-tree.js";
+import type { Tree } from "../codec/json-tree.js";
 import type { CustomForm } from "../kinds/kind-definition.js";
 import { apiVersionOf, type KubeObject } from "../resource.js";
 import type { Schema } from "../schema/schema.js";
@@ -101,7 +102,7 @@ function checkSourceFields(
   { tree, occurrences = new Map(), wholeFloats, patched }: ObjectSource,
   { schema, expected }: Pick<ReadOptions, "schema" | "expected">,
 ): FieldCheck {
-  if (!isTree(tree)) {
+  if (!isRecord(tree)) {
     const got = Array.isArray(tree) ? "array" : tree === null ? "null" : typeof tree;
     throw badRequest(
       `the object provided is unrecognized (must be of type ${expected.kind}): the body is ${got}, expected an object`,
@@ -149,14 +150,14 @@ function asKind(
   value: unknown,
   { schema, expected }: Pick<ReadOptions, "schema" | "expected">,
 ): KubeObject {
-  if (!isTree(value)) throw badRequest("the body of the request is not an object");
+  if (!isRecord(value)) throw badRequest("the body of the request is not an object");
   const { kind, apiVersion, metadata } = value;
   const wanted = apiVersionOf(expected);
   const typeName = schema.typeNameOf(expected);
   const isExpected =
     (kind === expected.kind && apiVersion === wanted) ||
     (typeName !== undefined && isOfType(value, schema, typeName));
-  if (isExpected) return { ...value, metadata: isTree(metadata) ? metadata : {} } as KubeObject; // Its type was checked above.
+  if (isExpected) return { ...value, metadata: isRecord(metadata) ? metadata : {} } as KubeObject; // Its type was checked above.
   if (kind === expected.kind) {
     throw badRequest(
       `the API version in the data (${String(apiVersion)}) does not match the expected API version (${wanted})`,

@@ -1,6 +1,5 @@
 /** The fields that an applied configuration sets. */
-import { compareText } from "@sagong/base";
-import { isTree } from "../codec/json-tree.js";
+import { compareText, isRecord } from "@sagong/base";
 import {
   difference,
   type FieldSet,
@@ -29,7 +28,7 @@ export const METADATA: FieldSet = { "f:metadata": LEAF };
 function fieldsBelow(given: FieldShape, value: unknown): FieldSet | undefined {
   const shape = shapeOfValue(given, value);
   const fields: GrowingSet = {};
-  if (shape.type === "struct" && isTree(value)) {
+  if (shape.type === "struct" && isRecord(value)) {
     for (const { name, step, shape: inner, isUnlisted } of shape.fields) {
       const item = value[name];
       if (item === undefined) continue;
@@ -39,7 +38,7 @@ function fieldsBelow(given: FieldShape, value: unknown): FieldSet | undefined {
     }
     return fields;
   }
-  if (shape.type === "map" && isTree(value)) {
+  if (shape.type === "map" && isRecord(value)) {
     for (const name of Object.keys(value).toSorted(compareText))
       if (value[name] !== undefined)
         fields[fieldStep(name)] = withItself(fieldsBelow(shape.items, value[name]));
@@ -59,5 +58,5 @@ function withItself(below: FieldSet | undefined): FieldSet {
 }
 
 function isEmptyTree(value: unknown): boolean {
-  return isTree(value) && Object.keys(value).length === 0;
+  return isRecord(value) && Object.keys(value).length === 0;
 }

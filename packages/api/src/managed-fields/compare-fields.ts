@@ -2,8 +2,8 @@
  * Finds the fields that differ between two versions of an object. Parts that both share are
  * skipped, so the cost depends on the size of the change.
  */
-import { compareText } from "@sagong/base";
-import { equalTrees, fieldOf, isTree, type Tree } from "../codec/json-tree.js";
+import { compareText, isRecord } from "@sagong/base";
+import { equalTrees, fieldOf, type Tree } from "../codec/json-tree.js";
 import { type FieldSet, type GrowingSet, inOrder, ITSELF, LEAF } from "./field-set.js";
 import { type FieldShape, shapeOfValue, type StructShape, WHOLE } from "./field-shape.js";
 import { isSameItem, type ItemList, itemsByStep, itemStep } from "./list-items.js";
@@ -33,9 +33,9 @@ function compare(given: FieldShape, before: unknown, after: unknown): Difference
   if (before === undefined) return { written: everyField(given, after) };
   if (after === undefined) return { removed: everyField(given, before) };
   const shape = shapeOfValue(given, after, before);
-  if (shape.type === "struct" && isTree(before) && isTree(after))
+  if (shape.type === "struct" && isRecord(before) && isRecord(after))
     return compareStructs(shape, before, after);
-  if (shape.type === "map" && isTree(before) && isTree(after))
+  if (shape.type === "map" && isRecord(before) && isRecord(after))
     return compareMaps(shape.items, before, after);
   if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(before))
     return compareLists(shape, before, Array.isArray(after) ? after : []);
@@ -142,10 +142,10 @@ function everyField(given: FieldShape, value: unknown): FieldSet {
     all[step] = below;
     isLeaf = false;
   };
-  if (shape.type === "struct" && isTree(value)) {
+  if (shape.type === "struct" && isRecord(value)) {
     for (const { name, step, shape: inner } of shape.fields)
       if (value[name] !== undefined) add(step, everyField(inner, value[name]));
-  } else if (shape.type === "map" && isTree(value)) {
+  } else if (shape.type === "map" && isRecord(value)) {
     for (const name of Object.keys(value).toSorted(compareText))
       if (value[name] !== undefined) add(fieldStep(name), everyField(shape.items, value[name]));
   } else if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(value)) {

@@ -1,5 +1,5 @@
 /** Finds lists in an applied configuration with duplicate items (structured-merge-diff, typed/validate.go). */
-import { isTree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
 import { MAX_LISTED_ERRORS } from "../limits.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { type ItemList, itemStep } from "./list-items.js";
@@ -20,10 +20,10 @@ interface Place {
 function collectErrors(given: FieldShape, value: unknown, place: Place): void {
   const shape = shapeOfValue(given, value);
   const below = (step: string): Place => ({ ...place, steps: [...place.steps, step] });
-  if (shape.type === "struct" && isTree(value)) {
+  if (shape.type === "struct" && isRecord(value)) {
     for (const { name, step, shape: inner } of shape.fields)
       if (value[name] !== undefined) collectErrors(inner, value[name], below(step));
-  } else if (shape.type === "map" && isTree(value)) {
+  } else if (shape.type === "map" && isRecord(value)) {
     for (const name of Object.keys(value))
       if (typeof value[name] === "object")
         collectErrors(shape.items, value[name], below(fieldStep(name)));

@@ -3,8 +3,7 @@
  * a map, the items of a list with keys, and the values of a set. Everything else is owned as a
  * whole. Created on demand from the markers in the schema, only as deep as the objects go.
  */
-import { compareText } from "@sagong/base";
-import { isTree } from "../codec/json-tree.js";
+import { compareText, isRecord } from "@sagong/base";
 import {
   type FieldFacts,
   isListType,
@@ -60,13 +59,13 @@ const ANY_MAP: FieldShape = { type: "map", items: ANY };
 export function shapeOfValue(shape: FieldShape, value: unknown, other?: unknown): FieldShape {
   if (shape.type === "struct" && shape.unlisted) return withUnlisted(shape, [value, other]);
   if (shape.type !== "any") return shape;
-  return isTree(value) ? ANY_MAP : WHOLE;
+  return isRecord(value) ? ANY_MAP : WHOLE;
 }
 
 /** Returns the struct, extended by the fields that occur only in the values. */
 function withUnlisted(struct: StructShape, values: readonly unknown[]): StructShape {
   const { byName, fields, unlisted } = struct;
-  const names = new Set(values.flatMap((value) => (isTree(value) ? Object.keys(value) : [])));
+  const names = new Set(values.flatMap((value) => (isRecord(value) ? Object.keys(value) : [])));
   const found = [...names].flatMap((name): readonly StructField[] => {
     const shape = byName.has(name) ? undefined : unlisted?.(name);
     if (!shape) return [];

@@ -2,7 +2,8 @@
  * Computes the fields of a new object, which all belong to its creator. Pods from the same template
  * have the same fields. A comparison that allocates nothing detects this, and the set is reused.
  */
-import { fieldOf, isTree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
+import { fieldOf } from "../codec/json-tree.js";
 import { compareFields, type FieldChanges } from "./compare-fields.js";
 import { type FieldShape, shapeOfValue, type StructShape } from "./field-shape.js";
 import { isSameItem } from "./list-items.js";
@@ -41,7 +42,7 @@ function hasSameFields(given: FieldShape, a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (a === undefined || b === undefined) return false;
   const shape = shapeOfValue(given, a, b);
-  if (isTree(a) && isTree(b)) {
+  if (isRecord(a) && isRecord(b)) {
     if (shape.type === "struct")
       return shape.fields.every(({ name, shape: inner }) =>
         hasSameFields(inner, fieldOf(a, name), fieldOf(b, name)),
@@ -54,7 +55,7 @@ function hasSameFields(given: FieldShape, a: unknown, b: unknown): boolean {
       );
     }
   }
-  if (shape.type !== "keyed" && shape.type !== "set") return isTree(a) === isTree(b);
+  if (shape.type !== "keyed" && shape.type !== "set") return isRecord(a) === isRecord(b);
   if (!Array.isArray(a) || !Array.isArray(b)) return false;
   const items: readonly unknown[] = b;
   return (

@@ -3,9 +3,9 @@
  * Fields that the annotation lists as applied by kubectl belong to kubectl, whatever the entries
  * say. The annotation is kept up to date (KEP-555).
  */
+import { isRecord } from "@sagong/base";
 import { readJson } from "../codec/json.js";
 import { compactJson } from "../codec/json-text.js";
-import { isTree } from "../codec/json-tree.js";
 import type { KubeObject } from "../resource.js";
 import { appliedFields } from "./applied-fields.js";
 import type { FieldConflict } from "./apply-conflict.js";
@@ -55,7 +55,7 @@ export function conflictsSinceLastApplied(
 function recordedConfig({ metadata }: KubeObject): Readonly<Record<string, unknown>> | undefined {
   try {
     const value: unknown = readJson(metadata.annotations?.[LAST_APPLIED] ?? "null");
-    return isTree(value) ? value : undefined;
+    return isRecord(value) ? value : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined; // Any client can write the annotation.
     throw error;

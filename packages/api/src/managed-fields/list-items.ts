@@ -1,6 +1,5 @@
 /** Lists whose items have their own owners. Each item is identified by a step. */
-import { addToGroup } from "@sagong/base";
-import { isTree } from "../codec/json-tree.js";
+import { addToGroup, isRecord } from "@sagong/base";
 import { MAX_MAP_ENTRIES, tooMany } from "../limits.js";
 import type { FieldShape } from "./field-shape.js";
 import { keyStep, valueStep } from "./path-element.js";
@@ -15,7 +14,7 @@ export function itemStep(list: ItemList, item: unknown): string | undefined {
 /** Whether both items have the same step. Faster than creating the steps. */
 export function isSameItem(list: ItemList, a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (list.type === "set" || !isTree(a) || !isTree(b)) return false;
+  if (list.type === "set" || !isRecord(a) || !isRecord(b)) return false;
   return (
     list.keys.every((key) => a[key] === b[key]) && list.keys.some((key) => a[key] !== undefined)
   );

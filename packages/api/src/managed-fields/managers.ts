@@ -2,8 +2,8 @@
  * Field managers: the entries of `metadata.managedFields`, which say who owns which fields. A
  * manager that updates has one entry per API version. A manager that applies has a single entry.
  */
-import { compareText } from "@sagong/base";
-import { equalTrees, isTree } from "../codec/json-tree.js";
+import { compareText, isRecord } from "@sagong/base";
+import { equalTrees } from "../codec/json-tree.js";
 import type { ManagedFieldsEntry } from "../gen/meta-v1.js";
 import {
   type FieldSet,
@@ -133,7 +133,7 @@ export function readEntries(
 const MAX_DEPTH = 200;
 
 function readSet(value: unknown, depth = 0): FieldSet | undefined {
-  if (!isTree(value) || depth > MAX_DEPTH) return undefined;
+  if (!isRecord(value) || depth > MAX_DEPTH) return undefined;
   const set: GrowingSet = {};
   for (const [given, below] of Object.entries(value)) {
     const step = given === ITSELF ? given : readStep(given);

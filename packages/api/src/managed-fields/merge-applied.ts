@@ -3,7 +3,8 @@
  * Lists get the order of the configuration. Items that only the object has stay in front of the
  * next item that both have.
  */
-import { fieldOf, isTree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
+import { fieldOf } from "../codec/json-tree.js";
 import { places } from "../patch/element-order.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { type ItemList, itemStep } from "./list-items.js";
@@ -16,13 +17,13 @@ function mergeValues(given: FieldShape, live: unknown, applied: unknown): unknow
   if (applied === undefined) return live;
   if (live === undefined) return applied;
   const shape = shapeOfValue(given, applied);
-  if (shape.type === "struct" && isTree(live) && isTree(applied)) {
+  if (shape.type === "struct" && isRecord(live) && isRecord(applied)) {
     const result: Record<string, unknown> = { ...live, ...applied };
     for (const { name, shape: inner } of shape.fields)
       if (applied[name] !== undefined) result[name] = mergeValues(inner, live[name], applied[name]);
     return result;
   }
-  if (shape.type === "map" && isTree(live) && isTree(applied)) {
+  if (shape.type === "map" && isRecord(live) && isRecord(applied)) {
     const result: Record<string, unknown> = { ...live };
     for (const name of Object.keys(applied))
       result[name] = mergeValues(shape.items, fieldOf(live, name), applied[name]);

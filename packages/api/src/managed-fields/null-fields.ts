@@ -3,7 +3,7 @@
  * that is owned as a whole, such as a scalar, is removed. A struct, map or list keeps what others
  * have added to it.
  */
-import { isTree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
 import { type FieldSet, type GrowingSet, inOrder, isEmptySet, LEAF } from "./field-set.js";
 import { type FieldShape, shapeOfValue } from "./field-shape.js";
 import { itemsByStep } from "./list-items.js";
@@ -34,14 +34,14 @@ function nullsBelow(
     const below = nullsBelow(inner, item, counts);
     if (!isEmptySet(below)) nulls[step] = below;
   };
-  if (shape.type === "struct" && isTree(value)) {
+  if (shape.type === "struct" && isRecord(value)) {
     for (const { name, step, shape: inner, isUnlisted } of shape.fields) {
       const item = value[name];
       // A null in data without a schema is a value like any other.
       if (item !== null || isUnlisted) add(step, inner, item);
       else if (counts(inner)) nulls[step] = LEAF;
     }
-  } else if (shape.type === "map" && isTree(value)) {
+  } else if (shape.type === "map" && isRecord(value)) {
     for (const name of Object.keys(value)) add(fieldStep(name), shape.items, value[name]);
   } else if (shape.type === "keyed" && Array.isArray(value)) {
     for (const [step, [item]] of itemsByStep(shape, value)) add(step, shape.items, item);

@@ -2,11 +2,11 @@
  * One step of a field's path in FieldsV1: `f:name` for a field or map entry, `k:{"a":1}` for a list
  * item with these keys, `v:"x"` for a value of a set, `i:0` for a position in a list.
  */
-import { compareText } from "@sagong/base";
+import { compareText, isRecord } from "@sagong/base";
 import { compareIntegers, isNumber } from "../codec/integer.js";
 import { readJson, writeJson } from "../codec/json.js";
 import { escaped } from "../codec/json-text.js";
-import { isTree, type Tree } from "../codec/json-tree.js";
+import type { Tree } from "../codec/json-tree.js";
 
 export function fieldStep(name: string): string {
   return `f:${name}`;
@@ -29,7 +29,7 @@ const KEY_DEFAULTS: Tree = { protocol: "TCP" };
 
 /** The step for a list item. Undefined if the item has none of the keys. */
 export function keyStep(item: unknown, keys: readonly string[]): string | undefined {
-  if (!isTree(item)) return undefined;
+  if (!isRecord(item)) return undefined;
   let text = "";
   for (const key of keys) {
     const value = item[key] ?? KEY_DEFAULTS[key];
@@ -51,7 +51,7 @@ export function canonicalStep(step: string): string | undefined {
       return valueStep(readJson(content));
     case "k:": {
       const key: unknown = readJson(content);
-      return isTree(key) ? keyStep(key, Object.keys(key).toSorted(compareText)) : undefined;
+      return isRecord(key) ? keyStep(key, Object.keys(key).toSorted(compareText)) : undefined;
     }
     default:
       return undefined;
@@ -114,7 +114,7 @@ function isDigit(code: number): boolean {
 
 function compareValues(a: unknown, b: unknown): number {
   if (isNumber(a) && isNumber(b)) return compareIntegers(a, b);
-  if (!isTree(a) || !isTree(b)) return compareText(String(a), String(b));
+  if (!isRecord(a) || !isRecord(b)) return compareText(String(a), String(b));
   const [keys, others] = [Object.keys(a), Object.keys(b)];
   for (const [i, key] of keys.entries()) {
     const other = others[i];

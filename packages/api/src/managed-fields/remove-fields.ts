@@ -1,5 +1,5 @@
 /** Removes fields from an object. */
-import { isTree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
 import { type FieldSet, hasItself } from "./field-set.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { itemStep } from "./list-items.js";
@@ -12,7 +12,7 @@ export function removeFields<T extends object>(shape: FieldShape, object: T, gon
 /** The rest of the value. Undefined if a struct, map or list has become empty. */
 function removeFromValue(given: FieldShape, value: unknown, gone: FieldSet): unknown {
   const shape = shapeOfValue(given, value);
-  if ((shape.type === "struct" || shape.type === "map") && isTree(value)) {
+  if ((shape.type === "struct" || shape.type === "map") && isRecord(value)) {
     const left: Record<string, unknown> = {};
     let changed = false;
     for (const name of Object.keys(value)) {

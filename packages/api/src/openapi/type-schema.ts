@@ -1,5 +1,5 @@
 /** The parts of OpenAPI v3 documents that describe types, in the form that API servers use. */
-import { isTree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
 
 export interface TypeSchema {
   readonly description?: string;
@@ -59,7 +59,7 @@ export function resolved(document: TypeDocument, schema: TypeSchema): TypeSchema
 /** The element type of nested lists and maps, or the type itself. */
 export function elementOf(document: TypeDocument, schema: TypeSchema): TypeSchema {
   const { items, additionalProperties } = resolved(document, schema);
-  const inner = items ?? (isTree(additionalProperties) ? additionalProperties : undefined);
+  const inner = items ?? (isRecord(additionalProperties) ? additionalProperties : undefined);
   return inner ? elementOf(document, inner) : resolved(document, schema);
 }
 
@@ -67,7 +67,8 @@ export function elementOf(document: TypeDocument, schema: TypeSchema): TypeSchem
 export function typeText(document: TypeDocument, schema: TypeSchema): string {
   const { items, additionalProperties, type, properties } = resolved(document, schema);
   if (items) return `[]${typeText(document, items)}`;
-  if (isTree(additionalProperties)) return `map[string]${typeText(document, additionalProperties)}`;
+  if (isRecord(additionalProperties))
+    return `map[string]${typeText(document, additionalProperties)}`;
   const name = referenceOf(schema)?.split(".").at(-1);
   if (name !== undefined && (properties !== undefined || type === undefined || type === "object"))
     return name;

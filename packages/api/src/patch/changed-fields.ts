@@ -1,5 +1,6 @@
 /** Finds the fields that differ between two versions of an object. Ignores fields that the server manages. Pure. */
-import { equalTrees, isTree, type Tree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
+import { equalTrees, type Tree } from "../codec/json-tree.js";
 import { hideChangedValues, isSecret } from "../hide-secret-values.js";
 
 export interface FieldChange {
@@ -66,7 +67,7 @@ interface Part {
 
 /** Pairs of the parts to compare. Undefined if the two values must be compared as a whole. */
 function partsOf(before: unknown, after: unknown): readonly Part[] | undefined {
-  if (isTree(before) && isTree(after)) return pairs(before, after, (key) => key);
+  if (isRecord(before) && isRecord(after)) return pairs(before, after, (key) => key);
   const [was, is] = [keyByName(before), keyByName(after)];
   return was && is ? pairs(was, is, (key) => `[${key}]`) : undefined;
 }
@@ -82,7 +83,7 @@ function pairs(before: Tree, after: Tree, label: (key: string) => string): reado
  */
 function keyByName(value: unknown): Tree | undefined {
   if (!Array.isArray(value) || value.length === 0) return undefined;
-  const items = value.filter(isTree);
+  const items = value.filter(isRecord);
   const names = new Set(
     items.map((item) => item["name"]).filter((name) => typeof name === "string"),
   );

@@ -2,8 +2,9 @@
  * A JSON document that is changed step by step, while the original stays as it is. Each object or
  * list is copied once, before its first change. Unchanged parts are shared with the original.
  */
+import { isRecord } from "@sagong/base";
 import { ApiError } from "../api-status.js";
-import { fieldOf, isTree } from "../codec/json-tree.js";
+import { fieldOf } from "../codec/json-tree.js";
 
 export type JsonPath = readonly string[];
 
@@ -79,7 +80,7 @@ export class JsonDraft {
 
   #copyOf(value: unknown, path: JsonPath): Container {
     if (this.#copies.has(value)) return value as Container; // Only containers are added below.
-    if (!Array.isArray(value) && !isTree(value)) throw missingPathError(path);
+    if (!Array.isArray(value) && !isRecord(value)) throw missingPathError(path);
     const copy: Container = Array.isArray(value) ? value.slice() : { ...value };
     this.#copies.add(copy);
     return copy;
@@ -88,7 +89,7 @@ export class JsonDraft {
 
 function childOf(parent: unknown, step: string, path: JsonPath): unknown {
   if (Array.isArray(parent)) return parent[indexOf(step, parent.length - 1, path)];
-  const child = isTree(parent) && Object.hasOwn(parent, step) ? fieldOf(parent, step) : undefined;
+  const child = isRecord(parent) && Object.hasOwn(parent, step) ? fieldOf(parent, step) : undefined;
   if (child === undefined) throw missingPathError(path);
   return child;
 }

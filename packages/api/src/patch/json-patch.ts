@@ -1,8 +1,9 @@
 /** JSON patch (RFC 6902), with limits on its size. The time is linear in the patch and the document. */
+import { isRecord } from "@sagong/base";
 import { ApiError, badRequest } from "../api-status.js";
 import { checkTree } from "../codec/check-size.js";
 import { writeJson } from "../codec/json.js";
-import { copyTree, equalTrees, isTree } from "../codec/json-tree.js";
+import { copyTree, equalTrees } from "../codec/json-tree.js";
 import { MAX_COPIED_BYTES, MAX_PATCH_OPERATIONS } from "../limits.js";
 import { runAtOnce, type Steps } from "../steps.js";
 import { JsonDraft, type JsonPath } from "./json-draft.js";
@@ -40,7 +41,7 @@ interface CopyBudget {
 }
 
 function apply(draft: JsonDraft, operation: unknown, budget: CopyBudget): void {
-  if (!isTree(operation)) throw badRequest("an operation of a JSON patch is an object");
+  if (!isRecord(operation)) throw badRequest("an operation of a JSON patch is an object");
   const { op, value } = operation;
   const path = pointer(operation["path"]);
   switch (op) {

@@ -1,7 +1,8 @@
 /** Merges lists for strategic merge patches: sets of scalars, and lists whose items have a key. */
+import { isRecord } from "@sagong/base";
 import { plainError } from "../api-status.js";
 import { writeJson } from "../codec/json.js";
-import { isTree, type Tree } from "../codec/json-tree.js";
+import type { Tree } from "../codec/json-tree.js";
 import { inOrder, places } from "./element-order.js";
 
 export function mergeScalars(
@@ -52,7 +53,7 @@ export function mergeKeyed(
     const other = merged[at]?.[1];
     if (named.has(key)) onRepeated(other);
     named.add(key);
-    merged[at] = [key, isTree(other) && isTree(item) ? merge(other, item) : added(item)];
+    merged[at] = [key, isRecord(other) && isRecord(item) ? merge(other, item) : added(item)];
   }
   const orders = { wanted: items.map(keyOf), live: keys };
   return inOrder(merged, ([key]) => key, orders).map(([, item]) => item);
@@ -78,7 +79,7 @@ export function liveOrder(
 /** The value of an item's merge key. Items of lists without a merge key are scalars and are their own keys. */
 export function keyOfItem(item: unknown, mergeKey: string | undefined): unknown {
   if (mergeKey === undefined) return item;
-  if (isTree(item) && item[mergeKey] !== undefined) return item[mergeKey];
+  if (isRecord(item) && item[mergeKey] !== undefined) return item[mergeKey];
   throw plainError(`map: ${writeJson(item)} does not contain declared merge key: ${mergeKey}`);
 }
 
@@ -102,5 +103,5 @@ export function withinOrder(
 }
 
 function directiveOf(item: unknown): unknown {
-  return isTree(item) ? item["$patch"] : undefined;
+  return isRecord(item) ? item["$patch"] : undefined;
 }

@@ -1,10 +1,11 @@
 /** JSON merge patch (RFC 7386), with Kubernetes' handling of null in lists. */
-import { equalTrees, fieldOf, isTree, type Tree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
+import { equalTrees, fieldOf, type Tree } from "../codec/json-tree.js";
 
 export function mergePatch(document: unknown, patch: unknown): unknown {
   if (Array.isArray(patch)) return withoutNulls(patch);
-  if (!isTree(patch)) return patch;
-  const result: Record<string, unknown> = isTree(document) ? { ...document } : {};
+  if (!isRecord(patch)) return patch;
+  const result: Record<string, unknown> = isRecord(document) ? { ...document } : {};
   for (const key of Object.keys(patch)) {
     const value = patch[key];
     if (value === null) delete result[key];
@@ -19,7 +20,7 @@ export function mergePatch(document: unknown, patch: unknown): unknown {
  */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
-  if (!isTree(value)) return value;
+  if (!isRecord(value)) return value;
   const present = Object.entries(value).filter(([, inner]) => inner !== null);
   return Object.fromEntries(present.map(([key, inner]) => [key, withoutNulls(inner)]));
 }
@@ -29,7 +30,7 @@ function withoutNulls(value: unknown): unknown {
  * no difference. An undefined field counts as missing.
  */
 export function mergePatchBetween(before: unknown, after: unknown): unknown {
-  if (!isTree(before) || !isTree(after)) return equalTrees(before, after) ? undefined : after;
+  if (!isRecord(before) || !isRecord(after)) return equalTrees(before, after) ? undefined : after;
   const patch: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(after)) {
     if (value === undefined) continue;

@@ -9,10 +9,11 @@
  *
  * The document itself is never changed. The result shares its unchanged parts.
  */
+import { isRecord } from "@sagong/base";
 import { badRequest, plainError } from "../api-status.js";
 import { checkTree } from "../codec/check-size.js";
 import { writeJson } from "../codec/json.js";
-import { isTree, type Tree } from "../codec/json-tree.js";
+import type { Tree } from "../codec/json-tree.js";
 import { MAX_REMERGED_VALUES, tooMany } from "../limits.js";
 import type { Schema, TypeRef } from "../schema/schema.js";
 import { inOrder } from "./element-order.js";
@@ -31,8 +32,8 @@ export function strategicMergePatch(
   typeName: string,
   { document, patch }: { readonly document: unknown; readonly patch: unknown },
 ): unknown {
-  if (!isTree(patch)) return patch;
-  return new Merger(schema).merge(typeName, isTree(document) ? document : {}, patch);
+  if (!isRecord(patch)) return patch;
+  return new Merger(schema).merge(typeName, isRecord(document) ? document : {}, patch);
 }
 
 class Merger {
@@ -81,7 +82,7 @@ class Merger {
   /** The field after `value` is merged into it. Undefined if it is removed. */
   #mergeField(field: PatchField, live: unknown, value: unknown): unknown {
     if (value === null) return undefined;
-    if (isTree(live) && isTree(value)) {
+    if (isRecord(live) && isRecord(value)) {
       return field.strategy === "replace" ? value : this.merge(field.type, live, value);
     }
     if (Array.isArray(live) && Array.isArray(value)) {
@@ -95,7 +96,7 @@ class Merger {
     live: readonly unknown[],
     patch: readonly unknown[],
   ): readonly unknown[] {
-    if (![...live, ...patch].some(isTree)) return mergeScalars(live, patch);
+    if (![...live, ...patch].some(isRecord)) return mergeScalars(live, patch);
     return mergeKeyed(live, patch, {
       mergeKey,
       merge: (item, change) => this.merge(type, item, change),
@@ -153,7 +154,7 @@ function copyRetainedKeys(document: Tree, patch: Tree): Record<string, unknown> 
 function withoutNullsAndDirectives(value: unknown): unknown {
   if (Array.isArray(value))
     return value.map(withoutNullsAndDirectives).filter((item) => item !== undefined);
-  if (!isTree(value)) return value;
+  if (!isRecord(value)) return value;
   if (value["$patch"] !== undefined) return undefined;
   const fields = Object.entries(value)
     .filter(([key, one]) => one !== null && !isDirective(key))

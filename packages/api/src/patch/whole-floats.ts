@@ -3,9 +3,9 @@
  * object. Go's decoder refuses them in integer fields. During the patch, a symbol replaces each of
  * these numbers.
  */
+import { isRecord } from "@sagong/base";
 import { numberOf } from "../codec/integer.js";
 import { pathBelow, type WholeFloats } from "../codec/json-parser.js";
-import { isTree } from "../codec/json-tree.js";
 
 /** Replaces each whole float with a symbol. Equal texts get the same symbol. */
 export function markWholeFloats(tree: unknown, wholeFloats: WholeFloats): unknown {
@@ -40,7 +40,7 @@ function mapLeaves(
     const items = value.map((item, i) => mapLeaves(item, replace, pathBelow(path, i)));
     return items.some((item, i) => item !== value[i]) ? items : value;
   }
-  if (!isTree(value)) return replace(value, path ?? "");
+  if (!isRecord(value)) return replace(value, path ?? "");
   const entries = Object.entries(value).map(
     ([key, item]) => [key, mapLeaves(item, replace, pathBelow(path, key))] as const,
   );

@@ -3,12 +3,13 @@
  * cost budget for all rules
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel/validation.go).
  */
+import { isRecord } from "@sagong/base";
 import type { Program } from "../cel/language/compile.js";
 import type { TypeProvider } from "../cel/language/environment.js";
 import { CostExceeded, type Inputs } from "../cel/language/run.js";
 import { CelError, Optional, type Value } from "../cel/language/values.js";
 import { isInteger } from "../codec/integer.js";
-import { equalTrees, isTree } from "../codec/json-tree.js";
+import { equalTrees } from "../codec/json-tree.js";
 import { runAtOnce, type Steps } from "../steps.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { type CompiledRule, RuleCompiler } from "./compile-rule.js";
@@ -130,13 +131,13 @@ class Evaluation {
         const inner = was && { now: item as unknown, before: was.value };
         yield* this.#value(item, node.items, { path: `${path}[${i}]`, match: inner, above });
       }
-    } else if (isTree(value)) {
+    } else if (isRecord(value)) {
       for (const [name, field] of Object.entries(value)) {
         const named = node.properties.get(name);
         const inner = named ?? node.items;
         if (!inner) continue;
         const old =
-          isTree(match?.before) && Object.hasOwn(match.before, name) ? match.before : undefined;
+          isRecord(match?.before) && Object.hasOwn(match.before, name) ? match.before : undefined;
         const below = named ? (path === "" ? name : `${path}.${name}`) : `${path}[${name}]`;
         const was = old && { now: field, before: old[name] };
         yield* this.#value(field, inner, { path: below, match: was, above });

@@ -3,9 +3,10 @@
  * logical operators such as `allOf` only restrict values
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/validation.go).
  */
+import { isRecord } from "@sagong/base";
 import { CelError } from "../cel/language/values.js";
 import { pattern } from "../cel/standard/pattern.js";
-import { equalTrees, isTree } from "../codec/json-tree.js";
+import { equalTrees } from "../codec/json-tree.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 
@@ -194,7 +195,7 @@ function checkNested(
  * scalar, which counts as no schema.
  */
 export function schemaOf(items: JSONSchemaProps["items"]): JSONSchemaProps | undefined {
-  return isTree(items) ? items : undefined;
+  return isRecord(items) ? items : undefined;
 }
 
 /** Describes the error of an RE2 regular expression. Undefined if it is valid. */

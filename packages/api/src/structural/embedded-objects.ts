@@ -2,7 +2,8 @@
  * Validates objects inside of an object (`x-kubernetes-embedded-resource`): they need a kind, a
  * version and valid metadata.
  */
-import { isTree, type Tree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
+import type { Tree } from "../codec/json-tree.js";
 import type { ObjectMeta } from "../gen/meta-v1.js";
 import { dnsLetterLabelErrors } from "../meta/names.js";
 import { FieldErrors } from "../validation/field-errors.js";
@@ -22,7 +23,7 @@ export function checkEmbeddedObjects(
   if (Array.isArray(value)) {
     for (const [i, item] of value.entries())
       checkEmbeddedObjects(item, node.items, { path: `${path}[${i}]`, errors });
-  } else if (isTree(value)) {
+  } else if (isRecord(value)) {
     if (node.isEmbedded) checkObject(value, path, errors);
     for (const [name, field] of Object.entries(value)) {
       const named = node.properties.get(name);

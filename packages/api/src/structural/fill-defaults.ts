@@ -3,13 +3,14 @@
  * fields that are missing, or are null although the schema does not allow it. A default is itself
  * completed only by the defaults of its own schema.
  */
-import { isTree, type Tree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
+import type { Tree } from "../codec/json-tree.js";
 import { hasDefault, type StructuralNode } from "./structural-node.js";
 
 /** Returns the completed value. Unchanged parts are not copied, and all uses of a default share it. */
 export function fillDefaults(value: unknown, node: StructuralNode | undefined): unknown {
   if (!node?.hasDefaults) return value;
-  if (isTree(value)) return fillFields(value, node);
+  if (isRecord(value)) return fillFields(value, node);
   if (!Array.isArray(value)) return value;
   const { items } = node;
   const filled = value.map((item) => filledField(item, items));

@@ -1,6 +1,6 @@
 /** Finds the previous value of a list item in an update. This is only possible for lists with keys. */
+import { isRecord } from "@sagong/base";
 import { writeJson } from "../codec/json.js";
-import { isTree } from "../codec/json-tree.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 
 /**
@@ -14,7 +14,7 @@ export function previousItems(props: JSONSchemaProps, before: Before): (item: un
   const list = before?.value;
   if (type !== "map" || !Array.isArray(list)) return () => undefined;
   const keyOf = (item: unknown): string =>
-    writeJson(keys.map((key) => (isTree(item) ? item[key] : undefined)));
+    writeJson(keys.map((key) => (isRecord(item) ? item[key] : undefined)));
   const known = new Map(list.map((item: unknown) => [keyOf(item), { value: item }]));
   return (item) => known.get(keyOf(item));
 }

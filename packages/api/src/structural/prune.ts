@@ -2,7 +2,8 @@
  * Removes fields that the schema does not have
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning). Unchanged parts are not copied.
  */
-import { isTree, type Tree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
+import type { Tree } from "../codec/json-tree.js";
 import { OBJECT_META } from "./object-meta.js";
 import { hasDefault, META_FIELDS, type StructuralNode } from "./structural-node.js";
 
@@ -39,7 +40,7 @@ interface Place {
 
 function pruneValue(value: unknown, node: StructuralNode, place: Place): unknown {
   const isKept = place.isKept || node.keepsUnknown;
-  if (isTree(value)) return pruneFields(value, node, { ...place, isKept });
+  if (isRecord(value)) return pruneFields(value, node, { ...place, isKept });
   if (!Array.isArray(value)) return value;
   // Where unknown fields are kept, a list without a schema for its items stays as it is.
   if (isKept && !node.items) return value;

@@ -1,4 +1,5 @@
 /** JSON as values of expressions, with the types of a schema (schema/cel/values.go). */
+import { isRecord } from "@sagong/base";
 import { jsonValue } from "../cel/json-values.js";
 import type { CelType } from "../cel/language/types.js";
 import {
@@ -11,13 +12,13 @@ import {
 import { parseDuration, parseTimestamp } from "../cel/standard/times.js";
 import { decodeBase64 } from "../codec/base64.js";
 import { isInteger, isNumber } from "../codec/integer.js";
-import { equalTrees, isTree, type Tree } from "../codec/json-tree.js";
+import { equalTrees, type Tree } from "../codec/json-tree.js";
 import type { DeclaredSchema } from "./declared-schema.js";
 
 export function schemaValue(json: unknown, schema: DeclaredSchema): Value {
   if (json === null || json === undefined) return null;
   if (Array.isArray(json) && schema.items) return listValue(json, schema, schema.items);
-  if (isTree(json))
+  if (isRecord(json))
     return schema.items ? new SchemaMap(json, schema.items) : new SchemaObject(json, schema);
   if (typeof json === "string") return textValue(json, schema.type);
   if (isNumber(json))

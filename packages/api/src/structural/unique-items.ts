@@ -1,7 +1,8 @@
 /** Checks that sets have no duplicate values, and lists with keys no duplicate keys. */
+import { isRecord } from "@sagong/base";
 import { writeJson } from "../codec/json.js";
 import { sorted } from "../codec/json-text.js";
-import { isTree, type Tree } from "../codec/json-tree.js";
+import type { Tree } from "../codec/json-tree.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { StructuralNode } from "./structural-node.js";
 
@@ -17,7 +18,7 @@ export function checkUniqueItems(
     if (type === "map") checkMap(value, keys, { path, errors });
     for (const [i, item] of value.entries())
       checkUniqueItems(item, node.items, { path: `${path}[${i}]`, errors });
-  } else if (isTree(value)) {
+  } else if (isRecord(value)) {
     for (const [name, field] of Object.entries(value)) {
       const named = node.properties.get(name);
       const below = named ? (path === "" ? name : `${path}.${name}`) : `${path}[${name}]`;
@@ -36,7 +37,7 @@ function checkMap(
   keys: readonly string[],
   { path, errors }: Place,
 ): void {
-  const wrong = list.findIndex((item) => item !== null && !isTree(item));
+  const wrong = list.findIndex((item) => item !== null && !isRecord(item));
   if (wrong !== -1) {
     const why = "must be an object for an array of list-type map";
     errors.invalid(`${path}[${wrong}]`, list[wrong], why);

@@ -3,9 +3,10 @@
  * (k8s.io/kube-openapi/pkg/validation/validate). Patterns use RE2's syntax, which matches in linear
  * time.
  */
+import { isRecord } from "@sagong/base";
 import { RE2JS } from "re2js";
 import { type Integer, isInteger, isNumber } from "../codec/integer.js";
-import { equalTrees, isTree, type Tree } from "../codec/json-tree.js";
+import { equalTrees, type Tree } from "../codec/json-tree.js";
 import { formatCheck } from "../meta/value-formats.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 import { type Before, previousItems } from "./previous-items.js";
@@ -116,7 +117,7 @@ function checkRules(value: unknown, rules: ValueRules, place: Place): ValueResul
     if (typeof value === "string") checkText(value, rules, { place, result });
     else if (isNumber(value)) checkNumber(value, rules, { place, result });
     else if (Array.isArray(value)) checkList(value, rules, { place, result });
-    else if (isTree(value)) checkObject(value, rules, { place, result });
+    else if (isRecord(value)) checkObject(value, rules, { place, result });
     result.matches += 2;
   }
   const { enum: allowed = [] } = rules.props;
@@ -235,7 +236,7 @@ function checkList(value: readonly unknown[], rules: ValueRules, { place, result
 function checkObject(value: Tree, rules: ValueRules, { place, result }: Walk): void {
   const { path } = place;
   const { minProperties, maxProperties, required = [] } = rules.props;
-  const before = isTree(place.before?.value) ? place.before.value : {};
+  const before = isRecord(place.before?.value) ? place.before.value : {};
   const names = Object.keys(value);
   result.matches += 1;
   if (minProperties !== undefined && names.length < minProperties)

@@ -3,7 +3,7 @@
  * before their contents, and scalars with their own type, such as quantities. Unchanged parts are
  * not copied.
  */
-import { isTree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
 import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
 
 /** The place of a part, as a linked list. `pathText` formats it for messages. */
@@ -63,7 +63,7 @@ class Walk {
         ? this.#list(type[0], value, where)
         : this.#map(type["*"], value, where);
     const message = this.#change(type, value, where.at);
-    if (!isTree(message)) return message;
+    if (!isRecord(message)) return message;
     let changed: Record<string, unknown> | undefined;
     for (const [key, fieldType] of this.#schema.fieldsTowards(type, this.#wanted)) {
       const inner = message[key];
@@ -86,9 +86,9 @@ class Walk {
   }
 
   #map(type: TypeRef, value: unknown, where: Where): unknown {
-    if (!isTree(value)) return value;
+    if (!isRecord(value)) return value;
     const map = typeof type === "string" ? this.#change(mapOf(type), value, where.at) : value;
-    if (!isTree(map)) return map;
+    if (!isRecord(map)) return map;
     let changed: Record<string, unknown> | undefined;
     for (const key of Object.keys(map)) {
       const inner = map[key];

@@ -8,7 +8,8 @@
  * A field whose Go type is a pointer keeps its zero and can be missing: `replicas: 0` does not mean
  * that `replicas` is not set.
  */
-import { isTree, type Tree } from "../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
+import type { Tree } from "../codec/json-tree.js";
 import { type FieldFacts, isListType, type Schema, type TypeRef } from "../schema/schema.js";
 import { zeroValue } from "../schema/zero-value.js";
 import { mapTypes } from "./map-types.js";
@@ -28,7 +29,7 @@ export function normalizeZeroValues<T extends object>(
 ): T {
   return mapTypes({ schema, typeName, done }, object, (type, value) => {
     const fields = schema.typeOf(type)?.fields;
-    return fields && isTree(value)
+    return fields && isRecord(value)
       ? withRequired(schema, fields, withoutEmpty(fields, value))
       : value;
   });
@@ -52,7 +53,7 @@ function withoutEmpty(fields: Fields, message: Tree): Tree {
 function isEmpty(type: TypeRef, value: unknown): boolean {
   if (typeof type === "string") return value === "" || value === 0 || value === false;
   if (isListType(type)) return Array.isArray(value) && value.length === 0;
-  return isTree(value) && Object.keys(value).length === 0;
+  return isRecord(value) && Object.keys(value).length === 0;
 }
 
 function withRequired(schema: Schema, fields: Fields, message: Tree): Tree {

@@ -3,10 +3,10 @@
  * wanted version. In their metadata it may only change labels and annotations.
  */
 import { ApiError, type KubeObject } from "@sagong/api";
-import { isTree, type Tree, writeJson } from "@sagong/api/codec";
+import { type Tree, writeJson } from "@sagong/api/codec";
 import type { CustomResourceDefinition, WebhookConversion } from "@sagong/api/gen/apiextensions-v1";
 import { FieldErrors, validateAnnotations, validateLabels } from "@sagong/api/validation";
-import { errorText } from "@sagong/base";
+import { errorText, isRecord } from "@sagong/base";
 import type { WebhookClient } from "../webhook/webhook-client.js";
 import type { Convert } from "./version-conversion.js";
 
@@ -84,7 +84,7 @@ function objectsOf(
     | { readonly apiVersion: string; readonly kind: string; readonly uid: string }
     | undefined,
 ): readonly unknown[] {
-  const review = isTree(answer) ? answer : {};
+  const review = isRecord(answer) ? answer : {};
   const typeOf = ({ apiVersion, kind }: Tree): string =>
     `${String(apiVersion)}, Kind=${String(kind)}`;
   if (expected && typeOf(review) !== typeOf({ ...expected }))
@@ -92,13 +92,13 @@ function objectsOf(
       `expected webhook response of ${typeOf({ ...expected })}, got ${typeOf(review)}`,
     );
   const { response } = review;
-  if (!isTree(response)) throw new Error("no response provided");
+  if (!isRecord(response)) throw new Error("no response provided");
   const { uid = "", result, convertedObjects } = response;
   if (expected && uid !== expected.uid) {
     const [wanted, got] = [expected.uid, uid].map((one) => JSON.stringify(one));
     throw new Error(`expected response.uid=${wanted}, got ${got}`);
   }
-  const { status = "", message } = isTree(result) ? result : {};
+  const { status = "", message } = isRecord(result) ? result : {};
   if (status !== "Success") {
     const why = `response.result.status was '${String(status)}', not 'Success'`;
     throw new Error(typeof message === "string" && message !== "" ? message : why);
@@ -114,7 +114,7 @@ function validateConvertedObject(
 ): KubeObject {
   const refused = (why: string): Error =>
     new Error(`returned invalid converted object at index ${i}: ${why}`);
-  if (!isTree(converted)) throw refused("expected an object");
+  if (!isRecord(converted)) throw refused("expected an object");
   if (converted["apiVersion"] !== apiVersion) {
     const got = String(converted["apiVersion"]);
     throw refused(`invalid groupVersion (expected ${apiVersion}, received ${got})`);
@@ -122,7 +122,7 @@ function validateConvertedObject(
   if (converted["kind"] !== before.kind)
     throw refused(`invalid kind (expected ${before.kind}, received ${String(converted["kind"])})`);
   const { metadata } = converted;
-  if (!isTree(metadata)) throw refused("missing metadata in converted object");
+  if (!isRecord(metadata)) throw refused("missing metadata in converted object");
   for (const [field, name] of [
     ["name", "name"],
     ["namespace", "namespace"],
@@ -156,7 +156,7 @@ function textsOf(
 ): Readonly<Record<string, string>> | undefined {
   const texts = metadata[field];
   if (texts === undefined || texts === null) return undefined;
-  if (!isTree(texts)) throw refused(`invalid metadata.${field} in converted object`);
+  if (!isRecord(texts)) throw refused(`invalid metadata.${field} in converted object`);
   for (const [key, value] of Object.entries(texts)) {
     if (typeof value === "string") continue;
     throw refused(`metadata.${field}[${key}] must be a string, but is ${typeof value}`);

@@ -1,6 +1,6 @@
 /** Reads the fields of object service requests. Each function throws `ApiError` BadRequest if a field is invalid. */
 import { badRequest, type KubeObject, type ObjectKey, PODS, type Resource } from "@sagong/api";
-import { checkJsonBytes, isTree } from "@sagong/api/codec";
+import { checkJsonBytes } from "@sagong/api/codec";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
 import {
   type DeleteObjectRequest,
@@ -8,6 +8,7 @@ import {
   PatchKind,
   type ResourceName,
 } from "@sagong/api/gen/grpc/object";
+import { isRecord } from "@sagong/base";
 import type { PatchOptions } from "@sagong/client";
 import { fromJsonBytes } from "@sagong/client/grpc";
 
@@ -30,9 +31,9 @@ export function jsonOf(bytes: Uint8Array, field: string): unknown {
 /** Parses an object and checks its metadata. The back end validates the other fields. */
 export function objectOf(bytes: Uint8Array, field: string): KubeObject {
   const tree = jsonOf(bytes, field);
-  if (!isTree(tree)) throw badRequest(`${field}: Invalid value: expected an object`);
+  if (!isRecord(tree)) throw badRequest(`${field}: Invalid value: expected an object`);
   const { metadata = {} } = tree;
-  if (!isTree(metadata)) throw badRequest(`${field}.metadata: Invalid value: expected an object`);
+  if (!isRecord(metadata)) throw badRequest(`${field}.metadata: Invalid value: expected an object`);
   for (const name of ["name", "namespace"]) {
     const value = metadata[name];
     if (value !== undefined && typeof value !== "string")
@@ -59,7 +60,7 @@ export function conditionOf({
   const tree = jsonOf(condition, "condition");
   if (resource?.resource !== PODS.resource || resource.group !== PODS.group)
     throw badRequest("condition: Forbidden: only pods are deleted with one");
-  if (!isTree(tree) || typeof tree["type"] !== "string" || typeof tree["status"] !== "string")
+  if (!isRecord(tree) || typeof tree["type"] !== "string" || typeof tree["status"] !== "string")
     throw badRequest("condition: Invalid value: expected a condition with type and status");
   return tree as unknown as PodCondition; // The check above guarantees this.
 }

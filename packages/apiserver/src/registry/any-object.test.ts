@@ -6,9 +6,10 @@ import {
   SERVICE_ACCOUNTS,
   SERVICES,
 } from "@sagong/api";
-import { isTree, type Tree } from "@sagong/api/codec";
+import type { Tree } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
 import { isListType, type TypeRef } from "@sagong/api/schema";
+import { isRecord } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import fc from "fast-check";
@@ -81,7 +82,7 @@ function typedValueOf(type: TypeRef, depth: number): fc.Arbitrary<unknown> {
 const named = ({ metadata }: Tree): object => ({
   apiVersion: undefined,
   kind: undefined,
-  metadata: isTree(metadata) ? { ...metadata, name: "x", namespace: undefined } : { name: "x" },
+  metadata: isRecord(metadata) ? { ...metadata, name: "x", namespace: undefined } : { name: "x" },
 });
 
 /** Rejects if the write returns neither an object nor a Status. */
@@ -105,7 +106,7 @@ it("any body for any kind is accepted or rejected without a crash", async () => 
     const type = schema.typeNameOf(kind);
     if (type === undefined) continue;
     const body = valueOf(type, MAX_DEPTH).map((tree) =>
-      isTree(tree) ? { ...tree, ...named(tree) } : tree,
+      isRecord(tree) ? { ...tree, ...named(tree) } : tree,
     );
     await fc.assert(
       fc.asyncProperty(body, async (tree) => {

@@ -3,7 +3,6 @@ import { type ApiError, HIDDEN, invalid, isSecret, type KubeObject, type Steps }
 import {
   FieldTypeError,
   type FieldValidation,
-  isTree,
   validateFields,
   type WholeFloats,
   writeJson,
@@ -17,6 +16,7 @@ import {
   strategicMergePatch,
 } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
+import { isRecord } from "@sagong/base";
 import type { PatchType } from "@sagong/client";
 
 export interface ObjectPatch {
@@ -70,13 +70,13 @@ export function* patchObject(
 }
 
 function managedFieldsOf(tree: unknown): unknown {
-  const metadata = isTree(tree) ? tree["metadata"] : undefined;
-  return isTree(metadata) ? metadata["managedFields"] : undefined;
+  const metadata = isRecord(tree) ? tree["metadata"] : undefined;
+  return isRecord(metadata) ? metadata["managedFields"] : undefined;
 }
 
 /** Removes the managed fields before a check, because they are large and the patch rarely changes them. */
 function withoutManagedFields(tree: unknown): unknown {
-  if (!isTree(tree) || !isTree(tree["metadata"])) return tree;
+  if (!isRecord(tree) || !isRecord(tree["metadata"])) return tree;
   const { managedFields: _managedFields, ...metadata } = tree["metadata"];
   return { ...tree, metadata };
 }
@@ -115,7 +115,7 @@ function* applyPatch(
  * this: it sends the kind Deployment to the subresource `scale`.
  */
 function withoutType(patch: unknown): unknown {
-  if (!isTree(patch)) return patch;
+  if (!isRecord(patch)) return patch;
   const { apiVersion: _apiVersion, kind: _kind, ...rest } = patch;
   return rest;
 }

@@ -3,8 +3,9 @@
  * wants to set, so no defaults are added. Error texts are those of Kubernetes.
  */
 import { ApiError, badRequest, type KubeObject, type ObjectKey } from "@sagong/api";
-import { FieldTypeError, isTree, type Tree } from "@sagong/api/codec";
+import { FieldTypeError, type Tree } from "@sagong/api/codec";
 import { inspectObject, type ObjectSource, type ReadOptions } from "@sagong/api/kinds";
+import { isRecord } from "@sagong/base";
 
 export interface ReadAppliedConfiguration {
   readonly config: KubeObject;
@@ -22,12 +23,12 @@ export function readAppliedConfiguration(
 ): ReadAppliedConfiguration {
   const { tree, errors } = source;
   const { expected, fieldValidation } = options;
-  if (!isTree(tree)) throw badRequest("error decoding patch: the body is not an object");
+  if (!isRecord(tree)) throw badRequest("error decoding patch: the body is not an object");
   const { group, version, kind } = expected;
   const apiVersion = group === "" ? version : `${group}/${version}`;
   if (tree["kind"] !== kind || tree["apiVersion"] !== apiVersion)
     throw badRequest(`invalid object type: ${givenType(tree)}`);
-  if (isTree(tree["metadata"]) && isSet(tree["metadata"]["managedFields"]))
+  if (isRecord(tree["metadata"]) && isSet(tree["metadata"]["managedFields"]))
     throw badRequest("metadata.managedFields must be nil");
   const refused = (why: string): ApiError => untypedPatch(key, { apiVersion, kind }, [why]);
   try {

@@ -5,9 +5,8 @@
  * Maps and lists as keys are refused, like in Kubernetes' conversion to JSON. Their text form could
  * become extremely long, because each nested key is written within the outer one.
  */
-import { isTree } from "@sagong/api/codec";
 import { MAX_BODY_VALUES, tooMany } from "@sagong/api/limits";
-import { compareText } from "@sagong/base";
+import { compareText, isRecord } from "@sagong/base";
 import { isAlias, isMap, isNode, isScalar, isSeq, type YAMLMap } from "yaml";
 
 /** The message begins with `yaml: `. */
@@ -78,7 +77,8 @@ export class YamlValues {
 /** Merged fields replace earlier ones, as in go-yaml 2. Of several maps, the first wins. */
 function merge(fields: Map<string, unknown>, source: unknown): void {
   for (const map of Array.isArray(source) ? source.toReversed() : [source]) {
-    if (!isTree(map)) throw new YamlSyntaxError("yaml: Merge sources must be maps or map aliases");
+    if (!isRecord(map))
+      throw new YamlSyntaxError("yaml: Merge sources must be maps or map aliases");
     for (const name of Object.keys(map)) fields.set(name, map[name]);
   }
 }

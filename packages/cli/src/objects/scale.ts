@@ -1,6 +1,6 @@
 /** `sagong scale`: changes the number of replicas. */
 import type { KubeObject } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
+import { isRecord } from "@sagong/base";
 import { followObject, keyIn, shownName } from "@sagong/client/objects";
 import { InvalidArgumentError } from "commander";
 import type { Command } from "../terminal.js";
@@ -135,7 +135,7 @@ function checkConditions(scaleObject: KubeObject, flags: ScaleFlags): void {
 }
 
 function withReplicas(scaleObject: KubeObject, replicas: number): KubeObject {
-  const spec = "spec" in scaleObject && isTree(scaleObject.spec) ? scaleObject.spec : {};
+  const spec = "spec" in scaleObject && isRecord(scaleObject.spec) ? scaleObject.spec : {};
   // Only the number in the spec differs, so it is still a Scale.
   return { ...scaleObject, spec: { ...spec, replicas } } as KubeObject;
 }
@@ -158,7 +158,7 @@ async function awaitReplicas(
 }
 
 function numberAt(object: KubeObject, part: "spec" | "status", field: string): number | undefined {
-  const fields: unknown = isTree(object) ? object[part] : undefined;
-  const value = isTree(fields) ? fields[field] : undefined;
+  const fields: unknown = isRecord(object) ? object[part] : undefined;
+  const value = isRecord(fields) ? fields[field] : undefined;
   return typeof value === "number" ? value : undefined;
 }

@@ -1,6 +1,6 @@
 /** `sagong top`: shows the resource usage of nodes and pods, from the server's metrics API. */
 import { isApiError } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
+import { isRecord } from "@sagong/base";
 import type { Command } from "../terminal.js";
 import { alignedTable, type Row } from "./output/align-tabs.js";
 import * as common from "./session/common-options.js";
@@ -83,7 +83,7 @@ async function nodes(
   const { items } = await session.calls.list(session.resources.find("nodes"));
   const capacities = new Map(
     items.map((node) => {
-      const status = "status" in node && isTree(node.status) ? node.status : {};
+      const status = "status" in node && isRecord(node.status) ? node.status : {};
       const { allocatable = {} } = status as { readonly allocatable?: Usage }; // The format of a node's status.
       return [node.metadata.name ?? "", allocatable];
     }),

@@ -4,20 +4,13 @@
  * Pure.
  */
 import type { KubeObject, Stored } from "@sagong/api";
-import {
-  compactJson,
-  compareIntegers,
-  equalTrees,
-  isTree,
-  sorted,
-  successor,
-} from "@sagong/api/codec";
+import { compactJson, compareIntegers, equalTrees, sorted, successor } from "@sagong/api/codec";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector, ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { completePod } from "@sagong/api/kinds";
 import { safeEncode } from "@sagong/api/meta";
-import { compareText, encodeUtf8 } from "@sagong/base";
+import { compareText, encodeUtf8, isRecord } from "@sagong/base";
 
 /** Common fields of daemon sets and stateful sets. */
 export interface Templated extends KubeObject {
@@ -85,8 +78,8 @@ export function revisionHash(data: Stored<ControllerRevision>["data"], collision
 
 export function templateOf({ data }: ControllerRevision): PodTemplateSpec {
   const spec = data?.["spec"];
-  const template = isTree(spec) ? spec["template"] : undefined;
-  if (!isTree(template)) return {};
+  const template = isRecord(spec) ? spec["template"] : undefined;
+  if (!isRecord(template)) return {};
   const { $patch: _replace, ...rest } = template;
   return rest; // `dataOf` and Kubernetes' own controllers write this form.
 }

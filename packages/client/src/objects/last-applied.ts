@@ -3,8 +3,9 @@
  * both can be used on the same object.
  */
 import type { KubeObject } from "@sagong/api";
-import { isTree, readJson } from "@sagong/api/codec";
+import { readJson } from "@sagong/api/codec";
 import { LAST_APPLIED, withLastApplied } from "@sagong/api/managed-fields";
+import { isRecord } from "@sagong/base";
 import { ObjectError } from "./object-error.js";
 
 export { LAST_APPLIED, withLastApplied };
@@ -15,7 +16,7 @@ export function lastApplied(object: KubeObject): unknown {
   if (text === undefined || text === "") return undefined;
   try {
     const value: unknown = readJson(text);
-    if (isTree(value)) return value;
+    if (isRecord(value)) return value;
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }

@@ -1,8 +1,8 @@
 /** Reads the history of an object from the server, and compares consecutive versions. */
 import type { KubeObject, ObjectKey, Resource } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 import { changedFields } from "@sagong/api/patch";
+import { isRecord } from "@sagong/base";
 import { queryText, resourcePath } from "../rest/rest-path.js";
 import type { ApiCalls } from "./api-calls.js";
 import { annotationsOf } from "./controller-annotations.js";
@@ -121,12 +121,12 @@ function fieldsLength({ fieldsV1 = {} }: ManagedFieldsEntry): number {
 
 /** The status as a map, with conditions by type (`status.conditions.Ready`), and the annotations of controllers. */
 function statusOf(object: KubeObject | undefined): Readonly<Record<string, unknown>> {
-  const status = object && "status" in object && isTree(object.status) ? object.status : {};
+  const status = object && "status" in object && isRecord(object.status) ? object.status : {};
   const { conditions } = status;
   const told = Array.isArray(conditions)
     ? {
         conditions: Object.fromEntries(
-          conditions.filter(isTree).map(({ type, status: is }) => [String(type), is]),
+          conditions.filter(isRecord).map(({ type, status: is }) => [String(type), is]),
         ),
       }
     : {};

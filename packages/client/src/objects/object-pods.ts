@@ -1,9 +1,9 @@
 import { type KubeObject, PODS } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { selectorText } from "@sagong/api/selectors";
 import { isReady } from "@sagong/api/types";
+import { isRecord } from "@sagong/base";
 import type { ObjectSession } from "./object-session.js";
 
 /**
@@ -27,9 +27,9 @@ export async function objectPods(
 
 /** The selector of a workload, or the label map of a service, as text. */
 export function podSelector(object: KubeObject): string | undefined {
-  const spec: unknown = isTree(object) ? object["spec"] : undefined;
-  const selector = isTree(spec) ? spec["selector"] : undefined;
-  if (!isTree(selector)) return undefined;
+  const spec: unknown = isRecord(object) ? object["spec"] : undefined;
+  const selector = isRecord(spec) ? spec["selector"] : undefined;
+  if (!isRecord(selector)) return undefined;
   const isObject = "matchLabels" in selector || "matchExpressions" in selector;
   // The API has these two forms of selectors.
   const text = selectorText((isObject ? selector : { matchLabels: selector }) as LabelSelector);

@@ -1,6 +1,7 @@
 /** Parses a manifest file into objects. Accepts YAML documents, JSON and lists of objects. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { isTree, KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
+import { KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
+import { isRecord } from "@sagong/base";
 import type { Document } from "yaml";
 import { ObjectError } from "./object-error.js";
 import { documentValue, type Place, readDocuments } from "./read-documents.js";
@@ -43,7 +44,7 @@ function flattenLists(value: unknown, place: Place): readonly ParsedManifest[] {
   const fault = (what: string): readonly ObjectError[] => [
     new ObjectError(`cannot use ${place.source}: ${place.place}: ${what}`),
   ];
-  if (!isTree(value)) return fault("expected an object with apiVersion and kind");
+  if (!isRecord(value)) return fault("expected an object with apiVersion and kind");
   const { apiVersion, kind, items, metadata = {} } = value;
   for (const [field, found] of Object.entries({ apiVersion, kind })) {
     if (found === undefined || found === null || found === "") return fault(`${field} not set`);
@@ -54,13 +55,13 @@ function flattenLists(value: unknown, place: Place): readonly ParsedManifest[] {
   if (typeof apiVersion !== "string" || typeof kind !== "string") return fault("no type");
   if (kind.endsWith("List") && Array.isArray(items)) {
     return items.flatMap((item: unknown, at) =>
-      flattenLists(isTree(item) ? withKind(item, { apiVersion, kind }) : item, {
+      flattenLists(isRecord(item) ? withKind(item, { apiVersion, kind }) : item, {
         ...place,
         place: `${place.place}, items[${at}]`,
       }),
     );
   }
-  if (!isTree(metadata)) return fault("metadata is not a mapping");
+  if (!isRecord(metadata)) return fault("metadata is not a mapping");
   for (const field of ["name", "namespace", "generateName"]) {
     const found = metadata[field];
     if (found !== undefined && found !== null && typeof found !== "string") {

@@ -1,7 +1,7 @@
 /** Finds the port of a pod that a user means, as kubectl port-forward does. */
 import type { KubeObject } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { isRecord } from "@sagong/base";
 import { ObjectError } from "./object-error.js";
 
 export interface PortOwner {
@@ -25,11 +25,11 @@ export function podPort(port: string, { pod, owner }: PortOwner): number {
 }
 
 function servicePort(port: string, service: KubeObject): string {
-  const spec = isTree(service) ? service["spec"] : undefined;
-  const ports = isTree(spec) && Array.isArray(spec["ports"]) ? spec["ports"] : [];
+  const spec = isRecord(service) ? service["spec"] : undefined;
+  const ports = isRecord(spec) && Array.isArray(spec["ports"]) ? spec["ports"] : [];
   const found = ports.find(
-    (one) => isTree(one) && (String(one["port"]) === port || one["name"] === port),
+    (one) => isRecord(one) && (String(one["port"]) === port || one["name"] === port),
   );
-  if (isTree(found)) return String(found["targetPort"] ?? found["port"]);
+  if (isRecord(found)) return String(found["targetPort"] ?? found["port"]);
   throw new ObjectError(`Service ${service.metadata.name} does not have a service port ${port}`);
 }

@@ -1,8 +1,9 @@
 /** Determines from an object's status whether it is ready. Pure. */
 import { type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
-import { isTree, type Tree } from "@sagong/api/codec";
+import type { Tree } from "@sagong/api/codec";
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Endpoints, Pod } from "@sagong/api/gen/core-v1";
+import { isRecord } from "@sagong/base";
 import { ObjectError } from "./object-error.js";
 import {
   daemonSetStatus,
@@ -94,7 +95,7 @@ function isCustom({ group }: Resource): boolean {
  * object yet.
  */
 function customReadiness({ subresources }: JudgedResource, object: KubeObject): Readiness {
-  const status = isTree(object) && isTree(object["status"]) ? object["status"] : undefined;
+  const status = isRecord(object) && isRecord(object["status"]) ? object["status"] : undefined;
   if (!status) {
     if (!subresources?.includes("status")) return READY;
     const why = "it has no status: its controller has not seen it yet, or is not running";
@@ -109,7 +110,7 @@ function customReadiness({ subresources }: JudgedResource, object: KubeObject): 
     ? status["conditions"]
     : [];
   const isTrue = (name: string): Tree | undefined =>
-    conditions.filter(isTree).find(({ type, status: is }) => type === name && is === "True");
+    conditions.filter(isRecord).find(({ type, status: is }) => type === name && is === "True");
   const [stalled, reconciling] = [isTrue("Stalled"), isTrue("Reconciling")];
   if (stalled) return { state: "failed", why: `it is stalled: ${textOf(stalled["message"])}` };
   if (reconciling) {
@@ -121,9 +122,9 @@ function customReadiness({ subresources }: JudgedResource, object: KubeObject): 
 
 /** Readiness according to a condition, for kinds that have one: Job, Node, custom resources. */
 function conditionReadiness(object: KubeObject, expected?: string): Readiness {
-  const status = isTree(object) ? object["status"] : undefined;
-  const found = isTree(status) ? status["conditions"] : undefined;
-  const conditions: readonly Tree[] = Array.isArray(found) ? found.filter(isTree) : [];
+  const status = isRecord(object) ? object["status"] : undefined;
+  const found = isRecord(status) ? status["conditions"] : undefined;
+  const conditions: readonly Tree[] = Array.isArray(found) ? found.filter(isRecord) : [];
   const failed = conditions.find(({ type, status: is }) => type === "Failed" && is === "True");
   if (failed) return { state: "failed", why: `it has failed: ${textOf(failed["message"])}` };
   const telling = conditions.find(({ type }) => POSITIVE.includes(textOf(type)));

@@ -11,9 +11,10 @@
  * schema (SMP documentation, kubernetes/community sig-api-machinery/strategic-merge-patch.md). Without
  * one it is a JSON merge patch, which replaces lists as a whole. Pure.
  */
-import { equalTrees, isTree, type Tree } from "@sagong/api/codec";
+import { equalTrees, type Tree } from "@sagong/api/codec";
 import { type PatchField, patchFieldOf } from "@sagong/api/patch";
 import type { Schema, TypeRef } from "@sagong/api/schema";
+import { isRecord } from "@sagong/base";
 
 export interface ThreeWay {
   /** The last applied manifest; undefined if there is none. */
@@ -45,9 +46,9 @@ class Differ {
 
   /** The patch of one map; empty if nothing changes. */
   tree(type: TypeRef | undefined, { original, modified, current }: ThreeWay): Tree {
-    const before = isTree(original) ? original : {};
-    const after = isTree(modified) ? modified : {};
-    const live = isTree(current) ? current : {};
+    const before = isRecord(original) ? original : {};
+    const after = isRecord(modified) ? modified : {};
+    const live = isRecord(current) ? current : {};
     const patch: Record<string, unknown> = {};
     for (const [key, value] of Object.entries(after)) {
       if (value === undefined) continue;
@@ -70,7 +71,7 @@ class Differ {
       if (current !== undefined) patch[key] = null;
     } else if (current === undefined || current === null) {
       patch[key] = modified;
-    } else if (isTree(modified) && isTree(current)) {
+    } else if (isRecord(modified) && isRecord(current)) {
       const inner = this.#map(field, { ...versions, modified, current });
       if (inner) patch[key] = inner;
     } else if (Array.isArray(modified) && Array.isArray(current) && field.strategy === "merge") {
@@ -124,7 +125,7 @@ class Differ {
   #patchKeyedList(patch: Record<string, unknown>, key: string, list: KeyedLists): void {
     const { field, mergeKey, modified, current } = list;
     const find = (items: readonly unknown[], value: unknown): Item | undefined =>
-      items.filter(isTree).find((item) => item[mergeKey] === value);
+      items.filter(isRecord).find((item) => item[mergeKey] === value);
     const changes: Tree[] = [];
     for (const item of modified) {
       const value = item[mergeKey];
@@ -137,14 +138,14 @@ class Differ {
       const inner = this.#map(itemOf(field), { original, modified: item, current: live });
       if (inner) changes.push({ ...inner, [mergeKey]: value });
     }
-    for (const item of list.original.filter(isTree)) {
+    for (const item of list.original.filter(isRecord)) {
       const value = item[mergeKey];
       if (!find(modified, value) && find(current, value)) {
         changes.push({ $patch: "delete", [mergeKey]: value });
       }
     }
     const wanted = modified.map((item) => item[mergeKey]);
-    const present = current.filter(isTree).map((item) => item[mergeKey]);
+    const present = current.filter(isRecord).map((item) => item[mergeKey]);
     if (changes.length > 0) patch[key] = changes;
     if (wanted.length > 0 && (changes.length > 0 || !isOrdered(wanted, present))) {
       patch[`$setElementOrder/${key}`] = wanted.map((value) => ({ [mergeKey]: value }));
@@ -201,11 +202,11 @@ function itemOf(field: PatchField): PatchField {
 }
 
 function areKeyed(items: readonly unknown[], mergeKey: string): items is readonly Item[] {
-  return items.every((item) => isTree(item) && item[mergeKey] !== undefined);
+  return items.every((item) => isRecord(item) && item[mergeKey] !== undefined);
 }
 
 function hasDuplicateKeys(items: readonly unknown[], mergeKey: string): boolean {
-  const keys = items.filter(isTree).map((item) => item[mergeKey]);
+  const keys = items.filter(isRecord).map((item) => item[mergeKey]);
   return new Set(keys).size < keys.length;
 }
 

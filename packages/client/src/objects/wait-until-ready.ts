@@ -6,7 +6,7 @@ import {
   qualifiedResource,
   type Resource,
 } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
+import { isRecord } from "@sagong/base";
 import { whyPodsStop } from "./check-pods-keep-running.js";
 import { type Deadline, deadline } from "./deadline.js";
 import { keyIn, type ServerResource, shownName } from "./discovery.js";
@@ -94,6 +94,6 @@ async function waitForFinalState(
 /** Whether the service has endpoints. A service of type ExternalName is only an alias and has none. */
 function hasEndpoints(resource: Resource, object: KubeObject): boolean {
   if (qualifiedResource(resource) !== "services") return false;
-  const spec = isTree(object) ? object["spec"] : undefined;
-  return !isTree(spec) || spec["type"] !== "ExternalName";
+  const spec = isRecord(object) ? object["spec"] : undefined;
+  return !isRecord(spec) || spec["type"] !== "ExternalName";
 }

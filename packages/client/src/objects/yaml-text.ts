@@ -3,8 +3,8 @@
  * Texts that would otherwise be read as another type get double quotes. Texts that cannot be
  * written plain for other reasons get single quotes. Pure.
  */
-import { isTree, sorted, withExactStrings } from "@sagong/api/codec";
-import { escapeLine } from "@sagong/base";
+import { sorted, withExactStrings } from "@sagong/api/codec";
+import { escapeLine, isRecord } from "@sagong/base";
 import { Document, isScalar, parse, Scalar, type ToStringOptions, visit } from "yaml";
 
 /** YAML with a final newline. */
@@ -76,10 +76,10 @@ function isMisread(text: string): boolean {
 
 /** Removes managedFields, which users do not read. */
 export function withoutManagedFields(object: unknown): unknown {
-  if (!isTree(object)) return object;
+  if (!isRecord(object)) return object;
   const { metadata, items } = object;
   if (Array.isArray(items)) return { ...object, items: items.map(withoutManagedFields) };
-  if (!isTree(metadata) || metadata["managedFields"] === undefined) return object;
+  if (!isRecord(metadata) || metadata["managedFields"] === undefined) return object;
   const { managedFields: _managedFields, ...rest } = metadata;
   return { ...object, metadata: rest };
 }

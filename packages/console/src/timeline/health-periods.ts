@@ -1,6 +1,7 @@
 /** The health of a workload or a node over time, from the states in its history. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { isTree, type Tree } from "@sagong/api/codec";
+import type { Tree } from "@sagong/api/codec";
+import { isRecord } from "@sagong/base";
 import type { Health } from "../protocol/table.js";
 import type { HealthPeriod } from "../protocol/timeline.js";
 
@@ -39,11 +40,11 @@ interface FoundHealth {
 
 /** Undefined for objects that are neither a workload nor a node. */
 export function healthOf(object: KubeObject | undefined): FoundHealth | undefined {
-  if (!isTree(object)) return undefined;
+  if (!isRecord(object)) return undefined;
   const { spec, status } = object;
-  const known = isTree(status) ? status : {};
-  if (isTree(known["nodeInfo"])) return nodeHealth(known);
-  if (!isTree(spec) || !isTree(spec["template"])) return undefined;
+  const known = isRecord(status) ? status : {};
+  if (isRecord(known["nodeInfo"])) return nodeHealth(known);
+  if (!isRecord(spec) || !isRecord(spec["template"])) return undefined;
   const { readyReplicas = 0, numberReady, desiredNumberScheduled } = known;
   const wanted = Number(desiredNumberScheduled ?? spec["replicas"] ?? 1);
   const ready = Number(numberReady ?? readyReplicas);
@@ -55,7 +56,7 @@ export function healthOf(object: KubeObject | undefined): FoundHealth | undefine
 const PRESSURES: readonly unknown[] = ["DiskPressure", "MemoryPressure", "PIDPressure"];
 
 function nodeHealth({ conditions }: Tree): FoundHealth {
-  const all = Array.isArray(conditions) ? conditions.filter(isTree) : [];
+  const all = Array.isArray(conditions) ? conditions.filter(isRecord) : [];
   const ready = all.find(({ type }) => type === "Ready");
   if (ready?.["status"] !== "True") {
     const message = ready?.["message"];

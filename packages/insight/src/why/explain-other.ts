@@ -3,8 +3,8 @@
  * Pure.
  */
 import type { KubeObject, Resource, Stored } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import type { Condition } from "@sagong/api/gen/meta-v1";
+import { isRecord } from "@sagong/base";
 import { type Answer, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
@@ -42,9 +42,9 @@ export function explainOther(
 }
 
 function conditionsOf(object: KubeObject): readonly Condition[] {
-  const status = isTree(object) ? object["status"] : undefined;
-  const found = isTree(status) ? status["conditions"] : undefined;
+  const status = isRecord(object) ? object["status"] : undefined;
+  const found = isRecord(status) ? status["conditions"] : undefined;
   if (!Array.isArray(found)) return [];
   // By convention all conditions have at least these fields.
-  return found.filter(isTree).filter(({ type }) => typeof type === "string") as never;
+  return found.filter(isRecord).filter(({ type }) => typeof type === "string") as never;
 }

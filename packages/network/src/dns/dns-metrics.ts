@@ -3,7 +3,18 @@
  * labels are those of a CoreDNS server that has one block for all names: the zone is ".".
  */
 import type { SocketAddress } from "@sagong/api/meta";
-import { type Clock, type Counter, errorText, exponentialBuckets, hostAndPort, type Labels, type Logger, type MetricOptions, MetricsRegistry, PROMETHEUS_TEXT } from "@sagong/base";
+import {
+  type Clock,
+  type Counter,
+  errorText,
+  exponentialBuckets,
+  hostAndPort,
+  type Labels,
+  type Logger,
+  type MetricOptions,
+  MetricsRegistry,
+  PROMETHEUS_TEXT,
+} from "@sagong/base";
 import { registerProcessMetrics } from "@sagong/base/real";
 import type { ListeningServer } from "@sagong/client/controller";
 import { DNSSEC_OK } from "dns-packet";

@@ -15,7 +15,8 @@ import {
   type Resource,
   type Stored,
 } from "@sagong/api";
-import { fieldOf, isTree, writeJson } from "@sagong/api/codec";
+import { fieldOf, writeJson } from "@sagong/api/codec";
+import { isRecord } from "@sagong/base";
 import {
   BY_CONTROLLER,
   type ControllerContext,
@@ -225,9 +226,9 @@ function containsTree(actual: unknown, wanted: unknown): boolean {
       wanted.every((item, i) => containsTree(actual[i], item))
     );
   }
-  if (!isTree(wanted)) return actual === wanted;
+  if (!isRecord(wanted)) return actual === wanted;
   return (
-    isTree(actual) &&
+    isRecord(actual) &&
     Object.entries(wanted).every(
       ([name, value]) => value === undefined || containsTree(fieldOf(actual, name), value),
     )

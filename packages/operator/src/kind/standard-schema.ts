@@ -2,8 +2,9 @@
  * Accepts schemas of other libraries, by the interface "Standard JSON Schema" (standardschema.dev), and converts their
  * JSON schema (draft 2020-12) to the structural form that Kubernetes requires. Pure.
  */
-import { isTree, type Tree } from "@sagong/api/codec";
+import type { Tree } from "@sagong/api/codec";
 import type { JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
+import { isRecord } from "@sagong/base";
 
 /** A schema of zod 4.2, ArkType 2.1.28, valibot with `toStandardJsonSchema()`, or later versions. */
 export interface StandardSchema<Output = unknown> {
@@ -87,7 +88,7 @@ const KNOWN = new Set([
 ]);
 
 function convertSchema(schema: unknown, place: Place): JSONSchemaProps {
-  if (!isTree(schema)) return ANYTHING;
+  if (!isRecord(schema)) return ANYTHING;
   if (typeof schema["$ref"] === "string") return resolveReference(schema["$ref"], place);
   const unknown = Object.keys(schema).find((key) => !KNOWN.has(key) && !key.startsWith("x-"));
   if (unknown !== undefined) throw schemaError(place, `Kubernetes has no ${unknown}`);
@@ -122,7 +123,7 @@ function convertSchema(schema: unknown, place: Place): JSONSchemaProps {
 function convertAllOf({ allOf }: Tree, place: Place): JSONSchemaProps {
   if (!Array.isArray(allOf)) return {};
   const isPattern = (one: unknown): boolean =>
-    isTree(one) && Object.keys(one).every((key) => key === "pattern");
+    isRecord(one) && Object.keys(one).every((key) => key === "pattern");
   if (allOf.every(isPattern)) return { allOf };
   throw schemaError(place, "Kubernetes cannot combine schemas: write one object with all fields");
 }
@@ -156,19 +157,19 @@ function convertChildren(schema: Tree, place: Place): JSONSchemaProps {
     };
   }
   if (type !== "object") return {};
-  if (isTree(propertyNames) && Object.keys(propertyNames).some((key) => key !== "type")) {
+  if (isRecord(propertyNames) && Object.keys(propertyNames).some((key) => key !== "type")) {
     throw schemaError(
       place,
       "Kubernetes cannot check the keys of a map by a schema: use a CEL rule",
     );
   }
-  if (isTree(properties)) {
+  if (isRecord(properties)) {
     const fields = Object.entries(properties);
     return {
       properties: Object.fromEntries(fields.map(([name, one]) => [name, within(one, `.${name}`)])),
     };
   }
-  return isTree(values) ? { additionalProperties: { ...within(values, ".*") } } : ANYTHING;
+  return isRecord(values) ? { additionalProperties: { ...within(values, ".*") } } : ANYTHING;
 }
 
 /**
@@ -177,19 +178,19 @@ function convertChildren(schema: Tree, place: Place): JSONSchemaProps {
  */
 function convertUnion(outer: Tree, choices: readonly unknown[], place: Place): JSONSchemaProps {
   const { anyOf: _anyOf, oneOf: _oneOf, ...rest } = outer;
-  const others = choices.filter((one) => !isTree(one) || one["type"] !== "null");
+  const others = choices.filter((one) => !isRecord(one) || one["type"] !== "null");
   const nullable = others.length < choices.length ? { nullable: true } : {};
   const [only] = others;
-  if (others.length === 1 && isTree(only))
+  if (others.length === 1 && isRecord(only))
     return { ...convertSchema({ ...rest, ...only }, place), ...nullable };
   const values = others.flatMap((one) => {
-    if (!isTree(one)) return [undefined];
+    if (!isRecord(one)) return [undefined];
     return "const" in one ? [one["const"]] : Array.isArray(one["enum"]) ? one["enum"] : [undefined];
   });
   if (new Set(values.map(typeOf)).size === 1 && !values.includes(undefined)) {
     return { ...convertSchema({ ...rest, enum: values }, place), ...nullable };
   }
-  const types = others.map((one) => (isTree(one) ? one["type"] : undefined));
+  const types = others.map((one) => (isRecord(one) ? one["type"] : undefined));
   if (types.length === 2 && types.includes("integer") && types.includes("string")) {
     return { "x-kubernetes-int-or-string": true, ...nullable };
   }
@@ -201,9 +202,9 @@ function resolveReference(reference: string, place: Place): JSONSchemaProps {
     throw schemaError(place, "Kubernetes has no recursive schemas");
   let found: unknown = place.root;
   for (const name of reference.replace(/^#\/?/, "").split("/").filter(Boolean)) {
-    found = isTree(found) ? found[name] : undefined;
+    found = isRecord(found) ? found[name] : undefined;
   }
-  if (!isTree(found)) throw schemaError(place, `unknown reference ${reference}`);
+  if (!isRecord(found)) throw schemaError(place, `unknown reference ${reference}`);
   return convertSchema(found, { ...place, open: [...place.open, reference] });
 }
 

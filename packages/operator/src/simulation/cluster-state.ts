@@ -1,6 +1,7 @@
 /** Compares the results of two runs of an operator. Pure. */
 import { keyOf, keyText, type KubeObject } from "@sagong/api";
-import { isTree, writeJson } from "@sagong/api/codec";
+import { writeJson } from "@sagong/api/codec";
+import { isRecord } from "@sagong/base";
 
 /** Values by their path, such as `Service default/docs: spec.ports`. */
 export type ClusterState = ReadonlyMap<string, string>;
@@ -60,7 +61,7 @@ function* leaves(path: string, value: unknown): Generator<readonly [path: string
   if (IDENTITY.includes(path)) return;
   if (Array.isArray(value)) {
     for (const [i, item] of value.entries()) yield* leaves(`${path}[${i}]`, item);
-  } else if (isTree(value)) {
+  } else if (isRecord(value)) {
     for (const [name, inner] of Object.entries(value)) {
       if (inner === undefined || TIMES.includes(name)) continue;
       yield* leaves(path === "" ? name : `${path}.${name}`, inner);

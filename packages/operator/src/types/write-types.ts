@@ -1,6 +1,7 @@
 /** Writes the TypeScript types of kinds that others have defined. Pure. */
-import { isTree, writeJson } from "@sagong/api/codec";
+import { writeJson } from "@sagong/api/codec";
 import type { CustomResourceDefinition, JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
+import { isRecord } from "@sagong/base";
 
 /** Returns a module with an interface for the objects of each kind, and a constant that names the kind. */
 export function writeTypes(definitions: readonly CustomResourceDefinition[]): string {
@@ -78,12 +79,12 @@ function bareTypeText(schema: JSONSchemaProps, indent: string): string {
     case "number":
       return "number";
     case "array": {
-      const item = isTree(schema.items) ? typeText(schema.items, indent) : "unknown";
+      const item = isRecord(schema.items) ? typeText(schema.items, indent) : "unknown";
       return `readonly ${/[ |]/.test(item) && !item.startsWith("{") ? `(${item})` : item}[]`;
     }
     case "object":
       if (schema.properties) return objectText(schema, indent);
-      return `Readonly<Record<string, ${isTree(schema.additionalProperties) ? typeText(schema.additionalProperties, indent) : "unknown"}>>`;
+      return `Readonly<Record<string, ${isRecord(schema.additionalProperties) ? typeText(schema.additionalProperties, indent) : "unknown"}>>`;
     default:
       return "unknown";
   }

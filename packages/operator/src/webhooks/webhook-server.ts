@@ -2,8 +2,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import type { KubeObject } from "@sagong/api";
-import { isTree, readJson, writeJson } from "@sagong/api/codec";
-import { errorText, type Logger } from "@sagong/base";
+import { readJson, writeJson } from "@sagong/api/codec";
+import { errorText, isRecord, type Logger } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
@@ -62,7 +62,7 @@ async function answer(
     return;
   }
   const body: unknown = readJson(await bodyOf(request));
-  const asked = isTree(body) ? body["request"] : undefined;
+  const asked = isRecord(body) ? body["request"] : undefined;
   const send = (apiVersion: string, kind: string, answered: object): void => {
     const reply = { apiVersion, kind, response: answered };
     response.writeHead(200, { "content-type": "application/json" }).end(writeJson(reply));
@@ -70,7 +70,7 @@ async function answer(
   if (!review) {
     return send("apiextensions.k8s.io/v1", "ConversionReview", convertObjects(controller, asked));
   }
-  if (!isTree(asked) || typeof asked["uid"] !== "string" || !isTree(asked["object"])) {
+  if (!isRecord(asked) || typeof asked["uid"] !== "string" || !isRecord(asked["object"])) {
     throw new TypeError("request: expected an AdmissionReview with request.uid and request.object");
   }
   const answered = await review(controller, asked as unknown as AdmissionRequest); // The API server guarantees the rest.
@@ -99,7 +99,7 @@ interface ConversionResponse {
  * Throws `TypeError` if the request is not a ConversionRequest.
  */
 function convertObjects({ kind }: Controller, request: unknown): ConversionResponse {
-  if (!isTree(request)) throw new TypeError("request: expected a ConversionReview");
+  if (!isRecord(request)) throw new TypeError("request: expected a ConversionReview");
   const { uid, desiredAPIVersion: wanted, objects } = request;
   if (typeof uid !== "string" || typeof wanted !== "string" || !Array.isArray(objects)) {
     throw new TypeError("request: expected uid, desiredAPIVersion and objects");

@@ -53,9 +53,13 @@ async function saveStore(
 ): Promise<number> {
   const { saveSnapshot } = await import("@sagong/kv/backup"); // Only needed for backups.
   const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);
-  return await withStoreAdmin(endpoints, { storePkiDir, clock, patience: PATIENCE }, async (store) => {
-    // With several endpoints, the client stays with the first one that answers this request.
-    if (endpoints.length > 1) await store.status({ signal });
-    return await saveSnapshot(store.snapshot({ signal }), path);
-  });
+  return await withStoreAdmin(
+    endpoints,
+    { storePkiDir, clock, patience: PATIENCE },
+    async (store) => {
+      // With several endpoints, the client stays with the first one that answers this request.
+      if (endpoints.length > 1) await store.status({ signal });
+      return await saveSnapshot(store.snapshot({ signal }), path);
+    },
+  );
 }

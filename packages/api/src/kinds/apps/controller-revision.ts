@@ -1,5 +1,5 @@
 /** Controller revisions: earlier templates of a stateful set or daemon set, for rollbacks. */
-import { isTree } from "../../codec/json-tree.js";
+import { isRecord } from "@sagong/base";
 import type { ControllerRevision } from "../../gen/apps-v1.js";
 import { CONTROLLER_REVISIONS } from "../../resources.js";
 import { immutable, notNegative } from "../../validation/validate-amount.js";
@@ -23,7 +23,7 @@ export const CONTROLLER_REVISION: KindDefinition<ControllerRevision> = {
     always: ({ revision }, errors) => notNegative(revision, "revision", errors),
     create: ({ data }, errors) => {
       if (data === undefined || data === null) errors.required("data", "data is mandatory");
-      else if (!isTree(data)) errors.required("data", "data must be a valid JSON object");
+      else if (!isRecord(data)) errors.required("data", "data must be a valid JSON object");
     },
     update: (now, before, errors) =>
       immutable("data", { now: now.data, before: before.data }, errors),

@@ -4,8 +4,8 @@
  * (pkg/apis/autoscaling/v1/conversion.go). A v1 client that writes back what it has read therefore
  * loses nothing.
  */
+import { isRecord } from "@sagong/base";
 import { badRequest } from "../../api-status.js";
-import { isTree } from "../../codec/json-tree.js";
 import type { HorizontalPodAutoscaler as Old } from "../../gen/autoscaling-v1.js";
 import type {
   HorizontalPodAutoscaler,
@@ -137,7 +137,7 @@ function valueIn(annotations: Annotations, name: string): unknown {
 function listIn<T>(annotations: Annotations, name: string): readonly T[] | undefined {
   const value = valueIn(annotations, name);
   if (value === undefined || value === null) return undefined;
-  if (Array.isArray(value) && value.every(isTree)) return value as readonly T[]; // Validated later.
+  if (Array.isArray(value) && value.every(isRecord)) return value as readonly T[]; // Validated later.
   throw badRequest(`metadata.annotations[${name}]: expected a list of objects`);
 }
 
@@ -162,13 +162,13 @@ function goRules(rules: HPAScalingRules | undefined): object | null {
 
 function behaviorIn(annotations: Annotations): HorizontalPodAutoscalerBehavior | undefined {
   const value = valueIn(annotations, BEHAVIOR);
-  return isTree(value) ? (jsonForm(value) as HorizontalPodAutoscalerBehavior) : undefined; // Validated later.
+  return isRecord(value) ? (jsonForm(value) as HorizontalPodAutoscalerBehavior) : undefined; // Validated later.
 }
 
 /** Converts Go's field names to JSON names (`PeriodSeconds` to `periodSeconds`) and removes nulls. */
 function jsonForm(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(jsonForm);
-  if (!isTree(value)) return value;
+  if (!isRecord(value)) return value;
   const present = Object.entries(value).filter(([, inner]) => inner !== null);
   return Object.fromEntries(
     present.map(([key, inner]) => [

@@ -1,10 +1,11 @@
 /** The subresource `scale` of a custom resource. The definition contains the paths of its fields. */
 import { ApiError, badRequest, type KubeObject } from "@sagong/api";
-import { isInteger, isTree, writeJson } from "@sagong/api/codec";
+import { isInteger, writeJson } from "@sagong/api/codec";
 import type { CustomResourceSubresourceScale } from "@sagong/api/gen/apiextensions-v1";
 import type { Scale } from "@sagong/api/gen/autoscaling-v1";
 import { scaleOfPods, type Subresource, type WithParts } from "@sagong/api/kinds";
 import type { FieldErrors } from "@sagong/api/validation";
+import { isRecord } from "@sagong/base";
 
 export function customScale(paths: CustomResourceSubresourceScale): Subresource<WithParts> {
   const { specReplicasPath, statusReplicasPath, labelSelectorPath = "" } = paths;
@@ -89,7 +90,7 @@ function stepsOf(path: string): readonly string[] {
 function valueAt(object: WithParts, path: string): unknown {
   let value: unknown = object;
   for (const step of stepsOf(path))
-    value = isTree(value) && Object.hasOwn(value, step) ? value[step] : undefined;
+    value = isRecord(value) && Object.hasOwn(value, step) ? value[step] : undefined;
   return value;
 }
 
@@ -100,7 +101,7 @@ function withValueAt<T extends object>(
 ): T {
   if (rest.length === 0) return { ...tree, [step]: value };
   const inner = (tree as Readonly<Record<string, unknown>>)[step]; // A JSON object.
-  return { ...tree, [step]: withValueAt(isTree(inner) ? inner : {}, rest, value) };
+  return { ...tree, [step]: withValueAt(isRecord(inner) ? inner : {}, rest, value) };
 }
 
 function numberOf(value: unknown): number {

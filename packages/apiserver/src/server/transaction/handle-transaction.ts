@@ -16,10 +16,10 @@ import {
   methodNotAllowed,
   notServed,
 } from "@sagong/api";
-import { isTree, readJson, writeJson } from "@sagong/api/codec";
+import { readJson, writeJson } from "@sagong/api/codec";
 import { type KindDefinition, SERVICE_ACCOUNT } from "@sagong/api/kinds";
 import { MAX_TRANSACTION_REQUESTS } from "@sagong/api/limits";
-import { encodeUtf8 } from "@sagong/base";
+import { encodeUtf8, isRecord } from "@sagong/base";
 import { WriteNotes } from "../../admission/warnings-and-audit-annotations.js";
 import { SERVER_CONTEXT } from "../../admission/write-context.js";
 import type { RequestAudit } from "../../audit/request-audit.js";
@@ -183,7 +183,7 @@ function requestsOf(body: Buffer): readonly InnerRequest[] {
     if (!(error instanceof SyntaxError)) throw error;
     throw badRequest(`the body is no JSON: ${error.message}`);
   }
-  const requests = isTree(value) ? value["requests"] : undefined;
+  const requests = isRecord(value) ? value["requests"] : undefined;
   if (!Array.isArray(requests) || requests.length === 0) {
     throw badRequest('expected {"requests": [{"method", "path", "contentType", "body"}, …]}');
   }
@@ -193,7 +193,7 @@ function requestsOf(body: Buffer): readonly InnerRequest[] {
     );
   }
   return requests.map((one: unknown, index) => {
-    const { method, path, contentType, body: content } = isTree(one) ? one : {};
+    const { method, path, contentType, body: content } = isRecord(one) ? one : {};
     const isRead = typeof method === "string" && typeof path === "string";
     if (isRead && (contentType === undefined || typeof contentType === "string")) {
       return { method, path, contentType, body: content };

@@ -1,8 +1,8 @@
 /** Kinds with few details in the output of `describe`, and all kinds without a specific describer. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import type { ConfigMap, Namespace, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import { valueText } from "@sagong/api/json-path";
+import { isRecord } from "@sagong/base";
 import { type DescribeText, orNone, sortedEntries } from "./describe-text.js";
 import type { Describer } from "./describer.js";
 
@@ -84,13 +84,13 @@ function describeFields(
   for (const [key, value] of sortedEntries(fields)) {
     if (value === undefined) continue;
     const label = labelFor(key);
-    if (isTree(value)) {
+    if (isRecord(value)) {
       text.line(level, `${label}:`);
       describeFields(text, value, level + 1);
     } else if (Array.isArray(value)) {
       text.line(level, `${label}:`);
       for (const item of value) {
-        if (isTree(item)) describeFields(text, item, level + 1);
+        if (isRecord(item)) describeFields(text, item, level + 1);
         else text.line(level + 1, valueText(item));
       }
     } else text.field(level, label, value === null ? "<nil>" : valueText(value));

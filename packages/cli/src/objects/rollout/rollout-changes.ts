@@ -1,5 +1,5 @@
 /** `sagong rollout restart`, `pause` and `resume`: each sends one small patch. */
-import { isTree } from "@sagong/api/codec";
+import { isRecord } from "@sagong/base";
 import { keyIn, shownName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
@@ -91,8 +91,8 @@ function checkPossible(rolled: RolledObject, change: RolloutChange): void {
   if (!isPossible) {
     throw new CommandError(`${quoted(rolled)} ${WORDS[change].doing} is not supported`);
   }
-  const spec: unknown = isTree(object) ? object["spec"] : undefined;
-  const isPaused = isTree(spec) && spec["paused"] === true;
+  const spec: unknown = isRecord(object) ? object["spec"] : undefined;
+  const isPaused = isRecord(spec) && spec["paused"] === true;
   if (change === "restart" && isPaused) {
     throw new CommandError(
       `${quoted(rolled)} can't restart paused deployment (run rollout resume first)`,

@@ -1,7 +1,7 @@
 /** Conditions of `wait --for`, and their evaluation for an object. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import { evaluatePath, type JsonPath, parseRelaxedPath, valueText } from "@sagong/api/json-path";
+import { isRecord } from "@sagong/base";
 import { CommandError } from "../session/errors.js";
 
 export type WaitCondition =
@@ -68,12 +68,12 @@ function hasCondition(
   object: KubeObject,
   { type, status }: { readonly type: string; readonly status: string },
 ): boolean {
-  const found = isTree(object) && isTree(object["status"]) ? object["status"] : {};
+  const found = isRecord(object) && isRecord(object["status"]) ? object["status"] : {};
   const conditions: readonly unknown[] = Array.isArray(found["conditions"])
     ? found["conditions"]
     : [];
   const condition = conditions
-    .filter(isTree)
+    .filter(isRecord)
     .find((one) => String(one["type"]).toLowerCase() === type.toLowerCase());
   if (!condition) return false;
   // A condition of an older generation says nothing about the current one.

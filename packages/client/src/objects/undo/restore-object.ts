@@ -10,9 +10,9 @@ import {
   SECRETS,
   SERVICE_ACCOUNTS,
 } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import type { Pod, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
+import { isRecord } from "@sagong/base";
 import { ACCOUNT_NAME, ACCOUNT_UID, TOKEN_SECRET_TYPE } from "../../pki/secret-token.js";
 import type { CurrentObjects } from "./current-objects.js";
 import { restoreClaim } from "./restore-claim.js";
@@ -108,8 +108,8 @@ async function restorePod(then: Pod, present: CurrentObjects): Promise<RestoredO
 /** The managed fields contain nodeName only if a user has set it, not after the scheduler's decision. */
 function isNodeChosen({ metadata: { managedFields = [] } }: Pod): boolean {
   return managedFields.some(({ fieldsV1 }) => {
-    const spec = isTree(fieldsV1) ? fieldsV1["f:spec"] : undefined;
-    return isTree(spec) && "f:nodeName" in spec;
+    const spec = isRecord(fieldsV1) ? fieldsV1["f:spec"] : undefined;
+    return isRecord(spec) && "f:nodeName" in spec;
   });
 }
 

@@ -9,8 +9,9 @@ import {
   qualifiedResource,
   type Resource,
 } from "@sagong/api";
-import { isTree, type Tree } from "@sagong/api/codec";
+import type { Tree } from "@sagong/api/codec";
 import { changedFields, type FieldChange } from "@sagong/api/patch";
+import { isRecord } from "@sagong/base";
 import { type ServerResource, shownName } from "../discovery.js";
 import { ObjectError } from "../object-error.js";
 import type { ToldChange } from "../object-history-types.js";
@@ -164,8 +165,8 @@ function isAssigned(resource: Resource, field: string): boolean {
 /** Returns `then` with the current values of the cluster-assigned fields that it lacks. */
 function withAssigned(resource: Resource, then: KubeObject, now: KubeObject): KubeObject {
   const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
-  const [old, present] = [then, now].map((one) => (isTree(one) ? one["spec"] : undefined));
-  if (!isTree(old) || !isTree(present)) return then;
+  const [old, present] = [then, now].map((one) => (isRecord(one) ? one["spec"] : undefined));
+  if (!isRecord(old) || !isRecord(present)) return then;
   const missing = names.filter((name) => !(name in old) && name in present);
   if (missing.length === 0) return then;
   const spec = { ...old, ...Object.fromEntries(missing.map((name) => [name, present[name]])) };

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import type { PodSpec, Service } from "@sagong/api/gen/core-v1";
+import { isRecord } from "@sagong/base";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { OfferedPort, PortChoice } from "../../protocol/ports.js";
 import type { ClusterAccess } from "../cluster-access.js";
@@ -44,9 +44,9 @@ function servicePorts({ spec }: Service): readonly NamedPort[] {
 }
 
 function podPorts(object: KubeObject): readonly NamedPort[] {
-  const spec = isTree(object) ? object["spec"] : undefined;
-  const template = isTree(spec) ? spec["template"] : undefined;
-  const pod = (isTree(template) ? template["spec"] : spec) as PodSpec | undefined; // By the kind of the object.
+  const spec = isRecord(object) ? object["spec"] : undefined;
+  const template = isRecord(spec) ? spec["template"] : undefined;
+  const pod = (isRecord(template) ? template["spec"] : spec) as PodSpec | undefined; // By the kind of the object.
   return (pod?.containers ?? [])
     .flatMap(({ ports = [] }) => ports)
     .map(({ containerPort, name, protocol }) => ({ port: containerPort, name, protocol }));

@@ -1,5 +1,4 @@
 /** Finds the possible fields at a place of an object in an OpenAPI v3 document. Pure. */
-import { isTree } from "@sagong/api/codec";
 import {
   type GroupVersionKind,
   resolved,
@@ -8,6 +7,7 @@ import {
   type TypeSchema,
   typeText,
 } from "@sagong/api/openapi";
+import { isRecord } from "@sagong/base";
 import { yamlText } from "@sagong/client/objects";
 import { type FieldHelp, type FieldList, ITEM } from "../../protocol/schema.js";
 
@@ -28,7 +28,7 @@ export function fieldsAt(
     fields: Object.entries(properties).map(([name, field]) =>
       describe(document, field, { name, isRequired: required.includes(name) }),
     ),
-    anyField: isTree(additionalProperties)
+    anyField: isRecord(additionalProperties)
       ? describe(document, additionalProperties, { name: "", isRequired: false })
       : undefined,
     values: valuesOf(schema),
@@ -41,7 +41,7 @@ function stepInto(
 ): TypeSchema | undefined {
   if (step === ITEM) return items;
   if (Object.hasOwn(properties, step)) return properties[step];
-  return isTree(additionalProperties) ? additionalProperties : undefined;
+  return isRecord(additionalProperties) ? additionalProperties : undefined;
 }
 
 function describe(

@@ -1,9 +1,8 @@
 /** Reads the value of a key, in the form that people can read best. */
 import { type ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage";
-import { decodeUtf8, encodeUtf8, equalBytes, startsWithBytes } from "@sagong/base";
+import { decodeUtf8, encodeUtf8, equalBytes, isRecord, startsWithBytes } from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
 import type { ObjectPlace } from "../../protocol/objects.js";
@@ -119,7 +118,9 @@ function isObjectJson(value: Uint8Array): boolean {
   if (value[0] !== "{".charCodeAt(0)) return false;
   try {
     const parsed: unknown = JSON.parse(decodeUtf8(value));
-    return isTree(parsed) && typeof parsed["apiVersion"] === "string" && isTree(parsed["metadata"]);
+    return (
+      isRecord(parsed) && typeof parsed["apiVersion"] === "string" && isRecord(parsed["metadata"])
+    );
   } catch {
     return false; // Text that only begins like JSON.
   }

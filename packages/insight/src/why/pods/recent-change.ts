@@ -13,7 +13,6 @@ import {
   STATEFUL_SETS,
   type Stored,
 } from "@sagong/api";
-import { isTree } from "@sagong/api/codec";
 import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
 import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import {
@@ -22,6 +21,7 @@ import {
   parseUpdatedFiles,
   UPDATED_FILES,
 } from "@sagong/api/types";
+import { isRecord } from "@sagong/base";
 import { type Answer, listed, nameOf, trouble, withNamespace } from "../answer.js";
 import type { Facts, PastChange } from "../facts.js";
 import { agoText, beforeText } from "../moment-text.js";
@@ -224,7 +224,7 @@ function template(facts: Facts, pod: Stored<Pod>, failedMs: number): readonly Su
  */
 function isRestart({ field, after }: FieldChange): boolean {
   if (OF_RESTARTS.some((name) => field.endsWith(name))) return true;
-  return isTree(after) && Object.keys(after).every((name) => OF_RESTARTS.includes(name));
+  return isRecord(after) && Object.keys(after).every((name) => OF_RESTARTS.includes(name));
 }
 
 function suspected(

@@ -40,7 +40,11 @@ export async function exchange(
       }
     };
     const timer = clock.schedule(LIMIT_MS, () =>
-      fail(new Error(`no answer from ${hostAndPort(server.host, server.port)} in ${LIMIT_MS / 1000} s`)),
+      fail(
+        new Error(
+          `no answer from ${hostAndPort(server.host, server.port)} in ${LIMIT_MS / 1000} s`,
+        ),
+      ),
     );
     const stop = (protocol === "udp" ? askByDatagram : askByStream)({ server, query, take, fail });
     signal.addEventListener("abort", abort);
@@ -80,7 +84,9 @@ function askByStream({ server, query, take, fail }: Asking): () => void {
     for (const message of frames.take(chunk)) take(message);
   });
   socket.on("error", fail);
-  socket.on("end", () => fail(new Error(`${hostAndPort(server.host, server.port)} ended without an answer`)));
+  socket.on("end", () =>
+    fail(new Error(`${hostAndPort(server.host, server.port)} ended without an answer`)),
+  );
   socket.write(framed(query));
   return () => socket.destroy();
 }
