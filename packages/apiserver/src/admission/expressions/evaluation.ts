@@ -126,6 +126,8 @@ class Variables extends MapValue {
     if (!compiled || typeof name !== "string") return undefined;
     let value = this.#values.get(name);
     if (value === undefined) {
+      // A variable can reach itself through `variables` as a whole, which the checker allows.
+      this.#values.set(name, new CelError(`variable ${JSON.stringify(name)} refers to itself`));
       value = this.#evaluate(compiled);
       if (value instanceof CelError)
         value = new CelError(

@@ -176,6 +176,13 @@ describe("a ValidatingAdmissionPolicy", () => {
     await expect(create("a")).rejects.toThrow("cost limit exceeded");
   });
 
+  it("fails if a variable refers to itself", async () => {
+    const { enforce, create } = await cluster();
+    const variables = [{ name: "a", expression: "dyn(variables).a" }];
+    await enforce("cycle", { variables, validations: [{ expression: "variables.a == 1" }] });
+    await expect(create("a")).rejects.toThrow('variable "a" refers to itself');
+  });
+
   it("is rejected if it does not compile", async () => {
     const { enforce } = await cluster();
     await expect(enforce("odd", { validations: [{ expression: "object.x ==" }] })).rejects.toThrow(
