@@ -4,6 +4,7 @@ import {
   compile,
   CostExceeded,
   estimateCost,
+  jsonOf,
   kubernetesEnvironment,
   typeText,
   Uint,
@@ -34,6 +35,7 @@ const NESTINGS = [
   ["", ".map(x, '%s%s'.format([x, x]))"],
   ["", ".map(x, [x, x])"],
   ["", ".map(x, [1, 2, 3].map(y, x))"],
+  ["", ".map(x, {'a': x, 'b': x})"],
   ["(", ")"],
   ["[", "]"],
   ["{1: ", "}"],
@@ -72,7 +74,13 @@ export const target: Target = {
 
 function deepExpression(dice: Dice, text: string): string {
   const deep = nest(dice, dice.pick(NESTINGS), dice.pick([text, `[${text}]`]));
-  return dice.pick([deep, `${deep} == ${deep}`, `(${deep}).flatten(99)`, `'%s'.format([${deep}])`]);
+  return dice.pick([
+    deep,
+    `${deep} == ${deep}`,
+    `(${deep}).flatten(99)`,
+    `'%s'.format([${deep}])`,
+    `[${deep}, [], [], [], []].distinct()`,
+  ]);
 }
 
 function check(text: string): boolean {
@@ -84,6 +92,8 @@ function check(text: string): boolean {
   const result = unlessRefused(CostExceeded, () => program.evaluate({}, COST_MAX));
   if (!result) return true;
   if (!(result.cost <= COST_MAX)) throw new Fault("passes its cost limit", result.cost);
+  // Callers convert results. The cost must limit this work, too.
+  jsonOf(result.value);
   // A value of type dyn may be anything, also where the checker has assumed a type.
   if (!text.includes("dyn")) checkType(result.value, typeText(program.checked.type));
   expectSame("has another cost the second time", program.evaluate({}, COST_MAX).cost, result.cost);

@@ -45,6 +45,10 @@ class MadeObject extends ObjectValue {
     return this.fields.has(field);
   }
 
+  override madeParts(): readonly Value[] {
+    return [...this.fields.keys(), ...this.fields.values()];
+  }
+
   equals(other: ObjectValue): boolean {
     return this === other;
   }

@@ -2,6 +2,7 @@
 import { check, type Checked } from "./checker.js";
 import type { Environment } from "./environment.js";
 import { checkLiterals } from "./check-literals.js";
+import { spendOnItems } from "./nested-cost.js";
 import { parse } from "./parser.js";
 import { plan } from "./plan.js";
 import { type Inputs, Run } from "./run.js";
@@ -46,6 +47,8 @@ export function programOf(checked: Checked, environment: Environment): Program {
     evaluate: (inputs, maxCost = Infinity) => {
       const run = new Run(inputs, maxCost);
       const value = step(run);
+      // Callers walk the result, for example to convert it to JSON.
+      spendOnItems(run, [value]);
       return { value, cost: run.cost };
     },
   };

@@ -1,18 +1,24 @@
 /**
- * Computes the minimum cost of a call from the items of its lists and maps, at all depths.
- * Kubernetes counts only the outer items. But each `.map(x, [x, x])` doubles the inner ones, and
- * `==` visits them all.
+ * Computes the minimum cost of a call or a result from the items of its lists, maps and objects, at
+ * all depths. Kubernetes counts only the outer items. But each `.map(x, [x, x])` doubles the inner
+ * ones, and `==` or a conversion to JSON visits them all.
  */
 import type { Run } from "./run.js";
-import { isList, Optional, PlainMap, type Value } from "./values.js";
+import { isList, MapValue, ObjectValue, Optional, type Value } from "./values.js";
 
-/** Number of items in a call's arguments that are free of cost. */
+/** Number of items in a call's arguments, or in a result, that are free of cost. */
 const FREE_ITEMS = 500;
 /** At this rate, a call that reads flat lists costs no more than in Kubernetes. */
 const ITEMS_PER_COST = 20;
 /** A string above this length counts as many items, because `format()` copies it each time. */
 const LONG_CHARACTERS = 1_000;
 const CHARACTERS_PER_ITEM = 2;
+/** A value of at least this size is counted only once. Smaller ones are quicker to count again. */
+const REMEMBERED_SIZE = 32;
+/** The size of a value is its number of items, plus one for this many characters. */
+const CHARACTERS_PER_SIZE = 20;
+/** Further copies of a remembered value count this many times, because making them cost nothing. */
+const COPY_FACTOR = 5;
 /** Deeper values exceed every cost limit, because functions walk them recursively. */
 const LEVELS_MAX = 1_000;
 /** Number of characters in a call's result that are free of cost. */
@@ -28,41 +34,103 @@ export function resultCost(result: Value): number {
 }
 
 /**
- * Counts the items of the arguments and charges their cost to the run. Returns the cost. Throws
+ * Counts the items of the values and charges their cost to the run. Returns the cost. Throws
  * `CostExceeded`.
  */
-export function spendOnItems(run: Run, args: readonly Value[]): number {
-  const waiting = [...args];
-  const levels = args.map(() => 0);
-  let [count, spent] = [-FREE_ITEMS, 0];
-  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-    const level = levels.pop() ?? 0;
-    if (level > LEVELS_MAX) run.spend(Infinity);
-    const items = itemsOf(next);
-    count += items.length;
-    for (const item of items) {
-      if (typeof item === "string" && item.length > LONG_CHARACTERS)
-        count += item.length / CHARACTERS_PER_ITEM;
-      else if (typeof item === "object") {
-        waiting.push(item);
-        levels.push(level + 1);
-      }
-    }
-    const due = Math.max(0, Math.floor(count / ITEMS_PER_COST));
-    run.spend(due - spent);
-    spent = due;
-  }
-  return spent;
+export function spendOnItems(run: Run, values: readonly Value[]): number {
+  if (!values.some(isContainer)) return 0;
+  const counter = new ItemCounter(run);
+  for (const value of values) if (isContainer(value)) counter.visit(value, 0, false);
+  return counter.spent;
 }
 
-const NO_ITEMS: readonly Value[] = [];
+type Container = readonly Value[] | MapValue | ObjectValue | Optional;
 
-/**
- * Returns the nested values. Skips maps from the input, which cannot contain one value several
- * times.
- */
-function itemsOf(value: Value): readonly Value[] {
+function isContainer(value: Value): value is Container {
+  if (typeof value !== "object") return false;
+  return (
+    isList(value) ||
+    value instanceof MapValue ||
+    value instanceof ObjectValue ||
+    value instanceof Optional
+  );
+}
+
+interface Counted {
+  readonly size: number;
+  readonly levels: number;
+}
+
+/** Remembers the sizes of large values, so that counting a further copy takes one step. */
+class ItemCounter {
+  spent = 0;
+  readonly #run: Run;
+  readonly #counted = new Map<Container, Counted>();
+  /** Maps and objects of the input that have appeared. The first copy is free, as in Kubernetes. */
+  readonly #inputs = new Set<Container>();
+  /** Number of items to pay for. */
+  #items = -FREE_ITEMS;
+  /** Size of everything so far: all items of all copies, and their text. */
+  #size = 0;
+
+  constructor(run: Run) {
+    this.#run = run;
+  }
+
+  /** Returns the value's number of levels. `isCopy` is true inside a further copy of an input. */
+  visit(value: Container, level: number, isCopy: boolean): number {
+    const counted = this.#counted.get(value);
+    if (level + (counted?.levels ?? 0) > LEVELS_MAX) this.#run.spend(Infinity);
+    if (counted) {
+      this.#add(counted.size * COPY_FACTOR, counted.size);
+      return counted.levels;
+    }
+    const made = madeParts(value);
+    if (!made && !isCopy && !this.#inputs.has(value)) {
+      this.#inputs.add(value);
+      return 0;
+    }
+    const [sizeBefore, inputsBefore] = [this.#size, this.#inputs.size];
+    const parts = made ?? inputParts(value);
+    this.#add(parts.length, parts.length);
+    let levels = 0;
+    for (const part of parts) {
+      if (typeof part === "string" || part instanceof Uint8Array) this.#addText(part.length);
+      else if (isContainer(part))
+        levels = Math.max(levels, 1 + this.visit(part, level + 1, isCopy || !made));
+    }
+    const size = this.#size - sizeBefore;
+    // The size is incomplete if the value contains the free copy of an input.
+    const isComplete = this.#inputs.size === inputsBefore;
+    if (isComplete && size >= REMEMBERED_SIZE) this.#counted.set(value, { size, levels });
+    return levels;
+  }
+
+  #addText(length: number): void {
+    const items = length > LONG_CHARACTERS ? length / CHARACTERS_PER_ITEM : 0;
+    this.#add(items, length / CHARACTERS_PER_SIZE);
+  }
+
+  #add(items: number, size: number): void {
+    this.#items += items;
+    this.#size += size;
+    const due = Math.max(0, Math.floor(this.#items / ITEMS_PER_COST));
+    this.#run.spend(due - this.spent);
+    this.spent = due;
+  }
+}
+
+/** The nested values and keys. Undefined for a map or object of the input. */
+function madeParts(value: Container): readonly Value[] | undefined {
   if (isList(value)) return value;
-  if (value instanceof PlainMap) return Array.from(value.keys(), (key) => value.get(key) ?? null);
-  return value instanceof Optional && value.value !== undefined ? [value.value] : NO_ITEMS;
+  if (value instanceof Optional) return value.value === undefined ? [] : [value.value];
+  return value.madeParts();
+}
+
+function inputParts(value: Container): readonly Value[] {
+  if (value instanceof ObjectValue) return [value.content()];
+  if (!(value instanceof MapValue)) return [];
+  const parts: Value[] = [];
+  for (const key of value.keys()) parts.push(key, value.get(key) ?? null);
+  return parts;
 }

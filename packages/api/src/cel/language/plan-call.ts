@@ -25,17 +25,13 @@ export function planCall(
       run.spend(1);
       return overload.call(...values);
     }
-    const spent = values.some(isObject) ? spendOnItems(run, values) : 0;
+    const spent = spendOnItems(run, values);
     const cost = Math.max(spent, overload.cost(...values.map((value) => new ValueExtent(value))));
     run.spend(cost - spent);
     const result = overload.call(...values);
     run.spend(Math.max(0, resultCost(result) - cost));
     return result;
   };
-}
-
-function isObject(value: Value): boolean {
-  return typeof value === "object";
 }
 
 function acceptsArguments({ params }: Overload, values: readonly Value[]): boolean {

@@ -95,6 +95,11 @@ export abstract class MapValue {
   has(key: Value): boolean {
     return this.get(key) !== undefined;
   }
+
+  /** The keys and values, if an expression has created the map. */
+  madeParts(): readonly Value[] | undefined {
+    return undefined;
+  }
 }
 
 /** An object with a type that declares its fields. */
@@ -113,6 +118,11 @@ export abstract class ObjectValue {
    */
   content(): Value {
     return null;
+  }
+
+  /** The names and values of the fields, if an expression has created the object. */
+  madeParts(): readonly Value[] | undefined {
+    return undefined;
   }
 }
 
@@ -167,6 +177,12 @@ export class PlainMap extends MapValue {
 
   *keys(): Iterable<Value> {
     for (const [key] of this.#entries.values()) yield key;
+  }
+
+  override madeParts(): readonly Value[] {
+    const parts: Value[] = [];
+    for (const [key, value] of this.#entries.values()) parts.push(key, value);
+    return parts;
   }
 
   /** Adds an entry in place, so the map must not be shared yet. Returns the map, or an error if the key exists. */

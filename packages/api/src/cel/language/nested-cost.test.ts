@@ -1,0 +1,57 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { jsonValue } from "../json-values.js";
+import { mutationEnvironment } from "../mutations.js";
+import { compile, type Result } from "./compile.js";
+import { PlainMap } from "./values.js";
+
+const COST_MAX = 100_000;
+const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
+
+function evaluate(text: string): Result {
+  const compiled = compile(text, mutationEnvironment(false));
+  if ("error" in compiled) throw new Error(compiled.error);
+  const object = (): unknown => ({ spec: { items: numbers(5_000) } });
+  const inputs = { object: jsonValue(object()), oldObject: jsonValue(object()) };
+  return compiled.program.evaluate(inputs, COST_MAX);
+}
+
+/** A list that contains `item` 2 ** `times` times. */
+function doubled(item: string, times: number, pair = "[x, x]"): string {
+  return `[${item}]${`.map(x, ${pair})`.repeat(times)}`;
+}
+
+describe("the cost of shared values", () => {
+  it("is counted without a visit to each copy", () => {
+    const get = vi.spyOn(PlainMap.prototype, "get");
+    onTestFinished(() => get.mockRestore());
+    const text = `${doubled("{'a': 7}", 40, "[1, 2, 3].map(y, x)")}.flatten(99)`;
+    expect(() => evaluate(text)).toThrow("cost limit exceeded");
+    expect(get.mock.calls.length).toBeLessThan(1_000);
+  });
+
+  it.each([
+    ["a map of the input", `${doubled("object", 9)} == ${doubled("oldObject", 9)}`],
+    ["long bytes", `${doubled(`b'${"a".repeat(5_000)}'`, 12)} == []`],
+    ["a long key", `${doubled(`{'${"a".repeat(5_000)}': 1}`, 12)} == []`],
+    ["a list in the result", doubled("1", 40)],
+    ["a map in the result", doubled("1", 40, "{'a': x, 'b': x}")],
+    ["an object in the result", doubled("Object{}", 40, "Object{a: x, b: x}")],
+    ["a field of the result", `JSONPatch{op: 'add', path: '/a', value: ${doubled("1", 40)}}`],
+    ["short strings in the result", doubled(`'${"a".repeat(999)}'`, 15)],
+  ])("includes each copy of %s", (_, text) => {
+    expect(() => evaluate(text)).toThrow("cost limit exceeded");
+  });
+
+  it("includes the depth of a part that was counted before", () => {
+    const deepen = `.map(x, dyn(${"[".repeat(50)}x${"]".repeat(50)}))`.repeat(12);
+    expect(() => evaluate(`[1]${deepen}.map(a, [a] == [a]${deepen})`)).toThrow("cost limit");
+  });
+
+  it.each([
+    ["object == oldObject", 3],
+    ["[object, oldObject]", 12],
+    ["[[1, 2]].map(x, [x, x])", 55],
+  ])("adds nothing to Kubernetes' cost of %s", (text, cost) => {
+    expect(evaluate(text).cost).toBe(cost);
+  });
+});
