@@ -117,22 +117,30 @@ function read(chunks: readonly Buffer[]): Promise<Item[] | undefined> {
 
 /**
  * Whether readers disagree about the archive: it has a global header, a long name together with an
- * extended header, a long name that continues in its padding, or a size for an entry that is no file.
+ * extended header, a long name that continues in its padding, a size for an entry that is no file,
+ * or a number after padding that only Go skips.
  */
 function isAmbiguous(archive: Buffer): boolean {
   let flags = "";
   for (let at = 0; at < archive.length; at += TAR_BLOCK) {
     const header = archive.toString("latin1", at, at + TAR_BLOCK);
     const sum = checksumOf(archive.subarray(at, at + TAR_BLOCK));
-    if (Number.parseInt(header.slice(148, 156), 8) !== sum) continue;
+    if (octal(header.slice(148, 156)) !== sum) continue;
+    // GNU tar skips one zero byte and then spaces. It reads 0 if a further zero byte follows.
+    const numbers = [header.slice(108, 116), header.slice(116, 124), header.slice(124, 136)];
+    if (numbers.some((field) => /^[\0\s]+\0[\0 ]*[0-7]/.test(field))) return true;
     const isFile = /[^1-6]/.test(header.charAt(156));
-    const size = Number.parseInt(header.slice(124, 136), 8);
+    const size = octal(header.slice(124, 136));
     if (!isFile && size !== 0) return true;
     const isLongName = /[LK]/.test(header.charAt(156));
     if (isLongName && archive.indexOf(0, at + TAR_BLOCK) > at + TAR_BLOCK + size) return true;
     flags += header.charAt(156);
   }
   return /g|LK?x|xK?L/.test(flags);
+}
+
+function octal(field: string): number {
+  return Number.parseInt(field.replace(/^[\0 ]+/, "0"), 8);
 }
 
 function item(dice: Dice): Item {

@@ -251,7 +251,9 @@ function numberAt(block: Uint8Array, at: number, length: number): number {
     if (first === 0xff) return -1; // Negative number: a time before 1970, which is never intended.
     return field.subarray(1).reduce((sum, byte) => sum * 256 + byte, first & 0x7f);
   }
-  const text = textAt(block, at, length).trim();
+  // Like Go, skips spaces and zero bytes before the digits.
+  const start = field.findIndex((byte) => byte !== 0 && byte !== 0x20);
+  const text = start < 0 ? "" : textAt(field, start, length).trim();
   if (!/^[0-7]*$/.test(text))
     throw damagedError(`a header has ${JSON.stringify(text)} for a number`);
   return text === "" ? 0 : Number.parseInt(text, 8);

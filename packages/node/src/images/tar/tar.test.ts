@@ -63,6 +63,15 @@ describe("readTar()", () => {
     expect(await read(bytes)).toMatchObject([{ name: "a", uid: 7 }]);
   });
 
+  it.each(["\x00001750\0", "\0\0 1750 ", "1750\0 7\0"])(
+    "reads the padded number %j as Go does",
+    async (field) => {
+      const header = tarHeader({ name: "a", type: "file" });
+      header.write(field, 108);
+      expect(await read(withFlag(header, "0"))).toMatchObject([{ uid: 1000 }]);
+    },
+  );
+
   const large = extended("x", `a=${"b".repeat(600_000)}`);
 
   it("reads a file whose name ends with a slash as a file, as Go does", async () => {
