@@ -63,13 +63,18 @@ function runInFolder(
   const cwd = mkdtempSync(join(tmpdir(), "sagong-fuzz-"));
   try {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(cwd, name), content);
-    const env = { PATH, HOME: cwd, LC_ALL: "C", TZ: "UTC" };
-    const { status, stdout, stderr } = spawnSync(program, args, {
+    // Nothing listens on this socket, so docker-compose cannot reach the machine's Docker.
+    const DOCKER_HOST = `unix://${join(cwd, "docker.sock")}`;
+    const env = { PATH, HOME: cwd, LC_ALL: "C", TZ: "UTC", DOCKER_HOST };
+    const { status, signal, stdout, stderr } = spawnSync(program, args, {
       cwd,
       env,
       encoding: "utf8",
       timeout: TIMEOUT_MS,
     });
+    // A crash or a timeout must not look like a refusal. Go's runtime reports a "fatal error".
+    if (signal !== null || /^fatal error: /m.test(stderr))
+      throw new Fault(`gets no answer from ${program}`, signal ?? stderr.slice(0, 200));
     return { isOk: status === 0, output: stdout, error: stderr };
   } finally {
     rmSync(cwd, { recursive: true, force: true });

@@ -9,6 +9,11 @@ const NAMES = ["A", "B", "C", "a.b", "constructor", "__proto__"];
 const WORDS = [..."\"'\\$#={}: \t\n\r".split(""), "export ", "${", ":-", "\ufeff", "$A"];
 /** We refuse an invalid name even in an unused default, and end a default at its first closing brace. */
 const KNOWN_DIFFERENCES = /\$\{a\.b|[-+]\{\}/;
+/**
+ * Compose limits neither nesting nor growth: 40 lines of `A=$A$A` use all memory of the machine.
+ * With this many dollar signs, a file stays small and within our 20 levels.
+ */
+const COMPARED_DOLLARS_MAX = 20;
 const COMPOSE = "services: { a: { image: a, env_file: [vars] } }";
 /** Maximum size of all values, as a multiple of the file's size plus this many characters. */
 const GROWTH = { factor: 100, characters: 64 * 1024 * 1024 };
@@ -43,8 +48,7 @@ export const target: Target = {
     };
   },
   compare: compareWith("docker-compose", (input, run) => {
-    // We refuse variables that are nested deeper than 20 levels. Compose has no limit.
-    if (input.toString().split("${").length > 20) return;
+    if (input.toString().split("$").length - 1 > COMPARED_DOLLARS_MAX) return;
     const ours = read(input);
     const { isOk, output } = run(["--project-name=a", "config", "--format=json"], {
       "compose.yaml": COMPOSE,
