@@ -127,7 +127,10 @@ const WITH_COMMENTS = /\.(?:c|css|js|mjs|proto|tsx?)$/;
 /** The beginning of a comment that readers understand only after reading the code below it. */
 const UNCLEAR_START =
   /(?:\/\*\*?\s+(?:\* )?|(?<!^ *\/\/.*\n *)\/\/ )((?:who(?:m|se|ever)?|what(?:ever)?|those|others|it|so|as|of|none)\b.*)/gim;
-/** The same for doc comments. Other comments may begin with a condition ("When the disk is full, …"). */
+/**
+ * Like `UNCLEAR_START`, for doc comments only. Other comments may begin with a condition ("When the
+ * disk is full, …").
+ */
 const UNCLEAR_DOC_START = /\/\*\*\s+(?:\* )?((?:where|how|when|why)\b.*)/gi;
 
 describe("tidy", () => {

@@ -63,8 +63,8 @@ const { guardedCreates } = await import("./api/guarded-creates.mjs");
 const CONNECTIONS = 4;
 const IDLE_MS = 5_000;
 /**
- * V8 compiles during these requests, in this process too. Without them, compilation in the first
- * second would determine the 99th percentile of the gets.
+ * The number of warm-up requests, during which V8 compiles, also in this process. Without them,
+ * compilation in the first second would determine the 99th percentile of the gets.
  */
 const WARM_UP_GETS = 10_000;
 const chosen = new Set(flags.only.split(","));

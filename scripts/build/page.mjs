@@ -4,5 +4,5 @@ import { buildPage } from "./build-page.mjs";
 import { isCurrent } from "./last-change.mjs";
 import { root } from "../lib/prepare.mjs";
 
-// The last file that is written.
+// The build writes the icon last.
 if (!isCurrent(`${root}packages/console/dist/page/icon.svg`)) await buildPage();

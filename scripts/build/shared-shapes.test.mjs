@@ -52,7 +52,7 @@ test("rewrites only recently changed programs", () => {
   expect(["old.js", "young.js", "young.txt"].map(read)).toEqual([code, better, code]);
   shareShapes(folder);
   expect(read("old.js")).toBe(better);
-  // A rewritten program counts as old, or every build would find it again.
+  // A rewritten program must keep its old modification time, or every build would process it again.
   rmSync(join(folder, "young.js"));
   expect(shareShapes(folder, 2_000)).toBe(false);
 });

@@ -1,5 +1,5 @@
 // @ts-check
-/** The flags of a script: reads them, prints the help, and refuses what it does not know. */
+/** Parses the flags of a script, prints the help, and refuses unknown flags. */
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
 

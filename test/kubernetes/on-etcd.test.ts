@@ -1,6 +1,6 @@
 /**
- * The interface below the API server: runs every Sagong daemon manually on the original etcd
- * instead of the Sagong store, as described in its `--help`.
+ * Runs every Sagong daemon by hand, as its `--help` describes, on the original etcd instead of the
+ * Sagong store. This tests the interface between API server and store.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

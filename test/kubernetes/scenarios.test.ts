@@ -74,7 +74,7 @@ describe.skipIf(found.length === 0)("scenarios", () => {
           const { code, stdout } = await shell(step.command);
           const { expected, exitCode } = step;
           const shown = isAsExpected(stdout, expected) ? expected : stdout.trimEnd();
-          // One text, because its beginning is part of the one-line failure.
+          // The result is a single text, because the one-line failure report shows its beginning.
           const told = (text: string, exit: number): string =>
             `${file}:${step.line}: ${step.command}\n${text}\n[exit ${exit}]`;
           expect(told(shown, code)).toBe(told(expected, exitCode));

@@ -1,4 +1,4 @@
-/** From a Dockerfile to a pod: what `sagong image build` makes, a cluster in a test runs. */
+/** Builds images from a Dockerfile with `sagong image build`, and runs them in a test cluster. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

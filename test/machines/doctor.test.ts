@@ -19,7 +19,7 @@ import { selfSigned } from "../support/self-signed.js";
 
 interface BrokenMachine {
   readonly title: string;
-  /** A script, or a function. */
+  /** The script or function that breaks the machine. */
   readonly harm: string | ((machine: DoctorMachine) => Promise<unknown>);
   readonly flags?: readonly string[];
   readonly check: string;

@@ -62,7 +62,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         const { acknowledged, failures, repeated, longestGapMs } = await load.stop();
         const figures = `${acknowledged.length} writes acknowledged, ${repeated} after a retry, ${failures.length} failed`;
         console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
-        // One text, because the report of a retry shortens a list to its length.
+        // The failures are joined, because the report of a retry shows only the length of a list.
         expect(failures.join("\n")).toBe("");
         const maps = await client.configMaps.list();
         await client.close();
@@ -76,7 +76,9 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
   },
 );
 
-/** Names of the pods, with the start time of their containers. Resolves when so many are ready. */
+/**
+ * Waits until `count` pods are ready. Returns their names with the start times of their containers.
+ */
 function runningPods(machine: PlaneMachine, count: number): Promise<readonly string[]> {
   const fields = `{range .items[?(@.status.containerStatuses[0].ready==true)]}{.metadata.name} {.status.containerStatuses[0].state.running.startedAt}{"\\n"}{end}`;
   return until(`${count} pods are ready`, LIMIT_MS, async () => {

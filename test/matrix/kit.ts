@@ -28,7 +28,7 @@ import { Shell } from "./shell.js";
 const TOOLS = `${repositoryRoot()}/.tools`;
 const ENVIRONMENTS = ["recent-runc", ...DIMENSIONS.node.map((version) => `node-${version}`)];
 
-/** Whether this machine can run the matrix. Prints what is missing. Throws in CI, where nothing may be. */
+/** Whether this machine can run the matrix. Prints what is missing, or throws in CI. */
 export function canRunMatrix(): boolean {
   if (!hasMachines() || !findTool("kubectl") || !findTool("wirefilter")) return false;
   const missing =

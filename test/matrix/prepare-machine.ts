@@ -1,4 +1,7 @@
-/** Makes a test machine into the machine of a row. It is the same for namespaces and a virtual machine. */
+/**
+ * Configures a test machine as a row describes it. This works both for namespaces and for a virtual
+ * machine.
+ */
 import assert from "node:assert/strict";
 import {
   HOSTS,

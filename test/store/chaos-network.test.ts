@@ -53,7 +53,7 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
       timeoutMs: LIMIT_MS,
     });
     console.log(`${outcome.stderr}${outcome.stdout}`);
-    // The program's own output, which has this type.
+    // The chaos program has written this JSON, so the cast is safe.
     const summary = JSON.parse(readFileSync(json, "utf8")) as ChaosSummary;
     return { ...outcome, summary };
   }

@@ -22,7 +22,7 @@ describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", (
     await pair?.stop();
   });
 
-  // Programs 2n and 2n + 1, of which the second has the nth kind of rebuild.
+  // Each case runs the programs 2n and 2n + 1. The second one has the nth kind of rebuild.
   it.each(REBUILDS)(
     "responds as Sagong does, also after our state is rebuilt by %s",
     async (how) => {
@@ -38,7 +38,7 @@ describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", (
   it("reveals a loader bug that appears only after a rebuild", async () => {
     const mutated = await startPair(etcd ?? "", "restart-orders-by-main-revision");
     onTestFinished(() => mutated.stop());
-    // Program 1 has found the mutant before.
+    // Program 1 is known to find the mutant.
     const choice = { seed: 1, first: 1, programs: 10, rebuildEvery: 1, shorteningMs: 0 };
     const { difference } = await compareServers([mutated], choice);
     expect(difference).toMatch(/rebuilt .*, served /);

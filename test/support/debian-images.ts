@@ -94,7 +94,6 @@ export function writePostgresFiles(folder: string): string {
   return bin;
 }
 
-/** The newest installed version. */
 /** Folder with the programs of the newest PostgreSQL; undefined if there is none. */
 export function postgresBin(): string | undefined {
   const version = postgresVersion();

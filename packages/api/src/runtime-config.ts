@@ -77,7 +77,7 @@ function checkKnown(key: string): void {
     throw new RuntimeConfigError(`resource ${resource} of ${name} that has not been registered`);
 }
 
-/** Go's texts for booleans. */
+/** The spellings of booleans that Go accepts. */
 const VALUES: ReadonlyMap<string, boolean> = new Map([
   ...["", "1", "t", "T", "true", "TRUE", "True"].map((word) => [word, true] as const),
   ...["0", "f", "F", "false", "FALSE", "False"].map((word) => [word, false] as const),

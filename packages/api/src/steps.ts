@@ -6,7 +6,7 @@ export type Steps<T = void> = Generator<void, T>;
 /** Called between steps. Undefined if the caller may continue at once. */
 export type Pause = () => Promise<void> | undefined;
 
-/** For clusters in virtual time, where work takes no time. */
+/** Never pauses. Clusters in virtual time use it, because their work takes no time. */
 export const NO_PAUSE: Pause = () => undefined;
 
 /** Runs all steps without an interruption. */

@@ -26,7 +26,7 @@ async function merge(path: string, body: unknown, agent = "editor/1.0"): Promise
   return server.send({ method: "PATCH", path, headers, body: JSON.stringify(body) });
 }
 
-/** `manager operation [subresource]: fields` */
+/** Lists the managed fields as `manager operation [subresource]: fields`. */
 function owners(object: Tree): string[] {
   const entries = (at(object, "metadata.managedFields") ?? []) as readonly ManagedFieldsEntry[]; // Their format.
   return entries.map(({ manager, operation, subresource, fieldsV1 }) => {

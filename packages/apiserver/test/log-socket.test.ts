@@ -49,7 +49,7 @@ it.each([
 
 it("a client that offers only unknown protocols is rejected", async () => {
   const socket = connect(["v5.channel.k8s.io"]);
-  // Event of `ws`.
+  // The cast describes the arguments of this `ws` event.
   const [, answer] = (await once(socket, "unexpected-response")) as [unknown, IncomingMessage];
   expect(answer.statusCode).toBe(403);
   answer.destroy();

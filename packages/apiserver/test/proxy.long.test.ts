@@ -75,7 +75,7 @@ afterAll(async () => {
   await server.close();
 });
 
-// A listening TCP server has such an address.
+// The address of a listening TCP server is never a string or null.
 const portOf = (one: Server): number => (one.address() as AddressInfo).port;
 const get = (path: string, more: Partial<SentRequest> = {}): Promise<Answer> =>
   server.send({ path, ...more });

@@ -45,7 +45,7 @@ it("ends at its timeout", async () => {
 
 it("a rejected watch gets a normal HTTP error response", async () => {
   const socket = connect("&labelSelector=a%3D%3D%3D");
-  // Event of `ws`.
+  // The cast describes the arguments of this `ws` event.
   const [, answer] = (await once(socket, "unexpected-response")) as [unknown, IncomingMessage];
   expect(answer.statusCode).toBe(400);
   expect(JSON.parse(await text(answer))).toMatchObject({ kind: "Status", reason: "BadRequest" });

@@ -288,7 +288,10 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 });
 
-/** Both watches must transfer 15 MB before the kernel's buffers for the unread one are full. */
+/**
+ * A long timeout: both watches must transfer 15 MB before the kernel's buffers for the unread one
+ * are full.
+ */
 const LARGE_TIMEOUT_MS = 120_000;
 
 describe("watches that are not read", () => {

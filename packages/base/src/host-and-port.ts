@@ -3,7 +3,7 @@ export function urlHost(host: string): string {
   return host.includes(":") ? `[${host}]` : host;
 }
 
-/** `10.0.0.1:80`, `[::1]:80` or `example.com:80`. */
+/** Joins host and port: `10.0.0.1:80`, `[::1]:80` or `example.com:80`. */
 export function hostAndPort(host: string, port: number | string): string {
   return `${urlHost(host)}:${port}`;
 }

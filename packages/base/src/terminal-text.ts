@@ -23,7 +23,10 @@ export function escapeText(text: string): string {
   return text.replace(IN_TEXT, escapeCharacter);
 }
 
-/** Also escapes tabs and line ends, for text that must stay within its line or table cell. */
+/**
+ * Like `escapeText()`, but also escapes tabs and line ends. Use it for text that must stay within
+ * its line or table cell.
+ */
 export function escapeLine(text: string): string {
   return text.replace(IN_LINE, escapeCharacter);
 }

@@ -21,7 +21,10 @@ export function hostRefusal(host = ""): string | undefined {
   return `Host is ${JSON.stringify(host)}, expected localhost, an address, or a name in .localhost, .local, .internal or .test`;
 }
 
-/** Both checks. Other machines may know this one by any name, so `Host` counts only on loopback. */
+/**
+ * Checks both `Host` and `Origin`. `Host` is only checked on loopback, because other machines may
+ * know this one by any name.
+ */
 export function websiteRefusal({
   headers,
   socket,

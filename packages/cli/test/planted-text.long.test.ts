@@ -24,7 +24,7 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => cluster.close());
 
-/** Written apart from the rule that is tested. */
+/** Matches control characters. It shares no code with the rule under test. */
 const CONTROL = /[^\t\n -~\u00a0-\u2027\u202f-\u2065\u206a-\uffff]/;
 const COLOUR = new RegExp(`${"\u001b"}\\[\\d*m`, "g");
 /** The marker as text, and in base64 at each of its three alignments. */

@@ -78,7 +78,7 @@ function connect(endpoint: string, pair: TestCertificate): EtcdClient {
   return client;
 }
 
-/** The first line of an answer over HTTP/1.1; empty where the connection ends without one. */
+/** Returns the first line of an HTTP/1.1 response, or "" if the connection ends without one. */
 async function ask(url: string, pair: TestCertificate): Promise<string> {
   const { hostname: host, port } = new URL(url);
   const socket = connectTls({ host, port: Number(port), ca: AUTHORITY.ca, ...pair });
@@ -113,7 +113,7 @@ describe.each(TRANSPORTS)("a member with a certificate revocation list, over %s"
     expect((await connect(url, BOB).range({ key: bytes("a") })).kvs).toHaveLength(1);
     // Existing connections remain open.
     expect((await early.range({ key: bytes("a") })).kvs).toHaveLength(1);
-    // Once, however often she comes.
+    // The refusal is logged once, however often the client connects.
     const refusals = said.filter((line) => line.includes("rejected connection on client endpoint"));
     expect(refusals).toEqual([expect.stringMatching(/serial [0-9A-F]+ revoked/)]);
 

@@ -1,4 +1,6 @@
-/** Three members on loopback sockets: writes and reads on each, and life without a leader. */
+/**
+ * Tests three members on loopback: writes and reads on each, and their behaviour without a leader.
+ */
 import { createLogger, decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { type Channel, RpcError } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -133,9 +135,9 @@ describe("a cluster of three", () => {
         "a write succeeds without the old leader",
       );
     }
-    // More than the log keeps: the member that comes back is far behind.
+    // The test writes more than the log keeps, so the returning member is far behind.
     const [{ channel }] = others as [TestMember]; // Two of three are left.
-    // One after the other, since all of one turn are one entry.
+    // The puts are sequential, because all writes of one turn would share one log entry.
     for (let i = 0; i < 300; i++) await put(channel, `bulk-${i}`, `${i}`);
     const log: string[] = [];
     const logger = createLogger("info", ({ message }) => log.push(message));

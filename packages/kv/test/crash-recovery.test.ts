@@ -1,4 +1,4 @@
-/** A member killed in the middle of writes has, after its next start, everything it acknowledged. */
+/** A member that is killed during writes has all acknowledged writes after its next start. */
 import { readdir } from "node:fs/promises";
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { createChannel, RpcError } from "@sagong/rpc";
@@ -9,7 +9,7 @@ import { clusterConfigs, eventually, startDaemon, temporaryDir } from "./member-
 const kv = KvService.methods;
 const WRITERS = 20;
 const ROUNDS = 3;
-/** Enough that a batch's values make blocks that lie in files. */
+/** The values are large enough that their blocks are stored in files. */
 const VALUE_BYTES = 2_000;
 /** Acknowledged writes before each kill. */
 const WRITES_BEFORE_KILL = 400;
@@ -41,7 +41,8 @@ describe("kill -9 during writes", () => {
             acknowledged.set(key, value);
             count++;
           } catch (error) {
-            // Not there yet, or killed: nothing is known of this write.
+            // The member has not started yet or was killed, so the outcome of this write is
+            // unknown.
             if (!(error instanceof RpcError)) throw error;
           }
         }

@@ -1,4 +1,4 @@
-/** Alarms that operators raise, and a downgrade: known to every member, and after a restart. */
+/** Alarms that operators raise and downgrades are known to every member, also after a restart. */
 import { encodeUtf8 } from "@sagong/base";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import {
@@ -68,7 +68,7 @@ it("an alarm and a downgrade apply to every member across restarts until they ar
   await start();
   expect(await puts()).toEqual([corrupt, corrupt]);
   for (const { channel } of members) {
-    // Reads go on, and bring the member up to date.
+    // Reads still work, and bring the member up to date.
     await channel.unary(KvService.methods.range, RangeRequest.create({ key }));
     expect((await channel.unary(alarm, AlarmRequest.create())).alarms).toEqual([raised]);
     expect(await channel.unary(status, StatusRequest.create())).toMatchObject({

@@ -1,4 +1,6 @@
-/** The real etcdctl against a daemon of ours. Skipped where it is not installed, except in CI. */
+/**
+ * Runs the real etcdctl against `sagong store`. Skipped if etcdctl is not installed, except in CI.
+ */
 import { execFile, spawn, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -24,7 +26,8 @@ describe.skipIf(!isInstalled && !inCi)("etcdctl (skipped: needs etcd-client)", (
     const [config] = await clusterConfigs(dir.path, 1);
     if (!config) throw new Error("no config");
     daemon = startDaemon(config);
-    // Without a scheme: etcdctl 3.4 sends what it is given as the :authority of Maintenance calls.
+    // The endpoint has no scheme, because etcdctl 3.4 sends it unchanged as the :authority of
+    // Maintenance calls.
     endpoint = config.advertiseClientUrls[0]?.replace("http://", "") ?? "";
     await eventually(() => daemon.output().includes("ready to serve") || undefined, "it is ready");
   }, 20_000);
@@ -65,7 +68,8 @@ describe.skipIf(!isInstalled && !inCi)("etcdctl (skipped: needs etcd-client)", (
     });
     let out = "";
     child.stdout.on("data", (chunk: Buffer) => (out += chunk.toString()));
-    // Its stream is there once its first event is: it may be started before it has created it.
+    // etcdctl creates its watch some time after its start. Only the first event shows that the
+    // watch exists.
     for (let i = 0; !out.includes("w-last"); i++) {
       await etcdctl("put", "w-last", String(i));
     }

@@ -1,6 +1,6 @@
 /**
- * A disk that takes no more: the member says so in one sentence and stops; nothing acknowledged is
- * lost. The limit is the shell's on the size of one file, which needs no rights and no device.
+ * With a full disk, the member reports the problem in one sentence and stops. No acknowledged write
+ * is lost. The test uses the shell's file size limit, which needs neither root nor a device.
  */
 import { encodeUtf8 } from "@sagong/base";
 import { createChannel, RpcError } from "@sagong/rpc";
@@ -9,7 +9,7 @@ import { KvService, PutRequest, RangeRequest } from "../src/gen/rpc.js";
 import { clusterConfigs, eventually, startDaemon, temporaryDir } from "./member-cluster.js";
 
 const kv = KvService.methods;
-/** In units of 512 or 1,024 bytes, as the shell has it. */
+/** The unit is 512 or 1,024 bytes, depending on the shell. */
 const FILE_LIMIT_BLOCKS = 400;
 
 describe("a write that the disk refuses", () => {
@@ -48,7 +48,7 @@ describe("a write that the disk refuses", () => {
       () => again.unary(kv.range, all, { timeoutMs: 5_000 }).catch(() => undefined),
       "the member is back",
     );
-    // The one that failed may be there or not.
+    // The write that failed may or may not be stored.
     expect(count).toBeGreaterThanOrEqual(acknowledged);
     expect(count).toBeLessThanOrEqual(acknowledged + 1);
     await again.close();

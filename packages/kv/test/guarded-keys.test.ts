@@ -1,4 +1,7 @@
-/** The control plane's keys, as clients without a certificate meet them, at every door of the client port. */
+/**
+ * Tests how every API of the client port guards the control plane's keys from clients without a
+ * certificate.
+ */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { encodeUtf8 as bytes, decodeUtf8 as text, prefixEnd } from "@sagong/base";
@@ -182,7 +185,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
       plain.put({ key: bytes("b"), lease: id }),
       plain.leaseGrant({ id, ttl: 60 }),
     ];
-    // Also before a key hangs on it.
+    // The lease is guarded even before a key is attached to it.
     for (const call of calls()) await expect(call).rejects.toMatchObject(DENIED);
     await known.put({ key: bytes(SECRET), lease: id });
     for (const call of calls()) await expect(call).rejects.toMatchObject(DENIED);

@@ -1,4 +1,7 @@
-/** A member whose data is damaged, at rest or unseen, comes to have what the others have; none else is touched. */
+/**
+ * A member whose data is damaged, on disk or silently, gets the data of the others. No other member
+ * is changed.
+ */
 import { randomInt } from "node:crypto";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -80,7 +83,7 @@ const countAt = async ({ channel }: TestMember, isLocal: boolean): Promise<numbe
 const alarmsOf = async ({ channel }: TestMember) =>
   (await channel.unary(alarm, AlarmRequest.create())).alarms;
 
-/** All have the same, and nobody complains. */
+/** Waits until all members have the same hash and none reports a problem. */
 const areAlike = (): Promise<true> =>
   eventually(async () => {
     const hashes = await Promise.all(
@@ -96,7 +99,7 @@ const areAlike = (): Promise<true> =>
     return alarms.flat().length === 0 || undefined;
   }, "all are alike");
 
-/** Applies a write that no other member has, as a bug or a bit of memory might. */
+/** Applies a write that no other member has, as a bug or a flipped bit in memory might. */
 async function addOwnWrite({ dataDir }: StoreConfig): Promise<void> {
   const disk = nodeMemberDisk(dataDir);
   const identity = await recordedIdentity(disk);
@@ -117,7 +120,7 @@ async function addOwnWrite({ dataDir }: StoreConfig): Promise<void> {
   await state.medium.close();
 }
 
-/** Some bytes of each file are others. */
+/** Overwrites some bytes in each file of the database. */
 async function damageDatabase({ dataDir }: StoreConfig): Promise<void> {
   const store = join(dataDir, "member", "store");
   for (const name of await readdir(store)) {
@@ -164,7 +167,9 @@ describe("a member whose database was damaged while it was down", () => {
   }, 60_000);
 });
 
-/** Three members with ten keys, the third of which has one more that it wrote by itself. */
+/**
+ * Starts three members with ten keys. The third member has an extra key that only it has written.
+ */
 async function startWithOwnWrite(
   corruptCheck: StoreConfig["corruptCheck"],
 ): Promise<{ readonly first: TestMember; readonly third: TestMember }> {

@@ -1,4 +1,7 @@
-/** etcd's Lock and Election services, as programs without a client library for them use them. */
+/**
+ * Tests etcd's Lock and Election services with plain calls, as programs without a client library
+ * make them.
+ */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

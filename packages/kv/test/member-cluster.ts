@@ -17,7 +17,10 @@ export async function temporaryDir(): Promise<{ path: string; remove(): Promise<
   return { path, remove: () => rm(path, { recursive: true, force: true }) };
 }
 
-/** Settings for a cluster of `count` members; elections are quick, so that tests are. */
+/**
+ * Returns the settings for a cluster of `count` members. Short election timeouts keep the tests
+ * fast.
+ */
 export async function clusterConfigs(
   dir: string,
   count: number,
@@ -77,7 +80,7 @@ export async function stopMember(member: TestMember): Promise<void> {
   await member.store.close();
 }
 
-/** Polls until `condition` gives something; a test waits for conditions, not for times. */
+/** Polls until `condition` returns a value. Tests wait for conditions, not for fixed times. */
 export async function eventually<T>(
   condition: () => T | undefined | Promise<T | undefined>,
   what: string,

@@ -1,4 +1,4 @@
-/** The client port as those see it who speak no gRPC: monitoring, curl, and tools without proto files. */
+/** Tests the client port without gRPC, as monitoring, curl and tools without proto files use it. */
 import { encodeUtf8 } from "@sagong/base";
 import { FileDescriptorProto, ServerReflectionService } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -12,7 +12,10 @@ import {
   type TestMember,
 } from "./member-cluster.js";
 
-/** Asked for by etcd's own dashboard and alerts (contrib/mixin), and by other well-known dashboards. */
+/**
+ * The metrics that etcd's own dashboard and alerts (contrib/mixin) and other well-known dashboards
+ * query.
+ */
 const METRICS = `
   etcd_cluster_version etcd_debugging_lease_granted_total etcd_debugging_mvcc_db_total_size_in_bytes
   etcd_debugging_mvcc_put_total etcd_disk_wal_write_bytes_total etcd_mvcc_delete_total etcd_mvcc_put_total
@@ -59,7 +62,7 @@ describe("the client port", () => {
   it("has every metric that etcd's dashboard and alerts use", async () => {
     const key = encodeUtf8("a");
     await first().channel.unary(KvService.methods.put, PutRequest.create({ key }));
-    // Some have no value before the members have measured something.
+    // Some metrics have no value until the members have measured something.
     await expect
       .poll(async () => {
         const names = new Set((await get("/metrics")).match(/^\w+/gm));

@@ -1,4 +1,7 @@
-/** A member that is full stops the writes of all, and all know why; with room again they go on by themselves. */
+/**
+ * One full member stops the writes on all members, and all report why. Writes resume automatically
+ * when there is space again.
+ */
 import { encodeUtf8 } from "@sagong/base";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import {
@@ -80,7 +83,7 @@ it("a space alarm rejects writes on all members, and clears when space is freed"
     await expect(put(member, "small", 1)).rejects.toThrow("database space exceeded");
   }
 
-  // An operator may take it back: the next write that does not fit raises it again.
+  // An operator may disarm the alarm. The next write that does not fit raises it again.
   const disarm = { action: AlarmAction.DEACTIVATE, memberId: 0n, alarm: AlarmType.NOSPACE };
   await first.channel.unary(alarm, { ...disarm, memberId: header?.memberId ?? 0n });
   await eventually(

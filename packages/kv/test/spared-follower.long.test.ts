@@ -1,4 +1,7 @@
-/** A busy leader tells one of two followers that nobody uses late, and at once when somebody does. */
+/**
+ * A busy leader delays appends to one of two idle followers, and stops delaying when a client uses
+ * that follower.
+ */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
@@ -17,7 +20,10 @@ import {
   type TestMember,
 } from "./member-cluster.js";
 
-/** Entries that a follower lacks of what is committed: more than are ever on their way to it. */
+/**
+ * A follower counts as delayed if it lacks this many committed entries. That is more than are ever
+ * in flight to it.
+ */
 const LATE_ENTRIES = 8;
 
 let dir: Awaited<ReturnType<typeof temporaryDir>>;
@@ -27,7 +33,7 @@ let leader: TestMember;
 const { put, range } = KvService.methods;
 const { hashKv } = MaintenanceService.methods;
 
-/** Writes one after the other through the leader until `found` gives something. */
+/** Writes sequentially through the leader until `found` returns a value. */
 async function writeUntil<T>(found: () => T | undefined): Promise<{ found: T; last: number }> {
   let last = 0;
   const result = await eventually(async () => {
@@ -67,7 +73,7 @@ describe("a cluster in which only the leader has clients", () => {
   it("acknowledges writes before one follower has them, and replicates them soon after", async () => {
     const { found, last } = await writeUntil(lateFollower);
     expect(found).not.toBe(leader);
-    // Nothing more is written, and nobody asks: what waits is sent all the same.
+    // The delayed entries are sent even without further writes or reads.
     await eventually(
       () =>
         new Set(members.map(({ store }) => store.status().appliedIndex)).size === 1 || undefined,

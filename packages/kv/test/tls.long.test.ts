@@ -1,4 +1,4 @@
-/** Members and clients that know each other by certificates. */
+/** Tests members and clients that authenticate each other with certificates. */
 import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -17,7 +17,7 @@ import {
   type TestMember,
 } from "./member-cluster.js";
 
-/** Each is its own authority. */
+/** Each certificate is self-signed. */
 const OURS = testCertificate("localhost");
 const STRANGER = testCertificate("elsewhere");
 const KEY = new TextEncoder().encode("a");

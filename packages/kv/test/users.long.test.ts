@@ -1,4 +1,4 @@
-/** Users at the doors of running members: logins, certificates, watches, leases, and the members that follow. */
+/** Tests users on running members: logins, certificates, watches, leases and followers. */
 import { generateKeyPairSync } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -52,7 +52,7 @@ afterEach(async () => {
 });
 
 async function start(count: number, overrides: Partial<StoreConfig> = {}): Promise<Channel> {
-  // The least cost: these tests are not about the strength of hashes.
+  // The lowest bcrypt cost is enough, because these tests are not about the strength of hashes.
   const configs = await clusterConfigs(dir.path, count, { bcryptCost: 4, ...overrides });
   members = await Promise.all(configs.map((config, seed) => startMember(config, { seed })));
   const [first] = members;
@@ -60,7 +60,7 @@ async function start(count: number, overrides: Partial<StoreConfig> = {}): Promi
   return first.channel;
 }
 
-/** Root, and alice, who may read and write `open`. */
+/** Adds root, and alice, who may read and write `open`. */
 async function addUsers(channel: Channel): Promise<void> {
   for (const name of ["root", "alice"]) {
     const user = AuthUserAddRequest.create({ name, password: `${name}'s` });
@@ -187,7 +187,7 @@ describe("users", () => {
     const cancelReason = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
     const refused = { created: true, canceled: true, watchId: -1, cancelReason };
     expect(await create("secret")).toMatchObject(refused);
-    // GHSA-xg4h-6gfc-h4m8: from the one key that is open to the end of all.
+    // GHSA-xg4h-6gfc-h4m8: this range begins at the only permitted key and covers all later keys.
     expect(await create("open", "\0")).toMatchObject(refused);
     expect(await create("open")).toMatchObject({ created: true, canceled: false });
     call.cancel();

@@ -179,7 +179,7 @@ describe("volumes of a pod on the process runtime", () => {
 
   it("updates each volume even if another fails, and a subPath only on a restart", async () => {
     const keys = ["partial", "colors"].map((name) => ({ namespace: "default", name }));
-    // Created in the line above.
+    // The line above has created both keys.
     const [partial, colors] = keys as [(typeof keys)[0], (typeof keys)[0]];
     const set = (metadata: typeof partial, data: Record<string, string>) =>
       cluster.client.update(CONFIG_MAPS, { metadata, data });

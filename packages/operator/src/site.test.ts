@@ -1,4 +1,4 @@
-/** The operator that docs/develop/operators.md begins with, against a cluster in memory. */
+/** Runs the first operator of docs/develop/operators.md against a cluster in memory. */
 import { CONFIG_MAPS, DEPLOYMENTS, EVENTS } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
@@ -94,7 +94,7 @@ const readiness = async (): Promise<unknown> => {
 };
 const write = (title: string): Promise<Site> =>
   cluster.client.patch(Site, key, { spec: { title } }, { type: "merge" });
-/** The deployment's pods start, as its controller and a node would say. */
+/** Reports the deployment's pods as started, as its controller and a node would. */
 const startPods = async (): Promise<void> => {
   const counts = { replicas: 1, readyReplicas: 1, updatedReplicas: 1, availableReplicas: 1 };
   const status = { ...counts, observedGeneration: 1 };

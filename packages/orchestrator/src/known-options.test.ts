@@ -4,7 +4,7 @@ import { startCluster, startStore } from "./index.js";
 import { checkOptions, unknownOption } from "./known-options.js";
 import { startCluster as startTestCluster } from "./testing/index.js";
 
-/** An object for JavaScript's callers, whose fields no compiler checks. */
+/** Hides an object's fields from the compiler, to pass options as a JavaScript caller can. */
 const unchecked = (options: object): object => options;
 
 it.each([

@@ -1,4 +1,4 @@
-/** Whole clusters as objects: what tests do with them, and what remains of them. */
+/** Tests whole clusters as objects: how tests use them, and what they leave behind. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";

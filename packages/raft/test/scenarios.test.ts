@@ -1,7 +1,7 @@
 /**
- * The rules of the Raft paper and of the thesis, each with its scenarios on the pure core. What a
- * scenario's steps bring about stands below them in its file; `npm test -- packages/raft --update` writes it anew,
- * and the difference is to be understood, never waved through.
+ * Runs the scenarios for the rules of the Raft paper and thesis on the pure core. A scenario's file
+ * has the expected output below each step. `npm test -- packages/raft --update` rewrites that
+ * output. Always review the difference.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -31,7 +31,7 @@ describe("rule", () => {
     );
     expect(missing).toEqual([]);
     const isShown = shownBy.length > 0 || scenarios.some((scenario) => scenario.rules.includes(id));
-    // A scenario that is shown must not be listed as not covered.
+    // A rule that a scenario shows must not be listed as not covered.
     expect(isShown).toBe(notCovered === undefined);
   });
 

@@ -1,10 +1,13 @@
-/** For tests that wait for what a world brings about, and know nothing of worlds. */
+/**
+ * Runs a simulated world in the background, for tests that wait for results and do not drive the
+ * world themselves.
+ */
 import type { SimulatedWorld } from "../src/world/simulated-world.js";
 
-/** Milliseconds of the world at a time. */
+/** The simulated milliseconds of one step. */
 const STEP_MS = 5;
 
-/** Lets the world's time go on, as fast as it can, until the function that it returns is called. */
+/** Advances the world's time as fast as possible, until the returned function is called. */
 export function keepRunning(world: SimulatedWorld): () => Promise<void> {
   let isOver = false;
   const run = async (): Promise<void> => {

@@ -1,7 +1,7 @@
 /**
- * Members whose flags differ, as in the middle of a rolling restart with changed flags, apply the same.
- * Found by the simulator's fault `changed-flags`: the least TTL of a lease follows from the election
- * timeout, and each member had applied its own.
+ * Members with different flags, as during a rolling restart, must apply entries alike. The
+ * simulator's fault `changed-flags` found a violation: the minimum TTL of a lease depends on the
+ * election timeout, and each member had applied its own.
  */
 import { LeaseGrantRequest, LeaseService } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";

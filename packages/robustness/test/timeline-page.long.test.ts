@@ -1,4 +1,7 @@
-/** The page of a run in a browser: it runs, it lists what it was given, and hostile text stays text. */
+/**
+ * Opens the page of a run in a browser. It must work, list its input, and show hostile text as
+ * plain text.
+ */
 import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +11,7 @@ import { renderHtml } from "../src/report/html.js";
 import { exampleRun } from "./support/example-run.js";
 
 const chromium = spawnSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).stdout.trim();
-// In CI it must be there.
+// CI requires Chromium.
 const isSkipped = chromium === "" && process.env["CI"] !== "true";
 
 async function domOf(html: string): Promise<string> {
@@ -96,9 +99,11 @@ describe.skipIf(isSkipped)("the timeline page of a run, in Chromium", () => {
     const events = run.events.filter(({ kind }) => kind !== "violation");
     const html = await domOf(
       renderHtml({ ...run, events, violations: [] })
-        // The policy lets no other script run: this is not the page as it is given to people.
+        // Removes the content security policy, which would block the test's script. The real page
+        // keeps it.
         .replace(/<meta http-equiv="Content-Security-Policy"[^>]*>/, "")
-        // A busy machine draws no frames: here a frame is a timer, which virtual time waits for.
+        // A busy machine draws no frames, so frames are replaced by timers, which virtual time
+        // waits for.
         .replace(
           "<body>",
           `<body><script>requestAnimationFrame = (draw) => setTimeout(draw)</script>`,

@@ -47,7 +47,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     const server = createServer({ transport, services: [service] });
     const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
     const channel = createGrpcJsChannel({ endpoint: `http://127.0.0.1:${port}` });
-    // Field 1, of 127 bytes, of which one comes.
+    // Field 1 announces 127 bytes, but only one follows.
     const request = { ...HealthCheckRequest, encode: () => Uint8Array.of(0x0a, 0x7f, 0x61) };
     const refusal = {
       code: StatusCode.internal,

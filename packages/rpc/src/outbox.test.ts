@@ -4,7 +4,7 @@ import { Outbox, type OutboxPort } from "./outbox.js";
 
 class Port implements OutboxPort {
   readonly seen: unknown[] = [];
-  /** Messages that it takes before it asks to wait. */
+  /** The number of messages that the transport accepts before it signals backpressure. */
   room = Number.POSITIVE_INFINITY;
 
   send(messages: readonly unknown[]): boolean {

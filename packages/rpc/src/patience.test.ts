@@ -1,4 +1,7 @@
-/** A server that is gone without a word: the packets of its connection vanish from some moment on. */
+/**
+ * Tests a server that disappears silently: from some moment on, the packets of its connection are
+ * lost.
+ */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from "node:net";
 import { realClock } from "@sagong/base/real";
@@ -20,11 +23,11 @@ afterEach(async () => {
 
 interface Relay {
   readonly port: number;
-  /** From now on nothing goes through, or what comes by new connections does again. */
+  /** With true, the relay drops all data. With false, new connections work again. */
   swallow(isSwallowing: boolean): void;
 }
 
-/** Leads to `port` until it is told to swallow everything. */
+/** Starts a relay to `port`, which can be told to drop all data. */
 async function relayTo(port: number): Promise<Relay> {
   const sockets: Socket[] = [];
   let isSwallowing = false;
@@ -59,7 +62,7 @@ async function relayTo(port: number): Promise<Relay> {
   };
 }
 
-/** A channel, which connects with its first call, to a server behind a relay. */
+/** Creates a channel to a server behind a relay. The channel connects at its first call. */
 async function channelOver(
   transport: Transport,
 ): Promise<{ readonly relay: Relay; readonly channel: Channel }> {
@@ -85,7 +88,8 @@ describe.each(TRANSPORTS)("a channel over %s", (transport) => {
     relay.swallow(true);
     const startedMs = performance.now();
     await expect(answers.next()).rejects.toMatchObject({ code: StatusCode.unavailable });
-    // Without being told it would be fifteen seconds; machines may be busy.
+    // With the default timeouts, this would take fifteen seconds. The limit allows for busy
+    // machines.
     expect(performance.now() - startedMs).toBeLessThan(8_000);
   });
 
@@ -96,7 +100,7 @@ describe.each(TRANSPORTS)("a channel over %s", (transport) => {
       channel.unary(HealthService.methods.check, HealthCheckRequest.create({}));
     await expect(check()).rejects.toMatchObject({ code: StatusCode.unavailable });
     relay.swallow(false);
-    // The attempt that was begun meanwhile may be one more in vain.
+    // A connection attempt that began in the meantime may still fail.
     await vi.waitFor(check, { timeout: 8_000 });
   });
 });

@@ -115,7 +115,7 @@ export async function lists(bench, { pods, count }) {
   return rows;
 }
 
-/** Stays below the API server's own limit. */
+/** This number stays below the API server's own limit. */
 const MAX_WRITES_IN_FLIGHT = 100;
 
 /**

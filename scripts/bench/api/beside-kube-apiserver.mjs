@@ -1,8 +1,8 @@
 // @ts-check
 /**
- * Pods created and read per second: in a whole cluster of `sagong start`, with all its components, and in a
- * real kube-apiserver on three members of etcd, without any other component. One of them runs at a
- * time, in alternation.
+ * Compares the pods created and read per second by two setups: a whole cluster of `sagong start`,
+ * and a real kube-apiserver on three etcd members without other components. They run one at a time,
+ * in alternation.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -33,7 +33,7 @@ const CHECKS = [
   "ResourceQuota",
 ];
 const CONNECTIONS = 4;
-/** V8 compiles during these requests. */
+/** The number of warm-up pods, during whose creation V8 compiles. */
 const WARM_UP_PODS = 5_000;
 
 /** @typedef {import("./api-loads.mjs").Row} Row */

@@ -128,7 +128,10 @@ export class ConsoleTab {
     await this.#browser.close();
   }
 
-  /** The largest process that draws pages: others are in reserve. NaN without Linux. */
+  /**
+   * Returns the memory of the largest renderer process. The other renderers are spares. NaN without
+   * Linux.
+   */
   async #processBytes() {
     if (process.platform !== "linux") return Number.NaN;
     const inspector = await this.#browser.newBrowserCDPSession();

@@ -1,7 +1,7 @@
 // @ts-check
 /**
  * The figures of a record. For each cluster size, load and figure they contain the medians of the
- * rounds, the ratio to etcd, and the issue's goal. The table, the chart and the JSON file use them.
+ * rounds, the ratio to etcd, and the goal. The table, the chart and the JSON file use them.
  */
 import { hasGoals } from "./loads/load.mjs";
 import { median, ratioOf } from "../shared/statistics.mjs";

@@ -38,7 +38,8 @@ export async function bundlePrograms({ root, folder, external }) {
     resolve: { conditionNames: ["sagong-source", "node", "import", "default"] },
     // Copies files that are read with `new URL("…", import.meta.url)` and corrects their paths.
     experimental: { resolveNewUrlToAsset: true },
-    // Groups that leave out modules of their imports need it. The entries still export the same names.
+    // Chunk groups that omit some of their imported modules need this option. The entries still
+    // export the same names.
     preserveEntrySignatures: "allow-extension",
     plugins: [commitPlugin(root), printedPlugin()],
     onLog: (level, log) => {

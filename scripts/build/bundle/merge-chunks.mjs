@@ -50,7 +50,8 @@ export function mergeChunks(chunks) {
   for (let best = pairs.takeBest(); best; best = pairs.takeBest()) {
     const { one, other } = best;
     if (!parts.has(one) || !parts.has(other)) continue;
-    // Most gains are estimates that are too high. The best pair counts when its gain is exact.
+    // Most gains are estimates that are too high. The best pair is merged only if its gain is still
+    // exact.
     const gain = importsItself(one, other) ? 0 : gainOf(one, other);
     if (gain === best.gain) {
       const merged = merge(one, other, parts);
@@ -63,7 +64,7 @@ export function mergeChunks(chunks) {
   return [...parts].filter(isOpen).map((part) => part.chunks);
 }
 
-/** Pairs of which the best is found quickly: a binary heap, because there are tens of thousands. */
+/** A binary heap that finds the best pair quickly, because there are tens of thousands of pairs. */
 class PairHeap {
   /** No pair has a larger gain than its parent, which is at half of its position. @type {Pair[]} */
   #pairs = [];

@@ -47,7 +47,10 @@ describe.concurrent("admission", () => {
     ...more,
   });
 
-  /** Binds a policy to a new namespace, and gives the path of its deployments once the policy holds there. */
+  /**
+   * Binds a policy to a new namespace. Returns the path of its deployments once the policy applies
+   * there.
+   */
   async function bindPolicy(name: string, spec: object): Promise<string> {
     const { api } = cluster;
     const namespace = await api.namespace({ policy: name });

@@ -127,7 +127,7 @@ export class Api {
     });
   }
 
-  /** Waits until the object satisfies `check`, which throws or gives false until then. */
+  /** Waits until the object satisfies `check`, which throws or returns false until then. */
   async when<T = AnyObject>(path: string, check: (object: T) => unknown): Promise<T> {
     return until(path, WAIT_MS, async () => {
       const object = await this.get<T>(path);
@@ -144,7 +144,7 @@ export class Api {
     return watch;
   }
 
-  /** Creates a namespace in which pods can run, and gives its path and name. */
+  /** Creates a namespace in which pods can run, and returns its path and name. */
   async namespace(
     labels: Readonly<Record<string, string>> = {},
   ): Promise<{ readonly name: string; readonly path: string }> {

@@ -45,7 +45,7 @@ describe.concurrent("service accounts and reviews", () => {
     const isGenuine = verify(
       "sha256",
       Buffer.from(`${head}.${claims}`),
-      // The encoding concerns keys of elliptic curves alone.
+      // `dsaEncoding` applies only to elliptic-curve keys.
       { key: createPublicKey({ key: key ?? {}, format: "jwk" }), dsaEncoding: "ieee-p1363" },
       Buffer.from(signature, "base64url"),
     );

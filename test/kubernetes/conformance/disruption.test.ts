@@ -13,7 +13,7 @@ describe.concurrent("disruption budgets", () => {
   const budgets = (namespace: string): string =>
     `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`;
 
-  /** Runs pods below a budget. Gives the paths of the budget and of the namespace. */
+  /** Runs pods that a budget covers. Returns the paths of the budget and of the namespace. */
   async function guardPods(replicas: number, minAvailable: number): Promise<[string, string]> {
     const { api } = cluster;
     const { name, path } = await api.namespace();

@@ -26,7 +26,7 @@ describe.concurrent("jobs", () => {
     return `${path}/work`;
   }
 
-  /** Waits until the job has ended like this, and gives its status. */
+  /** Waits until the job has ended in the given way, and returns its status. */
   async function ended(
     path: string,
     type: "Complete" | "Failed",

@@ -1,6 +1,6 @@
 /**
- * The life of objects of one kind, through every verb that Kubernetes serves for it. The tests of single kinds give a
- * sample and say what is special.
+ * Tests the life cycle of one kind's objects with every verb that Kubernetes serves for it. The
+ * test of each kind provides a sample and its special cases.
  */
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { expect } from "vitest";
@@ -12,13 +12,15 @@ export interface Kind {
   readonly path: string;
   /** A valid object without a name. Its labels are kept. */
   readonly sample: object;
-  /** A merge patch that changes the spec; annotations alone if absent. */
+  /** A merge patch that changes the spec. Default: only annotations are changed. */
   readonly change?: object;
   /** Names of the objects. The kind may ask for a certain form. */
   readonly names?: readonly [string, string, string];
 }
 
-/** Fails where a verb does not do what Kubernetes' clients expect. Nothing is left afterwards. */
+/**
+ * Fails if a verb does not behave as Kubernetes' clients expect. No objects are left afterwards.
+ */
 export async function expectLifecycle(api: Api, kind: Kind): Promise<void> {
   const { path, sample, change = {}, names = ["life-a", "life-b", "life-c"] } = kind;
   const [name] = names;

@@ -6,7 +6,7 @@ import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
 import { podSpec } from "./pod-spec.js";
 import { testCluster } from "./test-cluster.js";
 
-/** A resource of which one node has a single piece. */
+/** An extended resource of which one node has a single unit. */
 const THING = "example.com/thing";
 const NODES = "/api/v1/nodes";
 
@@ -105,7 +105,7 @@ describe.concurrent("nodes and scheduling", () => {
     await expect(api.create(`${path}/pods`, pod("deleted"))).rejects.toMatchObject({ code: 403 });
   });
 
-  /** Creates a pod of a new runtime class, and gives its spec once it has a node. */
+  /** Creates a pod of a new runtime class, and returns its spec once it has a node. */
   async function schedule(name: string, more: object): Promise<Pod["spec"]> {
     const { api } = cluster;
     const { path } = await api.namespace();

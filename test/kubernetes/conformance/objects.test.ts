@@ -83,7 +83,10 @@ describe.concurrent("configuration objects", () => {
     expect(await api.get(`${path}/configmaps/a`)).toMatchObject({ data: { key: "two" } });
   });
 
-  /** Updates objects until they are immutable. Then data and `immutable` stay, metadata and deletion go on. */
+  /**
+   * Makes an object immutable. Its data and `immutable` must then be fixed, while metadata changes
+   * and deletion still work.
+   */
   async function expectImmutable(collection: string): Promise<void> {
     const { api } = cluster;
     const { path } = await api.namespace();

@@ -26,7 +26,7 @@ const containersWith = (amounts: readonly Amounts[]): readonly object[] =>
 describe.concurrent("pods that are resized", () => {
   const cluster = testCluster();
 
-  /** Runs a pod with a container for each amount, and gives its path. */
+  /** Runs a pod with a container for each amount, and returns its path. */
   async function runPod(amounts: readonly Amounts[]): Promise<string> {
     const { path } = await cluster.api.namespace();
     const spec = podSpec([], { containers: containersWith(amounts) });

@@ -27,7 +27,7 @@ require("http2").createServer().on("stream", (stream) => {
 describe.concurrent("pods", () => {
   const cluster = testCluster({ services: true });
 
-  /** Creates a pod, and gives its path. */
+  /** Creates a pod, and returns its path. */
   async function createPod(spec: object, metadata: object = {}): Promise<string> {
     const { path } = await cluster.api.namespace();
     await cluster.api.create(`${path}/pods`, { metadata: { name: "one", ...metadata }, spec });

@@ -85,7 +85,10 @@ describe.concurrent("workloads", () => {
     await expectStatusEndpoint(cluster.api, set, statusOf);
   });
 
-  /** The scale takes an update and a patch, and the controller follows. */
+  /**
+   * Checks that the scale subresource accepts an update and a patch, and that the controller
+   * follows.
+   */
   async function expectScale(api: Api, path: string): Promise<void> {
     const scale = `${path}/scale`;
     expect(await api.get(scale)).toMatchObject({

@@ -6,7 +6,7 @@ export const USER = "ada";
 /** The last line of a run without a failure. */
 export const PASSED = "The virtual machine has passed.";
 
-/** Each run has a freshly booted machine → its row. */
+/** The row of each run. Each run gets a freshly booted machine. */
 export const RUNS = {
   root: "24,recent,root,pods,drop,far",
   user: "20,debian,ordinary,pods,drop,far",

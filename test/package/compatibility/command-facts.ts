@@ -31,7 +31,7 @@ function subcommands(text: string, isTop: boolean): readonly (readonly string[])
 }
 
 function flagFacts(command: string, help: string): readonly Fact[] {
-  // The command above has the global flags.
+  // The global flags are recorded for the parent command.
   const own = help.replaceAll(/^(?:Global Options|Examples):\n(?: .*\n)*/gm, "");
   return [...own.matchAll(FLAG_LINE)].flatMap(([, short, long = "", value, about = ""]) => {
     if (long === "--help") return [];

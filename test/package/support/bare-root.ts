@@ -8,7 +8,7 @@ import { type Outcome, run } from "../../support/tools.js";
 const ENTER = `ip link set lo up && mount --bind "$0" "$0" && mount -t proc proc "$0/proc" &&
   mount --rbind /dev "$0/dev" && exec chroot "$0" /bin/env -i PATH=/usr/local/bin:/bin HOME=/root sh -ec "$1"`;
 
-/** Throws in CI, where it must be possible. */
+/** Whether bare roots can be created. Throws in CI, where that must be possible. */
 export function hasBareRoots(): boolean {
   const missing = missingForImages(process.env);
   if (missing !== undefined) console.log(`skipped: needs ${missing}`);

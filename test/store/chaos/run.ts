@@ -248,7 +248,9 @@ class ChaosRun {
     }
   }
 
-  /** R3. */
+  /**
+   * Checks rule R3 of the file comment: the other members must acknowledge writes again in time.
+   */
   async #checkOutage(struck: ChaosMember, { recorder }: Traffic): Promise<void> {
     const cluster = this.#cluster;
     const electionMs = Math.max(

@@ -31,7 +31,7 @@ export class AlarmHistory {
     return this.#heeded !== undefined;
   }
 
-  /** Whether an alarm of this kind is on that etcd before 3.6 ignores. */
+  /** Whether an alarm of this kind is active, but ignored by etcd before 3.6. */
   isOverlooked(alarm: Kind): boolean {
     return this.#isOn(alarm) && this.#heeded !== alarm;
   }

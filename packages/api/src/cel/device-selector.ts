@@ -14,7 +14,10 @@ import { MapValue, PlainMap, type Value } from "./language/values.js";
 import { quantityOf } from "./libraries/quantities.js";
 import { semverOf } from "./libraries/versions.js";
 
-/** CELSelectorExpressionMaxCost (k8s.io/api/resource/v1). */
+/**
+ * The cost limit of a selector. Kubernetes calls it CELSelectorExpressionMaxCost
+ * (k8s.io/api/resource/v1).
+ */
 const MAX_COST = 1_000_000;
 /** Maximum number of attributes per device, and maximum characters per attribute. */
 const LARGEST_VALUE = 64;

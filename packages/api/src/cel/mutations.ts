@@ -12,7 +12,7 @@ interface Patch {
   readonly expression?: string | undefined;
 }
 
-/** admissionregistration.k8s.io Mutation. */
+/** The type Mutation of admissionregistration.k8s.io. */
 export interface Mutation {
   readonly patchType?: string | undefined;
   readonly applyConfiguration?: Patch | undefined;

@@ -88,7 +88,8 @@ describe("encodeMessage()", () => {
         .filter(([field, { proto }]) => proto === undefined && !/^(kind|apiVersion)$/.test(field))
         .map(([field]) => `${name}.${field}`),
     );
-    // JSON only in Kubernetes too: the answer to /version, and kinds that are custom resources there.
+    // These types have no protobuf form in Kubernetes either: the answer to /version, and kinds
+    // that are custom resources there.
     const isJsonOnly = /\.pkg\.version\.Info\.|^io\.k8s\.api\.(gateway|snapshot)\./;
     expect(missing.filter((name) => !isJsonOnly.test(name))).toEqual([]);
   });

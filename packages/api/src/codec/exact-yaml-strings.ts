@@ -15,7 +15,10 @@ const FORBIDDEN = /[\ufeff\ufffe\uffff]/g;
  */
 const UNFIT_FOR_BLOCK = /^\n*\t|^\s+$/;
 
-/** For the option `customTags`. Strings with such characters get double quotes and escapes. */
+/**
+ * Returns the YAML option `customTags` that double-quotes and escapes strings with special
+ * characters.
+ */
 export function withExactStrings(tags: Tags): Tags {
   return tags.map((tag) => {
     if (typeof tag === "string" || tag.collection !== undefined || tag.tag !== STRING) return tag;

@@ -4,7 +4,7 @@ import { compareVersions } from "../meta/version-order.js";
 
 type Document = Readonly<Record<string, unknown>>;
 
-/** GET /api */
+/** Returns the document for `GET /api`. */
 export function legacyVersions(serverAddress: string): Document {
   return {
     kind: "APIVersions",
@@ -13,7 +13,7 @@ export function legacyVersions(serverAddress: string): Document {
   };
 }
 
-/** GET /apis */
+/** Returns the document for `GET /apis`. */
 export function groupList(resources: readonly ServedKind[]): Document {
   return {
     kind: "APIGroupList",

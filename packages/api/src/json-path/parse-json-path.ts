@@ -128,7 +128,7 @@ class Parser {
 
   #path(): JsonPath {
     const start = this.#at;
-    // Both signs mean the current item inside a range or a filter, as in kubectl.
+    // Both `$` and `@` mean the current item inside a range or a filter, as in kubectl.
     if (!this.#take("$")) this.#take("@");
     const steps: Step[] = [];
     for (;;) {

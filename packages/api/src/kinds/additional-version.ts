@@ -3,7 +3,7 @@ import type { KubeObject } from "../resource.js";
 import type { KindDefinition } from "./kind-definition.js";
 
 interface VersionOptions<T> {
-  /** Warning in every response. */
+  /** The warning that every response for this version includes. */
   readonly deprecation?: string;
   /** Conversion between the versions. Default: both have the same form. */
   readonly form?: {

@@ -30,7 +30,7 @@ export const AGE: Column<KubeObject> = column("Age", ({ metadata }, nowMs) =>
   ageOf(metadata.creationTimestamp, nowMs),
 );
 
-/** For kinds without columns of their own. */
+/** The column of kinds that define no columns of their own. */
 export const CREATED_AT: Column<KubeObject> = {
   name: "Created At",
   type: "date",

@@ -11,7 +11,10 @@ export interface WithParts extends KubeObject {
   readonly status?: unknown;
 }
 
-/** For objects that belong completely to their clients. The server sets only the metadata. */
+/**
+ * The strategy for objects that belong completely to their clients. The server sets only the
+ * metadata.
+ */
 export function plain<S extends KubeObject>(): Strategy<S> {
   return {
     createsOnUpdate: false,

@@ -2,7 +2,7 @@
 
 export interface RequestUri {
   readonly scheme: string;
-  /** Includes the port. */
+  /** The host name with the port. */
   readonly host: string;
   readonly path: string;
   readonly query: string;

@@ -56,7 +56,7 @@ export function selectedValue(text: string, name: string): string | undefined {
   }
 }
 
-/** Throws `ApiError` BadRequest. */
+/** Parses a field selector into its terms. Throws `ApiError` BadRequest. */
 export function fieldTerms(text: string): readonly Term[] {
   const terms = (text.match(TERMS) ?? []).map((term) => term.trim()).filter((term) => term !== "");
   return terms.map((term) => parseTerm(term, text));

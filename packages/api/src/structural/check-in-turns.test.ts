@@ -7,7 +7,7 @@ import { loadSchemaRules } from "./load-schema-rules.js";
 
 beforeAll(loadSchemaRules);
 
-/** The number of turns that other work gets. */
+/** Counts how often the check pauses to let other work run. */
 async function turnsOf(props: JSONSchemaProps): Promise<number> {
   let turns = 0;
   await checkInTurns(props, () => Promise.resolve(turns++));

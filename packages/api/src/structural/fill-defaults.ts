@@ -29,7 +29,10 @@ function fillFields(value: Tree, node: StructuralNode): Tree {
   return changed ? Object.fromEntries([...Object.entries(value), ...changed]) : value;
 }
 
-/** Also replaces a null that the schema does not allow by the default. */
+/**
+ * Fills in the defaults of a field. A null that the schema does not allow is replaced by the
+ * default, too.
+ */
 function filledField(value: unknown, node: StructuralNode | undefined): unknown {
   const isMissing =
     value === null && node && node.props.nullable !== true && hasDefault(node.props);

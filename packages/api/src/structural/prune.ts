@@ -7,7 +7,7 @@ import type { Tree } from "../codec/json-tree.js";
 import { OBJECT_META } from "./object-meta.js";
 import { hasDefault, META_FIELDS, type StructuralNode } from "./structural-node.js";
 
-/** For values without a schema. They can be scalars, but keep no fields. */
+/** The schema of values that have none. Such values can be scalars, but keep no fields. */
 const NOTHING: StructuralNode = {
   props: {},
   properties: new Map(),

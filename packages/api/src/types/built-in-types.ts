@@ -41,7 +41,7 @@ const RESOURCE_LIST: TypeDefinition<Readonly<Record<string, string>>> = {
 const CORE = "io.k8s.api.core.v1";
 const QUANTITY_NAME = "io.k8s.apimachinery.pkg.api.resource.Quantity";
 
-/** For ports of containers and endpoints. */
+/** Makes TCP the default protocol of container ports and endpoint ports. */
 const TCP: TypeDefinition<object> = defaulted<{ protocol?: string }>({ protocol: "TCP" });
 
 const TYPES: ReadonlyMap<string, TypeDefinition<unknown>> = new Map<

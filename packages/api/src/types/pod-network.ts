@@ -8,7 +8,7 @@ export const checkHostAliases: Check<readonly HostAlias[]> = each(
   fields<HostAlias>({ ip: checkIp, hostnames: each(formed(dnsSubdomainErrors)) }),
 );
 
-/** Limits of libc. */
+/** The limits of libc's DNS resolver. */
 const MAX_SERVERS = 3;
 const MAX_SEARCHES = 32;
 const MAX_SEARCH_CHARACTERS = 2_048;

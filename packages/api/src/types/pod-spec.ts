@@ -46,7 +46,7 @@ function completePodSpec(spec: PodSpec): PodSpec {
     securityContext: {},
     containers: [],
   });
-  // The same field under two names. Old clients use the second one.
+  // `serviceAccount` is the old name of `serviceAccountName`. Old clients still use it.
   const { serviceAccountName, serviceAccount } = complete;
   return serviceAccountName === account && serviceAccount === account
     ? complete

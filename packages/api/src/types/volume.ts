@@ -26,7 +26,7 @@ export const VOLUME: TypeDefinition<Volume> = {
   },
 };
 
-/** For volumes of pods and for persistent volumes. */
+/** The iSCSI source, which pod volumes and persistent volumes share. */
 export const ISCSI_SOURCE: TypeDefinition<{ readonly iscsiInterface?: string | undefined }> =
   defaulted({ iscsiInterface: "default" });
 
@@ -44,7 +44,7 @@ export const AZURE_DISK_SOURCE: TypeDefinition<AzureDiskVolumeSource> =
     readOnly: false,
   });
 
-/** For config maps, secrets, the downward API and projected volumes. */
+/** The definition that config map, secret, downward API and projected volumes share. */
 export const FILES_SOURCE: TypeDefinition<{ readonly defaultMode?: number | undefined }> =
   defaulted({ defaultMode: 0o644 });
 
@@ -54,7 +54,7 @@ export const HOST_PATH_SOURCE: TypeDefinition<HostPathVolumeSource> =
 export const TOKEN_PROJECTION: TypeDefinition<ServiceAccountTokenProjection> =
   defaulted<ServiceAccountTokenProjection>({ expirationSeconds: 3_600 });
 
-/** For variables and files. */
+/** Selects a field of the pod for an environment variable or a file. */
 export const FIELD_SELECTOR: TypeDefinition<ObjectFieldSelector> = defaulted<ObjectFieldSelector>({
   apiVersion: "v1",
 });
@@ -63,7 +63,7 @@ export const FIELD_SELECTOR: TypeDefinition<ObjectFieldSelector> = defaulted<Obj
 export const RESOURCE_FIELD_SELECTOR: TypeDefinition<ResourceFieldSelector> =
   defaulted<ResourceFieldSelector>({ divisor: "0" });
 
-/** For claims and claim templates. */
+/** The spec that claims and claim templates share. */
 export const CLAIM_SPEC: TypeDefinition<PersistentVolumeClaimSpec> =
   defaulted<PersistentVolumeClaimSpec>({ volumeMode: "Filesystem" });
 

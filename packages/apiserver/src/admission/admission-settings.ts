@@ -5,7 +5,7 @@ import { AdmissionSettingsError } from "./settings-error.js";
 export interface AdmissionSettings {
   /** `--enable-admission-plugins`: plug-ins in addition to the default ones. */
   readonly enabled?: readonly string[] | undefined;
-  /** `--disable-admission-plugins` */
+  /** The value of `--disable-admission-plugins`. */
   readonly disabled?: readonly string[] | undefined;
   /** Parsed configurations by plug-in name, from `--admission-control-config-file`. */
   readonly configurations?: ReadonlyMap<string, unknown> | undefined;

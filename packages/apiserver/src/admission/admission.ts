@@ -58,7 +58,7 @@ export interface AdmissionRounds {
 }
 
 export interface AdmissionPlugin {
-  /** Name in Kubernetes. */
+  /** The plug-in's name in Kubernetes. */
   readonly name: string;
   /** Operations that the plug-in handles. */
   readonly operations: readonly AdmittedOperation[];

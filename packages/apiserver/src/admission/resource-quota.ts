@@ -80,7 +80,7 @@ function checkCountable(
   );
 }
 
-/** For example `cpu=1,memory=1Gi`. */
+/** Formats amounts, for example `cpu=1,memory=1Gi`. */
 function amountsText(list: ResourceList, names: readonly string[]): string {
   return names
     .toSorted()

@@ -4,7 +4,7 @@ import type { KindDefinition } from "@sagong/api/kinds";
 export interface KindOfWrite {
   readonly kind: KindDefinition;
   readonly operation: string;
-  /** Undefined for whole objects. */
+  /** The subresource, or undefined for a write to the whole object. */
   readonly subresource: string | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { APIService } from "@sagong/api/gen/apiregistration-v1";
 import type { ServicePort } from "../webhook/service-agent.js";
 
 export interface RemoteApi {
-  /** `version.group`. */
+  /** The name in the form `version.group`. */
   readonly name: string;
   readonly group: string;
   readonly version: string;

@@ -15,7 +15,7 @@ import type { RemoteApi } from "./remote-api.js";
 
 export interface RemoteRequest {
   readonly method: string;
-  /** Includes the query. */
+  /** The path, including the query. */
   readonly path: string;
   readonly headers?: OutgoingHttpHeaders;
 }
@@ -26,7 +26,7 @@ export interface WholeRequest {
   readonly method?: string;
   readonly path: string;
   readonly accept: string;
-  /** Sent as JSON. */
+  /** The request body, which is sent as JSON. */
   readonly body?: object;
 }
 

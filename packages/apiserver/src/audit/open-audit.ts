@@ -7,7 +7,7 @@ import { AuditTrail } from "./audit-trail.js";
 import { AuditWebhook, type AuditWebhookSettings } from "./audit-webhook.js";
 
 export interface AuditSettings {
-  /** `--audit-policy-file` */
+  /** The policy from `--audit-policy-file`. */
   readonly policy: AuditPolicy | undefined;
   readonly file?: AuditFileSettings | undefined;
   readonly webhook?: AuditWebhookSettings | undefined;

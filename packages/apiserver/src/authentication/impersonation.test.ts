@@ -171,7 +171,7 @@ function only(authorizer: Authorizer): () => ImpersonationContext {
   return () => ({ authorizer });
 }
 
-/** Allows what the rules say to Ada and to the account of an agent. */
+/** Returns an authorizer that grants the rules to Ada and to the account of an agent. */
 function allowing(rules: readonly PolicyRule[]): Authorizer {
   const policy = new RbacPolicy();
   const role = { metadata: { name: "double" } };

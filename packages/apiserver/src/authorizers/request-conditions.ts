@@ -11,7 +11,10 @@ import type { SubjectAccessReviewSpec } from "@sagong/api/gen/authorization-v1";
 import { errorText } from "@sagong/base";
 import { AuthorizationSettingsError } from "./authorizer-settings.js";
 
-/** PerCallLimit (k8s.io/apiserver, apis/cel/config.go). */
+/**
+ * The cost limit of one expression. Kubernetes calls it PerCallLimit (k8s.io/apiserver,
+ * apis/cel/config.go).
+ */
 const MAX_COST = 1_000_000;
 
 /** Whether the webhook is asked. Throws if no condition is false but one has failed. */

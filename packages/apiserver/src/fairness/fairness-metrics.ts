@@ -14,7 +14,7 @@ const REJECTED = {
 const WAITED = {
   name: "apiserver_flowcontrol_request_wait_duration_seconds",
   help: "Length of time a request spent waiting in its queue",
-  /** Buckets of kube-apiserver. */
+  /** kube-apiserver uses the same buckets. */
   buckets: [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30],
 };
 const GAUGES = [

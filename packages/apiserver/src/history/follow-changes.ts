@@ -30,7 +30,7 @@ export interface RevisionRange {
 
 type FollowDependencies = Pick<PastDependencies, "store" | "clock" | "supportsProgressRequests">;
 
-/** Oldest first. */
+/** Returns the changes, oldest first. */
 export async function followChanges(
   keys: FollowedKeys,
   range: RevisionRange,

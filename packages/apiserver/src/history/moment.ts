@@ -4,7 +4,7 @@ import { parsePeriodMs } from "@sagong/base";
 
 export type AskedMoment = { readonly revision: number } | { readonly ms: number };
 
-/** Throws `ApiError` BadRequest. */
+/** Parses a moment in the past. Throws `ApiError` BadRequest. */
 export function parseMoment(text: string, nowMs: number): AskedMoment {
   if (/^\d+$/.test(text)) {
     const revision = Number(text);

@@ -32,7 +32,7 @@ it("keeps notes that the store rejected", async () => {
   expect(usersOf(authors.pending)).toEqual(["ann", "bob"]);
 });
 
-/** Notes one write, whose note is being stored. */
+/** Records the author of one write, and starts storing that record. */
 async function flushing(user: string) {
   const store = new SlowStore();
   const clock = new VirtualClock();

@@ -78,7 +78,10 @@ export interface ObjectServiceOptions {
   readonly storedBytesOf?: (resource: Resource, key: ObjectKey) => number | undefined;
 }
 
-/** The same limit as for the REST API. Watches have a separate one, because they last long. */
+/**
+ * The limit for concurrent calls is the same as in the REST API. Watches have their own limit,
+ * because they last long.
+ */
 const MAX_CALLS_IN_FLIGHT = 400;
 const MAX_WATCHES = 10_000;
 const RETRY_AFTER_SECONDS = 1;

@@ -30,7 +30,7 @@ import type { AcceptedForm } from "./content-negotiation.js";
 
 export interface ServedDocument {
   readonly contentType: string;
-  /** A string contains JSON. */
+  /** The document. If it is a string, it contains JSON. */
   readonly body: string | Uint8Array;
   /** `Accept` if the response depends on that header. */
   readonly vary?: string;

@@ -9,7 +9,9 @@ import { YamlSyntaxError, YamlValues } from "./yaml-value.js";
 export interface ParsedYaml {
   /** Keys are sorted, like in Kubernetes' conversion to JSON. */
   readonly value: unknown;
-  /** For example `line 10: key "paused" already set in map`, for strict validation. */
+  /**
+   * The duplicate keys, for strict validation. Example: `line 10: key "paused" already set in map`.
+   */
   readonly duplicates: readonly string[];
 }
 
@@ -20,7 +22,7 @@ export function parseYaml(text: string): ParsedYaml {
   return runAtOnce(parseYamlInSteps(text));
 }
 
-/** Like `parseYaml()`. */
+/** Like `parseYaml()`, but works in steps. */
 export function* parseYamlInSteps(text: string): Steps<ParsedYaml> {
   const lines = new LineCounter();
   const tokens = yield* parseTokens(yield* lex(text), lines);

@@ -15,7 +15,7 @@ export type AskedPast =
   | { readonly kind: "changes" };
 
 export interface PastUrl {
-  /** Undefined for the present. */
+  /** The requested moment in the past, or undefined for the present. */
   readonly past: AskedPast | undefined;
   /** The URL without the prefix for the past. */
   readonly url: RequestUrl;

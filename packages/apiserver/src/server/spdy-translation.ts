@@ -40,7 +40,7 @@ export interface SpdyTranslation {
 export interface TranslatedRequest {
   readonly request: HttpRequest;
   readonly clock: Clock;
-  /** Undefined for port-forward. */
+  /** The streams of the command. Undefined for port-forward. */
   readonly command: WantedStreams | undefined;
 }
 

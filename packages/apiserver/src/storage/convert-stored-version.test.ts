@@ -7,11 +7,11 @@ import { withFormerTypes } from "./removed-types.js";
 const schema = loadSchema();
 const metadata = { name: "a" };
 
-/** The decoded object. The key can be any, and the object can have any type. */
+/** Decodes an object of any type. The key does not matter. */
 const decoded = (bytes: Buffer) => Object(new ObjectCodec({ schema }).decode("any/a", bytes));
 const read = (object: object) => decoded(Buffer.from(JSON.stringify(object)));
 
-/** The same for protobuf. `typeName` is the type of the message. */
+/** Like `read`, but for protobuf. `typeName` is the type of the message. */
 function readMessage(type: { apiVersion: string; kind: string }, typeName: string, object: object) {
   const message = encodeMessage(withFormerTypes(schema), typeName, object);
   return decoded(Buffer.concat([envelopeHead(type, message.length), message]));

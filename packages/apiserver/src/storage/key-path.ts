@@ -10,8 +10,8 @@ interface StoredKind {
 }
 
 /**
- * For example `/pods/`, `/services/specs/` or `/pods/default/`, and `/example.com/services/` for a
- * custom resource.
+ * Returns the key prefix of a resource, for example `/pods/`, `/services/specs/` or
+ * `/pods/default/`, and `/example.com/services/` for a custom resource.
  */
 export function resourcePrefix({ storage: { folder } }: StoredKind, namespace?: string): string {
   return namespace === undefined ? `/${folder}/` : `/${folder}/${namespace}/`;

@@ -26,7 +26,7 @@ interface PackedObject extends KubeObject {
 }
 
 export interface ObjectCodecOptions {
-  /** Undefined: no encryption. */
+  /** Undefined if objects are not encrypted. */
   readonly encryption?: Encryption | undefined;
   /** Schema of Kubernetes' messages. Undefined: protobuf cannot be read. */
   readonly schema?: Schema | undefined;

@@ -116,7 +116,7 @@ export class WatchBroadcaster {
     watcher.taken = this.#count;
     watcher.takenBytes = this.#bytes;
     watcher.isWoken = false;
-    // Such a watch began at a future version, so earlier changes are skipped.
+    // A watch that began at a future version skips the changes up to that version.
     const isEarly = (changes[0]?.version ?? Infinity) <= watcher.after;
     return {
       changes: isEarly ? changes.filter(({ version }) => version > watcher.after) : changes,

@@ -13,7 +13,7 @@ function begin(busyPauseMs = 5) {
       left.push(clock.monotonicMs());
       return new Promise((resolve) => answers.push(resolve));
     });
-  // Writes that leave in one turn of the event loop have been sent in the next one.
+  // Waits until the writes that were released in this turn of the event loop have been sent.
   const turn = async (): Promise<void> => {
     for (let i = 0; i < 2; i++) await new Promise((resolve) => setImmediate(resolve));
   };

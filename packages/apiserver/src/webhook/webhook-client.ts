@@ -25,7 +25,7 @@ export interface WebhookClientDependencies {
 export interface WebhookQuestion {
   /** Contains exactly one of `url` and `service`, which the API server has validated. */
   readonly client: WebhookClientConfig;
-  /** Encoded as JSON. */
+  /** The request body, which is sent as JSON. */
   readonly body: unknown;
   readonly timeoutMs: number;
 }

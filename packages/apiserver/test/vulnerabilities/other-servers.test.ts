@@ -77,7 +77,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-// A listening TCP server has such an address.
+// The address of a listening TCP server is never a string or null.
 const portOf = (one: Server): number => (one.address() as AddressInfo).port;
 
 /**

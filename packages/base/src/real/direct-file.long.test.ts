@@ -33,7 +33,7 @@ function bytesFromDisk(read: () => void): number {
   return sum() - before;
 }
 
-/** Within a block, over some, over a chunk's end. */
+/** Lengths that stay within a block, span several blocks, or cross the end of a chunk. */
 const length = fc.oneof(
   { weight: 8, arbitrary: fc.integer({ min: 0, max: 3 * BLOCK_BYTES }) },
   {

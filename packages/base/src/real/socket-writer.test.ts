@@ -7,7 +7,7 @@ import { SocketWriter } from "./socket-writer.js";
 import { patternBytes } from "./testing/pattern-bytes.js";
 import { socketPair } from "./testing/socket-pair.js";
 
-/** More than the kernel takes from a socket whose other end does not read. */
+/** More bytes than the kernel accepts for a socket whose other end does not read. */
 const MANY = Buffer.from(patternBytes(1, 24 * 1024 * 1024));
 
 async function open() {

@@ -66,7 +66,7 @@ export async function runInBackground(
   mkdirSync(join(dataDir, "log"), { recursive: true });
   const output = openSync(log, "w", 0o600);
   const [program, ...words] = io.program;
-  // Both variables would end the process together with its parent.
+  // Either of these two variables would make the process end together with its parent.
   const { npm_command: _npm, SAGONG_SUPERVISED: _supervisor, ...env } = io.env;
   const foreground = args.filter((word) => word !== "--detach" && word !== "-d");
   const child = spawn(program, [...words, "start", ...foreground], {

@@ -29,7 +29,7 @@ it("CodeCache keeps compiled code until the program or Node.js changes", () => {
   first.close();
   setFlagsFromString("--semi-space-growth-factor=2");
   expect(run(new CodeCache(file, BUILD), "(() => 1 + 1)()")).toEqual([2, true]);
-  // The same length, which is all that V8 compares.
+  // The code has the same length, and V8 compares nothing else.
   expect(run(new CodeCache(file, BUILD), "(() => 1 + 2)()")).toEqual([3, false]);
   // V8 accepts the code of another release of Node.js 20, which then calls the wrong functions.
   expect(run(new CodeCache(file, "20.12.2"), "(() => 1 + 1)()")).toEqual([2, false]);

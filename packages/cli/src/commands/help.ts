@@ -1,4 +1,4 @@
-/** `sagong --help`. */
+/** Returns the text of `sagong --help`. */
 export function sagongHelp(): string {
   return `sagong: an etcd and a Kubernetes control plane in one package
 

@@ -1,4 +1,4 @@
-/** `sagong image build-from-folder`. */
+/** The command `sagong image build-from-folder`. */
 import {
   buildImage,
   familiarName,

@@ -1,4 +1,4 @@
-/** `sagong image pull`. */
+/** The command `sagong image pull`. */
 import { parsePlatform, type Platform, pullImage } from "@sagong/node/images";
 import {
   addAccessFlags,

@@ -1,4 +1,4 @@
-/** `sagong image push`. */
+/** The command `sagong image push`. */
 import { pushImage, shortDigest } from "@sagong/node/images";
 import { addAccessFlags, registryAccess, type RegistryFlags } from "../daemon/registry-flags.js";
 import { humanBytes } from "../kv/text/human-bytes.js";

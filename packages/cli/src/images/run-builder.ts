@@ -23,7 +23,7 @@ const READ_BYTES = 1024 * 1024;
 
 /** Finds an installed builder. Rejects with the command that installs one. */
 export function findBuilder(io: Io): BuilderName {
-  // The keys are the names.
+  // The keys of `BUILDERS` are the builder names.
   const names = Object.keys(BUILDERS) as BuilderName[];
   const found = names.find((name) => isInstalled(name, io));
   if (found) return found;

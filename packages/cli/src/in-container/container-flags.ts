@@ -18,7 +18,7 @@ export interface ContainerChoice {
   readonly published: readonly string[];
 }
 
-/** Debian with Node. */
+/** The base image: Debian with Node.js. */
 export const BASE_IMAGE = "docker.io/library/node:24-bookworm-slim";
 const PORT_MAX = 65_535;
 

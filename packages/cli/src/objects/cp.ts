@@ -17,7 +17,7 @@ interface CpFlags {
 }
 
 interface Place {
-  /** Undefined: this machine. */
+  /** The pod, or undefined for a file on this machine. */
   readonly pod: string | undefined;
   readonly namespace: string | undefined;
   readonly path: string;

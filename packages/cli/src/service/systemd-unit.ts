@@ -96,7 +96,7 @@ function checkPath(path: string): void {
   );
 }
 
-/** `%` begins a specifier. */
+/** Escapes `%`, which begins a specifier in systemd units. */
 function escapeSpecifiers(text: string): string {
   return text.replaceAll("%", "%%");
 }

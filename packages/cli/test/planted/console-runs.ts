@@ -9,7 +9,10 @@ const login = place("secrets", "login");
 const talker = place("pods", "talker");
 const node = { type: "nodes", name: "node-1" };
 
-/** The inputs of each call, or the reason why it has none. `yaml`: the secret with its values. */
+/**
+ * Returns the inputs of each call, or the reason why it has none. `yaml` is the secret with its
+ * values.
+ */
 export function callInputs(
   yaml: string,
   past: number,
@@ -58,7 +61,7 @@ export function callInputs(
 
 type Opening<K> = Omit<Extract<OpeningRequest, { kind: K }>, "id" | "kind">;
 
-/** The same for streams. */
+/** The inputs of each stream, or the reason why it has none. */
 export const STREAM_INPUTS: { readonly [K in OpeningRequest["kind"]]: Opening<K> | string } = {
   object: { place: login },
   table: { query: { type: "secrets", search: "", isTroubleOnly: false, first: 0, count: 10 } },

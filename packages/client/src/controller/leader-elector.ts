@@ -246,7 +246,7 @@ export class LeaderElector {
     const closing = this.#closing.signal;
     if (!closing.aborted) closing.addEventListener("abort", onClose);
     const aborted = new Promise<never>((_resolve, reject) => {
-      // `abort()` has set the reason.
+      // `abort()` has already set the signal's reason.
       abort.signal.addEventListener("abort", () => reject(abort.signal.reason as Error));
     });
     try {

@@ -53,7 +53,7 @@ async function look(
     if (looks === 1) setImmediate(() => clock.advance(100));
     return { items: (looks === 1 ? first : then).map(pod) };
   };
-  // Only the members that the function uses.
+  // The mock session has only the members that the function uses.
   const session = { clock, calls: { list } } as unknown as ObjectSession;
   const selector = resource === DEPLOYMENTS ? { matchLabels: { app: "web" } } : { app: "web" };
   const object = { metadata: { name: "web", namespace: "default" }, spec: { selector } };

@@ -84,7 +84,7 @@ function fromAggregated(list: AggregatedGroups): ServerResource[] {
 
 async function discoverLegacy(calls: ApiCalls, groups: unknown): Promise<ServerResource[]> {
   const { groups: list = [] } = groups as {
-    // The format of meta/v1 APIGroupList.
+    // The response is a meta/v1 APIGroupList.
     groups?: readonly {
       readonly preferredVersion?: { readonly groupVersion: string };
       readonly versions: readonly { readonly groupVersion: string }[];
@@ -109,7 +109,7 @@ async function legacyResources(calls: ApiCalls, groupVersion: string): Promise<S
   try {
     const path = group === "" ? `/api/${version}` : `/apis/${groupVersion}`;
     const list = (await calls.json({ method: "GET", path })) as {
-      // The format of meta/v1 APIResourceList.
+      // The response is a meta/v1 APIResourceList.
       resources?: readonly LegacyResource[];
     };
     resources = list.resources ?? [];

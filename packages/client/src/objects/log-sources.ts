@@ -43,7 +43,7 @@ async function findPods(session: ObjectSession, choice: LogChoice): Promise<read
   }
   const { resource, name } = of;
   const object = await calls.get(resource, keyIn(namespace, { resource, name }));
-  // Checked by the condition.
+  // The cast is safe, because the condition checks that the object is a pod.
   if (resource.group === "" && resource.resource === "pods") return [object as Pod];
   const pods = await objectPods(session, object);
   if (!pods) {

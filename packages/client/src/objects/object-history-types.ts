@@ -9,7 +9,7 @@ import type { FieldChange } from "@sagong/api/patch";
 export interface ObjectChange {
   /** Store revision of the change. `get --at` reads the object in this state. */
   readonly revision: number;
-  /** RFC 3339; undefined if unknown. */
+  /** The time in RFC 3339 format, or undefined if it is unknown. */
   readonly time?: string;
   /** User who made the request; undefined if unknown. */
   readonly user?: string;
@@ -30,7 +30,7 @@ export interface ObjectDeletion {
   readonly name: string;
   /** Store revision of the request. `undo` restores the state before it. */
   readonly revision: number;
-  /** RFC 3339; undefined if unknown. */
+  /** The time in RFC 3339 format, or undefined if it is unknown. */
   readonly time?: string;
   /** User who requested it; undefined if unknown. */
   readonly user?: string;

@@ -8,7 +8,7 @@ import type { ObjectSession } from "./object-session.js";
 export interface PastMoment {
   /** Store revision. */
   readonly revision: number;
-  /** RFC 3339. */
+  /** The time in RFC 3339 format. */
   readonly time: string;
 }
 

@@ -27,7 +27,7 @@ import { warningsOf } from "./warnings.js";
 
 export interface RestRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-  /** Includes the query. */
+  /** The path, including the query. */
   readonly path: string;
   readonly body?: unknown;
   readonly contentType?: string;
@@ -45,7 +45,7 @@ export interface UpgradeRequest {
 }
 
 export interface ChannelRequest {
-  /** Includes the query. */
+  /** The path, including the query. */
   readonly path: string;
   readonly count: number;
   readonly signal: AbortSignal;

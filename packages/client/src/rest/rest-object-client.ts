@@ -224,7 +224,7 @@ export class RestObjectClient implements ObjectClient {
   async resources(options: RequestOptions = {}): Promise<readonly Resource[]> {
     const { signal } = options;
     const groups = (await this.#connection.json({ method: "GET", path: "/apis", signal })) as {
-      // The format of meta/v1 APIGroupList.
+      // The response is a meta/v1 APIGroupList.
       groups?: readonly { versions: readonly { groupVersion: string }[] }[];
     };
     const versions = [
@@ -267,7 +267,7 @@ export class RestObjectClient implements ObjectClient {
   ): Promise<Resource[]> {
     const path = groupVersion === "v1" ? "/api/v1" : `/apis/${groupVersion}`;
     const list = (await this.#connection.json({ method: "GET", path, signal })) as {
-      // The format of meta/v1 APIResourceList.
+      // The response is a meta/v1 APIResourceList.
       resources?: readonly { name: string; kind: string; namespaced: boolean; verbs: string[] }[];
     };
     const [group = "", version = ""] = groupVersion.includes("/")

@@ -7,7 +7,10 @@ export interface ResourcePath {
   readonly subresource?: string | undefined;
 }
 
-/** For example `/api/v1/namespaces/NS/pods/NAME/log` or `/apis/apps/v1/deployments`. */
+/**
+ * Returns a URL path, for example `/api/v1/namespaces/NS/pods/NAME/log` or
+ * `/apis/apps/v1/deployments`.
+ */
 export function resourcePath(
   resource: Pick<Resource, "group" | "version" | "resource" | "namespaced">,
   place: ResourcePath = {},
@@ -25,7 +28,10 @@ export function resourcePath(
 
 export type QueryValue = string | number | boolean | undefined;
 
-/** For example `?a=1&b=true`. Undefined values are omitted; empty if none remain. */
+/**
+ * Formats a query, for example `?a=1&b=true`. Undefined values are omitted. The result is empty if
+ * no value remains.
+ */
 export function queryText(values: Readonly<Record<string, QueryValue>>): string {
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(values)) {

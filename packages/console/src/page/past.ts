@@ -6,7 +6,7 @@ import { call } from "./session.js";
 
 const moment = signal<PastMoment | undefined>(undefined);
 
-/** Undefined: now. */
+/** The moment in the past that is shown, or undefined for the present. */
 export const past: ReadonlySignal<PastMoment | undefined> = moment;
 
 /** Time for ages on the page. Moves on only while the console shows the present. */

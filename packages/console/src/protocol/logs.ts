@@ -1,7 +1,7 @@
 /** The logs of all pods of an object, in one stream. */
 
 export interface LogLine {
-  /** RFC 3339 with nanoseconds, so that sorting the strings sorts by time. */
+  /** The time in RFC 3339 format with nanoseconds, so that sorting the strings sorts by time. */
   readonly time: string;
   readonly pod: string;
   readonly container: string;

@@ -95,7 +95,7 @@ export interface DeletedObject extends MarkedObject {
 /** A moment of the past, as the server has resolved it. */
 export interface PastMoment {
   readonly revision: number;
-  /** RFC 3339. */
+  /** The time in RFC 3339 format. */
   readonly time: string;
 }
 

@@ -6,7 +6,7 @@ import type { ClusterAccess } from "./cluster-access.js";
 
 export interface FoundPods {
   readonly object: KubeObject;
-  /** Ready ones first. */
+  /** The pods, with the ready ones first. */
   readonly pods: readonly Pod[];
 }
 

@@ -16,7 +16,7 @@ export interface ContainerRestart {
   readonly text: string;
 }
 
-/** `states`: oldest first. */
+/** Finds the restarts in a pod's states, which must be ordered oldest first. */
 export function findRestarts(states: readonly PodState[]): readonly ContainerRestart[] {
   return states.flatMap(({ fromMs, pod }, index) => {
     const before = index === 0 ? undefined : states[index - 1]?.pod;

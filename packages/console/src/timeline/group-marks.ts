@@ -19,7 +19,7 @@ export function groupMarks(marks: readonly TimelineMark[], widthMs: number): rea
   return groups;
 }
 
-/** For example `2 changes, 1 warning`. */
+/** Summarizes a group of marks, for example `2 changes, 1 warning`. */
 export function groupText(marks: readonly TimelineMark[]): string {
   const parts = (["change", "warning", "restart"] as const).map((kind) => {
     const count = marks.filter((mark) => mark.kind === kind).length;

@@ -11,7 +11,7 @@ export interface YamlLine {
   /** Value of the field. Without a field: the whole text. */
   readonly value: string;
   readonly valueColumn: number;
-  /** Undefined without a comment. */
+  /** Undefined if the line has no comment. */
   readonly commentColumn?: number | undefined;
 }
 

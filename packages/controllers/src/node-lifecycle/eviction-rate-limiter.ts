@@ -19,7 +19,7 @@
 export interface EvictionRates {
   /** Nodes per second and zone that may lose their pods. */
   readonly ratePerSecond: number;
-  /** The same rate for a large zone in which most nodes are unready. */
+  /** The eviction rate for a large zone in which most nodes are unready. */
   readonly secondaryRatePerSecond: number;
   /** Zones with more nodes than this are large. */
   readonly largeZoneNodes: number;

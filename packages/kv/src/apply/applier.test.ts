@@ -190,7 +190,7 @@ describe("range()", () => {
       sortOrder: SortOrder.NONE,
       limit: 2,
     });
-    // To know whether there are more than two it fetched a, b and c.
+    // To find out whether there are more than two keys, the range has fetched a, b and c.
     expect(range(fixture.store, request)).toMatchObject({
       kvs: [{ key: text("c") }, { key: text("b") }],
       count: 4,

@@ -80,6 +80,6 @@ export class KeySorter {
 }
 
 function compareRanks(a: Rank, b: Rank): number {
-  // Both have the same type.
+  // `a` and `b` have the same type.
   return typeof a === "number" ? a - (b as number) : compareBytes(a, b as Uint8Array);
 }

@@ -21,7 +21,10 @@ function decoded(state: ReadableState, request: RangeRequest): RangeResponse {
   return RangeResponse.decode(answerOf(state, request).toBytes());
 }
 
-/** Stored keys with `value` bytes each, some deleted, over several revisions. */
+/**
+ * Returns a store whose keys have `valueBytes` bytes each and span several revisions. Some are
+ * deleted.
+ */
 function filled(keys: number, valueBytes: number): StateFixture {
   const fixture = new StateFixture();
   for (let i = 0; i < keys; i++) {
@@ -31,7 +34,7 @@ function filled(keys: number, valueBytes: number): StateFixture {
   return fixture;
 }
 
-/** Steps to the end; `between` is called before each but the first. */
+/** Runs the cursor to its end. `between` is called before each step except the first. */
 function run(fixture: StateFixture, request: RangeRequest, between: () => void): RangeResponse {
   const cursor = openRange(fixture, request);
   let steps = 1;

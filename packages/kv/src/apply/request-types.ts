@@ -168,7 +168,8 @@ export const REQUEST_TYPES: {
     field: 6,
     message: CompactionRequest,
     isKnownToAll: true,
-    // For callers without access to guarded keys it only sets a mark (member/plain-compaction.ts).
+    // For callers without access to guarded keys, a compaction only sets a mark
+    // (member/plain-compaction.ts).
     method: { ...OPEN, needs: "root" },
     authorize: needsRoot,
     changesData: true,

@@ -1,4 +1,4 @@
-/** Every way around hidden keys gives the answer of a store that does not have them. */
+/** A transaction that is split around hidden keys answers like a store that does not have them. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -27,7 +27,7 @@ function run(fixture: StateFixture, success: readonly RequestOp[]): readonly Res
   const request = TxnRequest.create({ success });
   const result = fixture.txn(splitTxn(request, HIDDEN));
   if ("error" in result) throw result.error;
-  // The applier answers a transaction with one.
+  // The applier answers a transaction with a `TxnResponse`.
   return joinTxn(request, result.response as TxnResponse).responses;
 }
 

@@ -8,7 +8,7 @@ it("a store restarts again after its users were changed following a restart", ()
   const user = { name: "a", password: "", hashedPassword: "", options };
   const start = (): AuthStore => {
     const auth = new AuthStore(backend);
-    // Buffers, as LevelDB's binding returns them: they are printed differently from arrays.
+    // The pairs are Buffers, as in LevelDB's binding. Buffers are printed differently from arrays.
     auth.load([...backend.pairs()].map(([key, value]) => [Buffer.from(key), value]));
     return auth;
   };

@@ -44,7 +44,7 @@ class Users extends StateFixture {
     this.change({ kind: "userAdd", value: AuthUserAddRequest.create({ name }) });
   }
 
-  /** By a role of the same name. */
+  /** Grants permissions to a user through a role of the same name. */
   permit(name: string, grants: readonly Grant[]): void {
     this.change({ kind: "roleAdd", value: { name } });
     for (const { type, key, end } of grants) {
@@ -65,7 +65,7 @@ class Users extends StateFixture {
     return { user, authRevision: this.auth.revision, isMember: false };
   }
 
-  /** "ok", or why not. */
+  /** Returns "ok", or the reason for the refusal. */
   try(user: string | undefined, request: Request): string {
     const result = this.apply(request, 1, user === undefined ? undefined : this.as(user));
     return "error" in result ? result.error.code : "ok";
@@ -260,7 +260,10 @@ interface PlainRequest {
   readonly prevKv: boolean;
 }
 
-/** One letter stands for all keys that begin with it, and "" after it for the letter alone. None is asked as its start. */
+/**
+ * Lists the keys of a range: `a` is the key itself, and `a…` stands for all longer keys that begin
+ * with it. An empty range counts as its start key.
+ */
 function letters({ key, end }: { readonly key: string; readonly end: string }): string[] {
   if (end === "") return [key];
   const all = ["a", "b", "c", "d", "e", "f+"].flatMap((one) => [one, `${one}…`]);

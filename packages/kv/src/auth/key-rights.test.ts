@@ -6,7 +6,10 @@ import { type KeyRange, keyRange } from "../mvcc/key-index.js";
 import { KeyRights, KeySpans } from "./key-rights.js";
 
 const KEYS = ["a", "a\0", "aa", "b", "b\0", "c", "cc", "d"];
-/** Wherever a range of these tests can begin or end: between two of them lie keys that are open together. */
+/**
+ * All keys at which a range of these tests can begin or end. The keys between two neighbours have
+ * the same rights.
+ */
 const EDGES = [...new Set(KEYS.flatMap((key) => [key, `${key}\0`]))];
 const edgesIn = ({ start, end }: KeyRange): string[] =>
   EDGES.filter((key) => key >= start && (end === undefined || key < end));

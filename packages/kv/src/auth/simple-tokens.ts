@@ -8,7 +8,7 @@ interface Token {
   readonly expiresMs: number;
 }
 
-/** etcd's default. */
+/** The lifetime of a token. etcd has the same default. */
 const TTL_MS = 300_000;
 
 export class SimpleTokens {

@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
-/** A folder that notes who asks for what. */
+/** Wraps a folder and records the calls in `calls`. */
 function noted(files: DatabaseFiles): DatabaseFiles {
   const notedFile = (name: string, file: DatabaseFile): DatabaseFile => ({
     sizeBytes: file.sizeBytes,

@@ -1,4 +1,4 @@
-/** Blocks of versions that lie in files beside LevelDB. */
+/** Tests the blocks of versions that are stored in files beside LevelDB. */
 import { readdirSync, statSync, truncateSync } from "node:fs";
 import { cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -51,7 +51,10 @@ async function crashed(limits: BlockFileLimits = {}): Promise<Map<string, string
   return found;
 }
 
-/** By revision, or by the key's text; of a block its first byte and its length. */
+/**
+ * Returns the content by revision or by the key's text. A block is shown as its first byte and its
+ * length.
+ */
 async function contents(backend: LevelBackend): Promise<Map<string, string>> {
   const all = new Map<string, string>();
   for await (const pairs of backend.scan()) {
@@ -149,7 +152,7 @@ describe("LevelBackend with blocks", () => {
     commit(backend, [3, block(3)]);
     await written(backend);
     await cp(`${dir}/store`, `${dir}/crashed`, { recursive: true });
-    // One file with a block and a rest, and one to which nothing refers.
+    // One file has a block and unreferenced bytes after it. Nothing refers to the second file.
     await cp(`${dir}/store/0000000000000001.blocks`, `${dir}/crashed/0000000000000002.blocks`);
     const next = await open("crashed");
     expect(blockFilesIn("crashed")).toHaveLength(2);
@@ -260,7 +263,8 @@ describe("LevelBackend.reclaim() with blocks", () => {
     for (let n = 0; n < 40; n++) if (n % 10 !== 0) commit(backend, [n]);
     await backend.reclaim();
     const left = blockFilesIn();
-    // Up to a disk's block more than the four that live, until it is closed.
+    // The file holds the four live blocks. Until it is closed, it may be up to one disk block
+    // larger.
     expect(left).toHaveLength(1);
     expect(left[0]?.size).toBeGreaterThanOrEqual(2_000);
     expect(left[0]?.size).toBeLessThanOrEqual(4_096);
@@ -292,7 +296,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     for (let n = 0; n < 40; n++) if (n % 4 !== 0) commit(backend, [n]);
     await backend.flush();
     const reclaimed = backend.reclaim();
-    // Not one turn of the loop: at every step of the copying something is under way.
+    // The writes are spread over time, so that one is in progress at every step of the copying.
     for (let n = 0; n < 40; n += 8) {
       commit(backend, [n], [n + 4, block(100 + n, 700)]);
       if (n % 16 === 0) void backend.flush();
@@ -313,7 +317,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     await backend.flush();
     commit(backend, [0], [1], [2], [3]);
     await vi.waitFor(() => expect(backend.backlogBytes).toBe(0));
-    // LevelDB has it, and a power loss may take it back.
+    // LevelDB has the deletions, but a power loss could still undo them, so the file stays.
     expect(blockFilesIn().map(({ name }) => Number.parseInt(name, 10))).toEqual([1, 2]);
     await backend.flush();
     expect(blockFilesIn().map(({ name }) => Number.parseInt(name, 10))).toEqual([2]);
@@ -374,7 +378,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
       let backend = await open("store", SMALL);
       const model = new Map<string, string>();
       const underWay: Promise<unknown>[] = [];
-      /** By restarts, and what was to be found. */
+      /** Pairs of what a restart found and what it should have found. */
       const found: [Map<string, string>, Map<string, string>][] = [];
       const step = async (): Promise<void> => {
         const kind = below(20);

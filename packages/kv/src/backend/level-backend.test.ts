@@ -165,7 +165,7 @@ describe("LevelBackend", () => {
     expect(failures).toEqual([]);
   });
 
-  /** 45 MB are written at once; a busy machine takes its time. */
+  /** A long timeout, because writing 45 MB at once is slow on a busy machine. */
   const WRITTEN_LIMIT_MS = 25_000;
   it("LevelDB switches logs only after a sync, however much is written at once", async () => {
     const events: { readonly bytes: number; readonly sync: boolean }[] = [];
@@ -173,7 +173,7 @@ describe("LevelBackend", () => {
     let logBytes = 0;
     let compactions = 0;
     let compacted = 0;
-    // Methods as their declaration describes them. They are called with their own `this` below.
+    // The original methods, with their declared types. They are called with their own `this` below.
     const batch = Reflect.get(ClassicLevel.prototype, "batch") as (this: void) => unknown;
     const compactRange = Reflect.get(ClassicLevel.prototype, "compactRange") as (
       this: void,
@@ -189,7 +189,8 @@ describe("LevelBackend", () => {
         await write(options ?? {});
         events.push({ bytes: length, sync });
         logBytes += length * VALUE_BYTES;
-        // LevelDB begins a new log by itself at the next write, or a compaction makes it.
+        // An unsynced write is unsafe if LevelDB then begins a new log, because of its size or a
+        // compaction.
         if (!sync && (logBytes > 16 * 1024 * 1024 || compactions > 0)) unsafe++;
       };
       return made;
@@ -198,7 +199,7 @@ describe("LevelBackend", () => {
       this: ClassicLevel<Uint8Array, Uint8Array>,
       ...range: unknown[]
     ) {
-      // All that was written before must be on disk now.
+      // All earlier writes must be on disk before a compaction.
       if (events.at(-1)?.sync !== true) unsafe++;
       compactions++;
       compacted++;
@@ -220,7 +221,7 @@ describe("LevelBackend", () => {
       await backend.reclaim();
       await backend.close();
       expect({ unsafe, failures }).toEqual({ unsafe: 0, failures: [] });
-      // There were writes that needed no sync: it is not that everything is synced.
+      // Some writes needed no sync, so the test does not pass just because everything is synced.
       expect(events.filter(({ sync }) => !sync).length).toBeGreaterThan(2);
       expect(compacted).toBeGreaterThan(2);
     } finally {
@@ -281,7 +282,7 @@ describe("LevelBackend", () => {
     const backend = await open();
     const installed = backend.installSnapshot(encodeSnapshot(batches(SNAPSHOT)), {
       ...NO_STEPS,
-      // The snapshot vanishes: it cannot be moved.
+      // The snapshot's folder disappears, so it cannot be moved into place.
       beforeSwap: () => renameSync(`${dir}/store.new`, `${dir}/elsewhere`),
     });
     await expect(installed).rejects.not.toBeInstanceOf(SnapshotRefusedError);
@@ -291,7 +292,7 @@ describe("LevelBackend", () => {
 });
 
 describe("LevelBackend.open() after a crash during snapshot installation", () => {
-  /** The old database in `store`, the snapshot's in `store.new`. */
+  /** Puts the old database in `store`, and the snapshot's database in `store.new`. */
   beforeEach(async () => {
     const old = await open();
     old.put(...pair("old", "1"));

@@ -25,7 +25,7 @@ describe("levelDatabases.open() with a damaged log", () => {
 
   const open = () => levelDatabases.open(dir, { writeBufferBytes: 4 * 1024 * 1024 });
 
-  /** Each batch is of several blocks of LevelDB's log, or of a part of one. */
+  /** Each batch fills either several blocks of LevelDB's log or a part of one. */
   beforeEach(async () => {
     root = await mkdtemp(`${tmpdir()}/sagong-level-log-`);
     dir = `${root}/store`;
@@ -40,7 +40,7 @@ describe("levelDatabases.open() with a damaged log", () => {
   });
   afterEach(() => rm(root, { recursive: true, force: true }));
 
-  /** Which batches are there. */
+  /** Returns the numbers of the batches that are in the database. */
   async function found(): Promise<number[]> {
     const database = await open();
     const all = Array.from({ length: BATCHES }, (_, i) => i);
@@ -69,7 +69,7 @@ describe("levelDatabases.open() with a damaged log", () => {
       log[at] = (log[at] ?? 0) ^ 1;
       writeFileSync(path, log);
       const there = await found();
-      // LevelDB by itself would miss some in the middle.
+      // The batches have no gaps. LevelDB alone would skip some in the middle.
       expect(there).toEqual(there.map((_, i) => i));
       expect(there.length).toBeLessThan(BATCHES);
       expect(there.length).toBeGreaterThan(Math.floor(part * BATCHES) - 6);

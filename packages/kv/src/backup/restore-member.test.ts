@@ -74,7 +74,7 @@ describe("restoreMember()", () => {
     for (let i = 0; i < 300; i++) fixture.put(`key-${i}`, "x".repeat(100));
     await save();
     const bytes = await readFile(path);
-    // The second leaf of the keys says that it has a pair less.
+    // Damages the second leaf of the keys, so that it claims to have one pair less.
     const leaf = bytes.indexOf(Buffer.from("key-40"));
     const count = leaf - (leaf % 4_096) + 10;
     bytes.writeUInt16LE(bytes.readUInt16LE(count) - 1, count);

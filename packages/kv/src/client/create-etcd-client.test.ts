@@ -70,7 +70,10 @@ describe("put() of a client with several members", () => {
 });
 
 describe("watch() of a client whose connection breaks", () => {
-  /** A member that answers one watch with `responses`, then breaks; notes where watches start. */
+  /**
+   * A member that answers one watch with `responses` and then breaks. It records where watches
+   * start.
+   */
   function watchMember(responses: readonly Partial<WatchResponse>[]) {
     const starts: number[] = [];
     const service = implement(WatchService, {

@@ -19,7 +19,10 @@ const refuse = (): never => {
   throw new RpcError(StatusCode.unimplemented, "not for this test");
 };
 
-/** Members 1 to 3, which say what `group` is; `puts` and `watches` are those that came to each. */
+/**
+ * Members 1 to 3, which report the leader and term of `group`. `puts` and `watches` record what
+ * each one received.
+ */
 function members(group: { leader: bigint; term: number }) {
   const puts = [0, 0, 0];
   const watches: number[][] = [[], [], []];

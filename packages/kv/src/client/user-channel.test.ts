@@ -20,7 +20,7 @@ import { UserChannel } from "./user-channel.js";
 
 const USER = { name: "alice", password: "wonder" };
 
-/** Answers as a store whose tokens are `t1`, `t2`, …, of which only the last holds. */
+/** A mock store that issues the tokens `t1`, `t2`, …. Only the latest one is valid. */
 function store({ isOn = true } = {}) {
   const tokens: (string | undefined)[] = [];
   let logins = 0;

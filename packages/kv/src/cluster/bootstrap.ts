@@ -27,7 +27,7 @@ import type { ClusterIdentity, MemberIdentity } from "./identity.js";
 
 interface BootstrapOptions {
   readonly identity: ClusterIdentity;
-  /** `--initial-cluster-state=existing`. */
+  /** True with `--initial-cluster-state=existing`. */
   readonly mayHaveBegun: boolean;
   /** The data directory, for messages. */
   readonly root: string;

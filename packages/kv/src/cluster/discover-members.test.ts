@@ -23,7 +23,9 @@ afterEach(() => {
   server = undefined;
 });
 
-/** A DNS server on loopback that knows these records of type SRV, and what else a name service does. */
+/**
+ * Starts a DNS server on loopback with these SRV records, and returns a name service that uses it.
+ */
 async function namesOf(records: Readonly<Record<string, readonly string[]>>): Promise<NameService> {
   const socket = createSocket("udp4");
   server = socket;
@@ -32,7 +34,7 @@ async function namesOf(records: Readonly<Record<string, readonly string[]>>): Pr
     const question = query.subarray(12, end);
     const answers = records[nameIn(question)] ?? [];
     const head = Buffer.from(query.subarray(0, 12));
-    // A response; of no such name where there is none (RFC 1035 §4.1.1).
+    // Sets the flags of a response, with "no such name" if there are no records (RFC 1035 §4.1.1).
     head.writeUInt16BE(answers.length > 0 ? 0x8180 : 0x8183, 2);
     head.writeUInt16BE(answers.length, 6);
     head.writeUInt32BE(0, 8);
@@ -56,7 +58,7 @@ function nameIn(question: Uint8Array): string {
   return labels.join(".").toLowerCase();
 }
 
-/** `host:port` as a record of the name that was asked for. */
+/** Encodes `host:port` as an SRV record of the queried name. */
 function recordOf(target: string): Buffer {
   const [host = "", port] = target.split(":");
   const labels = host

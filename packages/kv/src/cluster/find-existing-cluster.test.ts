@@ -21,7 +21,7 @@ function configOf(name: string, url: string): StoreConfig {
 }
 const CONFIG = configOf("a", "http://h:1");
 
-/** Lets time pass, and what is under way at each moment come to its end. */
+/** Advances the clock, and lets pending work finish at each step. */
 async function elapse(clock: VirtualClock, durationMs: number): Promise<void> {
   for (const endMs = clock.monotonicMs() + durationMs; clock.monotonicMs() < endMs;) {
     await new Promise((done) => setImmediate(done));
@@ -29,7 +29,10 @@ async function elapse(clock: VirtualClock, durationMs: number): Promise<void> {
   }
 }
 
-/** Member a asks; `peers` are what b and c serve, where they answer at all. */
+/**
+ * Starts the search on member a. `peers` has the services of b and c, or undefined if a member does
+ * not answer.
+ */
 function start(
   peers: Readonly<Record<string, ServiceImplementation | undefined>>,
   signal?: AbortSignal,

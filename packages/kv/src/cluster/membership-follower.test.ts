@@ -9,7 +9,7 @@ import { Membership } from "./membership.js";
 const at = (id: bigint): string => `http://h:${id}`;
 
 it("does not contact former members while it replays the log from the start", async () => {
-  // All of the first members were replaced: the folder has those of today.
+  // All original members were replaced. The data folder lists the current ones.
   const members = [8n, 9n].map((id) => ({ id, name: `m${id}`, peerUrls: [at(id)] }));
   const identity = { clusterId: 1n, memberId: 9n, members };
   const membership = new Membership(identity, new MemoryBackend());

@@ -1,4 +1,6 @@
-/** Held against real etcds: their flags, and what 3.5.30 said of each wrong one, recorded from its output. */
+/**
+ * Compares our flags with those of etcd. The errors for wrong flags were recorded from etcd 3.5.30.
+ */
 import { describe, expect, it } from "vitest";
 import { FLAG_KINDS } from "./flag-table.js";
 import { loadStoreSettings } from "./load-store-config.js";

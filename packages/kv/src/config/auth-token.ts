@@ -16,7 +16,7 @@ export type AuthTokenConfig = { readonly kind: "simple" } | JwtConfig;
 
 const METHODS = /^(?:(?:RS|PS|ES|HS)(?:256|384|512)|EdDSA)$/;
 const OPTIONS: ReadonlySet<string> = new Set(["pub-key", "priv-key", "sign-method", "ttl"]);
-/** etcd's default. */
+/** The lifetime of a token. etcd has the same default. */
 const TTL_MS = 300_000;
 
 export function parseAuthToken(text: string): Parsed<AuthTokenConfig> {

@@ -58,7 +58,7 @@ describe("loadStoreConfig()", () => {
   it("reads etcd's TLS file flags for clients and for peers", () => {
     const clientFiles = ["--cert-file=c", "--key-file=k", "--trusted-ca-file=a"];
     const peerFiles = ["--peer-cert-file=pc", "--peer-key-file=pk"];
-    // A switch takes no word behind it.
+    // A boolean flag does not consume the next word.
     const loaded = config(["--client-cert-auth", ...clientFiles, ...peerFiles]);
     expect(loaded.clientTls).toEqual({ certFile: "c", keyFile: "k", trustedCaFile: "a" });
     expect(loaded.peerTls).toEqual({ certFile: "pc", keyFile: "pk" });

@@ -12,7 +12,7 @@ describe("parseAutoCompaction()", () => {
     expect(parseAutoCompaction(mode, retention)).toEqual({ policy });
   });
 
-  // Typed into etcd 3.5.30.
+  // The expected results are those of etcd 3.5.30.
   it.each([
     ["foo", "1", 'unknown auto-compaction-mode "foo"'],
     ["periodic", "abc", 'error parsing CompactionRetention: time: invalid duration "abc"'],

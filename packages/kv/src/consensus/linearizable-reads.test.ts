@@ -45,10 +45,13 @@ function setup(appliedIndex = 10) {
   return { clock, applied, questions, reads, leaderChanges };
 }
 
-/** Lets promises that are due settle. */
+/** Lets pending promises settle. */
 const settle = (): Promise<void> => new Promise((done) => setImmediate(done));
 
-/** The text with which `promise` is refused; watched from now on, to be awaited later. */
+/**
+ * Returns the error text of `promise`. The handler is attached now, so the result can be awaited
+ * later.
+ */
 function refusal(promise: Promise<unknown>): Promise<string> {
   return promise.then(
     () => "not refused",

@@ -10,7 +10,7 @@ class NoLeader extends Error {}
 
 function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }) {
   const clock = new VirtualClock();
-  /** Each the ids of a batch. */
+  /** The request ids of each proposed batch. */
   const proposed: number[][] = [];
   const turn: (() => void)[] = [];
   const listeners = new Set<(status: RaftStatus) => void>();
@@ -74,7 +74,10 @@ function putOf(bytes: number): EncodedRequest {
   return { kind: "put", body: PutRequest.encode(put), requester: undefined };
 }
 
-/** The text with which `promise` is refused; watched from now on, to be awaited later. */
+/**
+ * Returns the error text of `promise`. The handler is attached now, so the result can be awaited
+ * later.
+ */
 function refusal(promise: PromiseLike<unknown>): Promise<string> {
   return Promise.resolve(promise).then(
     () => "not refused",

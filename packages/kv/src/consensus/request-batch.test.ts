@@ -9,7 +9,7 @@ describe("encodeBatch()", () => {
   it("writes the same bytes as the generated codec for every request type", () => {
     const kinds = Object.keys(REQUEST_TYPES) as RequestKind[];
     const origin = { memberId: 0xfedcba9876543210n, firstSequence: 2 ** 40 + 1 };
-    // Nothing but defaults: the encoding of each is empty.
+    // The requests have only default values, so each one encodes to no bytes.
     const requester = { user: "a".repeat(200), authRevision: 7, isMember: false };
     const requests = kinds.map((kind, i) => ({
       kind,
@@ -19,7 +19,7 @@ describe("encodeBatch()", () => {
     const expected = kinds.map((kind, i) =>
       InternalRequest.create({
         requester: i % 2 === 0 ? requester : undefined,
-        // The two go together by `kind`.
+        // The cast is safe, because `value` has the type that belongs to `kind`.
         request: {
           kind,
           value: REQUEST_TYPES[kind].message.create(),

@@ -11,7 +11,7 @@ afterEach(async () => {
   for (const close of closers.splice(0).toReversed()) await close();
 });
 
-/** A server that answers each connection with its name and what it was sent. */
+/** Starts a server that answers each connection with its name and the data that it received. */
 async function serve(name: string): Promise<{ readonly host: string; readonly port: number }> {
   const server: Server = createServer((socket) => {
     socket.on("error", () => {});

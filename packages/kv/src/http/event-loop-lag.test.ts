@@ -25,7 +25,7 @@ describe("registerEventLoopLag()", () => {
     expect(Object.keys(stalled)).toEqual(["max", "p50", "p99"]);
     expect(stalled["max"]).toBeGreaterThan((STALL_MS - 11) / 1_000);
     expect(stalled["p99"]).toBeLessThanOrEqual(stalled["max"] ?? 0);
-    // Nothing was recorded since: the busy machine cannot matter.
+    // No lag was recorded since the last reading, so a busy machine cannot affect this check.
     expect(gauges(registry)["max"]).toBeLessThan(stalled["max"] ?? 0);
     stop();
   });

@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { compareHashes } from "./compare-hashes.js";
 
-/** Hashes by letter: the same letter is the same data; a capital is a learner's. */
+/**
+ * Creates one member per letter. Equal letters mean equal hashes, and a capital letter is a
+ * learner.
+ */
 const members = (letters: string) =>
   Array.from(letters, (letter, i) => ({
     memberId: BigInt(i + 1),
@@ -32,9 +35,9 @@ describe("compareHashes()", () => {
     ["ab", 2],
     ["abc", 3],
     ["aabb", 4],
-    // The three who are silent may be like the one.
+    // The three members that did not answer may agree with "b".
     ["aab", 6],
-    // A learner's data is a copy, and no vote.
+    // A learner's hash does not count as a vote, because its data is a copy.
     ["abB", 3],
   ])("is undecided for %j with %i voters", (letters, voters) => {
     expect(compareHashes(members(letters), voters)).toEqual({ kind: "undecided" });

@@ -50,7 +50,7 @@ interface IntegritySurroundings {
 }
 
 export interface Integrity {
-  /** For the peer port. */
+  /** The service to register on the peer port. */
   readonly service: ServiceImplementation;
   /** Delays clients until the first comparison has ended. Undefined if there is no such comparison. */
   readonly gate: Gate | undefined;

@@ -15,7 +15,7 @@ import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 
 /** Time for which a majority's answer counts. It is no flag, because all members must agree on it. */
 const CONFIRMED_MS = 100;
-/** The same time, with an allowance for another member's clock that runs slower. */
+/** `CONFIRMED_MS` plus an allowance for another member's clock that runs slower. */
 export const FORMER_LEADER_MS: number = 1.25 * CONFIRMED_MS;
 
 interface LeaderConfirmationOptions {
@@ -28,7 +28,10 @@ export class LeaderConfirmation {
   readonly #options: LeaderConfirmationOptions;
   readonly #unsubscribe: () => void;
   #confirmedMs = Number.NEGATIVE_INFINITY;
-  /** The same moment by the wall clock. The monotonic clock stops while a machine is suspended. */
+  /**
+   * The time of the confirmation by the wall clock. The monotonic clock stops while a machine is
+   * suspended.
+   */
   #confirmedWallMs = Number.NEGATIVE_INFINITY;
   #isRefreshing = false;
   #leaderChangedMs = Number.NEGATIVE_INFINITY;

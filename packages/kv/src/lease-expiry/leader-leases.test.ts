@@ -81,7 +81,7 @@ describe("LeaderLeases", () => {
       await settle();
       closing.abort(closed);
       expect(await refused).toBe("etcdserver: server stopped");
-      // Nothing keeps the process of a member that has stopped.
+      // No timer is left that would keep the process of a stopped member alive.
       expect(clock.nextAtMs()).toBeUndefined();
       await expect(leases.timesOf({ id: 5n, keys: false })).rejects.toThrow("server stopped");
     }

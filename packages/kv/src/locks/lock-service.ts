@@ -3,7 +3,7 @@ import { LockResponse, LockService, type LockRequest, UnlockResponse } from "../
 import { queueCall, type QueueSurroundings, refusal, withoutCodes } from "./queue-calls.js";
 import { EMPTY_BYTES } from "@sagong/base";
 
-/** v3lockpb.Lock. */
+/** Creates the gRPC service v3lockpb.Lock. */
 export function createLockService(around: QueueSurroundings): ServiceImplementation {
   return implement(LockService, {
     lock: (request, call) => withoutCodes(lock(request, call, around)),

@@ -57,8 +57,8 @@ export class AuthRequests implements AuthApi {
       const { revision } = auth;
       const user = auth.user(name);
       const hash = new TextDecoder().decode(user?.password);
-      // Also compares a hash if the user does not exist, so that the response time does not reveal
-      // which users exist.
+      // A hash is compared even if the user does not exist, so that the response time does not
+      // reveal which users exist.
       const isRight = await passwords.matches(password, hash || NOBODYS_HASH);
       if (!isRight || !hash || user?.options?.noPassword) throw new StoreError("authFailed");
       try {

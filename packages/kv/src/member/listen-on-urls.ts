@@ -22,7 +22,7 @@ import { isHttps, type StoreUrl } from "../config/store-url.js";
 export interface ListenerOptions {
   /** Two URLs with the same address, one with http and one with https, share a port. */
   readonly urls: readonly StoreUrl[];
-  /** For URLs with https. */
+  /** The TLS settings for https URLs. */
   readonly tls?: ServerTls | undefined;
   /** The flag with the URLs, for error messages. */
   readonly flag: string;

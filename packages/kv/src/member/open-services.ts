@@ -50,9 +50,9 @@ interface ServedParts {
 }
 
 export interface Services {
-  /** For the client port. */
+  /** The services of the client port. */
   readonly services: readonly ServiceImplementation[];
-  /** For the peer port, in addition to raft's own service. */
+  /** The services of the peer port, in addition to raft's own service. */
   readonly peerServices: readonly ServiceImplementation[];
 }
 

@@ -110,7 +110,7 @@ export class KeyHistory {
     let [low, high] = [0, older.length / 2];
     while (low < high) {
       const middle = (low + high) >> 1;
-      // In range: `middle` is below `high`.
+      // The index is valid, because `middle` is below `high`.
       if ((numberAt(older, 2 * middle) as number) <= main) low = middle + 1;
       else high = middle;
     }

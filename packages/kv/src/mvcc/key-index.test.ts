@@ -9,7 +9,7 @@ import { KeyTree } from "./key-tree.js";
 import { fromBinaryString } from "./binary-string.js";
 import { sortHistories } from "./sort-histories.js";
 
-/** Keys with long common beginnings, as a store has them, and some that end within others. */
+/** Keys with long common prefixes, as in a real store. Some keys are prefixes of others. */
 const key = fc
   .tuple(fc.constantFrom("", "/registry/", "/registry/pods/default/"), fc.string({ maxLength: 4 }))
   .map(([prefix, rest]) => prefix + rest);

@@ -102,7 +102,7 @@ describe("StoreLoader", () => {
     for (const block of blocks) {
       expect(() => open(pairs.filter((pair) => pair !== block))).toThrow(sentence);
     }
-    // One that was given up, and has come back.
+    // A block that was already discarded appears again.
     const old = before.filter(([key]) => isOf(key, 2));
     const both = [...old, ...pairs].toSorted(([x], [y]) => Buffer.compare(x, y));
     expect(old).toHaveLength(1);
@@ -192,8 +192,9 @@ describe("StoreLoader", () => {
 });
 
 /**
- * Made by the version that wrote one pair a version: puts of b, a, c, b, d and "leased" (lease 9), c
- * deleted and put again, a to b deleted; compacted at 8, the clean-up half done.
+ * A database of the release that wrote one pair per version. It has puts of b, a, c, b, d and
+ * "leased" (lease 9). Then c was deleted and put again, and the range a to b was deleted. It is
+ * compacted at 8, and the clean-up is half done.
  */
 const OLD_LAYOUT: readonly (readonly [key: string, value: string])[] = [
   ["6c0000000000000009", "0809103c"],
@@ -241,7 +242,7 @@ describe("a legacy database with one pair per version", () => {
       expect(hashOf(again)).toBe(hash);
       expect(pairsAt(again, 8)).toEqual(before[0]);
     }
-    // One that stands alone between others may stay as it is.
+    // A single pair of the old layout may remain between blocks.
     const left = backend.written().filter(([key]) => key[0] === SPACE_REVISION);
     expect(left.length).toBeLessThan(2);
     expect(pairsAt(store, 10)).toEqual(before[1]);
@@ -310,7 +311,8 @@ describe("a crash", () => {
           for (let r = Math.max(1, store.compactRevision); r <= store.revision; r++) {
             expect(pairsAt(store, r)).toEqual(states.get(r));
           }
-          // The hash is of revision and compaction alone: once all is written it must be the same.
+          // The hash depends only on revision and compaction, so it must be equal once everything
+          // is written.
           if (one !== "write") continue;
           fixture.backend.write();
           const twin = reopened(fixture.backend.written());
@@ -321,7 +323,7 @@ describe("a crash", () => {
     );
   });
 
-  /** A fixture that goes on from what a crash left. */
+  /** Returns a fixture that continues from the pairs that a crash left. */
   function reopened(pairs: Pairs): StateFixture {
     const fixture = new StateFixture();
     for (const [name, value] of pairs) fixture.backend.put(name, value);

@@ -15,7 +15,7 @@ const deleteOp = (key: string, rangeEnd = ""): RequestOp => ({
   },
 });
 
-/** Steps one after the other, with the hash that etcd 3.4.23 and 3.5.30 have after each. */
+/** A sequence of steps, each with the hash that etcd 3.4.23 and 3.5.30 have after it. */
 const HISTORY: readonly (readonly [string, number, (fixture: StateFixture) => void])[] = [
   ["an empty store", 1084519789, () => {}],
   [

@@ -22,12 +22,12 @@ function setUp(heldBytesMax?: number): { backend: MemoryBackend; log: VersionLog
   return { backend, log: new VersionLog(backend, heldBytesMax) };
 }
 
-/** Blocks and lists of dead versions that are written. */
+/** Returns the written blocks and the written lists of dead versions. */
 function writtenPairs(backend: MemoryBackend): (readonly [Uint8Array, Uint8Array])[] {
   return backend.written().filter(([key]) => key[0] === SPACE_BLOCK);
 }
 
-/** The mains of the versions in each block that is written. */
+/** Returns the main revisions of the versions in each written block. */
 function written(backend: MemoryBackend): number[][] {
   return writtenPairs(backend)
     .filter(([key]) => key.at(-1) === 1)
@@ -115,7 +115,7 @@ describe("VersionLog", () => {
     const { backend, log } = setUp();
     for (let main = 2; main < 6; main++) log.append(version(main), 0);
     backend.commit();
-    // A transaction that breaks off: large enough to fill the block and more.
+    // This transaction is not committed yet, and is larger than the block.
     for (let sub = 0; sub < 4; sub++) log.append(version(6, 9_000, `key ${sub}`), sub);
     backend.write();
     expect(written(backend)).toEqual([[2, 3, 4, 5]]);
@@ -215,7 +215,7 @@ describe("BlockCleaner", () => {
     for (const main of [...second.slice(0, 2), third[0] ?? 0]) {
       expect(mainOf(log.bytesAt(main, 0))).toBe(main);
     }
-    // More dies: the list grows, and goes with its block.
+    // More versions die. The list of dead versions grows, and is removed together with its block.
     for (const main of [third[3] ?? 0, ...third.slice(5)]) cleaner.markDead(main, 0);
     sweep(cleaner, backend);
     expect(written(backend).flat()).toEqual([...second.slice(0, 2), ...third.slice(0, 3)]);

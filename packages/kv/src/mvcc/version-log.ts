@@ -45,7 +45,7 @@ export class VersionLog implements LateWriter {
   readonly #backend: Backend;
   readonly heldBytesMax: number;
   readonly #arena: BlockArena = new BlockArena();
-  /** For blocks of copied versions, because the other arena may have an open block. */
+  /** The arena for blocks of copied versions. The other arena may have an open block. */
   readonly copies: BlockArena = new BlockArena();
   /** Blocks that were not handed over yet, in order. Only the last one may be open. */
   #pending: BlockEntry[] = [];

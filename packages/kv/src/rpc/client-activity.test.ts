@@ -12,7 +12,7 @@ it("is idle a second after the last call, and not while a watch stream is open",
   expect(use.isIdle).toBe(false);
   clock.advance(1);
   expect(use.isIdle).toBe(true);
-  // Only that it is there counts.
+  // Only the existence of the session matters.
   const session = {} as WatchSession;
   use.watchSessions.add(session);
   expect(use.isIdle).toBe(false);

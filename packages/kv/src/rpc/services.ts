@@ -21,7 +21,7 @@ export function createKvService(kv: KvApi): ServiceImplementation {
   });
 }
 
-/** etcdserverpb.Lease. */
+/** Creates the gRPC service etcdserverpb.Lease. */
 export function createLeaseService(lease: LeaseApi): ServiceImplementation {
   return implement(LeaseService, {
     leaseGrant: (request, call) => lease.grant(request, call),
@@ -44,7 +44,7 @@ export function createClusterService(cluster: ClusterApi): ServiceImplementation
   });
 }
 
-/** etcdserverpb.Maintenance. */
+/** Creates the gRPC service etcdserverpb.Maintenance. */
 export function createMaintenanceService(maintenance: MaintenanceApi): ServiceImplementation {
   return implement(MaintenanceService, {
     alarm: (request, call) => maintenance.alarm(request, call),
@@ -58,7 +58,7 @@ export function createMaintenanceService(maintenance: MaintenanceApi): ServiceIm
   });
 }
 
-/** etcdserverpb.Auth. */
+/** Creates the gRPC service etcdserverpb.Auth. */
 export function createAuthService(auth: AuthApi): ServiceImplementation {
   return implement(AuthService, {
     authenticate: (request) => auth.authenticate(request),

@@ -53,11 +53,11 @@ function setup(options: { fragmentBytes?: number } = {}) {
     session.handle({ requestUnion: { kind: "cancelRequest", value: { watchId } } });
   const progress = (): void =>
     session.handle({ requestUnion: { kind: "progressRequest", value: {} } });
-  /** Everything that has left since this was asked last. A client that reads nothing else. */
+  /** The responses that the session has sent since they were last read. */
   const left: WatchResponse[] = [];
   const send = (messages: readonly unknown[]): boolean => {
     for (const message of messages) {
-      // The session sends either; see its outbox.
+      // The session's outbox sends both plain and encoded responses.
       const response = message as WatchResponse | EncodedMessage;
       left.push(
         response instanceof EncodedMessage ? WatchResponse.decode(response.toBytes()) : response,
@@ -208,7 +208,7 @@ describe("WatchSession", () => {
     create({ key });
     drain();
     budget.add(1e12);
-    // The first is on its way, the second waits here, the third is not taken.
+    // The first response is being sent, the second is queued, and the third is not accepted yet.
     for (let i = 0; i < 3; i++) put(["k"]);
     expect(watchable.hasUnsynced).toBe(true);
     expect(drain()).toHaveLength(2);

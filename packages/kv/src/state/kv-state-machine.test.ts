@@ -102,7 +102,7 @@ const values = ({ store }: Opened): string[] =>
     decodeUtf8(value),
   );
 
-/** The snapshot of `from` into `to`. */
+/** Installs the snapshot of `from` in `to`. */
 async function transfer(from: Opened, to: Opened): Promise<void> {
   const snapshot = await from.machine.openSnapshot();
   const { index, term, chunks } = snapshot;
@@ -342,7 +342,7 @@ describe("KvStateMachine.apply()", () => {
     const compaction = CompactionRequest.create({ revision: store.revision });
     const written = vi.spyOn(medium, "put");
     const newest = await after(entry(4, { kind: "compact", value: compaction }));
-    // The remaining content if a disk has falsely confirmed the second of three syncs.
+    // This content remains if a disk has falsely confirmed the second of three syncs.
     const found = new Map(kept);
     for (const [key] of written.mock.calls) {
       const name = toHex(key);

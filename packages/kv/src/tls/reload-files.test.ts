@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** Both must be the same, as a certificate and its key belong together. */
+/** Opens two files that must have equal content, just as a certificate must match its key. */
 function open(): () => { readonly word: string } {
   const files = ["cert", "key"].map((name) => ({ flag: `--${name}-file`, path: join(dir, name) }));
   const use = ([one = "", other = ""]: readonly (Buffer | string)[]): { word: string } => {

@@ -36,7 +36,7 @@ interface UpkeepSurroundings extends StateOnHeap {
 
 export interface Upkeep {
   readonly quota: Quota;
-  /** For the peer port. */
+  /** The service to register on the peer port. */
   readonly service: ServiceImplementation;
   /** Whether this member refuses writes that the others accept, because its disk is full. */
   isFullAlone(): boolean;

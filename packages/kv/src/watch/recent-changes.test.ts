@@ -12,7 +12,7 @@ const change = (revision: number, bytes: Uint8Array = new Uint8Array(1)): Change
   event: { type: EventType.PUT, kv: undefined, prevKv: undefined },
 });
 
-/** Bytes. */
+/** The limit in bytes. */
 const LIMIT = 10_000_000;
 
 describe("RecentChanges", () => {

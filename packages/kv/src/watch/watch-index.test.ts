@@ -22,7 +22,7 @@ const changeOf = (key: string): Change => ({
   event: { type: EventType.PUT, kv: undefined, prevKv: undefined },
 });
 
-/** The watchers whom the changes concern, and the keys that they get. */
+/** Returns the watchers that the changes affect, and the keys that each one gets. */
 function found(index: WatchIndex, keys: readonly string[]): Map<Watcher, readonly string[]> {
   for (const key of keys) index.collect(changeOf(key));
   const all = new Map<Watcher, readonly string[]>();

@@ -167,7 +167,7 @@ describe("WatchableStore", () => {
     fixture.put("a", "1");
     const { events, previous } = watch(fixture, { prevKv: true });
     const key = encodeUtf8("a");
-    // A deletion and a put of one key may not stand side by side; below each other they may.
+    // A transaction may delete and put the same key only if one of the operations is nested.
     const deletion = DeleteRangeRequest.create({ key });
     const inner = TxnRequest.create({
       success: [{ request: { kind: "requestDeleteRange", value: deletion } }],
@@ -353,7 +353,7 @@ describe("WatchableStore", () => {
               contains(options.range, change.key) &&
               !(change.type === EventType.PUT ? options.noPut : options.noDelete),
           );
-          // One that was cancelled has what came before.
+          // A cancelled watch has only the events before its cancellation.
           if (made.isCancelled) wanted.splice(seen.events.length);
           expect(seen.events).toEqual(wanted.map(({ event }) => show(event)));
           const before = options.prevKv

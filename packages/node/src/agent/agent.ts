@@ -76,7 +76,7 @@ class Agent implements NodeAgent {
   constructor(
     options: NodeAgentOptions,
     dependencies: NodeAgentDependencies & { readonly metrics: MetricsRegistry },
-    /** The same runtime without metrics. */
+    /** The runtime without the wrapper that records metrics. */
     plainRuntime: NodeAgentDependencies["runtime"],
   ) {
     this.#options = options;

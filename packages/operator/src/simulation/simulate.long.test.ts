@@ -62,7 +62,7 @@ const ownTitle: Reconcile = async ({ spec: { title } }, { own }) => {
   await own({ kind: "ConfigMap", data: { title } });
 };
 
-/** Each makes the options anew, as a started process does. */
+/** Each mistake creates fresh options, as a newly started process does. */
 const MISTAKES: Readonly<
   Record<string, readonly [string, () => Partial<ControllerOptions<Site>>]>
 > = {

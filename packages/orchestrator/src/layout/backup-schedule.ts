@@ -6,7 +6,7 @@ export interface BackupSchedule {
   readonly dir?: string | undefined;
   /** Shell command that gets each backup on standard input. Its path is in `$SAGONG_BACKUP`. */
   readonly command?: string | undefined;
-  /** Interval. 0: no backups. */
+  /** The time between backups. 0 disables them. */
   readonly everyMs: number;
   /** Number of backups that stay in `dir`. */
   readonly keep: number;

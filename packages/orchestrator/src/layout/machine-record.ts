@@ -10,7 +10,7 @@ export interface MachineSettings {
   readonly certSans?: readonly string[] | undefined;
   /** `host:port` of a load balancer in front of the API servers. */
   readonly controlPlaneEndpoint?: string | undefined;
-  /** Automatic backups. Undefined: none. */
+  /** The schedule of automatic backups, or undefined if there are none. */
   readonly backups?: BackupSchedule | undefined;
 }
 

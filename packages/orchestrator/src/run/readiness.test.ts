@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import type { ClusterLayout } from "../layout/layout.js";
 import { hasLeader } from "./readiness.js";
 
-/** Time in which only pauses take time. */
+/** A clock that advances only during pauses. */
 function pauseClock(): Clock {
   let nowMs = 0;
   return {

@@ -26,7 +26,7 @@ export interface ClusterDependencies {
 
 /** A change of the store's membership that this machine's member needs before it can serve. */
 export interface MemberChange {
-  /** For the progress of the start, such as "copying data to this machine's member". */
+  /** Describes the step in the progress output, such as "copying data to this machine's member". */
   readonly what: string;
   apply(): Promise<void>;
 }

@@ -103,7 +103,7 @@ function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
   );
   node.raft.campaign();
   const say = (from: bigint, rest: object): void =>
-    // The tests' own words, each whole.
+    // The cast is safe, because the tests pass complete messages.
     node.step({ from, to: 1n, term: node.raft.term, ...rest } as Parameters<typeof node.step>[0]);
   const accept = (from: bigint, index: number): void =>
     say(from, { kind: "append-response", index, rejected: false, hintIndex: 0, hintTerm: 0 });
@@ -131,7 +131,7 @@ function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
   accept(3n, 1);
   for (const id of [2n, 3n]) idle(id);
   sent();
-  /** Both followers have all; then a busy tick spares one. */
+  /** Brings both followers up to date. Then a busy tick makes the leader delay one of them. */
   const spare = (): void => {
     propose();
     propose();

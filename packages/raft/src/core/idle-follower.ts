@@ -37,7 +37,7 @@ export function chooseDelayed(
   const taking = [...progress].filter(([, { state }]) => state === "replicate");
   const voting = taking.filter(([id]) => configuration.isVoter(id)).map(([, one]) => one);
   const idle = voting.filter(({ isIdle }) => isIdle);
-  // Among equals, keep the previous choice.
+  // If several followers are equal, keep the previous choice.
   idle.sort((a, b) => a.match - b.match || Number(b.isDelayed) - Number(a.isDelayed));
   // The leader has every entry that it sends, and is normally a voter.
   const having = configuration.voters.filter((voter) => !progress.has(voter)).length;

@@ -45,7 +45,7 @@ describe("RaftLog byte count", () => {
             const index = log.indexBefore(max);
             const before = Math.max(first, index - 1);
             expect(log.bytesIn(index, log.lastIndex)).toBeLessThanOrEqual(max);
-            // No lower index would do.
+            // The index is the lowest one that fits.
             expect(index === first || log.bytesIn(before, log.lastIndex) > max).toBe(true);
           }
         }

@@ -11,7 +11,7 @@ import {
 const text = (one: Uint8Array): string => Buffer.from(one).toString("latin1");
 const read = (data: Uint8Array): string[] => [...proposalsOf({ kind: "normal", data })].map(text);
 const join = (...parts: readonly Uint8Array[]): Uint8Array => new Uint8Array(Buffer.concat(parts));
-/** Lengths around the places where a head grows by a byte. */
+/** Proposals whose lengths are near the values at which the header grows by a byte. */
 const proposal = fc.oneof(
   fc.uint8Array({ maxLength: 40 }),
   fc

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { RAFT_DEFAULTS } from "./raft-config.js";
 import { RawNode } from "./raw-node.js";
 
-/** A group of one that leads at once, and a learner. */
+/** Creates a group with one voter, which leads at once, and one learner. */
 function alone(): RawNode {
   const node = new RawNode(
     { ...RAFT_DEFAULTS, nodeId: 1n, random: seededRandom(1) },

@@ -6,7 +6,8 @@ import { nodeLogFiles } from "./node-log-files.js";
 
 const flavours: Readonly<Record<string, DirectLogFileOptions>> = {
   "nodeLogFiles()": {},
-  // Disks write 512 bytes or more at once: the system refuses, and all goes through its cache.
+  // Disks write at least 512 bytes at once. The system therefore refuses direct writes of this
+  // size, and all data goes through its cache.
   "nodeLogFiles(), blocks of 8 bytes": { blockBytes: 8 },
 };
 

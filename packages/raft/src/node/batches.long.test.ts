@@ -16,7 +16,7 @@ class Machine implements StateMachine {
   appliedTerm: Term = 0;
   readonly confState = { voters: [] };
   readonly texts: string[] = [];
-  /** Bytes of each call. */
+  /** The number of bytes in each call of `apply()`. */
   readonly shares: number[] = [];
 
   apply(entries: readonly Entry[]): void {
@@ -119,7 +119,7 @@ async function start(
   return { node, machine, storage, peers, clock, receive };
 }
 
-/** Alone, and so leader at once. */
+/** Starts a single member, which becomes leader at once. */
 async function startAlone(more: Parameters<typeof start>[1] = {}): Promise<Fixture> {
   const fixture = await start([1n], more);
   await vi.waitFor(() => expect(fixture.machine.appliedIndex).toBe(1));
@@ -296,7 +296,7 @@ describe("a follower", () => {
     receive(heartbeat);
     await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
     node.propose(bytes("x"));
-    // In the same turn the leader is gone: a candidate asks in a later term.
+    // In the same turn, a vote request of a later term makes the member lose its leader.
     receive({
       kind: "vote",
       from: 3n,

@@ -1,10 +1,10 @@
-/** Waiting for the disk costs the working tasks nothing, and each waiter gets its turn. */
+/** Waiting for the disk does not slow down the working tasks, and each waiter gets its turn. */
 import { describe, expect, it } from "vitest";
 import type { LogStorage } from "../storage/log-storage.js";
 import { MemoryLogStorage } from "../storage/memory-log-storage.js";
 import { LogDisk } from "./log-disk.js";
 
-/** A disk whose appends end when they are told to. */
+/** A disk whose appends finish when the test decides. */
 function slowDisk() {
   const ends: (() => void)[] = [];
   const memory = MemoryLogStorage.create({ index: 0, term: 0, confState: { voters: [1n] } });

@@ -4,7 +4,7 @@ import { MemoryLogStorage } from "../storage/memory-log-storage.js";
 import { matchLogWithState } from "./match-log-with-state.js";
 import type { StateMachine } from "./state-machine.js";
 
-/** A log that was cut behind entry 10. */
+/** A log that was truncated after entry 10. */
 function cutLog(): MemoryLogStorage {
   return MemoryLogStorage.create({ index: 10, term: 2, confState: { voters: [1n] } });
 }

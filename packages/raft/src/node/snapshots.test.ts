@@ -58,7 +58,7 @@ class RecordingTransport implements Transport {
   async close(): Promise<void> {}
 }
 
-/** Refuses calls that overlap, as the contract of `LogStorage` has it. */
+/** Refuses overlapping calls, which the contract of `LogStorage` forbids. */
 class StrictLogStorage implements LogStorage {
   readonly #log: MemoryLogStorage;
   #busy = false;
@@ -294,7 +294,7 @@ describe("a member that receives a snapshot", () => {
     const { node, machine, transport, storage, fatal } = fixture;
     let open: () => void = () => {};
     machine.gate = new Promise((resolve) => (open = resolve));
-    // Enough for a compaction, which then waits for the flush.
+    // These entries trigger a compaction, which then waits for the flush.
     transport.receiver.receive(
       append({ index: 0, term: 0 }, { entries: entries(1, 30, 5), commit: 30 }),
     );

@@ -14,7 +14,7 @@ import type { RaftNode } from "./raft-node.js";
 import { startRaftNode } from "./start-raft-node.js";
 import type { StateMachine, StateMachineSnapshot } from "./state-machine.js";
 
-/** A list of texts; its snapshot is the list. */
+/** A state machine that keeps a list of texts. Its snapshot is the list. */
 class TextMachine implements StateMachine {
   appliedIndex: LogIndex = 0;
   appliedTerm: Term = 0;
@@ -208,7 +208,7 @@ describe("startRaftNode() over sockets", () => {
     const now = await leader();
     for (let i = 0; i < 300; i++) {
       propose(now, `${i} ${"x".repeat(50)}`);
-      // Each time an entry, of which it takes 60 for a compaction.
+      // Every four proposals form one entry, and a compaction needs 60 entries.
       if (i % 4 === 3) {
         await vi.waitUntil(() => now.machine.texts.length === i + 1, {
           timeout: 20_000,

@@ -17,7 +17,8 @@ describe("SegmentFile", () => {
     const sizeBytes = 12 * 1024 * 1024;
     const file = await SegmentFile.create({ files, name, sizeBytes });
     const parts: Uint8Array[] = [];
-    // Small ones, ones as large as a step, and beyond the size.
+    // Some parts are small, some are as large as a growth step, and together they exceed the file's
+    // size.
     for (const length of [10, 300_000, 700_000, 1, 5_000_000, 60_000, 900_000, 6_500_000, 10]) {
       const part = patternBytes(parts.length, length);
       parts.push(part);

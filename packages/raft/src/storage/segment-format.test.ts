@@ -140,13 +140,13 @@ describe("scanRecords() on a preallocated file", () => {
           for (let at = start; at < start + last.length; at = (Math.floor(at / 512) + 1) * 512) {
             sectors.push([at, Math.min(start + last.length, (Math.floor(at / 512) + 1) * 512)]);
           }
-          // Some of its sectors reached the disk, and at least one did not.
+          // Some of the record's sectors reached the disk, and at least one did not.
           const lost = sectors.filter(
             (_, i) => i === which % sectors.length || (which >> (i % 4)) & 1,
           );
           for (const [from, to] of lost) whole.fill(0, from, to);
           const scan = scanRecords(whole);
-          // Where only zeros were lost the record is whole.
+          // If only zeros were lost, the record is complete.
           expect(["nothing", "torn"]).toContain(scan.rest);
           expect(scan.payloads.length).toBeGreaterThanOrEqual(payloads.length - 1);
         },
@@ -166,7 +166,7 @@ describe("scanRecords() on a preallocated file", () => {
 
 describe("recordHead()", () => {
   it("rejects a record that could not be read after a restart", () => {
-    // Only the length is looked at: so much memory is not for a test.
+    // Only the length is checked, so the test fakes it instead of allocating that much memory.
     const huge = Object.defineProperty(new Uint8Array(0), "length", {
       value: MAX_RECORD_BYTES + 1,
     });

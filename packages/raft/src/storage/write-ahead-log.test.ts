@@ -37,7 +37,7 @@ describe("WriteAheadLog after a crash", () => {
   let dir: string;
   const path = (): string => `${dir}/${readdirSync(dir).toSorted().at(-1)}`;
   const open = () => WriteAheadLog.open({ ...options(dir), segmentBytes: 4_096 });
-  /** Behind the last byte that was written. */
+  /** Returns the offset after the last written byte. */
   const endOfRecords = (bytes: Uint8Array): number => bytes.findLastIndex((byte) => byte !== 0) + 1;
 
   beforeEach(async () => {

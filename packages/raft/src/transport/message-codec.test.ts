@@ -71,7 +71,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   }),
 );
 
-/** With bytes as text: comparing arrays of numbers takes seconds. */
+/** Converts bytes to text, because comparing arrays of numbers takes seconds. */
 const comparable = (value: unknown): unknown =>
   JSON.parse(
     JSON.stringify(value, (_, one: unknown) => {

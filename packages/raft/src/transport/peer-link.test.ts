@@ -17,7 +17,7 @@ describe("PeerLink", () => {
         })();
         return { send: () => Promise.resolve(), responses, cancel: () => {} };
       },
-      // A peer that takes its time to answer.
+      // This peer answers slowly.
       unary: (_method: unknown, _request: unknown, { signal }: { readonly signal: AbortSignal }) =>
         new Promise((_resolve, reject) => {
           probes++;

@@ -104,7 +104,7 @@ describe("RpcTransport, receiving", () => {
     const warn = (_text: string, fields: Record<string, unknown> = {}): void => {
       warnings.push(fields);
     };
-    // Nobody listens at the peer's address: only what comes in matters here.
+    // Nobody listens at the peer's address, because only incoming messages matter here.
     const one = member("http://127.0.0.1:9", { ...silentLogger, warn });
     received = one.received;
     transport = one.transport;
@@ -217,7 +217,7 @@ describe("RpcTransport, receiving", () => {
 });
 
 describe("RpcTransport, sending", () => {
-  /** A peer that takes batches while its gate is open. */
+  /** A peer that accepts batches while its gate is open. */
   async function peer() {
     const batches: MessageBatch[] = [];
     const gate = { open: (): void => {}, opened: Promise.resolve() };
@@ -284,7 +284,7 @@ describe("RpcTransport, sending", () => {
     let sent = 0;
     while (!events.includes("unreachable") && sent < 100)
       transport.send([append(sent++, 1_000_000)]);
-    // The content of the queue, the bytes that the stream was given, and not much more.
+    // The transport has accepted little more than what fits into its queue and the stream.
     expect(sent).toBeGreaterThan(16);
     expect(sent).toBeLessThan(24);
     expect(batches.length).toBeLessThan(3);

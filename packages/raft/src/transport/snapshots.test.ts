@@ -12,7 +12,7 @@ const CHUNK_BYTES = 64 * 1024;
 const metadata = { index: 5, term: 1, confState: { voters: [1n, 2n] } };
 const never = new AbortController().signal;
 
-/** Between the two; breaks what goes through it. */
+/** A proxy between the two transports, which can break the connection. */
 class Proxy {
   readonly sockets = new Set<Socket>();
   breaks = 0;
@@ -77,7 +77,7 @@ afterEach(async () => {
   await server.close(0);
 });
 
-/** `clock` is the receiver's. */
+/** Starts the transports. `clock` is the receiver's clock. */
 async function start(clock: Clock = realClock()): Promise<void> {
   receiver = transportOf(2n, "http://127.0.0.1:9", clock);
   server = createServer({ services: [receiver.service] });
@@ -222,7 +222,7 @@ describe("a snapshot transfer between two members", () => {
   });
 });
 
-/** A snapshot that stops behind its first chunk until `onHalt` was given its function. */
+/** A snapshot that halts after its first chunk. `onHalt` receives the function that resumes it. */
 async function* halting(onHalt: (goOn: () => void) => void): AsyncGenerator<Uint8Array> {
   yield new Uint8Array(1);
   await new Promise<void>((resolve) => onHalt(resolve));

@@ -1,4 +1,4 @@
-/** Reads a line of text as the message that `describeMessage` would write so. */
+/** Parses a message from the text that `describeMessage` writes for it. */
 import { describeMessage } from "../../src/core/describe.js";
 import type { Message } from "../../src/core/message.js";
 import type { Entry, NodeId } from "../../src/core/types.js";
@@ -10,7 +10,7 @@ export function isMessageText(line: string): boolean {
   return HEAD.test(line);
 }
 
-/** Throws where the line, read and written again, is not the same. */
+/** Throws if formatting the parsed message does not give the same line. */
 export function parseMessage(line: string, voters: readonly NodeId[]): Message {
   const [, from = "0", to = "0", kind = "", term = "0", rest = ""] = HEAD.exec(line) ?? [];
   const envelope = { from: BigInt(from), to: BigInt(to), term: Number(term) };

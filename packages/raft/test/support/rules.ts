@@ -15,7 +15,7 @@ export interface Rule {
   readonly text: string;
   /** The reason why no scenario shows the rule. */
   readonly notCovered: string | undefined;
-  /** A test elsewhere that does: the file, and a part of its name. */
+  /** Tests outside the scenarios that show the rule, each with its file and a part of its title. */
   readonly shownBy: readonly { readonly path: string; readonly title: string }[];
 }
 

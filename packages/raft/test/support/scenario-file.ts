@@ -1,6 +1,6 @@
 /**
- * A scenario as text: its title, the rules that it shows, then steps, each followed by what came of
- * it (two spaces before each line). Lines that begin with # explain.
+ * A scenario as text: its title, the rules that it shows, and then its steps. The output of a step
+ * follows it, indented by two spaces. Lines that begin with # are comments.
  *
  *   Raft §5.2: a member begins as follower
  *   rules: 5.2.begin F2.followers.2
@@ -30,7 +30,7 @@ export function readScenario(text: string): ScenarioFile {
   return { title, rules: ids, text };
 }
 
-/** The scenario with what comes of its steps now. */
+/** Runs the steps again, and returns the scenario's text with the current output. */
 export function rerun({ text }: ScenarioFile): string {
   const group = new ScenarioGroup();
   const [title = "", rules = "", ...body] = text.trimEnd().split("\n");

@@ -1,34 +1,39 @@
 /**
- * The members of a scenario and the network between them, driven by steps of plain text; each step
- * answers with lines that say what it changed and what was sent. The steps:
+ * The members of a scenario and the network between them, driven by steps in plain text. Each step
+ * returns lines that describe what changed and what was sent. The steps:
  *
- *   voters 1 2 3 4 5                  the group, before its members; three unless said, nobody where none is
- *                                     named: of one that is to be added
- *   settings electionTicks=20         other than the defaults, before the members
+ *   voters 1 2 3 4 5           sets the group, before any `member` step. Default: three voters.
+ *                              Use an empty list for a member that is yet to be added
+ *   settings electionTicks=20  overrides defaults, before any `member` step
  *   member 1: log=1,1,2 term=3 vote=2 commit=1 compacted=5@1
- *                                     a member with this on its disk; all may be left out. Voters that
- *                                     are no members are silent: what is sent to them is only shown
- *   2→1 append t4 prev=1@1 …          a message arrives, whoever may have sent it. A snapshot is the
- *                                     snapshot itself, whole
- *   tick 1 10, wait 1                 time passes at a member; as much as it waits to campaign
- *   campaign 1, lead 1                starts an election; starts one, and silent voters make it win
- *   propose 1 x y                     one entry each
- *   change 1 add-voter 4              or add-learner, promote, remove; of a leader
- *   read 1 7                          asks for a read index under this number
- *   write 1                           what waits is written, and what depends on it leaves
- *   begin-write 1, end-write 1        the same, with time in between
- *   stall 1 log 10, stall 1 state 50  the current write has taken so many ticks; each further tick adds one.
- *                                     0 ends it
- *   deliver, deliver 1→2              what is under way arrives: all that is so now
- *   lose, lose 1→2                    …never does
- *   settle, settle quietly            writes and deliveries until nothing is left; shows only the end
- *   cut 1 | 2 3, heal                 nothing passes between these sides
- *   crash 1, start 1                  without what is not on disk
- *   rejoin 1                          after a crash: without its disk, having asked all others
- *   transfer 1 3, unreachable 1 2     leadership is to go to 3; the connection to 2 broke
- *   compact 1 3                       the state machine's snapshot is on disk up to there
- *   snapshot-sent 1 2, snapshot-failed 1 2  what became of the snapshot that 1 sent to 2
- *   show 1                            all that is known of a member
+ *                              adds a member with this state on its disk. All fields are optional.
+ *                              Other voters are silent: messages to them are only printed
+ *   2→1 append t4 prev=1@1 …   delivers a message from any sender. A snapshot arrives complete
+ *   tick 1 10                  advances the member's time by ten ticks
+ *   wait 1                     advances the member's time until it campaigns
+ *   campaign 1                 starts an election
+ *   lead 1                     starts an election, and wins it with the silent voters
+ *   propose 1 x y              proposes one entry per word
+ *   change 1 add-voter 4       makes a leader propose add-voter, add-learner, promote or remove
+ *   read 1 7                   asks for a read index under this number
+ *   write 1                    writes the pending data, and sends the messages that waited for it
+ *   begin-write 1, end-write 1 like `write`, but other steps can come in between
+ *   stall 1 log 10, stall 1 state 50
+ *                              sets how many ticks the current write has taken. Each further tick
+ *                              adds one, and 0 ends the stall
+ *   deliver, deliver 1→2       delivers the messages that are in flight now
+ *   lose, lose 1→2             drops the messages that are in flight now
+ *   settle, settle quietly     writes and delivers until nothing is left. `quietly` prints only
+ *                              the final state
+ *   cut 1 | 2 3, heal          partitions the network, or ends the partition
+ *   crash 1, start 1           stops or starts a member. A crash loses all that is not on disk
+ *   rejoin 1                   starts a crashed member with an empty disk, after asking all others
+ *   transfer 1 3               transfers leadership from 1 to 3
+ *   unreachable 1 2            tells 1 that its connection to 2 broke
+ *   compact 1 3                reports that the state machine's snapshot at index 3 is on disk
+ *   snapshot-sent 1 2, snapshot-failed 1 2
+ *                              reports the outcome of the snapshot that 1 sent to 2
+ *   show 1                     prints the member's whole state
  */
 import { describeEntry, describeMessage } from "../../src/core/describe.js";
 import { type MemberChange, readChange } from "../../src/core/configuration-change.js";
@@ -46,7 +51,7 @@ interface View {
   readonly commit: number;
 }
 
-/** A group of cores that has not come to rest by then never will. */
+/** A group that has not settled after this many rounds never will. */
 const ROUNDS_MAX = 200;
 
 export class ScenarioGroup {
@@ -97,7 +102,7 @@ export class ScenarioGroup {
     }
   }
 
-  /** Steps whose first word is a member. */
+  /** Runs a step whose first argument is a member. */
   #act(verb: string, [id = "0", ...words]: readonly string[]): void {
     const nodeId = BigInt(id);
     const member = this.#member(nodeId);
@@ -154,7 +159,7 @@ export class ScenarioGroup {
     return member;
   }
 
-  /** Wins an election by the votes of voters that are no members. */
+  /** Makes the member win an election with the votes of the silent voters. */
   #lead(member: ScenarioMember): void {
     const { node, config } = member;
     const silent = config.voters.filter((voter) => !this.#members.has(voter));
@@ -219,7 +224,10 @@ export class ScenarioGroup {
     }
   }
 
-  /** Refusals are lines; a broken invariant is the last thing that a member does. */
+  /**
+   * Runs an action and prints a refusal as a line. After a broken invariant, the member does
+   * nothing more.
+   */
   #guarded(id: NodeId, action: () => void): void {
     const member = this.#members.get(id);
     try {
@@ -233,7 +241,9 @@ export class ScenarioGroup {
     this.#observe(id);
   }
 
-  /** Says what has changed, sends what may leave now, applies what is committed. */
+  /**
+   * Prints the changes, sends the messages that may leave now, and applies the committed entries.
+   */
   #observe(id: NodeId): void {
     const member = this.#members.get(id);
     if (member === undefined) return;
@@ -258,7 +268,7 @@ export class ScenarioGroup {
     if (changes.length > 0) this.#say(`${id} ${changes.join(", ")}`);
   }
 
-  /** An entry without data is a new leader's own (§8). */
+  /** Prints the applied entries. An entry without data is a new leader's no-op (§8). */
   #tellApplied(id: NodeId, entries: readonly Entry[]): void {
     if (entries.length === 0) return;
     const texts = entries.map((entry) => describeEntry(entry) + contentOf(entry));

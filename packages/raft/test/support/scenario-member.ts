@@ -1,4 +1,7 @@
-/** One member of a scenario: the pure core, a disk that forgets what was not written, and what it applied. */
+/**
+ * One member of a scenario: the pure core, a disk that loses unwritten data, and the applied
+ * entries.
+ */
 import { seededRandom } from "@sagong/base";
 import { RAFT_DEFAULTS, type RaftConfig } from "../../src/core/raft-config.js";
 import { describeEntry } from "../../src/core/describe.js";
@@ -97,7 +100,9 @@ export class ScenarioMember {
     this.node = this.#open();
   }
 
-  /** With an empty disk, where the others are at `point` (core/rejoin-after-disk-loss.ts). */
+  /**
+   * Restarts with an empty disk. The other members are at `point` (core/rejoin-after-disk-loss.ts).
+   */
   rejoin(point: LogPoint): void {
     this.#hardState = { term: 0, vote: undefined, commit: 0 };
     this.#snapshot = { ...this.#snapshot, index: 0, term: 0 };
@@ -106,7 +111,10 @@ export class ScenarioMember {
     this.node.raft.rejoin(point);
   }
 
-  /** Takes what is to be written; until `endWrite` it is not on disk, and what depends on it waits. */
+  /**
+   * Begins to write the pending data. Until `endWrite`, it is not on disk, and messages that depend
+   * on it wait.
+   */
   beginWrite(): Ready {
     this.#writing = this.node.ready();
     return this.#writing;
@@ -156,7 +164,7 @@ export class ScenarioMember {
     this.#snapshot = { ...this.#snapshot, index: snapshot.index, term: snapshot.term };
   }
 
-  /** A snapshot has come, whole: what the owner of the core does with it (node/snapshot-traffic.ts). */
+  /** Handles a completely received snapshot, as node/snapshot-traffic.ts does. */
   takeSnapshot(metadata: SnapshotMetadata, from: NodeId): "old" | "known" | "installed" {
     const isNeeded = this.node.needsSnapshot(metadata);
     const isOld = metadata.index <= this.node.status.committed;

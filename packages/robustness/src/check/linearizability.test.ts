@@ -67,7 +67,7 @@ describe("checkLinearizable() on histories of a correct store", () => {
       unknownPercent: 5,
       watchCount: 10,
     });
-    // CPU time, and the best of three: others may be at work on this machine.
+    // The test takes the lowest CPU time of three runs, because the machine may be busy.
     let tookMs = Infinity;
     for (let i = 0; i < 3; i++) {
       const started = process.cpuUsage();
@@ -230,7 +230,7 @@ describe("checkLinearizable() on real time", () => {
       ...stale.slice(0, 2),
       [5, 6, { ...get("a"), serializable: true }, stale[2]?.[3]],
     ];
-    // The third row is there, and only its request is another.
+    // The cast is safe: the third row exists, and only its request is replaced.
     expect(violationsOf(history(...(serializable as Row[])))).toEqual([]);
   });
 

@@ -104,7 +104,7 @@ function revisionBefore(response: KvResponse): number {
   return hasWritten(response) ? response.revision - 1 : response.revision;
 }
 
-/** Checks (b) and (c). */
+/** Checks the conditions (b) and (c) of the file comment. */
 class Order {
   readonly #history: History;
   readonly #context: CheckContext;

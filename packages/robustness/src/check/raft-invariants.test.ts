@@ -32,7 +32,7 @@ class FakeMember implements RaftView {
     };
   }
 
-  /** Entries of these terms, behind the last one. */
+  /** Appends entries with these terms. */
   append(...terms: readonly number[]): this {
     for (const term of terms) {
       const index = this.log.lastIndex + 1;
@@ -361,7 +361,7 @@ describe("RaftInvariants", () => {
     }
     const startedMs = performance.now();
     for (let i = 0; i < 100_000; i++) invariants.observe([a, b, c]);
-    // Some 20 ms; a look at all of the logs would take minutes.
+    // This takes about 20 ms. Checking the whole logs each time would take minutes.
     expect(performance.now() - startedMs).toBeLessThan(2_000);
   });
 });

@@ -7,7 +7,7 @@ interface Bounds {
   readonly notAfter: readonly (readonly [place: number, moment: number])[];
 }
 
-/** Whether there are moments 1..last, tried one after the other. */
+/** Whether moments from 1 to `last` can satisfy the bounds. It tries all possibilities. */
 function canBe({ notBefore, notAfter }: Bounds, count: number, last: number): boolean {
   const fits = (place: number, moment: number): boolean =>
     notBefore.every(([at, bound]) => at !== place || moment >= bound) &&

@@ -1,4 +1,4 @@
-/** Short histories of puts, gets, deletions and compare-and-swaps, each with one point. */
+/** Short histories of puts, gets, deletions and compare-and-swaps. Each one tests a single rule. */
 import { describe, expect, it } from "vitest";
 import type { KvPair, KvRequest, KvResponse } from "../history/history.js";
 import { checkLinearizable } from "./linearizability.js";
@@ -37,7 +37,9 @@ const putA: Row = [1, 2, put("k", "a"), done(2)];
 const putB: Row = [3, 4, put("k", "b"), done(3)];
 const lostA: Row = [1, undefined, put("k", "a"), unknown];
 
-/** No watch saw these histories, so revisions without a witness are no fault by themselves. */
+/**
+ * No watch saw these histories, so a revision that nobody observed is not a violation by itself.
+ */
 const violations = (rows: readonly Row[]): readonly string[] =>
   checkLinearizable(history(...rows), { toleratesGaps: true }).map(({ guarantee }) => guarantee);
 

@@ -158,7 +158,10 @@ describe("checkLinearizable() on compaction", () => {
 });
 
 describe("checkLinearizable() on correct histories with one change", () => {
-  /** Each answer that is not serializable, put where its call comes after all others' returns. */
+  /**
+   * Moves each response that is not serializable, so that its call begins after all others have
+   * returned.
+   */
   it("finds an old response that is moved after newer ones", () => {
     let moved = 0;
     for (let seed = 0; seed < 80; seed++) {

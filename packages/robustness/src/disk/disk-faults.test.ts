@@ -70,7 +70,7 @@ function blockKey(main: number): Uint8Array {
   return key;
 }
 
-/** The error that is at the bottom of another. */
+/** Returns the root cause of the call's error. */
 async function causeOf(call: Promise<unknown>): Promise<unknown> {
   try {
     await call;
@@ -115,7 +115,7 @@ describe("SimulatedDisk and the log", () => {
     disk.faults[kind].add("log");
     expect(hasCode(await causeOf(append(log, 2)), "EIO")).toBe(true);
     disk.faults.clear();
-    // A failed sync must not be tried again: what it lost would be taken for safe.
+    // A failed sync must not be retried, because the data that it lost would then count as durable.
     await expect(append(log, 3)).rejects.toThrow("Cannot write the raft log");
     const found = await reopened("power");
     expect([[1], [1, 2]]).toContainEqual(found);
@@ -161,7 +161,7 @@ describe("SimulatedDisk and the log", () => {
     const again = await openLogAfter("process");
     disk.faults.lyingSyncs.add("log");
     await append(again, 9, 10, 11, 12, 13, 14, 15, 16);
-    // Some are lost from the middle: the log must not pass over that in silence.
+    // Some entries in the middle are lost. The log must report this instead of skipping them.
     disk.crash("power");
     disk.faults.clear();
     await expect(openLog()).rejects.toThrow("with acknowledged data behind it");
@@ -179,7 +179,7 @@ describe("SimulatedDisk and the log", () => {
       disk.faults.clear();
       disk.wipe();
     }
-    // The first segment was made in order.
+    // The first segment was created without a fault, so it always survives.
     expect(kept).toEqual(new Set([1, 2]));
   });
 
@@ -207,7 +207,8 @@ describe("SimulatedDisk and the log", () => {
       expect(what).toMatch(/is flipped|is cut off/);
       const found = await openLog(1_000).then(indexesOf, () => undefined);
       if (!found) refused++;
-      // Every bit that was written counts; of entries at the end nobody else knows.
+      // Every flipped bit must be detected. Truncation may go unnoticed if it removes only the last
+      // entries.
       const isLegal = !found || (i % 2 === 1 && found.every((index, j) => index === j + 1));
       expect([what, isLegal]).toEqual([what, true]);
       disk.crash("process");

@@ -37,7 +37,7 @@ export const DURATIONS: Readonly<
   table: [2, 60],
 };
 
-/** 400 MB/s. */
+/** The disk's speed: 400 MB/s. */
 const BYTES_PER_MS = 400_000;
 
 interface Underway {

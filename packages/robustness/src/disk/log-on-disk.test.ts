@@ -7,7 +7,7 @@ import { SimulatedDisk } from "./simulated-disk.js";
 
 const SEEDS = 200;
 
-/** One call of raft's, and what the log is when it has been carried out. */
+/** One call that raft makes, and the state of the log after it. */
 interface Call {
   readonly after: StoredLog;
   readonly ask: (storage: LogStorage) => Promise<void>;
@@ -67,7 +67,10 @@ function machine(seed: number, segmentBytes = 2_000): Machine {
   return { world, disk, random: world.chance("test"), open };
 }
 
-/** Runs calls until a crash at a moment of chance; what may be found then, the likelier first. */
+/**
+ * Runs calls until a crash at a random moment. Returns the logs that may be found afterwards, the
+ * most likely first.
+ */
 async function untilCrash(
   { world, disk, random }: Machine,
   { log, storage }: { readonly log: StoredLog; readonly storage: LogStorage },
@@ -94,7 +97,7 @@ async function untilCrash(
   return [acknowledged, underway];
 }
 
-/** The member's life: starts and crashes, also in the middle of starting. */
+/** Starts and crashes the member repeatedly, also in the middle of a start. */
 async function live(machine: Machine): Promise<void> {
   const { world, disk, random, open } = machine;
   let legal: readonly StoredLog[] = [

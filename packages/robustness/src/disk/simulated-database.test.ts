@@ -5,7 +5,7 @@ import { SimulatedDatabase } from "./simulated-database.js";
 describe("SimulatedDatabase", () => {
   it("flipBit() changes the stored data, but not the writer's buffer", () => {
     const random = seededRandom(1);
-    // A Buffer's slice() is a view: a copy must be made otherwise.
+    // A Buffer's slice() returns a view, so the database must copy the bytes in another way.
     const written = Buffer.alloc(100);
     let flips = 0;
     for (let i = 0; i < 50; i++) {

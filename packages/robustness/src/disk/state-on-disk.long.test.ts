@@ -14,7 +14,7 @@ import { SimulatedDisk } from "./simulated-disk.js";
 
 const SEEDS = 24;
 const IDENTITY = { clusterId: 1n, memberId: 2n, members: [] };
-/** Entries of one history. */
+/** The number of entries in one history. */
 const LENGTH = 150;
 
 /** The `index`-th entry of the history that every machine of this seed has. */
@@ -110,7 +110,7 @@ interface Reference {
   readonly image: { readonly metadata: SnapshotMetadata; readonly chunks: readonly Uint8Array[] };
 }
 
-/** A machine that nothing happens to. */
+/** Runs a machine without faults, as the reference. */
 async function reference(world: SimulatedWorld): Promise<Reference> {
   const { open, random } = machine(world, "reference");
   const state = await open();
@@ -135,9 +135,9 @@ async function reference(world: SimulatedWorld): Promise<Reference> {
 
 /** Progress of a member, as it may be found after a crash. */
 interface Progress {
-  /** On disk for sure: in the log or the state. */
+  /** The last index that is certainly on disk, in the log or in the state. */
   acknowledged: number;
-  /** In the state's database for sure. */
+  /** The last index that is certainly in the state's database. */
   durable: number;
   /** A snapshot was being installed. */
   installing: boolean;
@@ -257,7 +257,10 @@ describe("a member's state on a simulated disk", () => {
   });
 });
 
-/** A bit flipped or an end cut off, in tables, in LevelDB's log and in block files. */
+/**
+ * Flips a bit or truncates a file, in tables, LevelDB's log and block files. Then opens the
+ * database.
+ */
 async function damageAndOpen(world: SimulatedWorld): Promise<void> {
   const all = await reference(world);
   const { disk, open } = machine(world, "m");

@@ -9,7 +9,7 @@ import { SimulatedDisk } from "./simulated-disk.js";
 
 interface Machine {
   readonly world: SimulatedWorld;
-  /** Another process. */
+  /** Mounts the disk for a new process. */
   readonly mount: () => MountedDisk;
   readonly remove: () => Promise<void>;
 }
@@ -61,7 +61,7 @@ backendSuite("LevelBackend on SimulatedDatabases", async () => {
       backend = await open();
       const pairs: Pair[] = [];
       for await (const some of backend.scan()) pairs.push(...some);
-      // A pair of LevelBackend's own, that makes an empty batch syncable.
+      // Omits the pair that LevelBackend writes so that an empty batch can be synced.
       return pairs.filter(([key]) => key.length > 1 || key[0] !== 0);
     },
     remove,

@@ -1,11 +1,14 @@
-/** The catalogue covers the fault matrix, thing by thing, and says what it does not cover. */
+/** The catalogue covers each item of the fault matrix, or lists it as not covered. */
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { chooseFaults, coveredFault, FAULTS } from "./all-faults.js";
 import { FAULT_GROUPS, type FaultGroup } from "./fault.js";
 import { faultTable } from "./fault-table.js";
 
-/** The matrix as it was put together from etcd's failures: each group's things, in its words. */
+/**
+ * The fault matrix, collected from etcd's failures: the items of each group, in their original
+ * wording.
+ */
 const MATRIX: Readonly<Record<FaultGroup, readonly string[]>> = {
   process: [
     "kill -9 leader",
@@ -92,7 +95,7 @@ const MATRIX: Readonly<Record<FaultGroup, readonly string[]>> = {
   versions: ["mixed versions", "rolling upgrade", "downgrade", "restart with changed flags"],
 };
 
-/** With the reason in the catalogue. Whoever covers one takes it out here. */
+/** The catalogue gives the reason for each of these. Remove an item here when it gets covered. */
 const NOT_COVERED = [
   "memory-pressure",
   "joint-change-crash",

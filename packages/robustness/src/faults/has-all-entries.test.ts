@@ -2,7 +2,7 @@ import type { RaftView } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
 import { hasAllEntries } from "./has-all-entries.js";
 
-/** Entries of these terms behind a snapshot that ends at `index`, in term 1. */
+/** Creates a log with entries of these terms after a snapshot that ends at `index`, in term 1. */
 function logOf(index: number, ...terms: readonly number[]): RaftView["log"] {
   const data = new Uint8Array(0);
   return {

@@ -27,7 +27,7 @@ const kv = KeyValue.create({
 });
 const PAIR = { key: "a", value: "1", createRevision: 2, modRevision: 3, version: 2, lease: "7" };
 
-/** A recorder whose clock moves on by a millisecond at each look. */
+/** A recorder whose clock advances by a millisecond each time it is read. */
 function recorder(): HistoryRecorder {
   let ms = 0;
   return new HistoryRecorder({ nowMs: () => ++ms });
@@ -209,7 +209,7 @@ describe("outcomeOf()", () => {
       "unknown",
     );
     expect(of(StatusCode.unavailable, "the connection was reset")).toBe("unknown");
-    // The answer was too large for the transport: the write is done.
+    // The response was too large for the transport, but the write took effect.
     expect(of(StatusCode.resourceExhausted, "received message larger than max")).toBe("unknown");
   });
 });

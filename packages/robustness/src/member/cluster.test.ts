@@ -189,7 +189,7 @@ describe("Cluster", () => {
       const same = others.map((one) => one.appliedDigest()).find((one) => one?.index === index);
       return same !== undefined && same.digest === digest;
     };
-    // The digest is of all there is: not after each event.
+    // The digest covers all data and is slow, so it is not checked after each event.
     for (let i = 0; i < 5 && !isFilled(); i++) await world.runUntil(world.nowMs + 4_000);
     expect(isFilled()).toBe(true);
     for (const key of keys) expect(await read(cluster, member, key)).toHaveLength(4_000);
@@ -216,7 +216,7 @@ describe("Cluster", () => {
         if (from !== to) network.setLink(from, to, { ...bad, delayMs: [1, 40] });
       }
     }
-    // A proposal on its way to the leader may be lost: its client is told that it does not know.
+    // A proposal can be lost on its way to the leader. Its client then gets an unknown outcome.
     let acknowledged = 0;
     for (let i = 0; i < 30; i++) {
       await write(cluster, follower(cluster), `k${i}`, "here").then(

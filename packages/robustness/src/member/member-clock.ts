@@ -13,7 +13,7 @@ import { assert, type Clock, type Timer } from "@sagong/base";
 import type { ProcessGate } from "../world/process-gate.js";
 import type { World } from "../world/world.js";
 
-/** The same for all members, so that their wall times differ only by their skews. */
+/** All members share this epoch, so that their wall times differ only by their skews. */
 const EPOCH_MS = Date.UTC(2026, 0, 1);
 /** Limits for the rate. No real clock is wrong by a factor, so a value beyond them is a mistake of the caller. */
 const RATE_MIN = 0.1;

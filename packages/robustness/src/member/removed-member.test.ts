@@ -5,7 +5,7 @@ import { SimulatedWorld } from "../world/simulated-world.js";
 import { Cluster } from "./cluster.js";
 import type { Machine } from "./machine.js";
 
-/** In simulated time. */
+/** The timeout in simulated time. */
 const LIMIT_MS = 30_000;
 
 interface Removal {
@@ -14,7 +14,7 @@ interface Removal {
   readonly other: Machine;
 }
 
-/** The leader is removed: at this moment nobody else knows that this is committed. */
+/** Removes the leader. At that moment, no other member knows that the removal is committed. */
 async function leaderIsRemoved(members: number): Promise<Removal> {
   const world = new SimulatedWorld(1);
   const cluster = new Cluster({ world, members });

@@ -4,7 +4,7 @@ import { SimulatedWorld } from "../world/simulated-world.js";
 import { Cluster } from "./cluster.js";
 import type { Machine } from "./machine.js";
 
-/** In simulated time. */
+/** The timeout in simulated time. */
 const LIMIT_MS = 30_000;
 
 async function startCluster(members: number): Promise<Cluster> {
@@ -22,7 +22,7 @@ function followersOf({ members, leader }: Cluster): readonly [Machine, Machine] 
   return [first, second];
 }
 
-/** Its folder is gone, and its operator says that the others are to fill it. */
+/** Restarts the member without its folder, and with the setting to get its data from the others. */
 async function comesBackEmpty({ world }: Cluster, member: Machine): Promise<void> {
   member.kill("process");
   member.disk.wipe();
@@ -30,7 +30,7 @@ async function comesBackEmpty({ world }: Cluster, member: Machine): Promise<void
   await world.settle(member.start(), LIMIT_MS);
 }
 
-/** While the others do not reach it: its own streams to them stay. */
+/** Removes the member while the others cannot reach it. Its own streams to them stay open. */
 async function removed({ world, leader, network }: Cluster, member: Machine): Promise<void> {
   const channel = leader?.channel("operator");
   if (!channel) throw new Error("nobody leads");

@@ -46,7 +46,10 @@ export interface SimulatedMember {
   flags: MemberFlags;
   /** The original flags of the member. */
   readonly ownFlags: MemberFlags;
-  /** For the next start. `existing` lets a member without data be filled from the others. */
+  /**
+   * The cluster state for the next start. `existing` lets a member without data get it from the
+   * others.
+   */
   initialClusterState: "new" | "existing";
   /**
    * Starts from the member's disk, like the daemon. Resolves when the member serves, or at once if

@@ -175,8 +175,8 @@ export class Connection {
     if (server.isOff) return this.#transmit(this.there, 0, () => this.#arriveAtServer(deliver));
     const host = (this.#host ??= this.#accept());
     if (!host || host.isGone || this.#isClosedAtServer) return this.#refuse();
-    // The same as `enter`, without a closure: hardly any message waits, and there are very many of
-    // them.
+    // This inlines `enter` to avoid a closure. There are very many messages, and hardly any of them
+    // waits.
     if (host.gate.admits()) this.#deliverAtServer(host, deliver);
     else host.gate.wait(() => this.#deliverAtServer(host, deliver));
   }

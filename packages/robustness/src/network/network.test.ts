@@ -15,7 +15,7 @@ import { Network } from "./network.js";
 const REQUEST = PutRequest.create({ key: encodeUtf8("a") });
 const CREATE = WatchCreateRequest.create({ key: encodeUtf8("a") });
 
-/** A server that counts what it is asked, and a stream that is as long as its client wants. */
+/** A server that counts its requests, and has a stream whose length the client chooses. */
 class Ground {
   readonly world: SimulatedWorld = new SimulatedWorld(1);
   readonly network: Network = new Network(this.world);

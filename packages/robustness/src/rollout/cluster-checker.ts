@@ -46,7 +46,7 @@ export class ClusterChecker implements RequestObserver {
   changed({ key, before, after }: StoreChange): void {
     if (before && !after) this.#gone.set(before.metadata.uid ?? "", this.#world.nowMs);
     if (!before && after) this.#checkOwner(key, after);
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     if (key.startsWith("/pods/") && before && after) this.#checkNode(before as Pod, after as Pod);
   }
 

@@ -8,7 +8,7 @@ import { ownedBy, isServing } from "./object-facts.js";
 import type { SimulatedStore } from "./simulated-store.js";
 
 export function describeUnfinishedRollout(store: SimulatedStore): string | undefined {
-  // The folder determines the type.
+  // The cast is safe, because the key prefix determines the type.
   const deployments = store.list("/deployments/") as Deployment[];
   const replicaSets = store.list("/replicasets/") as ReplicaSet[];
   const pods = store.list("/pods/") as Pod[];

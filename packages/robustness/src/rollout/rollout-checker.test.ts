@@ -53,7 +53,7 @@ function set(folder: string, after: Deployment | ReplicaSet | Pod, before?: type
   checker.changed({ key, version: ++version, before, after });
 }
 
-/** The controller writes a size, having been shown all that there is. */
+/** Simulates the controller writing a size while its cache is up to date. */
 function size(name: string, to: number, from?: number): void {
   checker.asked(manager, from === undefined ? "create" : "change", `replicasets/${name}`);
   const before = from === undefined ? undefined : replicaSet(name, from);

@@ -105,7 +105,7 @@ export class RolloutChecker implements RequestObserver {
     this.#knowledge.set(process, knowledge);
     const uid = object.metadata.uid ?? "";
     const seen = { atMs: this.#world.nowMs };
-    // The resource determines the type.
+    // The cast is safe, because the resource determines the type.
     if (resource === "deployments")
       addToGroup(knowledge.deployments, uid, { ...seen, object: object as Deployment });
     else addToGroup(knowledge.replicaSets, uid, { ...seen, object: object as ReplicaSet });
@@ -114,7 +114,7 @@ export class RolloutChecker implements RequestObserver {
   changed({ key, before, after }: StoreChange): void {
     const object = after ?? before;
     const uid = object?.metadata.uid ?? "";
-    // The key's folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     if (key.startsWith("/deployments/"))
       set(this.#deployments, uid, after as Deployment | undefined);
     else if (key.startsWith("/replicasets/"))

@@ -1,6 +1,6 @@
 /**
- * The simulation of the control plane, in the runs in which its mutants are caught: each known mistake
- * would show here. Many more: `npm run verify -- simulate-rollout`.
+ * Simulates the control plane with the seeds that catch its mutants, so each known mistake would
+ * show here. For many more runs, use `npm run verify -- simulate-rollout`.
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
@@ -23,8 +23,8 @@ const FLAGS = ["--max-semi-space-size=64", "--single-threaded-gc", "--stack-trac
 const OUTPUT_MAX_BYTES = 64 * 1024 * 1024;
 
 /**
- * In a process of their own and as built: here each call of another file's function is a look-up more, and
- * these runs are made of such calls.
+ * Runs the built code in a separate process. Under vitest, each call of an imported function costs
+ * an extra lookup, and these runs consist of such calls.
  */
 async function runCompiled(runs: readonly RolloutRun[]): Promise<readonly RolloutOutcome[]> {
   const script = `

@@ -265,7 +265,7 @@ function silenceOf(ms: number): number {
   return ms < NO_ANSWER_MS / 2 ? ms % AT_ONCE_MS : ms;
 }
 
-/** The same error as that of the gRPC client without a connection. */
+/** Returns the error that the gRPC client reports when it has no connection. */
 function unreachableError(): ApiError {
   return new ApiError("ServiceUnavailable", "Cannot reach the API server: the connection is gone");
 }

@@ -20,7 +20,7 @@ export function metricsOf(
   store: SimulatedStore,
   { measured, nowMs }: { readonly measured: readonly Pod[]; readonly nowMs: number },
 ): readonly PodMetrics[] {
-  // The folder determines the type.
+  // The cast is safe, because the key prefix determines the type.
   const deployments = store.list("/deployments/") as Deployment[];
   const uids = new Set(measured.map(({ metadata }) => metadata.uid));
   const pods = store.list("/pods/") as Pod[];

@@ -79,7 +79,7 @@ describe("runSimulate()", () => {
     const folder = mkdtempSync(join(tmpdir(), "sagong-schedule-"));
     const file = join(folder, "faults.json");
     try {
-      // Nobody promises anything of such a run: what it fails by is that it is refused.
+      // Nothing is guaranteed with these two faults. The run fails because it is refused.
       const schedule = [0, 1].map((member) => {
         return { fault: "bit-flip-log", atMs: 3_000, durationMs: 500, parameters: { member } };
       });

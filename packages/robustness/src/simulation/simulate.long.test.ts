@@ -1,7 +1,8 @@
 /**
- * A fixed set of seeds, so that every change of the store is simulated before it is merged; many more
- * by `npm run simulate`. And that a seed is one run: twice in this process, in one of its own, in whose
- * compiled code nothing of the test's is, and whether or not anybody keeps its events.
+ * Simulates a fixed set of seeds, so that every change of the store is simulated before it is
+ * merged. `npm run simulate` runs many more. Also checks that a seed always gives the same run:
+ * twice in this process, in a separate process with only the built code, and with or without
+ * recorded events.
  */
 import { afterAll, describe, expect, it } from "vitest";
 import { FAULT_GROUPS } from "../faults/fault.js";

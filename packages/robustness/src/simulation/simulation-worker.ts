@@ -44,7 +44,7 @@ export class SimulationWorker {
       serialization: "advanced",
     });
     this.#child.on("message", (result: MeasuredResult) => {
-      // The program sends only this type.
+      // The child process sends only messages of type `MeasuredResult`.
       const waiting = this.#waiting;
       this.#waiting = undefined;
       waiting?.resolve(result);
@@ -100,7 +100,7 @@ function heapFlags(shareMib: number): readonly string[] {
 
 /** The memory of the machine, or of the container. */
 function memoryMib(): number {
-  // Undefined or 0 without a limit.
+  // The value is undefined or 0 if there is no limit.
   const limit = process.constrainedMemory() || Number.POSITIVE_INFINITY;
   return Math.min(totalmem(), limit) / MIB;
 }

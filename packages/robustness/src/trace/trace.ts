@@ -36,7 +36,10 @@ export interface TraceEvent {
    * arrived. Undefined for events without a duration.
    */
   readonly phase?: "begin" | "end" | "lost";
-  /** The same number at the beginning and the end of an event with a duration. Unique among events of its kind. */
+  /**
+   * Links the beginning and the end of an event with a duration: both have this number. It is
+   * unique among events of its kind.
+   */
   readonly pair?: number;
   /** For raft events: the member's new role and term. */
   readonly role?: TraceRole;

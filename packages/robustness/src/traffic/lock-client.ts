@@ -70,7 +70,7 @@ async function tryLock(
     failure: [{ kind: "range", key }],
   });
   if (outcome.kind !== "answered") return "unknown";
-  // The response of a transaction.
+  // The request was a transaction, so the response is one, too.
   const response = outcome.response as Extract<KvResponse, { kind: "txn" }>;
   if (!response.succeeded) return "held by another";
   record.attached(key);

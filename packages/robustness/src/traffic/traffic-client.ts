@@ -11,7 +11,7 @@ import type { TrafficRun } from "./traffic-run.js";
 
 /** Longer than a member's own timeout (5 s and two election timeouts), so that the member can report the reason. */
 const PATIENT_TIMEOUT_MS = 9_000;
-/** Shorter than an election. */
+/** This timeout is shorter than an election. */
 const HASTY_TIMEOUT_MS = 800;
 const HASTY_SHARE = 0.15;
 const WANDER_SHARE = 0.05;

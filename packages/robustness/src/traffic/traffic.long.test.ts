@@ -1,4 +1,4 @@
-/** Clients on a simulated cluster without faults: nothing may be missing, and nothing be wrong. */
+/** Runs clients on a simulated cluster without faults. No result may be missing or wrong. */
 import { describe, expect, it } from "vitest";
 import { checkHistory } from "../check/check-history.js";
 import { Cluster } from "../member/cluster.js";

@@ -94,8 +94,8 @@ class GateTimer implements Timer {
     this.#gate = gate;
     this.#callback = callback;
     this.#timer = world?.after(delayMs, () => {
-      // The same as `enter`, without a closure: hardly any timer waits, and there are very many of
-      // them.
+      // This inlines `enter` to avoid a closure. There are very many timers, and hardly any of them
+      // waits.
       if (this.#gate.admits()) this.#fire();
       else this.#gate.wait(() => this.#fire());
     });

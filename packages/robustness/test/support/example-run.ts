@@ -1,4 +1,4 @@
-/** A run of three members as reports are given it: an election, a cut, a crash, a stale read. */
+/** An example run of three members for reports: an election, a cut, a crash and a stale read. */
 import type { History, Operation } from "../../src/history/history.js";
 import type { RecordedRun } from "../../src/report/recorded-run.js";
 import type { TraceEvent, TraceRole } from "../../src/trace/trace.js";
@@ -72,7 +72,7 @@ function story(): TraceEvent[] {
   ];
 }
 
-/** Heartbeats of whoever leads, every 100 ms; lost where the cut is. */
+/** Returns the leader's heartbeats, one every 100 ms. The cut drops those that cross it. */
 function messages(): TraceEvent[] {
   const found: TraceEvent[] = [];
   for (let atMs = 1_400, pair = 0; atMs < DURATION_MS; atMs += 100) {

@@ -241,7 +241,7 @@ async function begin(
     const headers = { "content-length": 100 };
     const request = httpRequest({ host: "127.0.0.1", port, method: "POST", headers, agent: false });
     request.write("x");
-    // The event has the same arguments here.
+    // The cast describes the arguments of the event.
     const [response] = (await once(request, "response")) as [IncomingMessage];
     return response;
   }

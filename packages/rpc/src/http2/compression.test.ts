@@ -13,7 +13,7 @@ import { createHttp2Server } from "./server/http2-server.js";
 
 const MAX_REQUEST_BYTES = 100_000;
 
-/** Answers what it is asked, once as a message and once encoded. */
+/** These methods echo their request. `twice` sends it once as a message and once encoded. */
 const methods = {
   echo: method("unary", "echo"),
   twice: method("server-stream", "twice"),

@@ -98,7 +98,7 @@ export class JsonGateway {
         channel.serverStream(method as Answers, asked, { signal }), // The method is of this kind.
       );
     }
-    // The only remaining kind.
+    // All other kinds of methods were handled above, so this one is unary.
     const answer = await channel.unary(method as OneWay, asked, { signal });
     response.end(encodeUtf8(JSON.stringify(answer)));
   }

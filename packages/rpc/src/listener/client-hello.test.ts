@@ -18,7 +18,7 @@ async function hello(servername: string): Promise<Buffer> {
   return bytes;
 }
 
-/** The same message in records of a few bytes. */
+/** Splits a message into TLS records of `size` bytes. */
 function inRecords(bytes: Buffer, size: number): Buffer {
   const message = bytes.subarray(5);
   const records: Buffer[] = [];

@@ -6,11 +6,11 @@
 const HANDSHAKE_RECORD = 0x16;
 const CLIENT_HELLO = 1;
 const SERVER_NAME = 0;
-/** Type, version and length. */
+/** The size of a TLS record's header: type, version and length. */
 const RECORD_HEAD_BYTES = 5;
-/** Type and length. */
+/** The size of a handshake message's header: type and length. */
 const MESSAGE_HEAD_BYTES = 4;
-/** Version and random. */
+/** The size of the ClientHello's fields `version` and `random`. */
 const FIXED_BYTES = 34;
 /** Maximum size of the message. With keys that resist quantum computers it has about two thousand bytes. */
 const BYTES_MAX = 16 * 1024;

@@ -20,14 +20,14 @@ import type { ListenRequest, RpcServer, RpcServerOptions } from "../server.js";
 import { testCertificate } from "../testing/test-certificates.js";
 import { TRANSPORTS } from "../transport.js";
 
-/** Each is its own authority. */
+/** Each certificate is self-signed. */
 const OURS = testCertificate("localhost");
 const STRANGER = testCertificate("elsewhere");
 const RSA = testCertificate("rsa");
 const SERVER_TLS = { key: OURS.key, cert: OURS.cert };
-/** Preface, and SETTINGS without any. */
+/** The client preface and an empty SETTINGS frame. */
 const HELLO = Buffer.concat([Buffer.from(CLIENT_PREFACE), Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0)]);
-/** The type of a frame stands in its fourth byte; a server's first one is SETTINGS. */
+/** A frame's type is in its fourth byte. A server's first frame is SETTINGS. */
 const SETTINGS_TYPE = 4;
 
 const open: { readonly servers: RpcServer[]; readonly channels: Channel[] } = {

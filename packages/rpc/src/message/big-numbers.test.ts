@@ -1,10 +1,13 @@
-/** Writer and reader keep the last big numbers and their halves; what they keep must not show. */
+/**
+ * Writer and reader cache the last big numbers and their halves. The cache must never change a
+ * result.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Reader } from "./reader.js";
 import { Writer } from "./writer.js";
 
-/** Few, with halves that fall together in every way; and any. */
+/** Generates both arbitrary numbers and a few whose halves collide in every way. */
 const bigs = fc.oneof(
   fc
     .tuple(fc.integer({ min: 0, max: 3 }), fc.integer({ min: 0, max: 3 }))

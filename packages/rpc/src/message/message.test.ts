@@ -57,7 +57,7 @@ const node = fc.letrec<{ node: Node; leaf: Node }>((tie) => ({
   leaf: fc.constant(Node.create()),
 })).node;
 
-/** The class of what `action` throws; undefined where it does not. */
+/** Returns the class of the error that `action` throws, or undefined if it throws none. */
 function faultOf(action: () => void): unknown {
   try {
     action();

@@ -13,7 +13,8 @@ it("Writer keeps nested messages intact across slab boundaries", () => {
         writer.packed(() => writer.packed(() => writer.raw(Buffer.alloc(length, i + 1))));
         return writer.finish();
       });
-      // Read after all are written: a later message must not change an earlier one.
+      // The messages are read after all are written, because a later message must not change an
+      // earlier one.
       for (const [i, bytes] of encoded.entries()) {
         const outer = new Reader(bytes);
         expect(outer.uint32()).toBe(i);

@@ -45,7 +45,7 @@ export type EchoMethods = {
   readonly gated: EchoMethod<"duplex">;
   /** Ends successfully after the first request. */
   readonly leave: EchoMethod<"duplex">;
-  /** Has no handler. */
+  /** This method has no handler. */
   readonly missing: EchoMethod<"unary">;
 };
 

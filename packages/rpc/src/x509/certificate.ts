@@ -59,7 +59,7 @@ export interface CertificateContent {
 export interface KeyUsages {
   /** Bit numbers, counted from the left (RFC 5280, 4.2.1.3). */
   readonly bits: readonly number[];
-  /** Object identifiers (4.2.1.12). */
+  /** The extended key usages as object identifiers (RFC 5280 §4.2.1.12). */
   readonly purposes: readonly string[];
 }
 

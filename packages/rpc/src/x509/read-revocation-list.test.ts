@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { testAuthority } from "../testing/test-authority.js";
 import { readRevokedSerials } from "./read-revocation-list.js";
 
-/** By `openssl ca -gencrl`: one certificate of number 10; and none. */
+/** Output of `openssl ca -gencrl`: a list that revokes serial number 10, and an empty list. */
 const OF_OPENSSL = `-----BEGIN X509 CRL-----
 MIG6MGICAQEwCgYIKoZIzj0EAwIwDTELMAkGA1UEAwwCY2EXDTI2MTIyMDExMDAx
 OVoXDTI3MDExOTExMDAxOVowFDASAgEKFw0yNjEyMjAxMTAwMTlaoA4wDDAKBgNV

@@ -1,6 +1,7 @@
 /**
- * Any bytes at all, by seed: an endpoint never throws, holds no more than it may, and says nothing
- * after it is closed. And: how bytes are cut makes no difference but for the parts that content comes in.
+ * Sends random bytes to an endpoint. It must never throw, never buffer more than its limit, and
+ * send nothing after it is closed. Splitting the bytes differently may only change the parts in
+ * which content arrives.
  */
 import { concatBytes, encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
@@ -31,7 +32,7 @@ import {
 
 const clock = { monotonicMs: () => 0 };
 const LIMITS = { ...DEFAULT_LIMITS, outputBytesMax: 20_000 };
-/** One frame more than the limit, and what control frames a chunk may bring. */
+/** Output may exceed the limit by one frame, plus the control frames that one chunk can cause. */
 const OUTPUT_SLACK = 40_000;
 
 const server = (): ServerConnection => new ServerConnection(LIMITS, { clock });
@@ -51,7 +52,7 @@ function hold(connection: ServerConnection | ClientConnection): void {
   expect(connection.openStreams).toBeLessThan(1_000);
 }
 
-/** Bytes that look like frames here and there. */
+/** Generates bytes that partly look like frames. */
 function noise(dice: Dice): Uint8Array {
   if (dice.oneIn(2)) return dice.bytes(dice.below(60));
   const payload = dice.bytes(dice.below(40));
@@ -79,7 +80,7 @@ describe("arbitrary bytes", () => {
         hold(connection);
       }
       if (!connection.isClosed) return;
-      // C3: nothing comes of it any more.
+      // C3: a closed connection no longer reacts to anything.
       for (let i = 0; i < 5; i++) connection.receive(noise(dice));
       connection.send(1, new Uint8Array(10));
       connection.reset(1, 0);
@@ -91,7 +92,7 @@ describe("arbitrary bytes", () => {
   });
 });
 
-/** Everything that frames can be, in the order of a conversation. */
+/** A conversation that contains every kind of frame. */
 const CONVERSATION: readonly Uint8Array[] = [
   settings([4, 100], [1, 0], [3, 10]),
   SETTINGS_ACK,
@@ -122,7 +123,7 @@ interface Told {
   readonly endStream?: boolean;
 }
 
-/** Content comes in as many parts as it was cut into: here as one. */
+/** Joins content that arrived in several parts. */
 function joined(events: readonly Told[]): Told[] {
   const all: Told[] = [];
   for (const event of events) {

@@ -1,7 +1,7 @@
 /**
- * Sequences of frames by seed: mostly right, now and then with a wrong field, length, flag or
- * number, and with the endpoint's user doing anything it may in between. An `Auditor` checks every
- * byte that comes back.
+ * Sends random sequences of frames. Most are valid, and some have a wrong field, length, flag or
+ * number. In between, the endpoint's user makes any allowed call. An `Auditor` checks every byte
+ * that comes back.
  */
 import { encodeUtf8, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
@@ -45,14 +45,14 @@ interface Peer {
   nextStreamId: number;
 }
 
-/** A stream that is open if any is, or once in a while any that was. */
+/** Picks an open stream. Rarely, or if none is open, it picks an earlier stream in any state. */
 function knownStream({ dice, connection, nextStreamId }: Peer): number {
   const all = Array.from({ length: (nextStreamId - 1) / 2 }, (_, i) => 2 * i + 1);
   const open = all.filter((id) => connection.isOpen(id));
   return dice.pick(open.length > 0 && !dice.oneIn(200) ? open : all.slice(-3).concat(1));
 }
 
-/** A header list that a peer may send, sometimes not. */
+/** Generates a header list, which is sometimes invalid. */
 function fieldsOf(peer: Peer, head: readonly HeaderField[]): HeaderField[] {
   const { dice } = peer;
   const fields: HeaderField[] = dice.oneIn(4) ? [] : [...head];
@@ -65,7 +65,7 @@ function fieldsOf(peer: Peer, head: readonly HeaderField[]): HeaderField[] {
   return fields;
 }
 
-/** HEADERS, in pieces perhaps, padded perhaps. */
+/** Generates HEADERS, sometimes in pieces and sometimes padded. */
 function headersFrames(
   peer: Peer,
   streamId: number,
@@ -100,7 +100,9 @@ function headersFrames(
   return [frame({ type: Type.headers, flags: end | END_HEADERS, streamId, payload: block })];
 }
 
-/** The next frames of a peer, right but for what they are in this moment. */
+/**
+ * Generates the peer's next frames. They are well-formed, but may be wrong in the current state.
+ */
 function nextFrames(peer: Peer, head: readonly HeaderField[]): readonly Uint8Array[] {
   const { dice } = peer;
   const isAnyOpen = peer.connection.openStreams > 0;
@@ -157,7 +159,7 @@ function nextFrames(peer: Peer, head: readonly HeaderField[]): readonly Uint8Arr
   }
 }
 
-/** One thing wrong with a frame. */
+/** Introduces one mistake into a frame. */
 function mutate(dice: Dice, bytes: Uint8Array): Uint8Array {
   const wrong = bytes.slice();
   const place = dice.pick([2, 3, 4, 5, 8, 9, dice.below(wrong.length)]);
@@ -177,7 +179,7 @@ interface Run {
   frames: number;
 }
 
-/** Takes all output and events, over and over, until there is no more. */
+/** Takes all output and events until none are left. */
 function settle(run: Run): void {
   const { connection, auditor } = run;
   do {
@@ -202,7 +204,7 @@ function onEvent(
   if (!endStream) answering.add(event.streamId);
 }
 
-/** Something that the user of a connection may do. */
+/** Makes a random call that the user of a connection may make. */
 function act(run: Run): void {
   const { dice, connection, held, answering } = run;
   const [id] = answering;
@@ -246,7 +248,7 @@ function act(run: Run): void {
   }
 }
 
-/** Hands bytes over frame by frame, so that nothing crosses on the way. */
+/** Delivers bytes frame by frame, so that no frames cross in flight. */
 function deliver(run: Run, cutter: Cutter, bytes: Uint8Array): void {
   for (const { frame: one, bytes: whole } of cutter.cut(bytes)) {
     if (run.connection.isClosed) return;
@@ -305,7 +307,7 @@ describe("sequences of frames", () => {
         sentBytes += run.auditor.sentBytes;
         receivedBytes += run.auditor.receivedBytes;
       });
-      // Else the runs would end too soon to prove anything.
+      // Shorter runs would prove nothing.
       expect(frames / runs).toBeGreaterThan(40);
       expect(Math.min(sentBytes, receivedBytes) / runs).toBeGreaterThan(500);
     },

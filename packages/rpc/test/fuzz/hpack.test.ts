@@ -1,6 +1,6 @@
 /**
- * HPACK by seed: what our encoder writes, through every change of the table, is what was given to
- * it; and our decoder makes of any blocks, right or mutated, new or known, what a naive one does.
+ * Fuzzes HPACK. Our encoder's output must decode to its input through every change of the table.
+ * Our decoder must agree with a naive one on all blocks: valid or mutated, new or repeated.
  */
 import { describe, expect, it } from "vitest";
 import type { HeaderField } from "../../src/http2/hpack/header-field.js";
@@ -33,14 +33,14 @@ function tableOf({ table }: HpackDecoder | HpackEncoder): Line[] {
   });
 }
 
-/** One of few lists, so that blocks come again, and are known. */
+/** Encodes one of a few lists, so that blocks repeat and the decoder recognizes them. */
 function blockOf(dice: Dice, encoder: HpackEncoder, shared: readonly HeaderField[][]): number[] {
   if (dice.oneIn(6)) encoder.limitTable(dice.pick([0, 40, 100, 1_000, 4_096]));
   const list = dice.pick(shared);
   return [...(dice.oneIn(2) ? encoder.encodeShared(list) : encoder.encode(list))];
 }
 
-/** Ours; undefined where it takes the block for a decoding error. */
+/** Decodes with our decoder. Returns undefined for a decoding error. */
 function decode(decoder: HpackDecoder, block: readonly number[]): Line[] | undefined {
   try {
     return linesOf(decoder.decode(Uint8Array.from(block)).fields);

@@ -1,9 +1,11 @@
 /**
- * A `ClientConnection` and a `ServerConnection` talk through pipes that keep order and nothing
- * else: calls of any size both ways, windows and frames of any size, resets at any time, by seed.
+ * Fuzzes a `ClientConnection` and a `ServerConnection` that talk through pipes, which guarantee only
+ * the order of bytes. Calls in both directions, windows and frames have random sizes, and resets
+ * come at any time. The test checks that:
  *
- * Every byte of every call that is not reset arrives, in order; both sides keep every rule
- * (`Auditor`); in the end no stream is left, and no window has lost anything.
+ * - every byte of a call that is not reset arrives, in order;
+ * - both sides obey every rule (`Auditor`);
+ * - no stream is left at the end, and no window has lost any bytes.
  */
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
@@ -21,14 +23,17 @@ const TRAILERS = [{ name: "done", value: "yes" }];
 /** Rounds without any progress until a run counts as stuck. */
 const IDLE_ROUNDS_MAX = 2_000;
 
-/** One direction of one call: what its sender still has to say, and what its receiver has heard. */
+/**
+ * One direction of one call: the data that its sender has yet to send, and the data that its
+ * receiver got.
+ */
 interface Direction {
   readonly total: number;
   sent: number;
   received: number;
   hasEnded: boolean;
   isHeld: boolean;
-  /** Came and was not given back yet. */
+  /** The number of bytes that were received but not consumed yet. */
   unconsumed: number;
 }
 
@@ -45,7 +50,7 @@ class Side {
   readonly auditor: Auditor;
   readonly connectionWindow: number;
   readonly #cutter = new Cutter();
-  /** On its way to the other side, and how much of it may be. */
+  /** The bytes in flight to the other side. `#pipeBytesMax` limits them. */
   readonly #pipe: Uint8Array[] = [];
   #pipeBytes = 0;
   readonly #pipeBytesMax: number;
@@ -63,7 +68,7 @@ class Side {
     this.#prefaceLeft = role === "server" ? 24 : 0;
   }
 
-  /** Hands what is to be sent to the pipe. */
+  /** Moves the pending output into the pipe. */
   write(): boolean {
     if (this.#pipeBytes >= this.#pipeBytesMax) return false;
     const parts = this.connection.takeOutput();
@@ -77,7 +82,7 @@ class Side {
 
   /** Takes some bytes of the other side's pipe. */
   read(dice: Dice, from: Side): boolean {
-    // A server that is behind takes nothing more; were a client so too, both might wait for ever.
+    // A server with a backlog stops reading. If the client did so too, both could wait forever.
     const takes = this.connection instanceof ClientConnection || this.connection.wantsInput;
     const bytes = takes ? from.#some(dice) : undefined;
     if (bytes === undefined) return false;
@@ -90,7 +95,7 @@ class Side {
     return true;
   }
 
-  /** Some of what is on its way. */
+  /** Takes some of the bytes in flight. */
   #some(dice: Dice): Uint8Array | undefined {
     const [first] = this.#pipe;
     if (first === undefined) return undefined;
@@ -221,7 +226,7 @@ class Conversation {
       if (event.kind === "closed") throw new Error(`The client closed: ${event.message}`);
       if (!("streamId" in event)) continue;
       const call = this.#call(event.streamId);
-      // Beyond a limit that the client did not know yet (§5.1.2).
+      // The stream exceeded a limit that the client did not know yet (§5.1.2).
       if (event.kind === "unprocessed") call.isReset = true;
       if (event.kind === "reset" && !call.isReset) throw new Error(`${call.id} was reset`);
       if (event.kind === "writable") call.request.isHeld = false;
@@ -253,7 +258,8 @@ function limitsOf(dice: Dice): ConnectionLimits {
     connectionWindow: dice.pick([DEFAULT_WINDOW, 100_000, 1_000_000]),
     outputBytesMax: dice.pick([1, 1_000, 100_000]),
     queuedBytesMax: dice.pick([1, 1_000, 100_000]),
-    // Windows of one byte need an update for each: this is about windows, not about floods.
+    // One-byte windows need an update per byte. The flood limit is raised, because this test is
+    // about windows.
     idleFrames: { burst: 1_000_000, perSecond: 0, perWork: 4 },
   };
 }
@@ -262,7 +268,7 @@ function direction(total: number): Direction {
   return { total, sent: 0, received: 0, hasEnded: false, isHeld: false, unconsumed: 0 };
 }
 
-/** Bytes that say whose they are and where they belong. */
+/** Generates bytes that depend on their stream and their offset. */
 function pattern(id: number, offset: number, length: number): Uint8Array {
   return Uint8Array.from({ length }, (_, i) => (id * 31 + offset + i) & 0xff);
 }
@@ -295,7 +301,7 @@ describe("a client and a server", () => {
       for (const { connection, auditor, connectionWindow } of conversation.sides) {
         while (connection.hasOutput)
           for (const part of connection.takeOutput()) auditor.output(part);
-        // Increments are saved up to half of a window (§6.9.1): no more than that is missing.
+        // The endpoint may hold back increments up to half of a window (§6.9.1), but no more.
         expect(auditor.receivedBytes - auditor.grantedBytes).toBeLessThanOrEqual(
           connectionWindow / 2,
         );

@@ -1,4 +1,7 @@
-/** gRPC over HTTP/2 (PROTOCOL-HTTP2.md), as a client: answered by hand, over Node's HTTP/2. */
+/**
+ * Tests our client against gRPC over HTTP/2 (PROTOCOL-HTTP2.md), with scripted responses from
+ * Node's HTTP/2 server.
+ */
 import { once } from "node:events";
 import {
   createServer,
@@ -24,7 +27,7 @@ interface Script {
   readonly head?: OutgoingHttpHeaders;
   readonly body?: Uint8Array;
   readonly trailers?: OutgoingHttpHeaders;
-  /** Instead of an end. */
+  /** The error code with which the server resets the stream instead of ending it. */
   readonly reset?: number;
 }
 

@@ -1,4 +1,4 @@
-/** gRPC over HTTP/2 (PROTOCOL-HTTP2.md), as a server: spoken to by hand. */
+/** Tests our server against gRPC over HTTP/2 (PROTOCOL-HTTP2.md), with hand-written requests. */
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { HealthCheckRequest, HealthCheckResponse } from "../../src/gen/health.js";
@@ -158,7 +158,8 @@ describe("gRPC over HTTP/2, as a server", () => {
       let isAnswered = false;
       stream.on("response", () => (isAnswered = true));
       stream.end(prefixed(message("")));
-      // By the time of a second one that has a millisecond, this would have ended as well.
+      // When this second call has timed out, a wrongly short timeout would have ended the first
+      // one, too.
       const second = { ":path": "/test.Raw/hang", "grpc-timeout": "50m" };
       await caller.call(second, prefixed(message("")));
       expect([isAnswered, aborted]).toEqual([false, before + 1]);

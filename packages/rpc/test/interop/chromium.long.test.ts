@@ -1,6 +1,6 @@
 /**
- * Chromium over TLS: a page of ours that fetches in parallel, sends bodies and cancels, and says
- * what it found. Only HTTP/2 is what it may speak.
+ * Tests Chromium over TLS, with HTTP/2 only. The test's page fetches in parallel, sends bodies,
+ * cancels requests, and reports the results.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,7 +23,7 @@ describe.skipIf(chromium === undefined)("Chromium", () => {
       "--disable-background-networking",
       "--ignore-certificate-errors",
       `--user-data-dir=${profile}`,
-      // Time in the page passes only while nothing is on its way.
+      // Time in the page passes only while no request is in flight.
       "--virtual-time-budget=20000",
       "--dump-dom",
       `https://localhost:${server.port}/`,

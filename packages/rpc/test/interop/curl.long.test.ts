@@ -29,7 +29,7 @@ describe.skipIf(curl === undefined).each([
   const get = async (...args: readonly string[]): Promise<string> => {
     const all = ["--silent", "--show-error", "--insecure", ...flags, ...args];
     const { code, stdout, stderr } = await run(curl ?? "", all);
-    // Its meter of many transfers at once is not silenced by --silent.
+    // `--silent` does not hide curl's progress meter for parallel transfers.
     expect([code, stderr.match(/curl:.*/)?.[0]]).toEqual([0, undefined]);
     return stdout;
   };
@@ -57,7 +57,7 @@ describe.skipIf(curl === undefined).each([
     expect(readFileSync(came).equals(readFileSync(sent))).toBe(true);
   });
 
-  // By prior knowledge curl 7.88 uses no connection twice, whoever serves it, Node as well.
+  // With prior knowledge, curl 7.88 never reuses a connection, not even with Node's own server.
   it.skipIf(name === "prior knowledge")("downloads many responses concurrently", async () => {
     const many = Array.from({ length: 40 }, (_, i) => [
       "--output",

@@ -1,4 +1,7 @@
-/** Node's HTTP/2 client (nghttp2) against our server: many streams, some of them left, by seed. */
+/**
+ * Runs Node's HTTP/2 client (nghttp2) against our server with many streams, some of which are
+ * abandoned at random.
+ */
 import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
@@ -59,7 +62,10 @@ describe.each([
   });
 });
 
-/** The server listens there alone, whatever the system makes of its name. */
+/**
+ * Resolves every name to the loopback address on which the server listens, regardless of the
+ * system's resolver.
+ */
 function toLoopback(
   _name: string,
   options: { readonly all?: boolean | undefined },

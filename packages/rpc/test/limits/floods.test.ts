@@ -1,7 +1,7 @@
 /**
- * Floods against either side: whatever a peer repeats without end, the connection says
- * ENHANCE_YOUR_CALM after a while, and until then has not sent more than it was sent. The server's
- * own (rapid reset, streams without end) are in `connection/floods.test.ts`.
+ * Floods both client and server. Whatever a peer repeats without end, the connection eventually
+ * answers ENHANCE_YOUR_CALM. Until then, it sends no more than it received. Floods that only affect
+ * servers (rapid reset, endless streams) are in `connection/floods.test.ts`.
  */
 import { concatBytes } from "@sagong/base";
 import { describe, expect, it } from "vitest";
@@ -31,7 +31,7 @@ import {
 import { RawServer } from "../support/raw-server.js";
 import { SUBJECTS, type Talk, verdict } from "../support/subject.js";
 
-/** Beyond every allowance of DEFAULT_LIMITS, at one moment. */
+/** Sent at once, this many frames exceed every allowance of DEFAULT_LIMITS. */
 const FRAMES = 25_000;
 
 interface Flood {
@@ -81,7 +81,7 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
       for (let i = 0; i < FRAMES / 100 && !talk.isClosed; i++) {
         talk.send(many);
         sentBytes += many.length;
-        // Each frame is answered with no more than itself.
+        // The endpoint answers each frame with at most two frames.
         expect(talk.frames.length).toBeLessThanOrEqual((sentBytes / one.length) * 2 + 1);
       }
       expect(verdict(talk)).toBe("connection: ENHANCE_YOUR_CALM");
@@ -121,7 +121,9 @@ function openSecond(talk: Talk): void {
 
 describe("HPACK bombs", () => {
   const big = "x".repeat(4_000);
-  /** One entry of 4 KB in the table, and as many references to it as a block takes. */
+  /**
+   * Adds one entry of 4 KB to the table, followed by as many references to it as fit into a block.
+   */
   const bomb = (head: readonly number[]): readonly Uint8Array[] => {
     const entry = [0x40, 1, 0x61, 0x7f, 0xa1, 0x1e, ...Array.from(big, () => 0x78)];
     const references = new Uint8Array(16_384).fill(0xbe);
@@ -192,7 +194,7 @@ describe("peers that do not read", () => {
         endStream: false,
       });
       let sent = 0;
-      // A writer that waits when it is told to.
+      // This writer respects backpressure.
       while (client.connection.send(2 * i + 1, new Uint8Array(1_000))) sent += 1_000;
       expect(sent).toBeLessThan(DEFAULT_LIMITS.queuedBytesMax);
     }

@@ -1,4 +1,7 @@
-/** Messages in the smallest parts, and the smallest messages: what waits is bounded by what it costs. */
+/**
+ * Tests tiny messages, and messages in tiny parts. The limit on buffered data must reflect its real
+ * memory cost.
+ */
 import { connect } from "node:http2";
 import { describe, expect, it, vi } from "vitest";
 import { HealthCheckRequest, HealthCheckResponse } from "../../src/gen/health.js";
@@ -20,7 +23,7 @@ describe("one message in parts of one byte", () => {
     reader.push(Uint8Array.of(0, 0, 0x04, 0x93, 0xe0));
     const part = Uint8Array.of(7);
     for (let i = 1; i < 300_000; i++) reader.push(part);
-    // An array for each was 65 MB.
+    // Keeping an array for each part would need 65 MB.
     expect(used() - before).toBeLessThan(40_000_000);
     const [message = part] = reader.push(part);
     expect(Buffer.compare(message, new Uint8Array(300_000).fill(7))).toBe(0);

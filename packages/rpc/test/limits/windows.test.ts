@@ -4,7 +4,7 @@ import { RawClient } from "../../src/http2/testing/raw-client.js";
 import { OK } from "../../src/http2/testing/raw-peer.js";
 import { settings, windowUpdate } from "../support/frame-bytes.js";
 
-/** Streams with more to send than the connection's window lets them. */
+/** Opens streams that have more data to send than the connection's window allows. */
 function waiting(streams: number): RawClient {
   const client = new RawClient().open().raw(settings([4, 1_000_000]));
   for (let i = 0; i < streams; i++) {
@@ -16,7 +16,7 @@ function waiting(streams: number): RawClient {
   return client;
 }
 
-/** Which streams got something, in order. */
+/** Returns the streams that got data, in order. */
 function served(client: RawClient): number[] {
   return client.frames.flatMap((frame) => (frame.kind === "data" ? [frame.streamId] : []));
 }
@@ -46,7 +46,7 @@ describe("a connection's window that opens byte by byte", () => {
       fewMs = Math.min(fewMs, batchMs(few));
       manyMs = Math.min(manyMs, batchMs(many));
     }
-    // A look at every stream for each update made it a hundredfold.
+    // Scanning all streams at each update would make this ratio about 100.
     expect(manyMs / fewMs).toBeLessThan(25);
   });
 

@@ -1,4 +1,4 @@
-/** RFC 7541, what a decoder must take and must refuse, as bytes of a block. */
+/** RFC 7541: the blocks that a decoder must accept and must refuse. */
 import { fromHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { RawClient } from "../../src/http2/testing/raw-client.js";
@@ -89,7 +89,8 @@ describe("RFC 7541 as a decoder: MUST be accepted", () => {
   });
 
   it("§5.2: Huffman padding of 0 to 7 bits", () => {
-    // "a" is 00011: n of them take 5n bits, so that 1 to 8 of them leave every padding there is.
+    // The code of "a" is 00011, so n letters take 5n bits. Lengths from 1 to 8 cover every possible
+    // padding.
     const texts = [
       "1f",
       "18ff",

@@ -1,4 +1,4 @@
-/** RFC 7541, what an encoder must do, seen on the blocks that it writes. */
+/** RFC 7541: the rules for encoders, checked on the blocks that ours writes. */
 import { toHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import type { HeaderField } from "../../src/http2/hpack/header-field.js";
@@ -49,7 +49,7 @@ describe("RFC 7541 as an encoder", () => {
     expect(told(10, 20)).toBe("2a34");
     expect(told(20, 10)).toBe("2a");
     expect(told(0, 4_096)).toBe("203fe11f");
-    // Back where it was, but it was smaller in between: the decoder has to evict (§4.3).
+    // The size is already 4,096, so the encoder sends no update.
     expect(told(4_096)).toBe("");
   });
 
@@ -68,7 +68,7 @@ describe("RFC 7541 as an encoder", () => {
     const encoder = new HpackEncoder();
     const secret: HeaderField = { name: "authorization", value: "x", indexing: "never" };
     const unnamed: HeaderField = { name: "my-key", value: "y", indexing: "never" };
-    // Even where the tables hold the very field.
+    // The rule also applies if the table already contains exactly this field.
     encoder.encode([kept("my-key", "y"), kept("authorization", "x")]);
     for (let i = 0; i < 3; i++) {
       expect((encoder.encode([secret])[0] ?? 0) & 0xf0).toBe(0x10);

@@ -1,4 +1,4 @@
-/** RFC 9113: the rules that only a client can keep or break. */
+/** RFC 9113: the rules that apply only to clients. */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../src/http2/frames/error-code.js";
 import { SettingId } from "../../src/http2/frames/frame.js";

@@ -1,4 +1,4 @@
-/** The tables of rules name tests that are there. */
+/** Checks that the tests named in the tables of rules exist. */
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 

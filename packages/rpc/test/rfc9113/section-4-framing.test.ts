@@ -208,7 +208,8 @@ describe.each([...SUBJECTS])("RFC 9113 §4.3 one compression context, as a %s", 
     const talk = subject.connect();
     const gone = talk.stream("closed by our RST_STREAM");
     const next = talk.stream(talk.receiving);
-    // Adds `a: b` to the table; 0xbe, its first entry, is an error where this was lost.
+    // The block adds `a: b` to the table. If that was skipped, 0xbe (the first entry) would be an
+    // error.
     talk.send(headers(gone, [0x40, 0x01, 0x61, 0x01, 0x62], END_HEADERS | END_STREAM));
     talk.send(headers(next, [0xbe], END_HEADERS | END_STREAM));
     expect(verdict(talk)).toBe("none");

@@ -1,4 +1,4 @@
-/** RFC 9113 §5: stream states, stream numbers, concurrency, and how errors are told. */
+/** RFC 9113 §5: stream states, stream ids, concurrency, and how errors are reported. */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../src/http2/frames/error-code.js";
 import { RawClient } from "../../src/http2/testing/raw-client.js";
@@ -34,10 +34,13 @@ const FRAMES: Readonly<Record<string, (id: number) => Uint8Array>> = {
 
 const PROTOCOL = "connection: PROTOCOL_ERROR";
 const CLOSED = "connection: STREAM_CLOSED";
-/** Everywhere the same: CONTINUATION without HEADERS (§6.10), push that we forbid (§6.6, §8.4). */
+/**
+ * These frames are errors in every state: CONTINUATION without HEADERS (§6.10), and push, which we
+ * forbid (§6.6, §8.4).
+ */
 const NEVER = { CONTINUATION: PROTOCOL, PUSH_PROMISE: PROTOCOL, PRIORITY: "none", unknown: "none" };
 
-/** §5.1, state by state: what becomes of each frame. */
+/** The reaction to each frame in each state (§5.1). */
 const STATES: Readonly<Record<StreamState, Readonly<Record<string, string>>>> = {
   open: { ...NEVER, DATA: "none", HEADERS: "none", RST_STREAM: "none", WINDOW_UPDATE: "none" },
   "half-closed (remote)": {
@@ -86,7 +89,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.1 stream states, as a %s", (subject) 
     const id = talk.stream(state);
     const bytes = FRAMES[name]?.(id);
     talk.send(bytes ?? new Uint8Array());
-    // §8.1: a client has no use for the rest of a request whose answer has ended.
+    // §8.1: a client stops sending a request whose response has ended.
     const isEarly = talk.role === "client" && state === "open" && name === "HEADERS";
     const wanted = isEarly ? "stream %: NO_ERROR" : expected;
     expect(verdict(talk)).toBe(wanted.replace("%", String(id)));
@@ -264,7 +267,8 @@ describe("RFC 9113 §5.4.1, as a server", () => {
     const sent = client.frames.find(({ kind }) => kind === "ping");
     const answer = sent?.kind === "ping" ? sent.data : new Uint8Array(8);
     client.write((writer) => writer.ping(answer, { isAck: true }));
-    // Ignored, as it comes after the last stream that was named; then an error.
+    // The request is ignored, because it comes after the last stream in GOAWAY. DATA on stream 0 is
+    // then an error.
     client.request(3).raw(data(0));
     const named = client.frames.flatMap((one) => (one.kind === "goaway" ? [one.lastStreamId] : []));
     expect(named).toEqual([2 ** 31 - 1, 1, 1]);

@@ -226,9 +226,9 @@ describe("RFC 9113 §6.8 GOAWAY, as a server", () => {
     const answer = sent?.kind === "ping" ? [...sent.data] : [];
     client.raw(ping(ACK, answer)).forget();
     client.raw(headers(3, [...REQUEST_BLOCK, 0x40, 1, 0x61, 1, 0x62], END_HEADERS));
-    // Ten times the connection's window: what is ignored is given back.
+    // The data is ten times the connection's window. Ignored data must be returned to the window.
     for (let i = 0; i < 50; i++) client.raw(data(3, 13_000));
-    // `a: b`, which the ignored request has put into the table, as the trailer of stream 1.
+    // The trailer of stream 1 is `a: b`, which the ignored request has put into the table.
     client.raw(headers(1, [0xbe], END_HEADERS | END_STREAM));
     expect(client.events).toMatchObject([{ kind: "trailers", fields: [{ name: "a" }] }]);
     expect(client.goaway).toBeUndefined();
@@ -319,10 +319,10 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
     client.request(1, { endStream: false });
     const payload = [255, ...new Uint8Array(255)];
     const block = frame({ type: Type.data, flags: PADDED, streamId: 1, payload });
-    // Padding is consumed at once: without that, four of these would exceed the window.
+    // Padding is consumed at once. Otherwise four of these frames would exceed the window.
     for (let i = 0; i < 10; i++) client.raw(block);
     expect(client.resetOf(1)).toBeUndefined();
-    // Content is not, and the padding beside it counts until then.
+    // Content is not consumed at once, and its padding counts until it is.
     const content = frame({
       type: Type.data,
       flags: PADDED,

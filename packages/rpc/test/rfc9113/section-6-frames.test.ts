@@ -1,4 +1,4 @@
-/** RFC 9113 §6.1 to §6.4, §6.6, §6.10: what single frames of streams may not be. */
+/** RFC 9113 §6.1 to §6.4, §6.6, §6.10: invalid forms of single stream frames. */
 import { describe, expect, it } from "vitest";
 import {
   continuation,

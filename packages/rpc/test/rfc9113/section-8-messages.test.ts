@@ -1,4 +1,4 @@
-/** RFC 9113 §8: what makes a request or a response malformed, and what becomes of it. */
+/** RFC 9113 §8: which requests and responses are malformed, and how they are handled. */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../src/http2/frames/error-code.js";
 import type { HeaderField } from "../../src/http2/hpack/header-field.js";
@@ -61,7 +61,7 @@ function ofRequest(lines: Lines, trailers?: Lines): number | undefined {
   expect(client.goaway).toBeUndefined();
   const isReset = client.resetOf(1) !== undefined;
   expect(client.eventKinds.includes("reset")).toBe(isReset && client.eventKinds.length > 0);
-  // Malformed from the start: the application has never heard of it but for its end.
+  // If the request is malformed from the start, the application gets no "request" event.
   const isTold = client.eventKinds.includes("request");
   expect(isTold).toBe(!isReset || trailers !== undefined);
   return client.resetOf(1);
@@ -75,7 +75,7 @@ function ofResponse(lines: Lines, trailers?: Lines): number | undefined {
   if (trailers !== undefined) server.respond(id, fieldsOf(trailers), { endStream: true });
   expect(server.kinds).not.toContain("goaway");
   const reset = server.frames.find(({ kind }) => kind === "rst-stream");
-  // §8.1.1: MUST NOT accept
+  // §8.1.1: a client MUST NOT accept a malformed response.
   const isTold = server.eventKinds.includes("response");
   expect(isTold).toBe(reset === undefined || trailers !== undefined);
   return reset?.kind === "rst-stream" ? reset.errorCode : undefined;

@@ -1,4 +1,4 @@
-/** RFC 9113 §5.4.1, §6.8: what becomes of the socket under a server's connection. */
+/** RFC 9113 §5.4.1, §6.8: how a server closes the socket of its connection. */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { concatBytes, encodeUtf8 } from "@sagong/base";
@@ -19,7 +19,7 @@ describe("a server's socket", () => {
   });
   afterAll(() => server.close(0));
 
-  /** Types of all frames that came until the server closed. */
+  /** Collects the types of all frames until the server closes the socket. */
   const framesOf = async (socket: Socket): Promise<{ type: number; payload: Uint8Array }[]> => {
     const cutter = new Cutter();
     const frames: { type: number; payload: Uint8Array }[] = [];

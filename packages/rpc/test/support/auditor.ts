@@ -1,10 +1,10 @@
 /**
- * Watches one endpoint's bytes and throws where it sends what RFC 9113 forbids: an account of
- * windows, streams and settings of its own, which shares no code with the engine but the HPACK
- * decoder and the error codes.
+ * Watches one endpoint's bytes, and throws if the endpoint sends something that RFC 9113 forbids.
+ * The auditor keeps its own account of windows, streams and settings. It shares only the HPACK
+ * decoder and the error codes with the engine.
  *
- * It is told what goes to the endpoint as well (`input`), before the endpoint gets it. What the
- * endpoint may do because of that is an upper bound: a frame that it refuses only ends things.
+ * `input` shows the auditor each frame before the endpoint gets it. The auditor assumes that the
+ * frame is accepted. This gives an upper bound, because a refused frame can only end things.
  */
 import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.js";
 import { ACK, END_HEADERS, END_STREAM, PADDED, Type } from "./frame-bytes.js";
@@ -13,7 +13,7 @@ import type { Role } from "./subject.js";
 const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 const WINDOW_MAX = 2 ** 31 - 1;
 const DEFAULT_WINDOW = 65_535;
-/** Flags that we ever set. */
+/** The only flags that our endpoint may set. */
 const FLAGS: Readonly<Record<number, number>> = {
   [Type.data]: END_STREAM,
   [Type.headers]: END_STREAM | END_HEADERS,
@@ -82,9 +82,12 @@ interface StreamAccount {
   hasHead: boolean;
   isEnded: boolean;
   isReset: boolean;
-  /** The peer has reset it. */
+  /** Whether the peer has reset the stream. */
   isGone: boolean;
-  /** DATA that came to the endpoint, and what it gave back. */
+  /**
+   * The bytes of DATA that the endpoint has received. `granted` counts those that it returned to
+   * the window.
+   */
   received: number;
   granted: number;
 }
@@ -97,7 +100,7 @@ export class Auditor {
   grantedBytes: number;
   isClosed = false;
   readonly #role: Role;
-  /** Frames are handed over one by one, so that nothing crosses on the way. */
+  /** Whether frames are delivered one by one, so that none cross in flight. */
   readonly #isInStep: boolean;
   readonly #cutter = new Cutter();
   readonly #decoder = new HpackDecoder({ listBytesMax: 10_000_000 });
@@ -156,7 +159,7 @@ export class Auditor {
     for (const { frame } of this.#cutter.cut(rest)) this.#frame(frame);
   }
 
-  /** After an orderly end: nothing is cut off, and nothing is owed. */
+  /** Checks after a graceful end that no frame is incomplete and no answer is missing. */
   finish(): void {
     this.#require(this.#cutter.rest.length === 0, "whole frames");
     this.#require(this.#block === undefined, "whole field blocks");
@@ -266,7 +269,7 @@ export class Auditor {
     this.#settings.push(list);
   }
 
-  /** From here on the peer's oldest settings hold. */
+  /** Handles a SETTINGS acknowledgement: the peer's oldest unacknowledged settings now apply. */
   #ack(length: number): void {
     const list = this.#settings.shift();
     this.#require(length === 0 && list !== undefined, "acknowledgements of SETTINGS that came");

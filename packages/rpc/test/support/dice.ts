@@ -1,4 +1,4 @@
-/** Choices by seed, and the seeds that a test runs. */
+/** Seeded random choices, and the seeds that a test runs. */
 import { Dice as BasicDice } from "@sagong/base/testing";
 
 export class Dice extends BasicDice {
@@ -6,15 +6,15 @@ export class Dice extends BasicDice {
     return Uint8Array.from({ length }, () => this.below(256));
   }
 
-  /** Small most of the time, now and then up to `limit`. */
+  /** Returns a size that is usually small, and sometimes up to `limit`. */
   size(limit: number): number {
     return this.below([10, 300, 5_000, limit][this.below(4)] ?? limit);
   }
 }
 
 /**
- * Runs `test` with `count` fixed seeds, or with as many as SAGONG_FUZZ_SEEDS says. What it throws
- * names the seed: set SAGONG_FUZZ_SEED to it to run that one alone.
+ * Runs `test` with `count` fixed seeds, or with SAGONG_FUZZ_SEEDS seeds. Errors name the seed. To
+ * run only that seed, set SAGONG_FUZZ_SEED.
  */
 export function forSeeds(count: number, test: (dice: Dice, seed: number) => void): void {
   const only = process.env["SAGONG_FUZZ_SEED"];

@@ -1,6 +1,6 @@
 /**
- * Frames as bytes, right or wrong: what `FrameWriter` would never write can be said here. Written
- * without the engine's own code, so that an error in it cannot hide here as well.
+ * Builds valid and invalid frames as bytes, including those that `FrameWriter` would never write.
+ * It shares no code with the engine, so that the same bug cannot hide in both.
  */
 import { concatBytes } from "@sagong/base";
 
@@ -26,10 +26,10 @@ export const PRIORITY = 0x20;
 export interface FrameFields {
   readonly type: number;
   readonly flags?: number;
-  /** Up to 32 bits: the highest is the reserved one. */
+  /** The stream id with up to 32 bits. The highest bit is the reserved one. */
   readonly streamId?: number;
   readonly payload?: Uint8Array | readonly number[];
-  /** The payload's real length where left out. */
+  /** Default: the payload's real length. */
   readonly length?: number;
 }
 

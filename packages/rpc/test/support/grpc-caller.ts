@@ -1,4 +1,7 @@
-/** gRPC requests by hand, over Node's HTTP/2: what no proper client would send, too. */
+/**
+ * Sends hand-written gRPC requests over Node's HTTP/2, including those that no correct client would
+ * send.
+ */
 import { once } from "node:events";
 import { type ClientHttp2Session, connect, type OutgoingHttpHeaders } from "node:http2";
 
@@ -16,7 +19,7 @@ export const CALL_HEADERS: OutgoingHttpHeaders = {
   te: "trailers",
 };
 
-/** A message behind its prefix. */
+/** Adds gRPC's prefix to a message. */
 export function prefixed(message: Uint8Array, flag = 0): Buffer {
   const prefix = Buffer.alloc(5);
   prefix[0] = flag;
@@ -31,7 +34,10 @@ export class GrpcCaller {
     this.session = connect(`http://127.0.0.1:${port}`);
   }
 
-  /** Headers on top of CALL_HEADERS; one set to undefined is left out. Each part is a DATA frame. */
+  /**
+   * Makes a call. `headers` override CALL_HEADERS, and undefined removes a header. Each part is a
+   * DATA frame.
+   */
   async call(headers: OutgoingHttpHeaders, ...parts: readonly Uint8Array[]): Promise<RawAnswer> {
     const all = Object.entries({ ...CALL_HEADERS, ...headers });
     const stream = this.session.request(

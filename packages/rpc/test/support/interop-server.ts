@@ -1,4 +1,7 @@
-/** A server for programs of others: gRPC health, and plain requests that send, take and hang. */
+/**
+ * A server for third-party clients. It has gRPC health, and plain routes that send data, receive
+ * data, or hang.
+ */
 import { readFileSync } from "node:fs";
 import { realClock } from "@sagong/base/real";
 import { createHealthService } from "../../src/health-service.js";
@@ -11,7 +14,7 @@ const PART_BYTES = 10_000;
 
 export interface InteropServer {
   readonly port: number;
-  /** Requests for /hang that came, and that were left by their client. */
+  /** The number of requests for /hang that began, and the number that their clients abandoned. */
   readonly hung: { begun: number; left: number };
   close(): Promise<void>;
 }
@@ -31,7 +34,9 @@ export async function startInteropServer({
   return { port, hung, close: () => server.close(0) };
 }
 
-/** Byte i of every body is i modulo 251: a prime, so that a part in the wrong place is seen. */
+/**
+ * Byte i of every body is i modulo 251. The number is prime, so that a misplaced part is detected.
+ */
 export function pattern(bytes: number): Uint8Array {
   const body = new Uint8Array(bytes);
   for (let i = 0; i < bytes; i++) body[i] = i % 251;

@@ -1,6 +1,6 @@
 /**
- * HPACK's decoder as RFC 7541 tells it, without any thought of speed: what ours is compared with.
- * The static table and the Huffman code alone are shared.
+ * A slow, literal implementation of the HPACK decoder in RFC 7541, as the reference for ours. They
+ * share only the static table and the Huffman code.
  */
 import { huffmanDecode } from "../../src/http2/hpack/huffman.js";
 import { STATIC_TABLE } from "../../src/http2/hpack/static-table.js";
@@ -16,7 +16,7 @@ export class NaiveDecoder {
   table: Line[] = [];
   #bytesMax = TABLE_BYTES_LIMIT;
 
-  /** Undefined where the block is a decoding error; the decoder must not be used after that. */
+  /** Returns undefined for a decoding error. The decoder must not be used after that. */
   decode(block: readonly number[]): Line[] | undefined {
     const rest = [...block];
     const lines: Line[] = [];

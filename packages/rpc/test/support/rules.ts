@@ -1,11 +1,11 @@
-/** Rules as a table: what is sent, and what the endpoint must make of it. */
+/** Runs a table of rules. Each has the frames to send and the endpoint's expected reaction. */
 import { describe, expect, it } from "vitest";
 import { type Role, SUBJECTS, type Talk, verdict } from "./subject.js";
 
 export interface Rule {
   /** Section and rule, in our own words. */
   readonly name: string;
-  /** Only for this role; for both where left out. */
+  /** The role to which the rule applies. Default: both. */
   readonly role?: Role;
   /** The frames to send after the connection was opened. */
   readonly send: (talk: Talk) => readonly Uint8Array[];

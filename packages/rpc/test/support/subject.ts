@@ -1,7 +1,6 @@
 /**
- * The endpoint under test, in either role, as the one who talks to it sees it: bytes in, frames and
- * events out, and streams brought into any state. Rules that hold for both roles are tested through
- * this, once.
+ * The endpoint under test, as its peer sees it. Tests send bytes, read frames and events, and put
+ * streams into any state. Rules for both client and server are written once against this interface.
  */
 import { concatBytes } from "@sagong/base";
 import { ErrorCode } from "../../src/http2/frames/error-code.js";
@@ -35,24 +34,24 @@ export interface Talk {
   readonly frames: readonly Frame[];
   readonly eventKinds: readonly string[];
   readonly isClosed: boolean;
-  /** A block that the endpoint's peer may open a stream, or an answer, with. */
+  /** A field block with which the peer can open a stream or begin a response. */
   readonly block: readonly number[];
-  /** The state where the peer may send content and trailers and nothing else follows from that. */
+  /** The state in which the peer may send content and trailers without further effects. */
   readonly receiving: StreamState;
-  /** The peer's frames to the endpoint. */
+  /** Sends the peer's frames to the endpoint. */
   send(...frames: readonly Uint8Array[]): Talk;
-  /** The next of its streams, in that state; what came until then is forgotten. */
+  /** Opens the next stream and brings it into `state`. Earlier frames and events are forgotten. */
   stream(state: StreamState): number;
   forget(): Talk;
 }
 
 export interface Subject {
-  /** Its role, for the names of tests. */
+  /** Returns the role, for test titles. */
   readonly toString: () => string;
   readonly role: Role;
-  /** After both prefaces and their acknowledgements. */
+  /** Returns a connection on which both prefaces are exchanged and acknowledged. */
   connect(): Talk;
-  /** Which of the states it can be in at all. */
+  /** The stream states that are possible in this role. */
   readonly states: readonly StreamState[];
 }
 
@@ -153,7 +152,7 @@ class ClientTalk implements Talk {
     return this;
   }
 
-  /** The answer's head has come. */
+  /** Opens a stream whose response headers have arrived. */
   stream(state: StreamState): number {
     const isOpen = state === "open" || state.startsWith("closed by our");
     const id = this.server.request({ endStream: !isOpen });

@@ -1,6 +1,6 @@
 /**
- * Programs of others that tests drive us with. On a machine without one the tests that need it are
- * skipped and say so; in CI they fail.
+ * Finds and runs third-party programs for tests. If one is missing, its tests are skipped with a
+ * message. In CI they fail.
  */
 import { execFile, spawnSync } from "node:child_process";
 
@@ -9,7 +9,7 @@ const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
 export type Tool = "curl" | "nghttp" | "h2load" | "chromium";
 
-/** Path of the program; undefined where it is not there. Throws in CI, where it must be. */
+/** Returns the program's path, or undefined if it is missing. In CI, a missing program throws. */
 export function findTool(tool: Tool): string | undefined {
   const found = spawnSync("sh", ["-c", `command -v ${tool}`], { encoding: "utf8" });
   if (found.status === 0) return found.stdout.trim();

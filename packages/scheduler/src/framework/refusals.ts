@@ -36,7 +36,10 @@ export class ReasonCounts implements CountedReasons {
   }
 }
 
-/** Also counts the refusing plugins, and the refusals that an eviction could solve. */
+/**
+ * Like `ReasonCounts`, but also counts the refusing plugins, and the refusals that an eviction
+ * could solve.
+ */
 export class VerdictCounts extends ReasonCounts {
   readonly #orders = new Map<FilterPlugin, number>();
   readonly #plugins = new Map<FilterPlugin, number>();

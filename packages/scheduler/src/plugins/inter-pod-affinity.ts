@@ -18,7 +18,7 @@ import {
 import type { PodCircle, PodGroup } from "../framework/pod-classes.js";
 import type { PodInfo } from "../framework/pod-info.js";
 
-/** Not resolvable, because evictions cannot add the missing pods. */
+/** This refusal is not resolvable, because evictions cannot add the missing pods. */
 const NO_FRIENDS: Refusal = {
   reasons: ["node(s) didn't match pod affinity rules"],
   resolvable: false,
@@ -120,8 +120,8 @@ function mayChangeHelp(
     antiAffinity.some((term) => term.matches(one, namespaceLabels)) ||
     one.terms.antiAffinity.some((term) => term.matches(pod, namespaceLabels));
   if (event === "pod-added") return isFriend(now);
-  // Also true for matching pods: after the last one is gone, the first pod of a group may use any
-  // node.
+  // Removing a pod that matches the affinity also counts: after the last one is gone, the first pod
+  // of a group may use any node.
   if (event === "pod-removed") return isFoe(now) || isFriend(now);
   return isFriend(now) || !podBefore || isFoe(podBefore) || isFriend(podBefore);
 }

@@ -20,7 +20,10 @@ export const nodeDeclaredFeatures: FilterPlugin = {
   },
 };
 
-/** Other features matter only when a running pod changes. Then the API server checks them. */
+/**
+ * Returns the node feature that a new pod needs. Other features matter only when a running pod
+ * changes, and then the API server checks them.
+ */
 function neededFeature({ spec }: Pod): string | undefined {
   const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
   return containers.some(mayRestartAll) ? "RestartAllContainersOnContainerExits" : undefined;

@@ -20,7 +20,7 @@ export const nodeResourcesBalanced: ScorePlugin = {
       : { score: (node) => balance(requests, node) },
 };
 
-/** The same plugin for configured resources instead of CPU and memory. */
+/** Returns `nodeResourcesBalanced` for the given resources instead of CPU and memory. */
 export function balancedAllocationFor(resources: readonly string[]): ScorePlugin {
   return {
     ...nodeResourcesBalanced,
@@ -49,7 +49,8 @@ function balance(
 
 function deviation(shares: readonly number[]): number {
   const [first = 0, second = first] = shares;
-  // The same result for two values, but without the rounding errors of a square root.
+  // For two values, this formula gives the standard deviation without the rounding errors of a
+  // square root.
   if (shares.length <= 2) return Math.abs(first - second) / 2;
   const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length;
   const squares = shares.reduce((sum, share) => sum + (share - mean) ** 2, 0);

@@ -47,7 +47,7 @@ function waits(plugin: string, pod: Pod, change: ClusterChange): boolean {
   return waiting.helpedBy(change).length === 0;
 }
 
-/** Plugin, the refused pod, a change that helps, and one that does not. */
+/** Each case has the plugin, the refused pod, a change that helps, and one that does not. */
 const CASES: readonly (readonly [string, PodParts, ClusterChange, ClusterChange])[] = [
   ["NodeUnschedulable", {}, nodeAdded(), nodeAdded({ spec: { unschedulable: true } })],
   [

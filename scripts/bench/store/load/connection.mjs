@@ -24,7 +24,7 @@ import { RequestFields } from "./request-fields.mjs";
 
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
 const SETTING = { tableBytes: 1, enablePush: 2, streamsMax: 3, windowBytes: 4 };
-/** RFC 9113 §6.9.2. */
+/** The initial flow-control window (RFC 9113 §6.9.2). */
 const INITIAL_WINDOW_BYTES = 65_535;
 /** Window that the server may use, equal to h2load's `-w30 -W30`. */
 const RECEIVE_WINDOW_BYTES = 2 ** 30 - 1;

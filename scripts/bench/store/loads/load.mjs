@@ -44,8 +44,7 @@
  */
 
 /**
- * Cluster size to which the issue's goals apply. Loads that do not run on this size are an
- * exception.
+ * The cluster size to which the goals apply. Loads that do not run on this size are an exception.
  */
 export const GOAL_MEMBERS = 3;
 

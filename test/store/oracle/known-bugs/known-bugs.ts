@@ -1,7 +1,7 @@
 /**
- * Wrong answers of the original etcd that are known, by release. Each meeting is counted. If the
+ * The known wrong answers of the original etcd, by release. Each occurrence is counted. If the
  * servers may have different states afterwards, the program ends there. Each name describes etcd's
- * behaviour, and `goneIn` the release that fixed it.
+ * behaviour, and `goneIn` is the release that fixed it.
  */
 import { ALARM_BUGS } from "./alarm-bugs.js";
 import { AUTH_BUGS } from "./auth-bugs.js";

@@ -35,7 +35,7 @@ export const WATCH_BUGS: readonly KnownBug[] = [
 function lacksAllPreviousPairs(ours: unknown, theirs: unknown): boolean {
   if (!isComposed(ours) || !Array.isArray(ours["events"])) return false;
   const state = ours as unknown as ReadableState;
-  // The events of the compacted revision must not have one.
+  // The events of the compacted revision must not have a previous pair.
   const isRight = state.events.every(
     ({ kv, prevKv }) => kv.modRevision > state.compactRevision || !prevKv,
   );

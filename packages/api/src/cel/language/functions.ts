@@ -48,7 +48,7 @@ export function traversal(size: number): number {
   return Math.ceil(size * TRAVERSAL);
 }
 
-/** For functions that read their first argument once and return nothing larger than it. */
+/** The costs of functions that read their first argument once and return nothing larger than it. */
 export const READS_FIRST: Costs = {
   cost: (first = NO_EXTENT) => traversal(first.size),
   size: (first = NO_EXTENT) => first.size,

@@ -229,7 +229,7 @@ function transformMap(
   };
 }
 
-/** `cel.bind(name, value, body)` */
+/** The macro `cel.bind(name, value, body)`. */
 export const BIND_MACRO: Macro = {
   name: "bind",
   count: 3,

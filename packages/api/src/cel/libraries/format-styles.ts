@@ -86,7 +86,7 @@ function formatFixed(value: number, precision: number): string {
 
 const RAISED = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
-/** For example `3.140000×10⁰⁰`. */
+/** Formats a number with a power of ten, for example `3.140000×10⁰⁰`. */
 function powerText(value: number): string {
   const [digits = "", exponent] = SPECIFIED_STYLE.scientific(value, 6).split("e");
   if (exponent === undefined) return digits.replace("Infinity", "∞");

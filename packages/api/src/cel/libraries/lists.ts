@@ -26,7 +26,7 @@ const SUMS: Readonly<Record<string, Value>> = {
 type List = readonly Value[];
 
 const walked: Costs = { cost: (list = NO_EXTENT) => list.size + traversal(list.total) };
-/** For functions that create a list of the same length. */
+/** The costs of functions that create a list of the same length. */
 const copied: Costs = {
   cost: (list = NO_EXTENT) => list.size + 11,
   size: (list = NO_EXTENT) => list.size,

@@ -21,7 +21,10 @@ import {
 } from "./times.js";
 import { int, intOfDouble, uint, uintOfDouble } from "./integers.js";
 
-/** For results of limited length: no number, time or bool has more characters. */
+/**
+ * The costs of conversions with a short result. No number, time or bool has more than 32
+ * characters.
+ */
 const SHORT: Costs = { size: () => 32 };
 
 export const CONVERSIONS: readonly Overload[] = [

@@ -52,7 +52,7 @@ function validateTemplate(
       return [name, { name, persistentVolumeClaim: { claimName: name } }];
     }),
   );
-  // The controller sets both names.
+  // The controller sets `hostname` and `subdomain`.
   const { hostname: _h, subdomain: _s, volumes = [], ...pod } = template.spec ?? { containers: [] };
   const others = volumes.filter(({ name }) => !claims.has(name));
   const complete = { ...template, spec: { ...pod, volumes: [...claims.values(), ...others] } };

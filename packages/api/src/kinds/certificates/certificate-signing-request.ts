@@ -30,7 +30,7 @@ const PART: Pick<Part, "group" | "kind" | "verbs" | "version"> = {
   verbs: ["get", "patch", "update"],
 };
 
-/** For admins: `kubectl certificate approve`. Cannot write the certificate. */
+/** The subresource that `kubectl certificate approve` writes. It cannot change the certificate. */
 const APPROVAL: Part = {
   ...PART,
   name: "approval",
@@ -46,7 +46,10 @@ const APPROVAL: Part = {
   },
 };
 
-/** For signers: writes the certificate or the reason for a failure. Cannot approve a request. */
+/**
+ * The subresource in which signers write the certificate or the reason for a failure. It cannot
+ * approve a request.
+ */
 const STATUS: Part = {
   ...PART,
   name: "status",

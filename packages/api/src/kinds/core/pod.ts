@@ -114,7 +114,7 @@ export const POD: KindDefinition<Pod> = {
     { name: "spec.hostNetwork", read: ({ spec }) => String(spec?.hostNetwork ?? false) },
     { name: "status.phase", read: (pod) => pod.status?.phase ?? "" },
     { name: "status.podIP", read: (pod) => pod.status?.podIP ?? "" },
-    // Accepted by kube-apiserver, but always empty.
+    // kube-apiserver accepts this field, but its value is always empty.
     { name: "status.podIPs", read: () => "" },
     { name: "status.nominatedNodeName", read: (pod) => pod.status?.nominatedNodeName ?? "" },
   ],

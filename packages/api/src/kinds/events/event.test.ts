@@ -3,7 +3,7 @@ import type { Event } from "../../gen/core-v1.js";
 import { errorsOf } from "../../testing/kind-errors.js";
 import { EVENT_OF_EVENTS } from "./event.js";
 
-/** In its stored form. */
+/** An event in its stored form. */
 const EVENT: Event = {
   metadata: { name: "e", namespace: "default" },
   involvedObject: { namespace: "default" },

@@ -23,7 +23,7 @@ export function withDisruptionAllowed(
     reason: failure === undefined ? counted : SYNC_FAILED,
     message: failure ?? "",
     observedGeneration: status.observedGeneration,
-    // Changes only with the condition's status.
+    // The time changes only when the condition's status does.
     lastTransitionTime: old?.status === now ? old.lastTransitionTime : nowText,
   };
   return { ...status, conditions: [...conditions.filter((one) => one !== old), condition] };

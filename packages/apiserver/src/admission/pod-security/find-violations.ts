@@ -142,7 +142,7 @@ export function findViolations(
   return checks.flatMap((check) => check(pod) ?? []);
 }
 
-/** For example `privileged (container "a" must not …), hostPort (…)`. */
+/** Formats violations, for example `privileged (container "a" must not …), hostPort (…)`. */
 export function violationText(violations: readonly Violation[]): string {
   return violations.map(({ reason, detail }) => `${reason} (${detail})`).join(", ");
 }

@@ -14,7 +14,7 @@ export interface LevelVersion {
 }
 
 export interface PodPolicy {
-  /** Violations are refused. */
+  /** Pods that violate this level are refused. */
   readonly enforce: LevelVersion;
   /** Violations are recorded in the audit log. */
   readonly audit: LevelVersion;

@@ -35,7 +35,7 @@ export function counted(
   return length === 1 ? one : several;
 }
 
-/** For example `container "a"` or `containers "a", "b"`. */
+/** Formats container names, for example `container "a"` or `containers "a", "b"`. */
 export function containersText(names: readonly string[]): string {
   return `${counted("container", "containers", names)} ${quoted(names)}`;
 }
@@ -49,7 +49,7 @@ export function namesWhere(
     .map(({ name }) => name);
 }
 
-/** Unique values in order. */
+/** Sorts the values and removes duplicates. */
 export function sorted(values: Iterable<string>): string[] {
   return [...new Set(values)].toSorted();
 }

@@ -17,7 +17,10 @@ export type ClaimExpression =
   /** The error in the expression. */
   | { readonly error: string };
 
-/** PerCallLimit (k8s.io/apiserver, apis/cel/config.go). */
+/**
+ * The cost limit of one expression. Kubernetes calls it PerCallLimit (k8s.io/apiserver,
+ * apis/cel/config.go).
+ */
 const MAX_COST = 1_000_000;
 
 const rules = new Map<string, Rules>();

@@ -5,7 +5,8 @@ import { may } from "./rules.js";
 
 /** Additional rights of Sagong's controllers. */
 const OWN_RULES: Partial<Readonly<Record<string, readonly PolicyRule[]>>> = {
-  // Also approves serving certificates of nodes, if no other node or service has the addresses.
+  // This controller also approves serving certificates of nodes, if no other node or service has
+  // the addresses.
   "certificate-controller": [
     may("list", "nodes"),
     may("get", "services", "core", "kubernetes"),

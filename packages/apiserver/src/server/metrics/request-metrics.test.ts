@@ -26,6 +26,6 @@ it("RequestMetrics counts requests rejected under load as terminated", () => {
   const text = registry.render();
   expect(text).toContain(`apiserver_request_terminations_total{code="429",${labels}} 1\n`);
   expect(text).toContain(`apiserver_request_terminations_total{code="504",${labels}} 1\n`);
-  // Two of them have waited for most of their time.
+  // Two of the requests have waited for most of their time.
   expect(text).toContain(`apiserver_request_sli_duration_seconds_sum{${labels}} 4\n`);
 });

@@ -35,7 +35,7 @@ const TOTAL = {
 const DURATION = {
   name: "apiserver_request_duration_seconds",
   help: "Response latency distribution in seconds for each verb, dry run value, group, version, resource, subresource, scope and component.",
-  /** Buckets of kube-apiserver. */
+  /** kube-apiserver uses the same buckets. */
   buckets: [
     0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45,
     60,
@@ -46,7 +46,7 @@ const DURATION = {
 const SLI = {
   name: "apiserver_request_sli_duration_seconds",
   help: "Response latency in seconds, without the wait for a priority level.",
-  /** Buckets of kube-apiserver. */
+  /** kube-apiserver uses the same buckets. */
   buckets: [0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60],
 };
 const TERMINATED = {

@@ -4,7 +4,7 @@ import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 
 export interface InnerRequest {
   readonly method: string;
-  /** Includes the query. */
+  /** The path, including the query. */
   readonly path: string;
   readonly contentType?: string | undefined;
   readonly body?: unknown;

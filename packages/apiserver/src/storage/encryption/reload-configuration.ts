@@ -10,9 +10,9 @@ import {
 } from "./encryption-configuration.js";
 
 export interface EncryptionSettings {
-  /** `--encryption-provider-config` */
+  /** The value of `--encryption-provider-config`. */
   readonly file: string;
-  /** `--encryption-provider-config-automatic-reload` */
+  /** The value of `--encryption-provider-config-automatic-reload`. */
   readonly isReloaded: boolean;
 }
 

@@ -35,7 +35,7 @@ export function isDeployment({ group, resource }: ServerResource): boolean {
   return group === "apps" && resource === "deployments";
 }
 
-/** For example `deployments.apps "web"`. */
+/** Formats the resource and the name, for example `deployments.apps "web"`. */
 export function quoted({ resource, name }: ChosenObject): string {
   return `${qualifiedResource(resource)} "${name}"`;
 }

@@ -77,7 +77,7 @@ async function watchRollout(
 
 function viewerOf(resource: ServerResource): (object: KubeObject) => RolloutStatus {
   const name = resource.group === "apps" ? resource.resource : "";
-  // The resource determines the type.
+  // The cast is safe, because the resource determines the type.
   if (name === "deployments") return (object) => deploymentStatus(object as Deployment);
   if (name === "daemonsets") return (object) => daemonSetStatus(object as DaemonSet);
   if (name === "statefulsets") return (object) => statefulSetStatus(object as StatefulSet);

@@ -27,7 +27,8 @@ export function addOptions(program: Program, options: readonly Option[]): Progra
     program.addOption(one);
     if (!("initially" in one)) continue;
     program.addOption(new Option(`--no-${one.name()}`, one.description).hideHelp());
-    // Not the option's own default, because the help would print it for every flag.
+    // The value is not declared as the option's default, because the help would then print it for
+    // every flag.
     program.setOptionValueWithSource(one.attributeName(), one.initially, "default");
   }
   return program;

@@ -1,4 +1,4 @@
-/** `sagong wait --for=cluster`. */
+/** The command `sagong wait --for=cluster`. */
 import { resolve } from "node:path";
 import { type Clock, delay } from "@sagong/base";
 import { realClock } from "@sagong/base/real";

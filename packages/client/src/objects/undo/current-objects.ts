@@ -20,7 +20,7 @@ export class CurrentObjects {
   get<T extends KubeObject>(resource: Resource<T>, key: ObjectKey): Promise<T | undefined> {
     const { namespace, name } = key;
     const place = resource.namespaced === false ? { name } : { namespace, name };
-    // The resource determines the type.
+    // The cast is safe, because the resource determines the type.
     return ifFound(this.#session.calls.get(resource, place)) as Promise<T | undefined>;
   }
 

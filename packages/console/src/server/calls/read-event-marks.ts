@@ -13,7 +13,7 @@ import type { ClusterAccess } from "../cluster-access.js";
 const HOUR_MS = 3_600_000;
 /** Number of pods whose restarts are read. Those with the latest starts come first. */
 const MAX_PODS = 50;
-/** Changes of one pod. */
+/** The maximum number of changes to read for one pod. */
 const MAX_CHANGES = 200;
 /** The node agent reports a start first as an event, and then in the status of the pod. */
 const SETTLED_MS = 30_000;

@@ -7,7 +7,7 @@ import { groupVersionPath, type TypeDocument } from "@sagong/api/openapi";
 import type { ObjectSession, ServerResource } from "@sagong/client/objects";
 
 const MAX_DOCUMENTS = 5;
-/** Custom types can change. */
+/** Cached documents expire after this time, because custom types can change. */
 const MAX_AGE_MS = 5 * 60_000;
 
 interface KeptDocument {

@@ -65,7 +65,7 @@ export function readMeta(bytes: Uint8Array): Meta | string {
   };
 }
 
-/** 64-bit FNV-1a. */
+/** Computes the 64-bit FNV-1a hash. */
 export function fnv1a(bytes: Uint8Array): bigint {
   let hash = 0xcbf29ce484222325n;
   for (const byte of bytes) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);

@@ -1,4 +1,4 @@
-/** A backup that goes on, of a member in memory; restored, and compared with what there was. */
+/** Restores a continuous backup of a member in memory, and compares it with the member's data. */
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -66,7 +66,7 @@ function start(more: { readonly keepMs?: number } = {}): void {
   running = { stop, told };
 }
 
-/** Until the folder can be restored up to `revision`. */
+/** Waits until the backup can be restored up to `revision`. */
 async function reach(revision: number): Promise<void> {
   const look = async (): Promise<void> => {
     expect((await readBackup(dir)).revisions.at(-1)?.to).toBeGreaterThanOrEqual(revision);
@@ -90,7 +90,7 @@ function stateOf(contents: StoreContents): Map<string, string> {
 const restored = (wanted: Wanted): Promise<Map<string, string>> =>
   withBackup(dir, wanted, (contents) => Promise.resolve(stateOf(contents)));
 
-/** The same from the running store. */
+/** Like `stateOf()`, but reads from the running store. */
 async function served(revision: number): Promise<Map<string, string>> {
   const { kvs } = await client.range({ ...EVERYTHING, revision });
   return new Map(

@@ -39,7 +39,7 @@ const answer = (body: ResponseMessage["body"], rest: Partial<ResponseMessage> = 
 const bodyOf = async ({ body }: Exchange) =>
   Buffer.isBuffer(body) ? body.toString("latin1") : body ? textOf(body) : "";
 
-/** Lets all streams pass on what they have. */
+/** Lets all streams forward their buffered data. */
 const settle = async () => {
   for (let i = 0; i < 5; i++) await new Promise(setImmediate);
 };

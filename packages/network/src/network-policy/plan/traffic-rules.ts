@@ -23,7 +23,7 @@ export interface PolicyRules {
 
 /** Allows connections whose other end is one of the peers and whose port is in the list. */
 export interface TrafficRule {
-  /** Undefined: all peers. */
+  /** Undefined means all peers. */
   readonly peers: readonly Peer[] | undefined;
   /** Undefined: all ports of all protocols. */
   readonly ports: readonly PortMatch[] | undefined;

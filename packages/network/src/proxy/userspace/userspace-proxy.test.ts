@@ -16,7 +16,7 @@ const own = (octet: number): string =>
   `127.${octet}.${(process.pid >> 8) & 255}.${(process.pid & 127) + 1}`;
 const HOST = own(3);
 const BALANCER = own(4);
-/** Below the range from which systems assign ports. */
+/** This port is below the range from which systems assign ports. */
 const NODE_PORT = 20_000 + (process.pid % 10_000);
 const node = { addresses: [HOST], podRanges: ["127.64.0.0/16"] };
 const OPTIONS = { nodePortAddresses: ["127.0.0.0/8"], ownRanges: [], tableName: "unused" };

@@ -18,7 +18,7 @@ interface Edits {
 }
 
 interface Specification {
-  /** `vendor.com/class` */
+  /** The kind in the form `vendor.com/class`. */
   readonly kind?: string;
   readonly devices?: readonly { readonly name?: string; readonly containerEdits?: Edits }[];
   readonly containerEdits?: Edits;

@@ -7,7 +7,7 @@ import { ifExists } from "../../if-exists.js";
 
 export interface LogFile {
   readonly handle: FileHandle;
-  /** Not used by another file while this one is open. */
+  /** No other file gets this inode number while this file is open. */
   readonly inode: number;
   readonly modifiedAtMs: number;
 }

@@ -27,7 +27,7 @@ export async function findReach(addresses: readonly string[]): Promise<ReadonlyM
   // code.
   const output = await runTool("sh", ["-c", "ip -json -force -batch - 2>/dev/null || true"], input);
   for (const line of output.split("\n").filter((text) => text.startsWith("["))) {
-    // Output format of iproute2.
+    // The cast describes iproute2's JSON output.
     for (const { dst, type, gateway, dev } of JSON.parse(line) as readonly KernelRoute[]) {
       const isSelf = type === "local" || dev === "lo";
       found.set(dst, isSelf ? "self" : gateway === undefined ? "link" : "gateway");
@@ -111,7 +111,7 @@ async function runCommands(lines: readonly Line[], { mustPass = false } = {}): P
 async function makeTunnel(own: string): Promise<void> {
   const links = await runTool("ip", ["-brief", "link", "show", "type", "vxlan"]);
   if (links.split("\n").some((line) => line.startsWith(`${TUNNEL} `))) return;
-  // Output format of iproute2.
+  // The cast describes iproute2's JSON output.
   const [device] = JSON.parse(
     await runTool("ip", ["-json", "address", "show", "to", own]),
   ) as readonly { readonly mtu: number }[];

@@ -16,7 +16,7 @@ export class SandboxBackoff {
   readonly #backoff = new Backoff(RETRY);
   #nextAtMs: number | undefined;
 
-  /** Undefined: no delay. */
+  /** The time of the next attempt, or undefined if there is no delay. */
   get nextAtMs(): number | undefined {
     return this.#nextAtMs;
   }

@@ -177,7 +177,7 @@ export interface PodSandboxConfig {
   readonly hostNetwork?: boolean;
   /** Host ports that are forwarded to the pod. Only for pods with their own network. */
   readonly portMappings?: readonly PortMapping[];
-  /** Undefined: the machine's name. */
+  /** The host name. Default: the machine's name. */
   readonly hostname?: string | undefined;
   /** DNS settings of the pod. Undefined: those of the machine. */
   readonly dns?: DnsConfig | undefined;
@@ -456,7 +456,7 @@ export interface ContainerStreams {
   readonly stdin: Writable | undefined;
   /** Ends when the process ends. */
   readonly stdout: Readable;
-  /** Undefined with a terminal. */
+  /** Undefined if the command has a terminal. */
   readonly stderr: Readable | undefined;
   /** Has no effect without a terminal. */
   resize(size: TerminalSize): void;

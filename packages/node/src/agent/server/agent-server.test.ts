@@ -80,7 +80,7 @@ async function ask(organization: string | undefined, path: string, headers = {})
   const pair = organization === undefined ? {} : await pki.clientCertificate(organization, subject);
   const { port } = server;
   const options = { host: "127.0.0.1", port, path, headers, ca: pki.ca, ...pair, agent: false };
-  // The event's type.
+  // The cast describes the arguments of the event.
   const [answer] = (await once(request(options).end(), "response")) as [IncomingMessage];
   let text = `${answer.statusCode} `;
   for await (const part of answer) text += String(part);

@@ -131,7 +131,7 @@ export class AgentServer {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** Applies to new connections. */
+  /** Sets the certificate for new connections. */
   renewCertificate(tls: AgentServerOptions["tls"]): void {
     this.#server.setSecureContext(tls);
   }

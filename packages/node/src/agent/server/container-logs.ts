@@ -30,7 +30,8 @@ export async function findContainerLog(
   if (!found) {
     const about = `container "${container}" in pod "${name}"`;
     if (previous) return { error: `previous terminated ${about} not found` };
-    // For example after the store was restored from a backup.
+    // The runtime can have lost the container, for example after the store was restored from a
+    // backup.
     if (terminated) return { error: `${about} has ended, and its logs no longer exist` };
     return { error: `${about} is waiting to start: ${waitingReason(pod, container)}` };
   }

@@ -175,7 +175,7 @@ export class LocalProvisioner {
       const about = referenceTo(PERSISTENT_VOLUME_CLAIMS, claim);
       this.#events.record({ about, type: "Normal", reason: "ProvisioningSucceeded", message });
     } catch (error) {
-      // Created before this agent was restarted.
+      // "AlreadyExists" means that the object was created before this agent was restarted.
       if (!isApiError(error, "AlreadyExists")) throw error;
     }
     return name;

@@ -231,7 +231,7 @@ export class ImageStore {
       if (taker !== undefined && !identifyProcess(Number(taker))) await rm(path, { force: true });
       if (!/^\d+\.\d+$/.test(file)) continue;
       try {
-        // Written by this module.
+        // This module has written the JSON.
         const holder = JSON.parse(await readFile(path, "utf8")) as ProcessIdentity;
         if (isSameProcess(holder)) sinceMs = Math.min(sinceMs, (await stat(path)).mtimeMs);
         else await rm(path, { force: true });

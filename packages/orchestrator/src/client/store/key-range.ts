@@ -11,7 +11,7 @@ export type KeyRange =
 /** A range in the format of etcd's messages. */
 export interface RangeBounds {
   readonly key: Uint8Array;
-  /** Undefined: only `key`. */
+  /** The end of the range. If it is undefined, the range is only `key`. */
   readonly rangeEnd?: Uint8Array;
 }
 

@@ -134,7 +134,10 @@ export interface StoreClient<Value = string> extends AsyncDisposable {
    * user does not see the prefix.
    */
   namespace(prefix: string): StoreClient<Value>;
-  /** The same store with another type of values: `as(json<User>())`, `as(bytes)`. */
+  /**
+   * Returns a client of the same store with another type of values: `as(json<User>())`,
+   * `as(bytes)`.
+   */
   as<Other>(codec: Codec<Other>): StoreClient<Other>;
   /** Administration: members, disk space, backups and users. */
   readonly admin: StoreAdmin;

@@ -97,7 +97,7 @@ export class VersionedStore {
   #versionOf(key: string, revision: number): Version | undefined {
     const versions = this.#versions.get(key);
     if (!versions) return undefined;
-    // In range by the search.
+    // The binary search keeps the index in range.
     const at = (place: number): number => (versions[place] as Version).revision;
     return versions[firstPlace(versions.length, (place) => at(place) > revision) - 1];
   }

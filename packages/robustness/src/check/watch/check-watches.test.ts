@@ -85,7 +85,7 @@ const ended = (compactRevision: number): Response => ({
   events: [],
 });
 
-/** From the beginning, over all keys, up to the end, unless told otherwise. */
+/** Creates a watch record. By default it covers all keys from the first revision to the end. */
 function watch(responses: readonly Response[], more: Partial<WatchRecord> = {}): WatchRecord {
   return {
     client: "w",

@@ -195,7 +195,7 @@ class AutoscalerChecker implements WorkloadChecker {
   }
 
   #autoscaler(): HorizontalPodAutoscaler | undefined {
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     return this.#scene.store.list("/horizontalpodautoscalers/")[0] as
       | HorizontalPodAutoscaler
       | undefined;

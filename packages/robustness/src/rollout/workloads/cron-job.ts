@@ -70,7 +70,7 @@ class CronJobChecker implements WorkloadChecker {
     const time = annotations?.[SCHEDULED] ?? "";
     if (this.#made.has(time)) violationLog.violated("cron-once", `${time} makes ${name} again`);
     this.#made.add(time);
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     const cronJob = store.list("/cronjobs/")[0] as CronJob | undefined;
     if (cronJob?.spec?.concurrencyPolicy !== "Forbid") return;
     const own = ownedBy(store.list("/jobs/") as Job[], ownerOf(after));

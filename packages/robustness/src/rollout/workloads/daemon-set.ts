@@ -63,7 +63,7 @@ class DaemonSetChecker implements WorkloadChecker {
 
   changed({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/pods/")) return;
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     const [was, is] = [before, after] as [Pod | undefined, Pod | undefined];
     const set = this.#set;
     if (!set || ownerOf(is ?? was) !== set.metadata.uid) return;
@@ -83,7 +83,7 @@ class DaemonSetChecker implements WorkloadChecker {
   }
 
   get #set(): DaemonSet | undefined {
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     return this.#scene.store.list("/daemonsets/")[0] as DaemonSet | undefined;
   }
 

@@ -85,7 +85,7 @@ function planChanges(random: Random, name: string, safetyMs: number): UserStep[]
   const change = (): UserAction => {
     const kind = below(16);
     if (kind < 6) return roll(newTemplate());
-    // A rollback.
+    // Roll back to an earlier template.
     if (kind < 8) return roll(templates[below(templates.length)] ?? newTemplate());
     if (kind < 11) return patch("scale", name, { replicas: below(13) });
     if (kind < 12) return patch("strategy", name, { strategy: strategyOf(planStrategy(random)) });

@@ -18,7 +18,10 @@ const MARKED: Pod = {
   status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }, EVICTED] },
 };
 
-/** The only pod below a budget of one is taken, of which so much was asked. */
+/**
+ * Deletes the only pod under a budget of one, and returns the violations. `asked` lists the
+ * requests for that pod.
+ */
 async function violationsWhere(pod: Pod, asked: readonly Verb[]): Promise<readonly string[]> {
   const world = new SimulatedWorld(1);
   const violationLog = new ViolationLog(world);

@@ -64,7 +64,7 @@ class BudgetChecker implements WorkloadChecker {
 
   changed({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/pods/") || !before) return;
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     const [was, is] = [before, after] as [Pod, Pod | undefined];
     if (!isServing(was) || (is && isServing(is))) return;
     const { world, store, violationLog, askedBy } = this.#scene;

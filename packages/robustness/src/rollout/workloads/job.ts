@@ -74,7 +74,7 @@ class JobChecker implements WorkloadChecker {
   }
 
   changed({ key, before, after }: StoreChange): void {
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     if (key.startsWith("/jobs/") && after) this.#onJobChanged(before as Job, after as Job);
     if (!key.startsWith("/pods/")) return;
     const pod = (after ?? before) as Pod;

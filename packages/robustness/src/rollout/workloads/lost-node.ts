@@ -45,7 +45,7 @@ class LostNodeChecker implements WorkloadChecker {
 
   changed({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/minions/") || !before || !after) return;
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     if (readinessOf(before as Node) !== "Unknown" || readinessOf(after as Node) !== "True") return;
     const { store, violationLog } = this.#scene;
     const { name } = after.metadata;

@@ -88,7 +88,7 @@ class OwnershipChecker implements WorkloadChecker {
     // The user has deleted it again in another way, which then applies.
     const askedMs = askedBy("delete", `deployments/${name}`)?.atMs ?? 0;
     if (askedMs > (this.#goingMs.get(uid) ?? 0)) return;
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     const sets = ownedBy(store.list("/replicasets/") as ReplicaSet[], uid);
     const left = sets.find(({ metadata: { creationTimestamp = "" } }) => {
       return EPOCH_MS + world.nowMs - Date.parse(creationTimestamp) > LATE_MS;

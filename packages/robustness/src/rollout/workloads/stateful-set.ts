@@ -80,7 +80,7 @@ class StatefulSetChecker implements WorkloadChecker {
 
   changed({ key, before, after }: StoreChange): void {
     const { world } = this.#scene;
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     if (key.startsWith("/statefulsets/") && before)
       this.#versions.push({ set: before as StatefulSet, untilMs: world.nowMs });
     if (!key.startsWith("/pods/")) return;
@@ -113,7 +113,7 @@ class StatefulSetChecker implements WorkloadChecker {
   }
 
   get #set(): StatefulSet | undefined {
-    // The folder determines the type.
+    // The cast is safe, because the key prefix determines the type.
     return this.#scene.store.list("/statefulsets/")[0] as StatefulSet | undefined;
   }
 

@@ -39,7 +39,7 @@ function planSilence(random: Random, { nodes }: { readonly nodes: number }): Wor
   const atMs = 15_000 + randomBelow(random, 10_000);
   const forMs = 60_000 + randomBelow(random, 100_000);
   const steps = Array.from({ length: nodes }, (_, i) => ({
-    // Within one heartbeat interval.
+    // All nodes are cut off within one heartbeat interval.
     atMs: atMs + randomBelow(random, 2_000),
     kind: "cut" as const,
     who: `node-${i}`,

@@ -92,7 +92,7 @@ describe("Http2Channel: broken servers", () => {
     clock.advance(5_000);
     expect(await channel.unary(check, REQUEST)).toMatchObject({ status: 7 });
     expect(sessions.length).toBe(1);
-    // The second PING, and no time for its answer.
+    // The second PING is sent, and times out before its answer arrives.
     clock.advance(20_000);
     await expect(hanging).rejects.toMatchObject({
       code: StatusCode.unavailable,

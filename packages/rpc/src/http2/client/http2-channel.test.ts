@@ -23,7 +23,7 @@ describe("Http2Channel: requests", () => {
     });
     const channel = open(endpoint);
     const metadata = { token: "x" };
-    // Connected: of the timeout nothing is spent on that.
+    // The first call connects, so that connecting uses none of the timeout below.
     await channel.unary(check, REQUEST);
     seen.length = 0;
     await channel.unary(check, REQUEST, { timeoutMs: 1_234.5, metadata });

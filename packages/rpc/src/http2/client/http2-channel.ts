@@ -66,7 +66,10 @@ export function createHttp2Channel(
 }
 
 export interface ChannelDependencies {
-  /** Its timers must not keep the process alive. The connection does that while calls are open. */
+  /**
+   * The clock's timers must not keep the process alive. The connection does that while calls are
+   * open.
+   */
   readonly clock?: Clock;
   readonly random?: Random;
 }

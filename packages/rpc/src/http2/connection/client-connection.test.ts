@@ -196,7 +196,7 @@ describe("ClientConnection: stream limits, refused streams and GOAWAY", () => {
       { kind: "unprocessed", streamId: 5 },
     ]);
     expect(server.connection.canOpen).toBe(false);
-    // A second one, as a server sends that shuts down in good order, names fewer.
+    // A server that shuts down gracefully sends a second GOAWAY with a lower stream id.
     server.write((writer) => writer.goaway(1, ErrorCode.noError, new Uint8Array(0)));
     expect(server.events[2]).toMatchObject({ kind: "unprocessed", streamId: 3 });
     server.headers(1, { endStream: true });
@@ -264,7 +264,7 @@ describe("ClientConnection: flow control and limits", () => {
         server.data(streamId, Math.min(bytes, DEFAULT_FRAME_BYTES));
       }
     };
-    // All of them together are more than the connection's window.
+    // Together, the streams exceed the connection's window.
     for (let i = 0; i < 40; i++) fill(2 * i + 1);
     expect(40 * streamWindow).toBeGreaterThan(connectionWindow);
     expect(server.goaway).toBeUndefined();
@@ -340,7 +340,7 @@ describe("ClientConnection: flow control and limits", () => {
           try {
             one(server);
           } catch (error) {
-            // The caller's own fault: content after the end.
+            // Sending content after the end is the caller's mistake, so this error is expected.
             if (!/has content after its end/.test(String(error))) throw error;
           }
           server.read();

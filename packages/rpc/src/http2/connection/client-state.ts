@@ -104,7 +104,7 @@ export class ClientState extends ConnectionState<ClientEvent> {
     this.#removeOpen(stream, "ended");
   }
 
-  /** §6.8 */
+  /** Handles a GOAWAY frame (RFC 9113 §6.8). */
   receiveGoaway(lastStreamId: number, errorCode: number): void {
     this.spend("idleFrames", "GOAWAY");
     const message = `the server takes no more streams (GOAWAY with the error ${errorCode})`;

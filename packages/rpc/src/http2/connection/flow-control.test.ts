@@ -90,7 +90,7 @@ describe("ServerConnection: sending", () => {
   it("still emits `writable` if send() is called during backpressure", () => {
     const client = answering(new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]));
     expect(client.connection.send(1, new Uint8Array(queuedBytesMax))).toBe(false);
-    // Less is queued now than what makes one wait, and more than what ends the wait.
+    // The queue is now below the limit that starts backpressure, but above the one that ends it.
     client.write((writer) => writer.windowUpdate(1, queuedBytesMax / 4));
     expect(client.eventKinds).toEqual([]);
     expect(client.connection.send(1, new Uint8Array(1))).toBe(false);

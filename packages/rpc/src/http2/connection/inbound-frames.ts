@@ -76,7 +76,7 @@ export class InboundFrames {
     }
   }
 
-  /** §6.1 */
+  /** Handles a DATA frame (RFC 9113 §6.1). */
   #onData(frame: DataFrame): void {
     const { streamId, data, flowBytes, endStream } = frame;
     const state = this.#state;
@@ -159,7 +159,7 @@ export class InboundFrames {
     return check;
   }
 
-  /** §6.4 */
+  /** Handles an RST_STREAM frame (RFC 9113 §6.4). */
   #onReset({ streamId, errorCode }: RstStreamFrame): void {
     const stream = this.#state.streams.get(streamId);
     if (stream !== undefined) return this.#state.receiveReset(stream, errorCode);
@@ -167,7 +167,7 @@ export class InboundFrames {
     this.#state.spend("idleFrames", "RST_STREAM of a closed stream");
   }
 
-  /** §6.5 */
+  /** Handles a SETTINGS frame (RFC 9113 §6.5). */
   #onSettings(settings: readonly Setting[]): void {
     this.#hasSettings = true;
     this.#state.spend("settings", "SETTINGS");
@@ -177,7 +177,7 @@ export class InboundFrames {
     this.#state.sender.pump();
   }
 
-  /** §6.7 */
+  /** Handles a PING frame (RFC 9113 §6.7). */
   #onPing(data: Uint8Array, isAck: boolean): void {
     if (!isAck) {
       this.#state.receivePing();
@@ -187,7 +187,7 @@ export class InboundFrames {
     if (!this.#state.receivePong(data)) this.#state.tell({ kind: "pong", data });
   }
 
-  /** §6.9 */
+  /** Handles a WINDOW_UPDATE frame (RFC 9113 §6.9). */
   #onWindowUpdate({ streamId, increment }: WindowUpdateFrame): void {
     this.#state.spend("idleFrames", "WINDOW_UPDATE");
     const stream = this.#state.streams.get(streamId);
@@ -217,12 +217,12 @@ function protocolError(message: string): ConnectionError {
   return new ConnectionError(ErrorCode.protocolError, message);
 }
 
-/** §5.1, "idle" */
+/** Returns the error for a frame on an idle stream (RFC 9113 §5.1). */
 function idleError(name: string, streamId: number): ConnectionError {
   return protocolError(`${name} on the idle stream ${streamId}`);
 }
 
-/** §5.1, "closed" */
+/** Returns the error for a frame on a closed stream (RFC 9113 §5.1). */
 function closedError(name: string, streamId: number): ConnectionError {
   return new ConnectionError(ErrorCode.streamClosed, `${name} on the closed stream ${streamId}`);
 }

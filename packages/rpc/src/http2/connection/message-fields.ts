@@ -8,7 +8,7 @@ import type { HeaderField } from "../hpack/header-field.js";
 const FIELD_NAME = /^:?[!#$%&'*+\-.^_`|~0-9a-z]+$/;
 // oxlint-disable-next-line no-control-regex -- §8.2.1 forbids these
 const FORBIDDEN_IN_VALUE = /[\0\n\r]|^[ \t]|[ \t]$|[^\0-\xff]/;
-/** §8.2.2 */
+/** The connection-specific fields, which HTTP/2 forbids (RFC 9113 §8.2.2). */
 const CONNECTION_SPECIFIC: ReadonlySet<string> = new Set([
   "connection",
   "proxy-connection",
@@ -16,7 +16,7 @@ const CONNECTION_SPECIFIC: ReadonlySet<string> = new Set([
   "transfer-encoding",
   "upgrade",
 ]);
-/** §8.3.1 */
+/** The pseudo-header fields of a request (RFC 9113 §8.3.1). */
 const REQUEST_PSEUDO_FIELDS: ReadonlySet<string> = new Set([
   ":method",
   ":scheme",
@@ -102,7 +102,7 @@ export function checkResponseFields(fields: readonly HeaderField[]): ResponseChe
       if (isRegular) return faultResult(`the pseudo-header field ${name} after a regular field`);
       if (name !== ":status") return faultResult(`${name} in a response`);
       if (status !== undefined) return faultResult(":status more than once");
-      // §8.6: HTTP/2 has no 101.
+      // HTTP/2 does not support status 101 (RFC 9113 §8.6).
       if (!STATUS.test(value) || value === "101") return faultResult(`:status "${value}"`);
       status = Number(value);
       continue;

@@ -108,7 +108,7 @@ describe("ServerConnection: requests and responses", () => {
     client.connection.respond(1, OK, { endStream: true });
     expect(client.read().kinds).toEqual(["headers", "rst-stream"]);
     expect(client.resetOf(1)).toBe(ErrorCode.noError);
-    // §5.1: what was on its way is ignored.
+    // §5.1: frames that were already in flight are ignored.
     expect(client.forget().data(1, 5, true).kinds).toEqual([]);
   });
 
@@ -264,7 +264,7 @@ describe("ServerConnection: field blocks", () => {
     };
     expect(within(Uint8Array.of(0, 0, 0, 4, 1, 0, 0, 0, 0))).toBe(ErrorCode.protocolError);
     expect(within(Uint8Array.of(0, 0, 0, 9, 4, 0, 0, 0, 3))).toBe(ErrorCode.protocolError);
-    // §5.5: frames of unknown types as well.
+    // §5.5: a frame of an unknown type within a field block is an error, too.
     expect(within(Uint8Array.of(0, 0, 0, 0xfa, 0, 0, 0, 0, 0))).toBe(ErrorCode.protocolError);
   });
 

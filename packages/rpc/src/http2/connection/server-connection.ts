@@ -73,7 +73,7 @@ export class ServerConnection extends Connection<ServerState> {
     this.state.shutdown();
   }
 
-  /** §3.4 */
+  /** Reads the client's connection preface (RFC 9113 §3.4). */
   protected readPreface(bytes: Uint8Array): Uint8Array {
     if (this.#prefaceLength === PREFACE.length) return bytes;
     const wanted = PREFACE.subarray(this.#prefaceLength, this.#prefaceLength + bytes.length);

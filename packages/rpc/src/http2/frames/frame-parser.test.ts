@@ -20,7 +20,7 @@ const bytes = fc.oneof(
   fc.integer({ min: 4_000, max: 5_000 }).map((length) => new Uint8Array(length).fill(length)),
 );
 
-/** A frame with how it is written. */
+/** Generates a frame together with the function that writes it. */
 const written: fc.Arbitrary<{ frame: Frame; write: (writer: FrameWriter) => void }> = fc.oneof(
   fc.tuple(streamId, bytes, fc.boolean()).map(([id, data, endStream]) => ({
     frame: {
@@ -65,7 +65,7 @@ const written: fc.Arbitrary<{ frame: Frame; write: (writer: FrameWriter) => void
   }),
 );
 
-/** Bytes as text, which is compared much faster. */
+/** Converts bytes to text, which is compared much faster. */
 function plain(frame: Frame): unknown {
   return Object.fromEntries(
     Object.entries(frame).map(([key, value]) => [
@@ -75,7 +75,7 @@ function plain(frame: Frame): unknown {
   );
 }
 
-/** DATA may come in parts: here as one, as it was written. */
+/** Joins DATA frames that were parsed in parts, so that they equal the written frames. */
 function joined(frames: readonly Frame[], list: readonly { frame: Frame }[]): Frame[] {
   const rest = [...frames];
   return list.map(({ frame: { kind, ...wanted } }) => {
@@ -93,7 +93,7 @@ function joined(frames: readonly Frame[], list: readonly { frame: Frame }[]): Fr
   });
 }
 
-/** The same bytes, cut at any places. */
+/** Splits the bytes at the given places. */
 function cut(whole: Uint8Array, places: readonly number[]): Uint8Array[] {
   const at = [...new Set([0, ...places.map((place) => place % (whole.length + 1)), whole.length])];
   at.sort((a, b) => a - b);

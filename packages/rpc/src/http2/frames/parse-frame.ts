@@ -65,7 +65,7 @@ export function parseFrame(header: FrameHeader, payload: Uint8Array): Frame {
   }
 }
 
-/** §6.1 */
+/** Parses a DATA frame (RFC 9113 §6.1). */
 function parseData(header: FrameHeader, payload: Uint8Array): Frame {
   requireStream(header, "DATA");
   const isPadded = (header.flags & Flag.padded) !== 0;
@@ -78,7 +78,7 @@ function parseData(header: FrameHeader, payload: Uint8Array): Frame {
   };
 }
 
-/** §6.2 */
+/** Parses a HEADERS frame (RFC 9113 §6.2). */
 function parseHeaders(header: FrameHeader, payload: Uint8Array): Frame {
   requireStream(header, "HEADERS");
   const skip = header.flags & Flag.priority ? PRIORITY_BYTES : 0;
@@ -111,7 +111,7 @@ function parsePriority(header: FrameHeader, payload: Uint8Array): Frame {
   };
 }
 
-/** §6.5 */
+/** Parses a SETTINGS frame (RFC 9113 §6.5). */
 function parseSettings(header: FrameHeader, payload: Uint8Array): Frame {
   requireConnection(header, "SETTINGS");
   if (header.flags & Flag.ack) {
@@ -130,7 +130,7 @@ function parseSettings(header: FrameHeader, payload: Uint8Array): Frame {
   return { kind: "settings", settings };
 }
 
-/** §6.5.2 */
+/** Checks that a setting's value is in its allowed range (RFC 9113 §6.5.2). */
 function checkSetting({ id, value }: Setting): void {
   if (id === SettingId.enablePush && value > 1) {
     throw protocolError(`SETTINGS_ENABLE_PUSH is ${value}, expected 0 or 1`);
@@ -149,7 +149,7 @@ function checkSetting({ id, value }: Setting): void {
   }
 }
 
-/** §6.8 */
+/** Parses a GOAWAY frame (RFC 9113 §6.8). */
 function parseGoaway(header: FrameHeader, payload: Uint8Array): Frame {
   requireConnection(header, "GOAWAY");
   requireAtLeast(payload, GOAWAY_BYTES_MIN, "GOAWAY");
@@ -157,7 +157,7 @@ function parseGoaway(header: FrameHeader, payload: Uint8Array): Frame {
   return { kind: "goaway", lastStreamId, errorCode: uint32At(payload, 4) };
 }
 
-/** §6.9 */
+/** Parses a WINDOW_UPDATE frame (RFC 9113 §6.9). */
 function parseWindowUpdate({ streamId }: FrameHeader, payload: Uint8Array): Frame {
   requireLength(payload, 4, "WINDOW_UPDATE");
   const increment = uint32At(payload, 0) & 0x7fffffff;

@@ -8,7 +8,7 @@ import { HpackError } from "./hpack-error.js";
 
 const hex = (text: string): Uint8Array => fromHex(text.replaceAll(" ", "")) ?? new Uint8Array();
 
-/** Undefined where the block cannot be decoded. */
+/** Returns the fields, or undefined if the block cannot be decoded. */
 function fieldsOrFault(decoder: HpackDecoder, block: string): readonly HeaderField[] | undefined {
   try {
     return decoder.decode(hex(block)).fields;
@@ -97,7 +97,8 @@ describe("HpackDecoder.decode()", () => {
         const decoder = new HpackDecoder({ listBytesMax: 1_000 });
         const fresh = new HpackDecoder({ listBytesMax: 1_000 });
         for (const [i, block] of list.entries()) {
-          // Never seen before: the block ends in a literal of its own, which is taken off again.
+          // A unique literal at the end makes the block new to the decoder. Its field is removed
+          // from the result.
           const own = `000002${(i + 0x4000).toString(16)}`;
           const expected = fieldsOrFault(fresh, `${block}${own}`);
           const actual = fieldsOrFault(decoder, block);

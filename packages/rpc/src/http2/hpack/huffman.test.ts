@@ -49,7 +49,7 @@ describe("huffmanDecode()", () => {
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         try {
           const text = huffmanDecode(bytes, 0, bytes.length);
-          // Decoding is unambiguous: what was accepted is what we would write.
+          // Decoding is unambiguous: encoding an accepted text gives the same bytes.
           expect(encode(text)).toEqual(bytes);
         } catch (error) {
           if (!(error instanceof HpackError)) throw error;

@@ -79,7 +79,7 @@ describe("RFC 7541 Appendix C", () => {
 
   it.each(["C.5", "C.6"])("%s responses: decode() with a table of 256", (section) => {
     const decoder = new HpackDecoder({ listBytesMax: 1000 });
-    // 3f e1 01 sets the table to 256, as these examples have it.
+    // 3f e1 01 sets the table size to 256, as in the RFC's examples.
     decoder.decode(Uint8Array.of(0x3f, 0xe1, 0x01));
     for (const vector of vectorsOf(section)) decodes(decoder, vector);
   });
@@ -110,7 +110,7 @@ describe("RFC 7541 Appendix C", () => {
     expect(toHex(encoder.encode([]))).toBe("3fe101");
     for (const vector of vectorsOf("C.6")) {
       const block = encoder.encode(vector.fields.map((text) => fieldOf(text)));
-      // "307" takes three octets either way: the RFC codes it, we leave it is.
+      // "307" takes three octets with or without Huffman coding. The RFC codes it, and we do not.
       expect(toHex(block)).toBe(vector.bytes.replace("4883640eff", "4803333037"));
       expect(tableOf(encoder)).toEqual(vector.entries);
     }

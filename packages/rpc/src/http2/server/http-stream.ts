@@ -246,7 +246,8 @@ function collectFields(fields: readonly HeaderField[]): {
       continue;
     }
     const before = headers[name];
-    // RFC 9113 §8.2.3 for cookies, RFC 9110 §5.3 for other fields.
+    // Repeated cookies are joined with "; " (RFC 9113 §8.2.3), and other fields with ", " (RFC 9110
+    // §5.3).
     const separator = name === "cookie" ? "; " : ", ";
     headers[name] = before === undefined ? value : `${before}${separator}${value}`;
   }

@@ -63,7 +63,7 @@ describe("createHttp2Server()", () => {
     for (const stranger of strangers) {
       await expect(stranger.unary(check, large)).rejects.toMatchObject(refusal);
     }
-    // On the same connection: on another one it would be a stranger again.
+    // The call uses the same connection. On a new one, the client would be a stranger again.
     await member?.unary(check, large);
     await Promise.all([member, ...strangers].map((channel) => channel?.close()));
     await server.close(10);
@@ -148,7 +148,7 @@ describe("createHttp2Server()", () => {
     const stream = channel.serverStream(watch, request)[Symbol.asyncIterator]();
     await stream.next();
     const unary = channel.unary(check, request);
-    // Sent after it on the same connection: once this fails, the unary call has arrived.
+    // This call follows on the same connection. Once it fails, the unary call has arrived.
     const unknown = { ...check, path: "/none" };
     await expect(channel.unary(unknown, request)).rejects.toMatchObject({
       code: StatusCode.unimplemented,
@@ -218,7 +218,7 @@ describe("createHttp2Server()", () => {
     const message = HealthCheckRequest.encode(
       HealthCheckRequest.create({ service: "x".repeat(10_000) }),
     );
-    // A hundred messages exceed every window; Node says of each when it has gone out.
+    // A hundred messages exceed every window. Node reports when each one has been sent.
     const sending = (async () => {
       for (let i = 0; i < 100; i++) {
         await new Promise((resolve) => stream.write(prefixMessage(message), resolve));

@@ -47,7 +47,7 @@ afterEach(() => {
   for (const server of open.servers.splice(0)) server.close();
 });
 
-/** A client over TCP that says what it is told to, and keeps what comes back. */
+/** A TCP client that sends the given frames, and keeps those that it receives. */
 class Talker {
   readonly clock = new VirtualClock();
   readonly budget = new ReceiveBudget(BUDGET_BYTES);
@@ -58,7 +58,10 @@ class Talker {
   #socket: Socket | undefined;
   isClosed = false;
 
-  /** Connects, with the preface and SETTINGS, and acknowledges the server's where asked to. */
+  /**
+   * Connects, and sends the preface and SETTINGS. Acknowledges the server's SETTINGS if
+   * `acknowledges` is set.
+   */
   async open({ acknowledges = true } = {}): Promise<this> {
     const deadlines = new DeadlineTimer(this.clock);
     const methods = new Map([[check.path, { method: check, handler: () => ({ status: 1 }) }]]);
@@ -90,7 +93,7 @@ class Talker {
       this.isClosed = true;
     });
     socket.on("data", (chunk: Buffer) => {
-      // Copied: the frames are views, and are kept.
+      // The chunk is copied, because the frames are kept and are views of it.
       this.#parser.parse(new Uint8Array(chunk), (frame) => this.frames.push(frame));
     });
     this.send((writer) => {
@@ -131,7 +134,10 @@ class Talker {
     return vi.waitFor(check, { interval: 1 });
   }
 
-  /** The fields of the stream's trailers, or of its only section. To be asked in order. */
+  /**
+   * Returns the fields of the stream's trailers, or of its only field section. Call it in the order
+   * of the streams.
+   */
   async ending(streamId: number): Promise<Readonly<Record<string, string>>> {
     const isEnd = (frame: Frame): boolean =>
       frame.kind === "headers" && frame.streamId === streamId && frame.endStream;
@@ -203,7 +209,7 @@ describe("ServerSocket", () => {
 
   it("disconnects a client that never finishes a header section", async () => {
     const client = await new Talker().open();
-    // HEADERS without END_HEADERS, of which nothing follows.
+    // Sends HEADERS without END_HEADERS, and no CONTINUATION.
     client.send((writer) => writer.raw(Uint8Array.of(0, 0, 1, 1, 0, 0, 0, 0, 1, 0x82)));
     await vi.waitFor(() => {
       client.clock.advance(10_000);

@@ -22,7 +22,7 @@ export class RawClient extends RawPeer<ServerEvent> {
     this.connection = new ServerConnection({ ...DEFAULT_LIMITS, ...limits }, this);
   }
 
-  /** Sends the preface first. */
+  /** Sends the client preface, and then exchanges SETTINGS. */
   override open(settings?: readonly Setting[]): this {
     this.writer.raw(encodeUtf8(CLIENT_PREFACE));
     return super.open(settings);

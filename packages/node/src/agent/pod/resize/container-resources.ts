@@ -32,7 +32,7 @@ export function actualResources(
 ): ResourceRequirements {
   // Older agents wrote no annotation and resized nothing.
   const text = annotations[RESOURCES_ANNOTATION];
-  // Written by `resourceAnnotations`.
+  // `resourceAnnotations` has written this JSON.
   return text === undefined ? resources : (JSON.parse(text) as ResourceRequirements);
 }
 

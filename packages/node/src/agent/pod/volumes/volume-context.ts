@@ -78,7 +78,7 @@ export interface PublishRequest {
 
 export interface UnpackRequest {
   readonly source: ImageVolumeSource;
-  /** Must not exist yet. */
+  /** This folder must not exist yet. */
   readonly folder: string;
   /** Reads the credentials that match the image. Rejects with `RuntimeError`. */
   readonly credentials: () => Promise<readonly SecretCredentials[]>;

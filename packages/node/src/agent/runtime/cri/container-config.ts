@@ -46,7 +46,7 @@ export interface ContainerFacts {
 
 export const FACTS_ANNOTATION = "sagong.dev/container";
 
-/** Unit: microseconds. */
+/** The CPU period in microseconds. */
 const CPU_PERIOD = 100_000;
 /** Minimum that the kernel accepts. */
 const CPU_QUOTA_MIN = 1_000;

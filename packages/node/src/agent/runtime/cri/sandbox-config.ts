@@ -95,6 +95,6 @@ export function idMappings({ hostId, length }: IdRange): readonly IDMapping[] {
  * invalid JSON.
  */
 export function sandboxConfigOf({ annotations }: CriSandbox): PodSandboxConfig {
-  // Written by `criSandboxConfig`.
+  // `criSandboxConfig` has written this JSON.
   return JSON.parse(valueOf(annotations, CONFIG_ANNOTATION) ?? "{}") as PodSandboxConfig;
 }

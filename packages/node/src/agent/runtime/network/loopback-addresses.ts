@@ -17,7 +17,7 @@ import { hasCode } from "@sagong/base";
 const PRIVATE =
   /^(10\.\d+|172\.(1[6-9]|2\d|3[01])|192\.168|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))$/;
 const LOOPBACK = /^127\.\d+$/;
-/** Exists on every machine. */
+/** This address exists on every machine. */
 const LOCALHOST = "127.0.0.1";
 
 /** Prefix lengths of the largest and the smallest range: 65,536 and 4 addresses. */

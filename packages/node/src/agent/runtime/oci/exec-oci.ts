@@ -107,7 +107,7 @@ function prepare(
 ): PreparedCommand {
   const place = mkdtempSync(join(folder, "exec-"));
   const [processFile, pidFile] = [join(place, "process.json"), join(place, "pid")];
-  // Written by `OciContainer.create`.
+  // `OciContainer.create` has written this JSON.
   const spec = JSON.parse(readFileSync(join(folder, "config.json"), "utf8")) as RuntimeSpec;
   const process: ProcessSpec = { ...spec.process, args, terminal };
   writeFileSync(processFile, JSON.stringify(process), { mode: 0o600 });

@@ -45,7 +45,7 @@ export async function openUserNamespace(
   return path;
 }
 
-/** Idempotent. */
+/** Removes the sandbox's user namespace. Calling it twice is safe. */
 export async function removeUserNamespace(sandboxId: string): Promise<void> {
   await removeNamespace(userNamespacePath(sandboxId));
 }

@@ -28,7 +28,7 @@ export interface TestContainerd {
   close(): Promise<void>;
 }
 
-/** Program → Debian package. */
+/** Maps each program to its Debian package. */
 const PROGRAMS: Readonly<Record<string, string>> = {
   busybox: "busybox-static",
   containerd: "containerd",

@@ -10,7 +10,7 @@ import { hasCode } from "@sagong/base";
 import { mayMount } from "../../mounts.js";
 
 export interface OwnNames {
-  /** Undefined: the machine's name. */
+  /** The host name. Default: the machine's name. */
   readonly hostname: string | undefined;
   /** Path of the file. Undefined: the machine's file. The same applies to `resolvConf`. */
   readonly hosts: string | undefined;
