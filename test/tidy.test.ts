@@ -32,7 +32,7 @@ interface Manifest {
   readonly peerDependencies?: Readonly<Record<string, string>>;
 }
 
-const readManifest = (path: string): Manifest => JSON.parse(read(path)) as Manifest; // Tracked: npm reads it.
+const readManifest = (path: string): Manifest => JSON.parse(read(path)) as Manifest; // npm has validated this file.
 const isGenerated = (path: string): boolean => path.includes("/gen/");
 const isTest = (path: string): boolean =>
   path.endsWith(".test.ts") || path.includes("/test/") || path.startsWith("test/");

@@ -253,7 +253,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     const child = spawn(findTool("kubectl") ?? "", ["proxy", "--port=0"], {
       env: { ...process.env, KUBECONFIG: cluster.kubeconfig },
     });
-    const [said] = (await once(child.stdout, "data")) as [Buffer]; // Argument of the event.
+    const [said] = (await once(child.stdout, "data")) as [Buffer]; // Node emits the event with this type.
     const [address = ""] = /127\.0\.0\.1:\d+/.exec(String(said)) ?? [];
     const browsed = await fetch(`http://${address}${pods}`); // Without the page's final slash.
     expect(await browsed.text()).toBe(`/<a href="${pods}/next">there</a>`);

@@ -90,7 +90,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
 
   it("adds a worker process, removes it when idle, and loses no request", async () => {
     const clients = new KeptClients(port);
-    ingress.kill("SIGUSR2"); // Busy.
+    ingress.kill("SIGUSR2"); // Makes the ingress busy.
     const worker = await until("a worker answers", WAIT_MS, workerListens);
     // Only the worker can accept these connections.
     ingress.kill("SIGSTOP");
@@ -103,7 +103,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
     const [, socket] = (await once(asked, "upgrade")) as [IncomingMessage, Socket]; // Node's types have no events.
     ingress.kill("SIGCONT");
 
-    ingress.kill("SIGUSR2"); // Idle.
+    ingress.kill("SIGUSR2"); // Makes the ingress idle.
     await until("the worker accepts no more", WAIT_MS, async () =>
       expect(listeningSockets(worker)).toBe(0),
     );
@@ -121,7 +121,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
 
   it("replaces a killed worker, and leaves none behind when it is killed itself", async () => {
     const clients = new KeptClients(port);
-    ingress.kill("SIGUSR2"); // Busy.
+    ingress.kill("SIGUSR2"); // Makes the ingress busy.
     const first = await until("a worker answers", WAIT_MS, workerListens);
     process.kill(first, "SIGKILL");
     await until("its successor answers", WAIT_MS, async () => {
@@ -142,7 +142,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
     for (const output of [own.stdout, own.stderr]) output.on("data", (text) => (log += text));
     await until("the ingress answers", WAIT_MS, async () => {
       const asked = get({ ...place, agent: false });
-      const [response] = (await once(asked, "response")) as [IncomingMessage]; // See above.
+      const [response] = (await once(asked, "response")) as [IncomingMessage]; // Node emits the event with this type.
       response.resume();
       expect(response.statusCode).toBe(200);
       expect(log).toContain("--ingress-engine=haproxy has no effect");
@@ -194,7 +194,7 @@ class KeptClients {
     while (!this.#isStopping) {
       try {
         const sent = get({ host: HOST, port: this.#port, agent: this.#agent });
-        const [response] = (await once(sent, "response")) as [IncomingMessage]; // See above.
+        const [response] = (await once(sent, "response")) as [IncomingMessage]; // Node emits the event with this type.
         if (response.statusCode !== 200) this.#faults.push(`status ${response.statusCode}`);
         await response.toArray();
       } catch (error) {

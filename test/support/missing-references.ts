@@ -56,7 +56,7 @@ function readProject(path: string, read: ReadFile): Project {
     readonly include: readonly string[];
     readonly exclude?: readonly string[];
     readonly references?: readonly { readonly path: string }[];
-  }; // Tracked: the compiler reads it.
+  }; // The compiler has validated this file.
   const folder = dirname(path);
   const included = include.map((glob) => patternOf(join(folder, glob)));
   const excluded = exclude.map((glob) => patternOf(join(folder, glob)));
@@ -88,7 +88,7 @@ function readExports(tracked: readonly string[], read: ReadFile): ReadonlyMap<st
     const { name, exports } = JSON.parse(read(path)) as {
       readonly name: string;
       readonly exports: Readonly<Record<string, { readonly "sagong-source": string }>>;
-    }; // Tracked: Node reads it.
+    }; // Node has validated this file.
     for (const [key, { "sagong-source": source }] of Object.entries(exports)) {
       found.set(join(name, key), join(dirname(path), source));
     }

@@ -28,7 +28,7 @@ async function merge(path: string, body: unknown, agent = "editor/1.0"): Promise
 
 /** Lists the managed fields as `manager operation [subresource]: fields`. */
 function owners(object: Tree): string[] {
-  const entries = (at(object, "metadata.managedFields") ?? []) as readonly ManagedFieldsEntry[]; // Their format.
+  const entries = (at(object, "metadata.managedFields") ?? []) as readonly ManagedFieldsEntry[]; // The API defines this type.
   return entries.map(({ manager, operation, subresource, fieldsV1 }) => {
     const who = [manager, operation, ...(subresource ? [subresource] : [])].join(" ");
     return `${who}: ${JSON.stringify(fieldsV1)}`;

@@ -229,7 +229,7 @@ export class Transport {
       headers,
     });
     outgoing.end(body);
-    const [incoming] = (await once(outgoing, "response")) as [IncomingMessage]; // Event of node:http.
+    const [incoming] = (await once(outgoing, "response")) as [IncomingMessage]; // Node emits the event with this type.
     return {
       status: incoming.statusCode ?? 0,
       headers: incoming.headers,
@@ -249,7 +249,7 @@ export class Transport {
       { endStream: body === undefined },
     );
     if (body !== undefined) stream.end(body);
-    const [head] = (await once(stream, "response")) as [IncomingHttpHeaders]; // Event of node:http2.
+    const [head] = (await once(stream, "response")) as [IncomingHttpHeaders]; // Node emits the event with this type.
     const { ":status": status, ...rest } = head;
     return {
       status: Number(status),

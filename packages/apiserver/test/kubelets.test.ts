@@ -127,7 +127,7 @@ it("port-forward over a WebSocket reaches the kubelet over SPDY", async () => {
       "sec-websocket-protocol": TUNNEL_PROTOCOL,
     },
   }).end();
-  const [answer, socket] = (await once(call, "upgrade")) as [IncomingMessage, Duplex]; // Event of node:http.
+  const [answer, socket] = (await once(call, "upgrade")) as [IncomingMessage, Duplex]; // Node emits the event with this type.
   expect(answer.headers["sec-websocket-protocol"]).toBe(TUNNEL_PROTOCOL);
   const ports = new SpdyConnection(inMessages(socket), { role: "client" });
   const { data } = openForwardedPort(ports, { port: 80, id: 0 });

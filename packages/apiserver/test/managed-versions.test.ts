@@ -122,7 +122,7 @@ function merge(manager: string, { name, version: one, spec }: Sent): Promise<Ans
 
 /** The managed fields of the spec, by `manager version`. */
 function owners(answer: Answer): Tree {
-  const entries = (at(answer.json(), "metadata.managedFields") ?? []) as ManagedFieldsEntry[]; // Their format.
+  const entries = (at(answer.json(), "metadata.managedFields") ?? []) as ManagedFieldsEntry[]; // The API defines this type.
   return Object.fromEntries(
     entries.map(({ manager, apiVersion = "", fieldsV1 }) => [
       `${manager} ${apiVersion.replace("example.com/", "")}`,

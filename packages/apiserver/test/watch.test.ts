@@ -306,7 +306,7 @@ describe("watches that are not read", () => {
         ...server.tls,
       });
       outgoing.end();
-      const [incoming] = (await once(outgoing, "response")) as [IncomingMessage]; // Event of node:http.
+      const [incoming] = (await once(outgoing, "response")) as [IncomingMessage]; // Node emits the event with this type.
       incoming.pause();
       const reader = await server.open({ path: `${path}?watch=true` });
       const data = { large: "x".repeat(500_000) };

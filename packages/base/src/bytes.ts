@@ -83,9 +83,9 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
  */
 export function prefixEnd(prefix: Uint8Array): Uint8Array {
   for (let i = prefix.length - 1; i >= 0; i--) {
-    const byte = prefix[i] as number; // In range by the loop.
+    const byte = prefix[i] as number; // The loop keeps the index in range.
     if (byte < 0xff) {
-      const end = new Uint8Array(prefix.subarray(0, i + 1)); // A Buffer's slice() is no copy.
+      const end = new Uint8Array(prefix.subarray(0, i + 1)); // A Buffer's slice() would not copy.
       end[i] = byte + 1;
       return end;
     }

@@ -6,7 +6,7 @@ import { loadNativeCrc32c } from "./real/native-crc32c.js";
 
 it("crc32c() gives the check value of the standard", () => {
   expect(crc32c(encodeUtf8("123456789"))).toBe(0xe3069283);
-  expect(crc32c(new Uint8Array(32))).toBe(0x8a9136aa); // RFC 3720 B.4
+  expect(crc32c(new Uint8Array(32))).toBe(0x8a9136aa); // A test vector of RFC 3720 B.4.
   expect(crc32c(new Uint8Array(32).fill(0xff))).toBe(0x62a8ab43);
   expect(crc32c(new Uint8Array(0))).toBe(0);
 });

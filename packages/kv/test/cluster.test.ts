@@ -68,7 +68,7 @@ describe("a cluster of three", () => {
   });
 
   it("has the same hash at the same revision on every member", async () => {
-    const { header } = await put(members[0]?.channel as Channel, "last", "x"); // Three members.
+    const { header } = await put(members[0]?.channel as Channel, "last", "x"); // The cluster has three members.
     const request = HashKVRequest.create({ revision: header?.revision ?? 0 });
     const hashes = await Promise.all(
       members.map(async ({ channel }) => {

@@ -125,7 +125,7 @@ describe("HTTP on the client port", () => {
     const isWrite = url.includes("/v3/");
     const sent = request(url, { method: isWrite ? "POST" : "GET", headers, agent: false });
     sent.end(isWrite ? JSON.stringify({ key: "b3du" }) : undefined);
-    const [response] = (await once(sent, "response")) as [IncomingMessage]; // node:http's event.
+    const [response] = (await once(sent, "response")) as [IncomingMessage]; // Node emits the event with this type.
     return response.resume().statusCode ?? 0;
   }
   const FOREIGN: readonly Record<string, string>[] = [

@@ -246,7 +246,7 @@ class OpenCluster implements Cluster {
   async #stop(): Promise<void> {
     this.#parent?.close();
     this.#reminder?.close();
-    const opened = await this.#console?.catch(() => undefined); // Its caller has the error.
+    const opened = await this.#console?.catch(() => undefined); // The caller that opened it gets the error.
     await opened?.close();
     await this.#controllers?.close();
     await Promise.all([this.#client?.close(), this.#store?.close()]);

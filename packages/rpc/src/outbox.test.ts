@@ -47,7 +47,7 @@ describe("Outbox", () => {
     expect(outbox.isBlocked).toBe(true);
     expect(port.seen).toEqual([1]);
     port.room = 1;
-    outbox.resume(); // Still behind: it takes both, and wants no more.
+    outbox.resume(); // The transport takes both messages, and is full again.
     expect(port.seen).toEqual([1, 2, 3]);
     expect(rooms).toBe(1);
     outbox.resume();

@@ -184,7 +184,7 @@ export class Api {
       },
     });
     call.end(sent);
-    const [response] = (await once(call, "response")) as [IncomingMessage]; // Argument of the event.
+    const [response] = (await once(call, "response")) as [IncomingMessage]; // Node emits the event with this type.
     return response;
   }
 }

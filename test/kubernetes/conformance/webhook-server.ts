@@ -47,7 +47,7 @@ export function webhookServer(reviewers: Readonly<Record<string, Reviewer>>): We
   });
   return {
     clientConfig: (path) => {
-      const { port } = server.address() as AddressInfo; // A TCP address.
+      const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.
       return {
         url: `https://127.0.0.1:${port}${path}`,
         caBundle: certificate.toString("base64"),

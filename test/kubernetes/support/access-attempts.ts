@@ -31,7 +31,7 @@ export async function tryHttp(
   const options = { method, headers, agent: false, ...pair, rejectUnauthorized: false };
   const sent = url.startsWith("https:") ? secureRequest(url, options) : plainRequest(url, options);
   sent.end(method === "POST" ? JSON.stringify(body ?? {}) : undefined);
-  const [response] = (await once(sent, "response")) as [IncomingMessage]; // node:http's event.
+  const [response] = (await once(sent, "response")) as [IncomingMessage]; // Node emits the event with this type.
   const status = response.resume().statusCode ?? 0;
   return status < 300 ? "yes" : refusals.includes(status) ? "no" : `status ${status}`;
 }

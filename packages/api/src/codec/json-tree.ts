@@ -35,7 +35,7 @@ export function equalTrees(a: unknown, b: unknown): boolean {
 
 /** A deep copy of the value. */
 export function copyTree<T>(value: T): T {
-  if (Array.isArray(value)) return value.map(copyTree) as T; // Same length and same items.
+  if (Array.isArray(value)) return value.map(copyTree) as T; // The copy has the same length and items.
   if (!isRecord(value)) return value;
   // The spread operator treats a key called `__proto__` like any other.
   const copy: Record<string, unknown> = { ...value };
@@ -43,5 +43,5 @@ export function copyTree<T>(value: T): T {
     const part = copy[key];
     if (typeof part === "object") copy[key] = copyTree(part);
   }
-  return copy as T; // Same fields.
+  return copy as T; // The copy has the same fields.
 }

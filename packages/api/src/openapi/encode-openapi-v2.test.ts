@@ -43,7 +43,7 @@ describe("encodeOpenApiV2()", () => {
 
   it("holds every definition and path of the document", () => {
     expect(textOf(first(bytes, 1))).toBe("2.0");
-    const names = (part: string): string[] => Object.keys(document[part] as Document); // An object.
+    const names = (part: string): string[] => Object.keys(document[part] as Document); // This part is an object.
     expect([...definitions.keys()]).toEqual(names("definitions"));
     expect([...named(first(bytes, 8), 2).keys()]).toEqual(names("paths"));
   });

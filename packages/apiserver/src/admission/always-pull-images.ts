@@ -14,7 +14,7 @@ export const ALWAYS_PULL_IMAGES: AdmissionPlugin = {
   resources: ["pods"],
   subresources: ["ephemeralcontainers"],
   admit: ({ object }) => {
-    const pod = object as Pod; // The only resource that it runs for.
+    const pod = object as Pod; // The plug-in runs only for this resource.
     if (!pod.spec) return pod;
     const { initContainers, ephemeralContainers, containers } = pod.spec;
     const spec = {

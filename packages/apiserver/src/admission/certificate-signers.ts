@@ -32,7 +32,7 @@ export const CERTIFICATE_SIGNING: AdmissionPlugin = {
   subresources: ["status"],
   validate: async (request, reader) => {
     if (request.context.subresource !== "status") return;
-    const [now, before] = [request.object, request.before] as CertificateSigningRequest[]; // Type of the resource.
+    const [now, before] = [request.object, request.before] as CertificateSigningRequest[]; // The resource determines the type.
     const isSame =
       now?.status?.certificate === before?.status?.certificate &&
       equalTrees(now?.status?.conditions ?? [], before?.status?.conditions ?? []);
@@ -56,7 +56,7 @@ export const CLUSTER_TRUST_BUNDLE_ATTEST: AdmissionPlugin = {
 };
 
 function signerOf(object: KubeObject | undefined): string {
-  return (object as CertificateSigningRequest | undefined)?.spec?.signerName ?? ""; // Or a trust bundle.
+  return (object as CertificateSigningRequest | undefined)?.spec?.signerName ?? ""; // The object may also be a trust bundle.
 }
 
 interface UseOfSigner {

@@ -19,7 +19,7 @@ export const CERTIFICATE_SUBJECT_RESTRICTION: AdmissionPlugin = {
   operations: ["create"],
   resources: ["certificatesigningrequests.certificates.k8s.io"],
   admit: (request) => {
-    const object = request.object as CertificateSigningRequest; // The only resource that it runs for.
+    const object = request.object as CertificateSigningRequest; // The plug-in runs only for this resource.
     const {
       username: _username,
       uid: _uid,

@@ -14,7 +14,7 @@ export const DEFAULT_TOLERATION_SECONDS: AdmissionPlugin = {
   operations: ["create", "update"],
   resources: ["pods"],
   admit: ({ object }) => {
-    const pod = object as Pod; // The only resource that it runs for.
+    const pod = object as Pod; // The plug-in runs only for this resource.
     if (!pod.spec) return pod;
     const { tolerations = [] } = pod.spec;
     const missing = KEYS.filter((key) => !tolerations.some(covers(key)));

@@ -11,7 +11,7 @@ export const DENY_SERVICE_EXTERNAL_IPS: AdmissionPlugin = {
   operations: ["create", "update"],
   resources: ["services"],
   validate: (request) => {
-    const [now, before] = [request.object, request.before] as (Service | undefined)[]; // Type of the resource.
+    const [now, before] = [request.object, request.before] as (Service | undefined)[]; // The resource determines the type.
     const known = before?.spec?.externalIPs ?? [];
     if ((now?.spec?.externalIPs ?? []).every((ip) => known.includes(ip))) return;
     throw admissionForbidden(request, "Use of external IPs is denied by admission control");

@@ -18,7 +18,7 @@ const KEYS = {
   Namespace: ({ object }: AdmissionRequest) => object.metadata.namespace ?? "",
   User: ({ context }: AdmissionRequest) => context.user.name,
   SourceAndObject: ({ object }: AdmissionRequest) => {
-    const { source, involvedObject: about } = object as Event; // The only resource that it runs for.
+    const { source, involvedObject: about } = object as Event; // The plug-in runs only for this resource.
     const parts = [source?.component, source?.host, about.kind, about.namespace, about.name];
     return [...parts, about.uid, about.apiVersion].map((part) => part ?? "").join("");
   },

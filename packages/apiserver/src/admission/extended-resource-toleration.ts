@@ -12,7 +12,7 @@ export const EXTENDED_RESOURCE_TOLERATION: AdmissionPlugin = {
   operations: ["create", "update"],
   resources: ["pods"],
   admit: ({ object }) => {
-    const pod = object as Pod; // The only resource that it runs for.
+    const pod = object as Pod; // The plug-in runs only for this resource.
     if (!pod.spec) return pod;
     const { initContainers = [], containers } = pod.spec;
     const asked = [...containers, ...initContainers].flatMap(({ resources }) =>

@@ -13,7 +13,7 @@ export const LIMIT_POD_HARD_ANTI_AFFINITY_TOPOLOGY: AdmissionPlugin = {
   operations: ["create", "update"],
   resources: ["pods"],
   validate: (request) => {
-    const { spec } = request.object as Pod; // The only resource that it runs for.
+    const { spec } = request.object as Pod; // The plug-in runs only for this resource.
     const terms = spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
     const wide = terms?.find(({ topologyKey }) => topologyKey !== HOSTNAME);
     if (!wide) return;

@@ -13,7 +13,7 @@ export const PERSISTENT_VOLUME_CLAIM_RESIZE: AdmissionPlugin = {
   operations: ["update"],
   resources: ["persistentvolumeclaims"],
   admit: async (request, reader) => {
-    const [now, before] = [request.object, request.before] as PersistentVolumeClaim[]; // Type of the resource.
+    const [now, before] = [request.object, request.before] as PersistentVolumeClaim[]; // The resource determines the type.
     if (!now || sizeOf(now) <= sizeOf(before)) return request.object;
     // Validation refuses changes of a claim that is not bound.
     if (before?.status?.phase !== "Bound") return now;

@@ -31,7 +31,7 @@ export function podNodeSelector(configuration: unknown): AdmissionPlugin {
     operations: ["create"],
     resources: ["pods"],
     admit: async (request, reader) => {
-      const pod = request.object as Pod; // The only resource that it runs for.
+      const pod = request.object as Pod; // The plug-in runs only for this resource.
       const { namespace: name = "" } = pod.metadata;
       const said = (await readNamespace(name, reader))?.metadata.annotations?.[ANNOTATION];
       const demanded = said === undefined ? selectors.get(FOR_ALL) : selectorOf(said);

@@ -21,7 +21,7 @@ export const POD_RESIZE_VALIDATOR: AdmissionPlugin = {
   name: "PodResizeValidator",
   validate: async (request, reader) => {
     if (!isResize(request)) return;
-    const pod = request.object as Pod; // Type of the resource, also below.
+    const pod = request.object as Pod; // The resource determines the type, also below.
     const node = await nodeOf(request, reader);
     const missing = missingResources(pod, node);
     if (missing.length === 0) return;

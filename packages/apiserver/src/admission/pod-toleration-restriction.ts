@@ -34,7 +34,7 @@ export function podTolerationRestriction(given: unknown): AdmissionPlugin {
     operations: ["create", "update"],
     resources: ["pods"],
     admit: async (request, reader) => {
-      const pod = request.object as Pod; // The only resource that it runs for.
+      const pod = request.object as Pod; // The plug-in runs only for this resource.
       if (!pod.spec) return pod;
       const isNew = request.operation === "create";
       const own = isNew ? await parseTolerations(request, DEFAULTS, reader) : [];
@@ -45,7 +45,7 @@ export function podTolerationRestriction(given: unknown): AdmissionPlugin {
       return { ...pod, spec: { ...pod.spec, tolerations } };
     },
     validate: async (request, reader) => {
-      const { tolerations = [] } = (request.object as Pod).spec ?? {}; // See above.
+      const { tolerations = [] } = (request.object as Pod).spec ?? {}; // The plug-in runs only for pods.
       const own = await parseTolerations(request, ALLOWED, reader);
       const allowed = own ?? configuration.whitelist ?? [];
       const isFine = (one: Toleration): boolean =>

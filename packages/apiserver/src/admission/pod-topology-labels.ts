@@ -14,7 +14,7 @@ export const POD_TOPOLOGY_LABELS: AdmissionPlugin = {
   resources: ["pods"],
   subresources: ["binding"],
   admit: (request, reader) => {
-    const [pod, before] = [request.object, request.before] as [Pod, Pod | undefined]; // Type of the resource.
+    const [pod, before] = [request.object, request.before] as [Pod, Pod | undefined]; // The resource determines the type.
     const { nodeName: name } = pod.spec ?? {};
     if (!name || name === before?.spec?.nodeName) return pod;
     return reader.getCachedWithVersion(NODES, { name }).then((node) => {

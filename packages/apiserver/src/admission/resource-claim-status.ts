@@ -31,7 +31,7 @@ export const RESOURCE_CLAIM_STATUS: AdmissionPlugin = {
 };
 
 function statusOf(claim: KubeObject | undefined): Status {
-  return (claim as ResourceClaim | undefined)?.status ?? {}; // Type of the resource.
+  return (claim as ResourceClaim | undefined)?.status ?? {}; // The resource determines the type.
 }
 
 interface Change {

@@ -34,7 +34,7 @@ async function judge(
       }),
     },
   } as Partial<AdmissionReader> as AdmissionReader; // The only methods that these plug-ins use.
-  const context = { user, subresource } as unknown as AdmissionRequest["context"]; // See above.
+  const context = { user, subresource } as unknown as AdmissionRequest["context"]; // The plug-ins read only these fields.
   const operation = before ? "update" : "create";
   await plugin.validate?.({ operation, kind, object, before, context }, reader);
 }
@@ -69,7 +69,7 @@ describe("OwnerReferencesPermissionEnforcement", () => {
 });
 
 describe("certificates of a signer", () => {
-  const kind = CERTIFICATE_SIGNING_REQUEST as unknown as KindDefinition; // See above.
+  const kind = CERTIFICATE_SIGNING_REQUEST as unknown as KindDefinition; // The plug-in accepts all kinds.
   const request = (status: object): KubeObject =>
     ({ metadata: { name: "a" }, spec: { signerName: "example.com/boats" }, status }) as KubeObject;
 

@@ -14,7 +14,7 @@ export const RUNTIME_CLASS: AdmissionPlugin = {
   operations: ["create"],
   resources: ["pods"],
   admit: (request, reader) => {
-    const pod = request.object as Pod; // The only resource that it runs for.
+    const pod = request.object as Pod; // The plug-in runs only for this resource.
     const { runtimeClassName: name, overhead } = pod.spec ?? {};
     if (name) return admitClass(request, name, reader);
     if (overhead === undefined) return pod;
@@ -29,7 +29,7 @@ async function admitClass(
   name: string,
   reader: AdmissionReader,
 ): Promise<Pod> {
-  const pod = request.object as Pod; // See above.
+  const pod = request.object as Pod; // The plug-in runs only for pods.
   const found = await reader.read(RUNTIME_CLASSES, { name });
   if (!found)
     throw admissionForbidden(
@@ -59,7 +59,7 @@ function placeOf(
   { scheduling }: RuntimeClass,
 ): Pick<NonNullable<Pod["spec"]>, "nodeSelector" | "tolerations"> {
   if (!scheduling) return {};
-  const { spec } = request.object as Pod; // See above.
+  const { spec } = request.object as Pod; // The plug-in runs only for pods.
   const { nodeSelector = {}, tolerations = [] } = scheduling;
   const own = spec?.nodeSelector ?? {};
   for (const [key, value] of Object.entries(nodeSelector)) {

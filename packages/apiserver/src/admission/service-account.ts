@@ -35,7 +35,7 @@ export const SERVICE_ACCOUNT: AdmissionPlugin = {
 };
 
 async function admitNew(request: AdmissionRequest, reader: AdmissionReader): Promise<Pod> {
-  const pod = request.object as Pod; // The only resource that it runs for.
+  const pod = request.object as Pod; // The plug-in runs only for this resource.
   if (!pod.spec) return pod;
   if (isMirror(pod)) return admitMirror(request, pod);
   const { serviceAccountName: name = DEFAULT_ACCOUNT, imagePullSecrets = [] } = pod.spec;
@@ -75,7 +75,7 @@ async function checkSecrets(
   request: AdmissionRequest,
   { reader, errorOf }: { readonly reader: AdmissionReader; readonly errorOf: typeof secretError },
 ): Promise<void> {
-  const pod = request.object as Pod; // See above.
+  const pod = request.object as Pod; // The plug-in runs only for pods.
   if (isMirror(pod)) return;
   const { serviceAccountName: name = DEFAULT_ACCOUNT } = pod.spec ?? {};
   const key = { namespace: pod.metadata.namespace ?? "", name };

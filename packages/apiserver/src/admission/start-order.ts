@@ -13,7 +13,7 @@ export const START_ORDER: AdmissionPlugin = {
   operations: ["create"],
   resources: ["pods"],
   admit: (request) => {
-    const pod = request.object as Pod; // Type of the resource.
+    const pod = request.object as Pod; // The resource determines the type.
     const text = pod.metadata.annotations?.[WAIT_FOR];
     const { schedulingGates = [], nodeName } = pod.spec ?? {};
     // A pod that already has a node, such as a static pod, bypasses the scheduler.

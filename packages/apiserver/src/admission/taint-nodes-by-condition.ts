@@ -12,7 +12,7 @@ export const TAINT_NODES_BY_CONDITION: AdmissionPlugin = {
   operations: ["create"],
   resources: ["nodes"],
   admit: ({ object }) => {
-    const node = object as Node; // The only resource that it runs for.
+    const node = object as Node; // The plug-in runs only for this resource.
     const taints = node.spec?.taints ?? [];
     const isTainted = taints.some(
       ({ key, effect }) => key === NOT_READY.key && effect === NOT_READY.effect,

@@ -193,7 +193,7 @@ function listOf(value: unknown, at: string): readonly unknown[] {
 }
 
 function treeOf(value: unknown): Tree {
-  return Object(value) as Tree; // Works for any value.
+  return Object(value) as Tree; // `Object()` accepts any value.
 }
 
 function parsePolicyYaml(text: string): unknown {

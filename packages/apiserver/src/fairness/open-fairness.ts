@@ -46,7 +46,7 @@ export function openFairness(
   const fairness = new PriorityAndFairness(seats, {
     ...dependencies,
     schemas: () => stored(schemas) as readonly FlowSchema[], // The kind determines the type.
-    levels: () => stored(levels) as readonly PriorityLevelConfiguration[], // See above.
+    levels: () => stored(levels) as readonly PriorityLevelConfiguration[], // The kind determines the type.
   });
   return {
     fairness,

@@ -10,7 +10,7 @@ interface Seen {
 }
 
 const event = (name: string, size = 0): WatchEvent =>
-  ({ type: "ADDED", object: { metadata: { name }, data: "x".repeat(size) } }) as WatchEvent; // Any object.
+  ({ type: "ADDED", object: { metadata: { name }, data: "x".repeat(size) } }) as WatchEvent; // The kind of object does not matter.
 
 function batchesOf(
   seen: Seen,
@@ -57,7 +57,7 @@ describe("WatchBatches", () => {
     const told = async (keepsObjects: boolean): Promise<unknown[]> => {
       const batches = new WatchBatches(
         async function* () {
-          yield { type: "MODIFIED", object: { metadata, spec: {} } } as WatchEvent; // Any object.
+          yield { type: "MODIFIED", object: { metadata, spec: {} } } as WatchEvent; // The kind of object does not matter.
           yield { type: "DELETED", object: { metadata, spec: {} } } as WatchEvent;
         },
         {

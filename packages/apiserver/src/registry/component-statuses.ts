@@ -45,7 +45,7 @@ async function findStatuses({ storage, clock, storeProblem }: Dependencies): Pro
     const { items, version } = await storage.list(folder);
     const holderOf = ({ name, lease }: typeof SCHEDULER): ComponentStatus => {
       const found = items.find(({ object }) => object.metadata.name === lease);
-      return statusOf(name, problemOf(found?.object as Lease | undefined, clock.wallMs())); // Type for this key.
+      return statusOf(name, problemOf(found?.object as Lease | undefined, clock.wallMs())); // The key determines the type.
     };
     const statuses = [
       holderOf(CONTROLLERS),

@@ -88,7 +88,7 @@ export class InProcessClient implements ObjectClient {
     return (await this.#dependencies.registry.get(
       this.#findStoredKind(resource),
       key,
-    )) as Stored<T>; // Type of the resource.
+    )) as Stored<T>; // The resource determines the type.
   }
 
   async list<T extends KubeObject>(
@@ -99,13 +99,13 @@ export class InProcessClient implements ObjectClient {
     signal?.throwIfAborted();
     const { remote, user = SERVER_USER } = this.#dependencies;
     const others = remote?.list(resource, options, user);
-    if (others) return (await others) as ObjectList<Stored<T>>; // See above.
+    if (others) return (await others) as ObjectList<Stored<T>>; // The resource determines the type.
     // Kubernetes treats 0 as "no limit".
     return (await this.#dependencies.registry.list(this.#findStoredKind(resource), {
       ...query,
       reader: this.#dependencies.user,
       limit: limit || undefined,
-    })) as ObjectList<Stored<T>>; // See above.
+    })) as ObjectList<Stored<T>>; // The resource determines the type.
   }
 
   async *watch<T extends KubeObject>(
@@ -122,7 +122,7 @@ export class InProcessClient implements ObjectClient {
     })) {
       for (const event of events) {
         if (signal.aborted) return;
-        yield { type: event.type, object: eventObject(kind, event) as Stored<T> }; // See above.
+        yield { type: event.type, object: eventObject(kind, event) as Stored<T> }; // The resource determines the type.
       }
     }
   }
@@ -155,7 +155,7 @@ export class InProcessClient implements ObjectClient {
   ): Promise<Stored<T>> {
     const { namespace } = object.metadata;
     const content = { verb: "create", parse: () => ({ tree: object, errors: [] }) } as const;
-    return (await this.#write(resource, { key: { namespace }, content, options })) as Stored<T>; // See above.
+    return (await this.#write(resource, { key: { namespace }, content, options })) as Stored<T>; // The resource determines the type.
   }
 
   async update<T extends KubeObject>(
@@ -169,7 +169,7 @@ export class InProcessClient implements ObjectClient {
       key: { namespace, name },
       content,
       options,
-    })) as Stored<T>; // See above.
+    })) as Stored<T>; // The resource determines the type.
   }
 
   async patch<T extends KubeObject>(
@@ -183,7 +183,7 @@ export class InProcessClient implements ObjectClient {
       type === "apply"
         ? { verb: "apply", source: { tree: patch, errors: [] }, force }
         : { verb: "patch", patch: { type, patch, errors: [] } };
-    return (await this.#write(resource, { key, content, options })) as Stored<T>; // See above.
+    return (await this.#write(resource, { key, content, options })) as Stored<T>; // The resource determines the type.
   }
 
   async delete<T extends KubeObject>(

@@ -151,7 +151,7 @@ export class Registry {
         if (!cache.isReady) return undefined;
         const path = objectKey(kind, key);
         const found = await cache.get(path);
-        const object = found?.object as T | undefined; // See below.
+        const object = found?.object as T | undefined; // The kind determines the type.
         return { key: path, expected: found?.version ?? 0, object };
       },
       getCached: async (kind, key) => this.#objectCacheOf(kind)?.get(objectKey(kind, key)),
@@ -168,7 +168,7 @@ export class Registry {
       list: async <T extends KubeObject>(resource: Resource<T>, namespace?: string) => {
         const kind = this.catalogue.find(resource);
         if (!kind || isReview(kind)) return [];
-        return (await this.#listCached(kind, namespace)) as readonly Stored<T>[]; // See above.
+        return (await this.#listCached(kind, namespace)) as readonly Stored<T>[]; // The kind determines the type.
       },
       create: async (resource, object) => {
         const kind = this.catalogue.find(resource);
@@ -180,7 +180,7 @@ export class Registry {
         if (!kind || isReview(kind)) return NONE;
         const cached = steady.of(kind);
         const { pending } = dependencies;
-        if (!pending) return cached as readonly Stored<T>[]; // See above.
+        if (!pending) return cached as readonly Stored<T>[]; // The kind determines the type.
         const merged = (items: readonly KubeObject[]) =>
           pending.merge(items, kind) as readonly Stored<T>[];
         return cached instanceof Promise ? cached.then(merged) : merged(cached);

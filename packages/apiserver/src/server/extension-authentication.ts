@@ -40,7 +40,7 @@ function withOwn(
   nowMs: number,
 ): Data {
   const names = (field: string, own: readonly string[]): Data => {
-    const known = before[field] === undefined ? [] : (JSON.parse(before[field]) as string[]); // Written here.
+    const known = before[field] === undefined ? [] : (JSON.parse(before[field]) as string[]); // This module has written the JSON.
     return { [field]: JSON.stringify([...new Set([...known, ...own])]) };
   };
   const authorities = (field: string, own: string): Data => {

@@ -28,7 +28,7 @@ export async function joinConnections(client: Duplex, server: Duplex, clock: Clo
     (side) => new Promise<void>((resolve) => void side.once("close", resolve)),
   );
   for (const side of [client, server]) {
-    side.on("error", () => side.destroy()); // An error without further use: `close` follows.
+    side.on("error", () => side.destroy()); // The error needs no handling, because `close` follows.
     if ("setNoDelay" in side && typeof side.setNoDelay === "function") side.setNoDelay(true);
   }
   client.pipe(server);

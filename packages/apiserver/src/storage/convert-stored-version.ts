@@ -72,7 +72,7 @@ function definitionOf(object: KubeObject): KubeObject {
     ...rest,
     apiVersion: "apiextensions.k8s.io/v1",
     spec: omitUndefined(converted),
-  } as KubeObject; // Has metadata.
+  } as KubeObject; // The result keeps the metadata.
 }
 
 function columnsOf({ additionalPrinterColumns: columns }: Tree): unknown {
@@ -123,7 +123,7 @@ function ingressOf(object: KubeObject): KubeObject {
     ...rest,
     apiVersion: "networking.k8s.io/v1",
     spec: omitUndefined(converted),
-  } as KubeObject; // Has metadata.
+  } as KubeObject; // The result keeps the metadata.
 }
 
 function ruleOf({ http, ...rule }: Tree): Tree {

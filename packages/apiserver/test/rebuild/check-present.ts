@@ -189,6 +189,6 @@ function revisionOf(object: Tree): number {
 }
 
 function keyOf({ resource }: View, object: Tree): string {
-  const namespace = at(object, "metadata.namespace") as string | undefined; // Text, if it is there.
+  const namespace = at(object, "metadata.namespace") as string | undefined; // The namespace is a string if it exists.
   return storeKey({ resource, namespace, name: textAt(object, "metadata.name") });
 }

@@ -8,7 +8,7 @@ it("limitHeapGrowth() lets the heap grow only under load or after it is stopped"
   const told: boolean[] = [];
   const owner = { cpuMicros: () => micros, letGrow: (may: boolean) => void told.push(may) };
   const stop = limitHeapGrowth(clock, owner);
-  micros += 3_900_000; // A start is no load.
+  micros += 3_900_000; // CPU time during the start does not count as load.
   clock.advance(1_000);
   micros += 100_000;
   clock.advance(1_000);

@@ -28,14 +28,14 @@ function ioOf(program: string): {
     env: { PATH: process.env["PATH"] },
     err: (text: string) => void said.push(text),
     signal: stopping.signal,
-  } as unknown as Io; // The parts that it uses.
+  } as unknown as Io; // The mock has only the fields that are used.
   return { io, said, stop: () => stopping.abort() };
 }
 
 const PLACE = { portOffset: 21_000, kubeconfig: "/a/kubeconfig" };
 
 async function ask(address: string): Promise<[string | null, string[], number]> {
-  return (await fetch(address)).json() as Promise<[string | null, string[], number]>; // The program above.
+  return (await fetch(address)).json() as Promise<[string | null, string[], number]>; // The program above prints this type.
 }
 
 it("awaitConsole() starts the console on the first request, with the printed code", async () => {

@@ -80,7 +80,7 @@ describe("PullDisplay", () => {
 
   function shown(isTerminal: boolean): string {
     let text = "";
-    const io = { err: (said: string) => (text += said), isTerminal, columns: 60 } as unknown as Io; // Used fields.
+    const io = { err: (said: string) => (text += said), isTerminal, columns: 60 } as unknown as Io; // The mock has only the fields that are used.
     const clock = new VirtualClock();
     const display = new PullDisplay(io, clock);
     display.show({

@@ -159,7 +159,7 @@ export class ContainerCluster {
           : new ClusterError(await this.#readStartError(), { cause });
       },
     );
-    const { members, ca, pair, storeFiles } = JSON.parse(answer) as ClusterAccess; // Its own format.
+    const { members, ca, pair, storeFiles } = JSON.parse(answer) as ClusterAccess; // Sagong has written this JSON.
     const { portOffset = 0 } = this.#record;
     const layout = containerLayout({ dataDir: this.#dataDir, members, portOffset });
     const access = { server: layout.apiUrl, ca, user: "kubernetes-admin", pair };

@@ -11,7 +11,7 @@ export async function shareImage(
   { store, signal }: { readonly store: ImageStore; readonly signal: AbortSignal },
 ): Promise<void> {
   const listed = await cluster.sagong(["container-node", "images"], { signal });
-  const digests = JSON.parse(listed) as Readonly<Record<string, string>>; // Its own format.
+  const digests = JSON.parse(listed) as Readonly<Record<string, string>>; // Sagong has written this JSON.
   if (digests[image.name] === image.target.digest) return;
   await cluster.sagong(["image", "load"], { signal, input: saveArchive(store, [image]) });
 }

@@ -55,7 +55,7 @@ function reviewer(): ObjectClient {
 async function ask(path: string, pair?: KeyPair, headers = {}): Promise<string> {
   const { port } = server;
   const options = { host: "127.0.0.1", port, path, headers, ca: pki.ca, ...pair, agent: false };
-  const [answer] = (await once(request(options).end(), "response")) as [IncomingMessage]; // The event's type.
+  const [answer] = (await once(request(options).end(), "response")) as [IncomingMessage]; // Node emits the event with this type.
   let text = `${answer.statusCode} `;
   for await (const part of answer) text += String(part);
   return text;

@@ -41,7 +41,7 @@ it("watch() lists the objects in pages if the server refuses to send them", asyn
     answer(200, { metadata: { resourceVersion: "7", continue: "b" }, items: [named("a", "5")] });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo; // A TCP server.
+  const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.
   const client = new RestObjectClient(
     new RestConnection({
       server: `http://127.0.0.1:${port}`,

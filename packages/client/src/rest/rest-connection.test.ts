@@ -89,7 +89,7 @@ it("channels close after several unanswered pings, and stay open if pings are an
   onTestFinished(() => other.close());
   const { signal } = new AbortController();
   const { channels, closed, ping } = await other.channels({ path: "/", count: 1, signal });
-  const [socket] = (await accepted) as [WebSocket]; // The event of a server.
+  const [socket] = (await accepted) as [WebSocket]; // The server emits the event with this type.
   for (let answered = 0; answered < 5; answered++) {
     const pinged = once(socket, "ping");
     ping();

@@ -22,7 +22,7 @@ async function connected(
   const { port } = server.address() as AddressInfo; // The server listens on a port.
   const client = new WebSocket(`ws://127.0.0.1:${port}`);
   const opened = once(client, "open");
-  const [socket] = (await once(server, "connection")) as [WebSocket]; // The event of a server.
+  const [socket] = (await once(server, "connection")) as [WebSocket]; // The server emits the event with this type.
   await opened;
   return { client, channels: openChannels(socket, { count: 3, encoding }) };
 }

@@ -140,7 +140,7 @@ export class AttachDetachController implements Controller {
           spec: { attacher: id.driver, nodeName, source: { persistentVolumeName: name } },
         };
         await client.create(VOLUME_ATTACHMENTS, attachment).catch((error: unknown) => {
-          if (!isApiError(error, "AlreadyExists")) throw error; // The informer is late.
+          if (!isApiError(error, "AlreadyExists")) throw error; // The informer has not seen it yet.
         });
       }
     }

@@ -63,7 +63,7 @@ function creating(
     create: async (resource, object, options) => {
       if (resource.resource !== "pods") return client.create(resource, object, options);
       const go = (): Promise<Pod> => client.create(PODS, object as Pod, options); // Checked above.
-      return (await create(object as Pod, go)) as Stored<typeof object>; // Also a pod.
+      return (await create(object as Pod, go)) as Stored<typeof object>; // The result is a pod, too.
     },
   });
 }

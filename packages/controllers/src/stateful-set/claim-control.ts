@@ -34,7 +34,7 @@ export class ClaimControl {
         await this.#context.client.create(PERSISTENT_VOLUME_CLAIMS, wanted);
         this.#recordEvent(set, "SuccessfulCreate", `Created claim: ${wanted.metadata.name}`);
       } catch (error) {
-        if (isApiError(error, "AlreadyExists")) continue; // The informer is late.
+        if (isApiError(error, "AlreadyExists")) continue; // The informer has not seen it yet.
         const message = `Error creating claim ${wanted.metadata.name}: ${errorText(error)}`;
         this.#recordEvent(set, "FailedCreate", message);
         throw error;

@@ -152,7 +152,7 @@ export class VolumeSnapshotController implements Controller {
       }
       case "create-content": {
         await client.create(CONTENTS, plan.content).catch((error: unknown) => {
-          if (!isApiError(error, "AlreadyExists")) throw error; // The informer is late.
+          if (!isApiError(error, "AlreadyExists")) throw error; // The informer has not seen it yet.
         });
         const message = `Waiting for a snapshot ${key} to be created by the CSI driver.`;
         return this.#recordEvent(snapshot, { type: "Normal", reason: "CreatingSnapshot", message });

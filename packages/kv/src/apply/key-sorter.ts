@@ -71,7 +71,7 @@ export class KeySorter {
   }
 
   #at(index: number): RankedKey {
-    return this.#heap[index] as RankedKey; // Callers stay below the length.
+    return this.#heap[index] as RankedKey; // Callers pass an index in range.
   }
 
   #isAfter(a: RankedKey, b: RankedKey): boolean {

@@ -10,7 +10,7 @@ it("SimpleTokens expire one TTL after their last use", () => {
   expect(tokens.use("one", 598)).toBe("alice");
   expect(tokens.use("one", 898)).toBeUndefined();
   tokens.assign("three", "carol", 900);
-  expect(tokens.size).toBe(1); // The expired ones take no room.
+  expect(tokens.size).toBe(1); // Expired tokens are removed.
 });
 
 it("forget() invalidates the tokens of one user", () => {

@@ -222,7 +222,7 @@ function nameOf(number: number): string {
 
 /** Returns the end of the run of adjacent blocks, limited to one read. */
 function endOfRun(references: readonly BlockReference[], from: number): number {
-  const first = references[from] as BlockReference; // In range: callers go by the length.
+  const first = references[from] as BlockReference; // Callers pass an index in range.
   let end = first.offset + first.length;
   for (let to = from + 1; ; to++) {
     const next = references[to];

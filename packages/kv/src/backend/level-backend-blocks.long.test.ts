@@ -59,7 +59,7 @@ async function contents(backend: LevelBackend): Promise<Map<string, string>> {
   const all = new Map<string, string>();
   for await (const pairs of backend.scan()) {
     for (const [key, value] of pairs) {
-      if (key.length === 1) continue; // LevelBackend's own.
+      if (key.length === 1) continue; // This key belongs to LevelBackend itself.
       const isBlock = toBinaryString(key).startsWith("v");
       if (isBlock) all.set(`${revisionOfKey(key).main}`, describeBlock(value));
       else all.set(toBinaryString(key), toBinaryString(value));

@@ -255,7 +255,7 @@ describe("LevelBackend", () => {
       backend.put(encodeUtf8("key"), encodeUtf8("value"));
       backend.commit();
       await backend.close();
-      await (await open(at)).close(); // Makes a table of the log.
+      await (await open(at)).close(); // Opening turns LevelDB's log into a table.
       const files = (await readdir(at)).filter((name) => kind.test(name));
       expect(files).not.toEqual([]);
       for (const name of files) await rm(`${at}/${name}`);

@@ -36,7 +36,7 @@ export class PendingBatch {
   /** Returns the last write of the key. */
   find(name: string): Write | undefined {
     for (; this.#indexed < this.#writes.length; this.#indexed++) {
-      const write = this.#writes[this.#indexed] as Write; // In range by the loop.
+      const write = this.#writes[this.#indexed] as Write; // The loop keeps the index in range.
       this.#index.set(toBinaryString(write.key), write);
     }
     return this.#index.get(name);

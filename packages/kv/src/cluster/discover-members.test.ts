@@ -67,7 +67,7 @@ function recordOf(target: string): Buffer {
   const data = Buffer.concat([Buffer.alloc(6), ...labels, Buffer.alloc(1)]);
   data.writeUInt16BE(Number(port), 4);
   const head = Buffer.alloc(12);
-  head.writeUInt16BE(0xc00c, 0); // The name stands in the question.
+  head.writeUInt16BE(0xc00c, 0); // A pointer to the name in the question.
   head.writeUInt16BE(SRV, 2);
   head.writeUInt16BE(1, 4);
   head.writeUInt16BE(data.length, 10);

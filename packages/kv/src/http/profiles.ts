@@ -22,7 +22,7 @@ export function nodeProfiles(clock: Clock): Profiles {
     if (isBusy) return undefined;
     isBusy = true;
     try {
-      const { Session } = await import("node:inspector/promises"); // Few members are ever profiled.
+      const { Session } = await import("node:inspector/promises"); // Imported late: most members never need the inspector.
       const session = new Session();
       session.connect();
       try {

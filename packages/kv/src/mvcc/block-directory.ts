@@ -58,7 +58,7 @@ export class BlockDirectory {
     let [low, high] = [0, this.#entries.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      const first = mains[middle] as number; // In range.
+      const first = mains[middle] as number; // The index is in range.
       if (first < main || (first === main && this.at(middle).first.sub <= sub)) low = middle + 1;
       else high = middle;
     }

@@ -21,7 +21,7 @@ export type Revisions = readonly number[];
 export function encodeDeadList(first: Revision, dead: Revisions): Uint8Array {
   const bytes = new Uint8Array(4 * dead.length + CHECKSUM_BYTES);
   for (let i = 0; i < dead.length; i += 2) {
-    setU32(bytes, 4 * i, (dead[i] as number) - first.main); // In range by the loop.
+    setU32(bytes, 4 * i, (dead[i] as number) - first.main); // The loop keeps the index in range.
     setU32(bytes, 4 * i + 4, dead[i + 1] as number); // The list consists of pairs.
   }
   setU32(bytes, bytes.length - CHECKSUM_BYTES, checksum(first, bytes));

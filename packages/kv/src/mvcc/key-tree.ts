@@ -87,7 +87,7 @@ export class KeyTree {
     for (;;) {
       node.live += change;
       if (node.isLeaf) return;
-      node = node.nodes[childFor(node, key)] as Node; // In range.
+      node = node.nodes[childFor(node, key)] as Node; // The index is in range.
     }
   }
 
@@ -98,11 +98,11 @@ export class KeyTree {
     let node = this.#root;
     while (!node.isLeaf) {
       const at = childFor(node, end);
-      for (let i = 0; i < at; i++) count += (node.nodes[i] as Node).live; // In range.
-      node = node.nodes[at] as Node; // In range.
+      for (let i = 0; i < at; i++) count += (node.nodes[i] as Node).live; // The index is in range.
+      node = node.nodes[at] as Node; // The index is in range.
     }
     const at = lowerBound(node.items, end);
-    for (let i = 0; i < at; i++) if (!(node.items[i] as KeyHistory).isDeleted) count++; // In range.
+    for (let i = 0; i < at; i++) if (!(node.items[i] as KeyHistory).isDeleted) count++; // The index is in range.
     return count;
   }
 
@@ -115,12 +115,12 @@ export class KeyTree {
 function walk(node: Node, start: string, visit: (history: KeyHistory) => boolean): boolean {
   if (node.isLeaf) {
     for (let i = lowerBound(node.items, start); i < node.items.length; i++) {
-      if (visit(node.items[i] as KeyHistory)) return true; // In range.
+      if (visit(node.items[i] as KeyHistory)) return true; // The index is in range.
     }
     return false;
   }
   for (let i = childFor(node, start); i < node.nodes.length; i++) {
-    if (walk(node.nodes[i] as Node, start, visit)) return true; // In range.
+    if (walk(node.nodes[i] as Node, start, visit)) return true; // The index is in range.
   }
   return false;
 }
@@ -134,7 +134,7 @@ function insert(node: Node, history: KeyHistory): Node | undefined {
     return node.items.length > ENTRIES_MAX ? splitLeaf(node, at) : undefined;
   }
   const at = childFor(node, history.key);
-  const sibling = insert(node.nodes[at] as Node, history); // In range.
+  const sibling = insert(node.nodes[at] as Node, history); // The index is in range.
   if (sibling === undefined) return undefined;
   node.nodes.splice(at + 1, 0, sibling);
   node.firsts.splice(at + 1, 0, firstKey(sibling));
@@ -170,7 +170,7 @@ function remove(node: Node, history: KeyHistory): void {
     return;
   }
   const at = childFor(node, history.key);
-  const child = node.nodes[at] as Node; // In range.
+  const child = node.nodes[at] as Node; // The index is in range.
   remove(child, history);
   if (entriesOf(child) >= ENTRIES_MIN) return;
   const left = at > 0 ? at - 1 : at;
@@ -217,7 +217,7 @@ function lowerBound(items: readonly KeyHistory[], key: string): number {
   let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((items[middle] as KeyHistory).key < key) low = middle + 1; // In range.
+    if ((items[middle] as KeyHistory).key < key) low = middle + 1; // The index is in range.
     else high = middle;
   }
   return low;
@@ -228,7 +228,7 @@ function childFor({ firsts }: Inner, key: string): number {
   let [low, high] = [1, firsts.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((firsts[middle] as string) <= key) low = middle + 1; // In range.
+    if ((firsts[middle] as string) <= key) low = middle + 1; // The index is in range.
     else high = middle;
   }
   return low - 1;

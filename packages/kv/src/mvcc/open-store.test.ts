@@ -128,7 +128,7 @@ describe("StoreLoader", () => {
     fixture.compact(6);
     mark(fixture);
     backend.write();
-    fixture.cleanUp(); // A list of what is dead is on disk now, and read by the next one.
+    fixture.cleanUp(); // The list of dead versions is now on disk for the next start.
     fixture.put("b", "latest");
     fixture.compact(7);
     mark(fixture);

@@ -67,7 +67,7 @@ function sortByDigits(
   const depth = commonDepth(histories, group);
   const own = numbers.subarray(from, to);
   for (let i = from; i < to; i++) {
-    const digits = digitsAt((histories[i] as KeyHistory).key, depth); // In range.
+    const digits = digitsAt((histories[i] as KeyHistory).key, depth); // The index is in range.
     own[i - from] = digits * PLACES + (i - from);
   }
   own.sort();
@@ -75,7 +75,7 @@ function sortByDigits(
   let start = from;
   let last = -1;
   for (let i = from; i < to; i++) {
-    const number = own[i - from] as number; // In range, like the positions below.
+    const number = own[i - from] as number; // The index is in range, as are those below.
     const digits = Math.floor(number / PLACES);
     histories[i] = before[number - digits * PLACES] as KeyHistory;
     if (digits === last) continue;
@@ -101,7 +101,7 @@ function digitsAt(key: string, depth: number): number {
 
 /** Returns the length of the common prefix of all keys. */
 function commonDepth(histories: readonly KeyHistory[], { from, to, depth }: Group): number {
-  const first = (histories[from] as KeyHistory).key; // In range, like the positions below.
+  const first = (histories[from] as KeyHistory).key; // The index is in range, as are those below.
   let common = first.length;
   for (let i = from + 1; i < to && common > depth; i++) {
     const { key } = histories[i] as KeyHistory;
@@ -114,7 +114,7 @@ function commonDepth(histories: readonly KeyHistory[], { from, to, depth }: Grou
 
 function insertionSort(histories: KeyHistory[], from: number, to: number): void {
   for (let i = from + 1; i < to; i++) {
-    const moved = histories[i] as KeyHistory; // In range.
+    const moved = histories[i] as KeyHistory; // The index is in range.
     let at = i;
     for (; at > from && moved.key < (histories[at - 1] as KeyHistory).key; at--) {
       histories[at] = histories[at - 1] as KeyHistory;

@@ -75,7 +75,7 @@ describe("VersionLog", () => {
     const { backend, log } = setUp(1_000);
     for (let main = 2; main < 202; main++) log.append(version(main, 300), 0);
     backend.commit();
-    log.bytesAt(2, 0); // The first block has been used: the search for one to evict goes on to others.
+    log.bytesAt(2, 0); // The first block was used, so eviction moves on to other blocks.
     backend.write();
     const mains = Array.from({ length: 200 }, (_, i) => i + 2);
     expect(written(backend).flat()).toEqual(mains);
@@ -230,7 +230,7 @@ describe("BlockCleaner", () => {
     damaged[1_600 + 800] = 0x55;
     backend.put(key, damaged);
     log.release(log.directory.at(0));
-    expect(mainOf(log.bytesAt(2, 0))).toBe(2); // Held from now on, damage and all.
+    expect(mainOf(log.bytesAt(2, 0))).toBe(2); // The block is now cached, including its damage.
     for (let main = 4; main < 12; main++) cleaner.markDead(main, 0);
     sweep(cleaner, backend);
     expect(written(backend)).toEqual([[2, 3]]);

@@ -146,7 +146,7 @@ describe("WatchSession", () => {
   it("answers a progress request only when every watch has caught up", () => {
     const { create, progress, put, drain, watchable } = setup();
     progress();
-    expect(drain()).toEqual([]); // No watch.
+    expect(drain()).toEqual([]); // No watch exists yet.
     put(["k"]);
     create({ key, startRevision: 2 });
     progress();
@@ -181,7 +181,7 @@ describe("WatchSession", () => {
     put(["k"]);
     drain();
     clock.advance(1_100);
-    expect(drain()).toEqual([]); // Not quiet: an event was sent.
+    expect(drain()).toEqual([]); // The watch was not idle, because an event was sent.
     clock.advance(1_100);
     expect(drain()).toHaveLength(1);
   });
@@ -220,7 +220,7 @@ describe("WatchSession", () => {
     const { create, put, drain, progress, slowDown, watchable } = setup();
     for (let i = 0; i < 200; i++) create({ key });
     drain();
-    slowDown(); // Each look at the time takes longer than a turn.
+    slowDown(); // Each reading of the clock advances it by more than a turn.
     put(["k"]);
     progress();
     expect(watchable.hasUnsynced).toBe(true);

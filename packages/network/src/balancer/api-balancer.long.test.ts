@@ -36,7 +36,7 @@ async function serve(name: string): Promise<{ readonly url: string; isReady: boo
   servers.push(server);
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
-  const { port } = server.address() as AddressInfo; // The address of a TCP server.
+  const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.
   self.url = `https://127.0.0.1:${port}`;
   return self;
 }

@@ -56,7 +56,7 @@ export class Responder {
   async #reply(query: Query): Promise<Reply | Buffer> {
     const [question, another] = query.questions;
     if (opcodeOf(query) !== 0) return { rcode: RCODE.notImplemented };
-    if (question === undefined || another) return { rcode: RCODE.formatError }; // RFC 9619
+    if (question === undefined || another) return { rcode: RCODE.formatError }; // RFC 9619 allows only one question.
     if (query.edns && query.edns.ednsVersion > 0) return { rcode: RCODE.badVersion };
     const { type, class: kind } = question;
     if (kind !== "IN" || type === "AXFR" || type === "IXFR") return { rcode: RCODE.refused };

@@ -51,7 +51,7 @@ export class RunTools implements Tools {
     this.#owned.set(uid, Number(resourceVersion));
     const isReady = readinessOf(resource, object).state === "ready";
     // Not enumerable, so that a copy of the object can be sent to the server.
-    return Object.defineProperty({ ...object }, "isReady", { value: isReady }) as Owned<never>; // The type of what was wanted.
+    return Object.defineProperty({ ...object }, "isReady", { value: isReady }) as Owned<never>; // The result has the type of the wanted object.
   };
 
   readonly read = async (

@@ -87,7 +87,7 @@ async function fetchInfo(
   });
   request.end();
   try {
-    const [answer] = (await once(request, "response")) as [IncomingMessage]; // Event of node:http.
+    const [answer] = (await once(request, "response")) as [IncomingMessage]; // Node emits the event with this type.
     const text = await textOf(answer);
     checkTime(endpoint, answer, clock);
     if (answer.statusCode !== 200) throw refusal(endpoint, answer.statusCode ?? 0);

@@ -36,7 +36,7 @@ async function fetchSecrets(
   const body = { publicKey: reader.publicKey };
   try {
     const answer = await connection.json({ method: "POST", path: KEYS_PATH, body, signal });
-    return JSON.parse(reader.open(answer as SealedBox)) as ControlPlaneSecrets; // Its format.
+    return JSON.parse(reader.open(answer as SealedBox)) as ControlPlaneSecrets; // The server seals this type.
   } catch (error) {
     if (!isApiError(error)) throw error;
     throw new JoinError(`Cannot join the control plane at ${endpoint}: ${error.message}`, {

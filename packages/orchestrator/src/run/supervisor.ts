@@ -183,7 +183,7 @@ export class Supervisor {
       detached: true,
       env: { ...ALLOCATOR_SETTINGS, ...process.env, ...part.env, SAGONG_SUPERVISED: "1" },
     });
-    child.stdin.on("error", () => {}); // Never written to: only its end matters.
+    child.stdin.on("error", () => {}); // Nothing is written to the pipe. Only its closing matters.
     running.child = child;
     running.restarts.started();
     const [log, ...logsBeside] = running.logs;

@@ -185,7 +185,7 @@ describe("a leader that delays appends to a follower", () => {
     propose();
     sent();
     const message = { from: 2n, to: 1n, term: 1, ...words };
-    node.step(message as Parameters<typeof node.step>[0]); // Whole, each by its kind.
+    node.step(message as Parameters<typeof node.step>[0]); // The cast is safe, because each message is complete.
     expect(sent()).toContain("1→2 append t1 prev=3@1 commit=3 [4@1]");
     propose();
     expect(sent().filter((text) => text.startsWith("1→2 append"))).toHaveLength(1);

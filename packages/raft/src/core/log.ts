@@ -125,7 +125,7 @@ export class RaftLog {
     const result: Entry[] = [];
     let bytes = 0;
     for (let i = from - this.firstIndex; i < this.#entries.length; i++) {
-      const entry = this.#entries[i] as Entry; // In range by the loop.
+      const entry = this.#entries[i] as Entry; // The loop keeps the index in range.
       bytes += entry.data.length;
       if (result.length > 0 && bytes > maxBytes) break;
       result.push(entry);

@@ -93,7 +93,7 @@ export class Progress {
   maybeUpdate(index: LogIndex): boolean {
     let freed = 0;
     while (freed < this.#inflights.length) {
-      const inflight = this.#inflights[freed] as Inflight; // In range by the loop.
+      const inflight = this.#inflights[freed] as Inflight; // The loop keeps the index in range.
       if (inflight.index > index) break;
       this.#inflightBytes -= inflight.bytes;
       freed++;

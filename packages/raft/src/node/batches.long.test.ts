@@ -154,7 +154,7 @@ describe("a leader", () => {
     const fixture = await startAlone({ logger: { ...silentLogger, warn } });
     const fatal: unknown[] = [];
     fixture.node.onFatal((error) => fatal.push(error));
-    fixture.receive({ ...forwarded(), data: [Uint8Array.of(1, 2, 3)] } as Message); // A propose still.
+    fixture.receive({ ...forwarded(), data: [Uint8Array.of(1, 2, 3)] } as Message); // The message is still a proposal.
     fixture.receive(forwarded("after"));
     await vi.waitFor(() => expect(fixture.machine.texts).toEqual(["after"]));
     expect(warnings).toEqual(["a peer forwarded data that is not a batch of proposals"]);

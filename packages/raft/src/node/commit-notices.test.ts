@@ -21,7 +21,7 @@ describe("CommitNotices", () => {
     expect([notices.areHeld, seen.due]).toEqual([true, 0]);
     clock.advance(1);
     expect([notices.areHeld, seen.due]).toEqual([false, 1]);
-    notices.afterTurn(false, UNUSED); // That turn told it.
+    notices.afterTurn(false, UNUSED); // That turn has sent the notice.
     clock.advance(10);
     expect([notices.areHeld, seen.due]).toEqual([true, 1]);
   });

@@ -196,7 +196,7 @@ describe("startRaftNode() over sockets", () => {
     const second = await leader();
     propose(second, "meanwhile");
     await everywhere("meanwhile");
-    members[i] = await startMember(i); // Its state machine is new: all comes from the log.
+    members[i] = await startMember(i); // Its state machine is new, so the log is replayed.
     await everywhere("meanwhile");
     expect(members[i]?.machine.texts).toEqual(second.machine.texts);
   });

@@ -110,7 +110,7 @@ describe("scanRecords() on a preallocated file", () => {
 
   it("treats a lost record before an intact one as corruption", () => {
     const whole = prepared(segment());
-    whole.fill(0, HEAD_BYTES + 10, LAST); // The second of three.
+    whole.fill(0, HEAD_BYTES + 10, LAST); // Zeroes a part of the second of three records.
     expect(scanRecords(whole)).toMatchObject({ end: HEAD_BYTES + 10, rest: "corrupt" });
   });
 

@@ -186,7 +186,7 @@ describe("WriteAheadLog with large batches", () => {
     expect(storage.stored.entries.map(({ index }) => index)).toEqual([1, 2, 3, 4, 5]);
     for (const [i, { data }] of storage.stored.entries.entries()) {
       expect(Buffer.compare(data, entries[i]?.data ?? new Uint8Array(0))).toBe(0);
-      expect(data.buffer.byteLength).toBeLessThanOrEqual(2 * data.length); // Not the whole file.
+      expect(data.buffer.byteLength).toBeLessThanOrEqual(2 * data.length); // The data does not keep the whole file in memory.
     }
     expect(readdirSync(dir).length).toBeGreaterThan(1);
     await storage.close();

@@ -28,11 +28,11 @@ export class LossyNetwork {
   take({ faultless }: { readonly faultless: boolean }): Message | undefined {
     if (this.size === 0) return undefined;
     const at = faultless ? 0 : randomBelow(this.#random, this.size);
-    const message = this.#messages[at] as Message; // In range.
+    const message = this.#messages[at] as Message; // The index is in range.
     const dice = faultless ? 100 : randomBelow(this.#random, 100);
     // If the roll is below 5, the message stays in the network and is delivered again.
     if (dice >= 5) this.#messages.splice(at, 1);
-    if (!faultless && dice >= 90) return undefined; // Lost.
+    if (!faultless && dice >= 90) return undefined; // The message is lost.
     return this.#cut.has(`${message.from}-${message.to}`) ? undefined : message;
   }
 

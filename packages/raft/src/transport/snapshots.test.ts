@@ -178,7 +178,7 @@ describe("a snapshot transfer between two members", () => {
     const refused = sent.catch(String);
     await vi.waitFor(() => expect(proxy.isCut).toBe(true));
     proxy.breakAll();
-    await receiver.close(); // All that it had is forgotten.
+    await receiver.close(); // The receiver loses all its state.
     proxy.isCut = false;
     expect(await refused).toContain(
       "image 1 of term 1 is no longer available, expected a new image",

@@ -45,7 +45,7 @@ describe("checkHistory()", () => {
     const history = right(3);
     const revision = history.events.size + 1;
     const kvs = pairsAfter(history.events);
-    const wrong = [kvs.slice(1), [{ ...(kvs[0] as KvPair), version: 99 }, ...kvs.slice(1)]]; // Some are there.
+    const wrong = [kvs.slice(1), [{ ...(kvs[0] as KvPair), version: 99 }, ...kvs.slice(1)]]; // The list is not empty.
     for (const held of wrong) {
       const finalStates = [{ member: "m1", revision, kvs: held }];
       expect(names(checkHistory(history, { finalStates }))).toEqual(

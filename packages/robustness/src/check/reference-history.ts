@@ -188,7 +188,7 @@ function plainRequest({ random, keyCount, value, store }: RequestChoice): KvRequ
     { kind: "delete", key },
     { kind: "txn", compares: [compare], success: [put], failure: [get] },
   ];
-  return requests[randomBelow(random, requests.length)] as KvRequest; // In range.
+  return requests[randomBelow(random, requests.length)] as KvRequest; // The index is in range.
 }
 
 function anyRequest(choice: RequestChoice): KvRequest {

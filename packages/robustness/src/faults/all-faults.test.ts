@@ -111,7 +111,7 @@ describe("FAULTS", () => {
     const items = new Set(FAULTS.flatMap((fault) => fault.items));
     expect(MATRIX[group].filter((item) => !items.has(item))).toEqual([]);
     const known = new Set(Object.values(MATRIX).flat());
-    known.add("lost synced writes (a sync that lies)"); // Beyond the matrix.
+    known.add("lost synced writes (a sync that lies)"); // This fault is not part of the matrix.
     expect(ofGroup.flatMap((fault) => fault.items).filter((item) => !known.has(item))).toEqual([]);
   });
 

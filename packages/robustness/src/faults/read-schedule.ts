@@ -27,7 +27,7 @@ export function readSchedule(text: string): ScheduledFault[] {
 
 function isScheduledFault(value: unknown): value is ScheduledFault {
   if (typeof value !== "object" || value === null) return false;
-  const { fault, atMs, durationMs, parameters } = { ...value } as Record<string, unknown>; // An object.
+  const { fault, atMs, durationMs, parameters } = { ...value } as Record<string, unknown>; // Spreading any value gives an object.
   return (
     typeof fault === "string" &&
     typeof atMs === "number" &&

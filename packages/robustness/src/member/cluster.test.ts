@@ -151,9 +151,9 @@ describe("Cluster", () => {
     // The member has logged everything about its election.
     await world.runUntil(world.nowMs + 5_000);
     first.isLogBlocked = true;
-    await write(cluster, first, "a", "1"); // That is worth no line.
+    await write(cluster, first, "a", "1"); // A write logs nothing.
     expect(first.isPaused).toBe(false);
-    for (const member of others) member.kill("process"); // Streams that are lost are.
+    for (const member of others) member.kill("process"); // Lost streams are logged.
     await world.runUntilTrue(() => first.isPaused, world.nowMs + 5_000);
     expect(first.isPaused).toBe(true);
     for (const member of others) await world.settle(member.start(), 10_000);

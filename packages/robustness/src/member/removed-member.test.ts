@@ -26,7 +26,7 @@ async function leaderIsRemoved(members: number): Promise<Removal> {
   if (!leader || !other) throw new Error(`nobody was elected in ${LIMIT_MS} ms`);
   const request = { id: leader.nodeId };
   const removal = leader.channel("operator").unary(ClusterService.methods.memberRemove, request);
-  removal.catch(() => {}); // Whether it is answered is not what is looked at.
+  removal.catch(() => {}); // The test does not check whether the call is answered.
   const isRemoved = (): boolean => leader.raftView()?.configuration.voters.length === members - 1;
   expect(await world.runUntilTrue(isRemoved, world.nowMs + LIMIT_MS)).toBe(true);
   return { cluster, leader, other };

@@ -16,7 +16,7 @@ describe("boundsOf()", () => {
     [10, 3, 0, 13, 10],
     [3, undefined, undefined, 4, 3],
     [7, "10%", "10%", 8, 7],
-    [5, 0, "10%", 5, 4], // Both come to nothing: one may be unavailable.
+    [5, 0, "10%", 5, 4], // Both round to 0, so one pod may be unavailable.
     [5, 0, 0, 5, 4],
     [2, "50%", 5, 3, 0],
     [0, "50%", "50%", 0, 0],

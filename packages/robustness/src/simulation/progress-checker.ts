@@ -155,13 +155,13 @@ export class ProgressChecker {
     if (!leader || leader === member) return false;
     const needsSnapshot =
       (member.raftStatus()?.lastIndex ?? 0) < (leader.raftView()?.log.snapshot.index ?? 0);
-    if (needsSnapshot && leader.disk.faults.troubles(cluster.world.nowMs).length > 0) return true; // E4
+    if (needsSnapshot && leader.disk.faults.troubles(cluster.world.nowMs).length > 0) return true; // Exception E4 of the file comment.
     const others = cluster.members.filter((other) => other !== leader);
     const isInMajority = health.majorities().some((majority) => majority.includes(leader));
     const link = health.linkOf(member, leader);
-    if (link === "poor") return true; // E2
+    if (link === "poor") return true; // Exception E2 of the file comment.
     if (!isInMajority && others.some((other) => health.linkOf(leader, other) === "poor")) {
-      return true; // E2
+      return true; // Exception E2 of the file comment.
     }
     // E1. A leader in a healthy majority is checked itself.
     const isAnswered = ({ member: other, answeredMs, waitingSinceMs }: Probe): boolean =>

@@ -110,7 +110,7 @@ function newRequest(
     [ALL_KEYS, ALL_KEYS],
     ["l", "m"], // The keys of leases and locks.
     [UNUSUAL_PREFIX, TO_THE_END],
-    happens(random, 0.3) ? [KV_PREFIX_END, KV_PREFIX] : [KV_PREFIX, KV_PREFIX_END], // Empty, or not.
+    happens(random, 0.3) ? [KV_PREFIX_END, KV_PREFIX] : [KV_PREFIX, KV_PREFIX_END], // The reversed range is empty.
   ] as const);
   return WatchCreateRequest.create({
     key: encodeUtf8(key),

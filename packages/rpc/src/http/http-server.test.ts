@@ -202,7 +202,7 @@ async function sendHttp1(port: number, sent: Sent): Promise<Answer> {
   const request = httpRequest({ host: "127.0.0.1", port, method, path, headers, agent: false });
   if (isOpen) request.write(body);
   else request.end(body);
-  const [response] = (await once(request, "response")) as [IncomingMessage]; // node:http's event.
+  const [response] = (await once(request, "response")) as [IncomingMessage]; // Node emits the event with this type.
   let text = "";
   for await (const chunk of response) text += String(chunk);
   request.destroy();
@@ -226,7 +226,7 @@ async function collect(
   const stream = session.request(headers, { endStream: body === undefined });
   if (isOpen) stream.write(body);
   else if (body !== undefined) stream.end(body);
-  const [head] = (await once(stream, "response")) as [Answer["headers"]]; // node:http2's event.
+  const [head] = (await once(stream, "response")) as [Answer["headers"]]; // Node emits the event with this type.
   let text = "";
   for await (const chunk of stream) text += String(chunk);
   return { status: Number(head[":status"]), headers: head, text };
@@ -295,7 +295,7 @@ describe.each(TRANSPORTS)("createHttpServer() with upgrades over %s", (transport
       void flood(response, { bytes: 0, isBehind: false });
     });
     const refused = ask(port);
-    const [first] = (await once(refused, "data")) as [Buffer]; // A socket's event.
+    const [first] = (await once(refused, "data")) as [Buffer]; // Node emits the event with this type.
     expect(first.toString("latin1")).toMatch(/^HTTP\/1\.1 403 /);
     refused.destroy();
     const brief = await serve((_request, response) => response.end(Buffer.from("no")));

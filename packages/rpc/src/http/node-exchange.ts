@@ -82,7 +82,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
     this.takeConnection = takeConnection;
     // Both kinds are streams, and the methods and events used here are the same.
     this.#request = request as IncomingMessage;
-    this.#response = response as ServerResponse; // The same applies to the response.
+    this.#response = response as ServerResponse; // Both kinds of responses have the same methods.
     this.#clock = clock;
     response.on("error", () => {}); // The client has disconnected. The event `close` follows.
     response.once("close", () => {

@@ -82,7 +82,7 @@ async function call(
   });
   stream.on("error", () => {}); // The server need not take all of a request that it refuses.
   stream.end(content);
-  const [head] = (await once(stream, "response")) as [IncomingHttpHeaders]; // node:http2's event.
+  const [head] = (await once(stream, "response")) as [IncomingHttpHeaders]; // Node emits the event with this type.
   const parts: Buffer[] = [];
   // The stream has no encoding, so it returns buffers.
   for await (const part of stream) parts.push(part as Buffer);

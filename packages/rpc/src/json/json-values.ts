@@ -25,7 +25,7 @@ export async function* jsonObjects(
   for await (const part of body) {
     let start = 0;
     for (let i = 0; i < part.length; i++) {
-      if (!scan.endsWith(part[i] as number)) continue; // In range by the loop.
+      if (!scan.endsWith(part[i] as number)) continue; // The loop keeps the index in range.
       checkSize(heldBytes + i - start, maxBytes);
       yield parse([...parts, part.subarray(start, i + 1)]);
       [parts, heldBytes, start] = [[], 0, i + 1];

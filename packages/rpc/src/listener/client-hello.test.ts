@@ -8,7 +8,7 @@ import { namesServer } from "./client-hello.js";
 async function hello(servername: string): Promise<Buffer> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
-  const { port } = server.address() as AddressInfo; // The address of a TCP server.
+  const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.
   const client = connect({ port, host: "127.0.0.1", servername });
   client.on("error", () => {});
   const [socket] = await once(server, "connection");

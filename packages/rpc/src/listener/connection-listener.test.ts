@@ -202,7 +202,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
   });
 
   it("uses the client's current certificate for each new connection", async () => {
-    if (transport === "grpc-js") return; // Its credentials are those that it was made with.
+    if (transport === "grpc-js") return; // grpc-js keeps the credentials that it was created with.
     let current = OURS;
     const tls = { ...SERVER_TLS, clientCa: `${OURS.cert}${STRANGER.cert}` };
     const first = await serve(tls);
@@ -304,7 +304,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     await begun;
     const closed = server?.close(20_000);
     finish();
-    const [response] = (await once(request, "response")) as [IncomingMessage]; // node:http's event.
+    const [response] = (await once(request, "response")) as [IncomingMessage]; // Node emits the event with this type.
     let text = "";
     for await (const chunk of response) text += String(chunk);
     expect(text).toBe("late");
@@ -324,7 +324,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     const agent = new Agent({ keepAlive: true, ca: OURS.cert });
     const ask = async (): Promise<readonly [reused: boolean, connection: string | undefined]> => {
       const request = httpsRequest({ host: "127.0.0.1", port, agent, method: "POST" }).end();
-      const [response] = (await once(request, "response")) as [IncomingMessage]; // node:http's event.
+      const [response] = (await once(request, "response")) as [IncomingMessage]; // Node emits the event with this type.
       await once(response.resume(), "end");
       return [request.reusedSocket, response.headers.connection];
     };
@@ -345,7 +345,7 @@ async function secure(port: number, options: ConnectionOptions = {}): Promise<TL
 async function bytesOf(socket: TLSSocket, atLeast: number): Promise<Buffer> {
   let bytes = Buffer.alloc(0);
   while (bytes.length < atLeast) {
-    const [chunk] = (await once(socket, "data")) as [Buffer]; // A socket's event.
+    const [chunk] = (await once(socket, "data")) as [Buffer]; // Node emits the event with this type.
     bytes = Buffer.concat([bytes, chunk]);
   }
   return bytes;

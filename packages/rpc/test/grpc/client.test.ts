@@ -38,7 +38,7 @@ describe("gRPC over HTTP/2, as a client", () => {
   beforeAll(async () => {
     server = createServer();
     server.on("stream", (stream: ServerHttp2Stream, headers) => {
-      stream.on("error", () => {}); // Resets are what is tested.
+      stream.on("error", () => {}); // The test provokes resets.
       answer(stream, headers);
     });
     server.listen(0, "127.0.0.1");

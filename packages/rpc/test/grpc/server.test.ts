@@ -289,7 +289,7 @@ describe("gRPC over HTTP/2, as a server", () => {
         { ":path": "/test.Raw/hang", "grpc-timeout": "200m" },
         prefixed(message("")),
       );
-      await caller.call(path, prefixed(message(""))); // Behind it: the call has begun.
+      await caller.call(path, prefixed(message(""))); // When this later call ends, the first one has begun.
       stream.close(8);
       await vi.waitFor(() => expect(aborted).toBe(before + 1));
       expect(statusOf(await other)[0]).toBe(deadlineExceeded);

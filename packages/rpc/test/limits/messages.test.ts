@@ -55,7 +55,7 @@ describe("empty messages", () => {
     const session = connect(`http://127.0.0.1:${port}`);
     const stream = session.request({ ...CALL_HEADERS, ":path": talk.path });
     let sentBytes = 0;
-    const empties = new Uint8Array(10_000); // 2,000 messages of no bytes behind their prefixes.
+    const empties = new Uint8Array(10_000); // 2,000 empty messages with their prefixes.
     const sending = (async () => {
       for (let i = 0; i < 45; i++) {
         await new Promise((resolve) => stream.write(empties, resolve));

@@ -45,7 +45,7 @@ describe("a server's socket", () => {
 
   it("closes even if the client keeps sending", async () => {
     const socket = opened();
-    socket.on("error", () => {}); // Writing to what was closed is what is tested.
+    socket.on("error", () => {}); // The test writes to a closed socket on purpose.
     socket.write(data(0));
     const frames = framesOf(socket);
     const more = setInterval(() => socket.write(new Uint8Array(10_000)), 1);

@@ -43,7 +43,7 @@ export const MUTATING_ADMISSION_POLICY: KindDefinition<MutatingAdmissionPolicy> 
 const REINVOCATIONS = ["IfNeeded", "Never"];
 /** The field for each `patchType`. */
 const PATCH_FIELDS = { ApplyConfiguration: "applyConfiguration", JSONPatch: "jsonPatch" } as const;
-const PATCH_TYPES = Object.keys(PATCH_FIELDS) as readonly (keyof typeof PATCH_FIELDS)[]; // The keys above.
+const PATCH_TYPES = Object.keys(PATCH_FIELDS) as readonly (keyof typeof PATCH_FIELDS)[]; // The constant above has exactly these keys.
 
 function validateMutatingPolicy(
   { metadata, spec = {} }: Given<MutatingAdmissionPolicy>,

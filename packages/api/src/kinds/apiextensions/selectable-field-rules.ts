@@ -15,7 +15,7 @@ export function checkSelectableFields(
   errors: FieldErrors,
 ): void {
   const root = schema?.openAPIV3Schema;
-  if (!root) return; // Reported elsewhere.
+  if (!root) return; // Another rule reports the missing schema.
   const known = new Set<string>();
   for (const [i, { jsonPath = "" }] of fields.entries()) {
     const place = `${at}[${i}].jsonPath`;

@@ -62,7 +62,7 @@ const STATUS: Part = {
         (condition) => findBy(decided, "type", condition.type) ?? condition,
       );
       const conditions = withConditionTimes(kept, before, context);
-      const { metadata, status } = given as CertificateSigningRequest; // Decoded as this kind.
+      const { metadata, status } = given as CertificateSigningRequest; // The body was decoded as this kind.
       return { ...before, metadata, status: { ...status, conditions } };
     },
     rules: "status",
@@ -109,7 +109,7 @@ function stateText({ status: { conditions = [], certificate } = {} }: Certificat
 }
 
 function conditionsOf(given: KubeObject): readonly CertificateSigningRequestCondition[] {
-  return (given as CertificateSigningRequest).status?.conditions ?? []; // Decoded as this kind.
+  return (given as CertificateSigningRequest).status?.conditions ?? []; // The body was decoded as this kind.
 }
 
 /**

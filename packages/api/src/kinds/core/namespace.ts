@@ -103,10 +103,10 @@ function checkFinalizers({ spec }: Namespace, errors: FieldErrors): void {
 /** Replaces the finalizers. Throws `ApiError` Invalid if one is not a valid name. */
 function withFinalizers(namespace: Namespace, given: KubeObject): Namespace {
   const errors = new FieldErrors();
-  checkFinalizers(given as Namespace, errors); // Decoded as this kind.
+  checkFinalizers(given as Namespace, errors); // The body was decoded as this kind.
   if (errors.causes.length > 0)
     throw invalid(NAMESPACES, namespace.metadata.name ?? "", errors.causes);
-  const finalizers = (given as Namespace).spec?.finalizers ?? []; // Decoded as this kind.
+  const finalizers = (given as Namespace).spec?.finalizers ?? []; // The body was decoded as this kind.
   const { resourceVersion } = given.metadata;
   const metadata = {
     ...namespace.metadata,

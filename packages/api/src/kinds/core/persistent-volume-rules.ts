@@ -113,7 +113,7 @@ export function validateVolumeUpdate(
 }
 
 function sourceOf(spec: PersistentVolumeSpec, before: PersistentVolumeSpec): unknown {
-  const names = Object.keys(SOURCES) as (keyof typeof SOURCES)[]; // The keys above.
+  const names = Object.keys(SOURCES) as (keyof typeof SOURCES)[]; // The constant above has exactly these keys.
   const found = Object.fromEntries(names.map((name) => [name, spec[name]]));
   const mayName = spec.csi && before.csi && !before.csi.controllerExpandSecretRef;
   return mayName ? { ...found, csi: { ...spec.csi, controllerExpandSecretRef: undefined } } : found;

@@ -15,7 +15,7 @@ export const BINDING: Subresource<Pod> = {
 };
 
 function check(given: KubeObject): void {
-  const { target } = given as Binding; // Decoded as this kind.
+  const { target } = given as Binding; // The body was decoded as this kind.
   if (target?.kind && target.kind !== "Node") {
     const supported = 'supported values: "Node", "<empty>"';
     throw badRequest(
@@ -30,7 +30,7 @@ function bindPod(pod: Pod, given: KubeObject, { nowText }: { readonly nowText: s
   const { name = "", annotations, labels } = pod.metadata;
   if (why !== undefined)
     throw conflict({ group: "", resource: "pods/binding" }, name, `pod ${name} ${why}`);
-  const binding = given as Binding; // Decoded as this kind.
+  const binding = given as Binding; // The body was decoded as this kind.
   // The scheduler gives the uid of the pod that it decided on, so that a new pod with the same name
   // is not assigned.
   const { resourceVersion, uid = pod.metadata.uid } = binding.metadata;

@@ -27,7 +27,7 @@ export const EPHEMERAL_CONTAINERS: Subresource<Pod> = {
 
 /** The pod with the ephemeral containers of `given`. Other fields of `given` are ignored. */
 function withEphemeralContainers(pod: Pod, given: KubeObject): Pod {
-  const { metadata, spec } = given as Pod; // Decoded as this kind.
+  const { metadata, spec } = given as Pod; // The body was decoded as this kind.
   if (!pod.spec) return pod;
   const { resourceVersion, uid = pod.metadata.uid } = metadata;
   const { ephemeralContainers: _before, ...rest } = pod.spec;

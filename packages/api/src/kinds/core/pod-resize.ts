@@ -23,7 +23,7 @@ const RESIZABLE = ["cpu", "memory"];
 
 /** The pod with the resources of `given`. Other fields of `given` are ignored. */
 function resizePod(pod: Pod, given: KubeObject): Pod {
-  const { metadata, spec: wanted } = given as Pod; // Decoded as this kind.
+  const { metadata, spec: wanted } = given as Pod; // The body was decoded as this kind.
   if (!pod.spec || !wanted) return pod;
   const { containers, initContainers } = pod.spec;
   const { resourceVersion, uid = pod.metadata.uid } = metadata;

@@ -57,7 +57,7 @@ const SUBJECT_FIELDS = { Group: "group", ServiceAccount: "serviceAccount", User:
 
 function validateSubject(subject: Given<Subject>, at: string, errors: FieldErrors): void {
   const { kind = "" } = subject;
-  const kinds = Object.keys(SUBJECT_FIELDS) as (keyof typeof SUBJECT_FIELDS)[]; // The keys above.
+  const kinds = Object.keys(SUBJECT_FIELDS) as (keyof typeof SUBJECT_FIELDS)[]; // The constant above has exactly these keys.
   const known = kinds.find((one) => one === kind);
   if (!known) return errors.notSupported(`${at}.kind`, kind, kinds);
   for (const other of kinds) {

@@ -60,7 +60,7 @@ function fillMissingFields({
   AuthenticationConfiguration["jwt"][number]
 >): AuthenticationConfiguration["jwt"][number] {
   const { url = "", audiences = [] } = issuer as Partial<typeof issuer>; // Fields may be missing.
-  const { username = {} } = claimMappings as Partial<typeof claimMappings>; // See above.
+  const { username = {} } = claimMappings as Partial<typeof claimMappings>; // Fields may be missing.
   return {
     ...rest,
     issuer: { ...issuer, url, audiences },

@@ -87,7 +87,7 @@ export const YAML_MEDIA: Media = {
 };
 
 function parseJsonBytes(body: Uint8Array): Tree {
-  return readJson(Buffer.from(body.buffer, body.byteOffset, body.length).toString("utf8")) as Tree; // Written here.
+  return readJson(Buffer.from(body.buffer, body.byteOffset, body.length).toString("utf8")) as Tree; // This module has written the JSON.
 }
 
 function toIndentedJson(value: unknown): string {

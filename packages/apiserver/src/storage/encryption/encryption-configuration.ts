@@ -155,7 +155,7 @@ function listOf(value: unknown, at: string): readonly unknown[] {
 }
 
 function treeOf(value: unknown): Tree {
-  return Object(value) as Tree; // Works for any value.
+  return Object(value) as Tree; // `Object()` accepts any value.
 }
 
 /** Does not pass on the parser's message, because it contains the line, possibly with a secret. */

@@ -9,7 +9,7 @@ export async function socketPair(): Promise<{
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const accepting = new Promise<Socket>((resolve) => void server.once("connection", resolve));
-  const { port } = server.address() as AddressInfo; // The address of a TCP server.
+  const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.
   const client = connect({ host: "127.0.0.1", port });
   const [accepted] = await Promise.all([accepting, once(client, "connect")]);
   server.close();

@@ -91,7 +91,7 @@ async function unhealthyParts({ calls }: Session): Promise<readonly Answer[]> {
         : [];
     });
   } catch (error) {
-    if (isApiError(error)) return []; // No such right, or a past state.
+    if (isApiError(error)) return []; // The user lacks the right, or the state is in the past.
     throw error;
   }
 }

@@ -13,9 +13,9 @@ async function connected(
 ): Promise<{ readonly client: SpdyConnection; readonly sockets: readonly [Socket, Socket] }> {
   const listener = createServer({ allowHalfOpen: true, noDelay: true }).listen(0, "127.0.0.1");
   await once(listener, "listening");
-  const { port } = listener.address() as AddressInfo; // The address of a TCP server.
+  const { port } = listener.address() as AddressInfo; // A listening TCP server has this type of address.
   const near = connect({ port, host: "127.0.0.1", allowHalfOpen: true, noDelay: true });
-  const [far] = (await once(listener, "connection")) as [Socket]; // The event of a server.
+  const [far] = (await once(listener, "connection")) as [Socket]; // The server emits the event with this type.
   listener.close();
   open.push(near, far);
   const connection = new SpdyConnection(far, { role: "server", ...server });

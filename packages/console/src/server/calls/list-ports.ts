@@ -46,7 +46,7 @@ function servicePorts({ spec }: Service): readonly NamedPort[] {
 function podPorts(object: KubeObject): readonly NamedPort[] {
   const spec = isRecord(object) ? object["spec"] : undefined;
   const template = isRecord(spec) ? spec["template"] : undefined;
-  const pod = (isRecord(template) ? template["spec"] : spec) as PodSpec | undefined; // By the kind of the object.
+  const pod = (isRecord(template) ? template["spec"] : spec) as PodSpec | undefined; // The object's kind determines the type.
   return (pod?.containers ?? [])
     .flatMap(({ ports = [] }) => ports)
     .map(({ containerPort, name, protocol }) => ({ port: containerPort, name, protocol }));

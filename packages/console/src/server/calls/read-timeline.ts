@@ -106,7 +106,7 @@ function isWorthShowing({ type, periods, marks }: TimelineRow): boolean {
 }
 
 function compareNumbers(a: number, b: number): number {
-  return a < b ? -1 : a > b ? 1 : 0; // The difference of two infinite numbers is no number.
+  return a < b ? -1 : a > b ? 1 : 0; // Subtracting two infinite numbers would give NaN.
 }
 
 /** Workloads and nodes keep their order, and are before the others. */
@@ -250,7 +250,7 @@ export function marksOf(
   const changes = mergeDeletions(history.first, toldChanges(history));
   return changes.flatMap((change, index) => {
     const { what, fields, revision, time = "" } = change;
-    if (what === "changed" && fields.length === 0) return []; // Only its status.
+    if (what === "changed" && fields.length === 0) return []; // Only the status has changed.
     return {
       kind: "change",
       id: `change-${revision}`,

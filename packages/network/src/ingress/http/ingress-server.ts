@@ -207,5 +207,5 @@ export class IngressServer {
 }
 
 function portOf(server: Server): number {
-  return (server.address() as AddressInfo).port; // The address of a TCP server.
+  return (server.address() as AddressInfo).port; // A listening TCP server has this type of address.
 }

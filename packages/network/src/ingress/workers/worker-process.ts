@@ -71,8 +71,8 @@ export class WorkerProcess {
       if (!stream) continue;
       createInterface({ input: stream }).on("line", (line) => program.print(`${line}\n`));
     }
-    child.stdin?.on("error", () => {}); // Never written to: only its end matters.
-    child.on("message", (message) => this.#onMessage(message as MessageFromWorker)); // The same program.
+    child.stdin?.on("error", () => {}); // Nothing is written to the pipe. Only its closing matters.
+    child.on("message", (message) => this.#onMessage(message as MessageFromWorker)); // The worker runs the same program.
     this.ended = new Promise((resolve) => {
       child.on("error", (error) => {
         this.#logger.warn("no contact with an ingress worker", { error: errorText(error) });

@@ -151,7 +151,7 @@ function askHelper(name: string, registry: string): Promise<Credentials | undefi
 
 function parseHelperOutput(output: string): Credentials | undefined {
   try {
-    const { Username: username, Secret: secret } = JSON.parse(output) as Record<string, unknown>; // An object, or it throws.
+    const { Username: username, Secret: secret } = JSON.parse(output) as Record<string, unknown>; // Anything but an object throws.
     if (typeof username !== "string" || typeof secret !== "string") return undefined;
     const isToken = username === "<token>";
     return { username, password: secret, identityToken: isToken ? secret : undefined };

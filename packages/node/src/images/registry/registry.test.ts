@@ -58,7 +58,7 @@ describe("sagong registry", () => {
     const headers = { origin: "https://example.com" };
     expect((await ask("/v2/a/web/blobs/uploads/", { method: "POST", headers })).status).toBe(403);
     const rebound = get(`${url}/v2/_catalog`, { headers: { host: "example.com:5000" } });
-    const [answer] = (await once(rebound, "response")) as [IncomingMessage]; // node:http's event.
+    const [answer] = (await once(rebound, "response")) as [IncomingMessage]; // Node emits the event with this type.
     expect(answer.resume().statusCode).toBe(403);
   });
 

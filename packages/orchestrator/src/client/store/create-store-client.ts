@@ -191,7 +191,7 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
 
   async lock(name: string, options?: HoldOptions): Promise<Lock> {
     const lock = await this.#takeLock(name, { ...options, waits: true });
-    if (!lock) throw new Error(`Cannot lock "${name}": another holds it`); // Never: the call waits.
+    if (!lock) throw new Error(`Cannot lock "${name}": another holds it`); // Unreachable, because the call waits.
     return lock;
   }
 

@@ -65,7 +65,7 @@ export class QueueElection<Value> implements Election<Value> {
       this.#dependencies,
       request,
     );
-    if (!place) throw new Error(`Cannot lead "${this.#name}": another does`); // Never: the call waits.
+    if (!place) throw new Error(`Cannot lead "${this.#name}": another does`); // Unreachable, because the call waits.
     await place.correct(encoded);
     return place;
   }

@@ -87,7 +87,7 @@ export class VersionedStore {
     }
     const found: string[] = [];
     for (let i = this.#placeOf(range.key); i < this.#keys.length; i++) {
-      const key = this.#keys[i] as string; // In range by the loop.
+      const key = this.#keys[i] as string; // The loop keeps the index in range.
       if (!isInRange(range, key)) break;
       found.push(key);
     }
@@ -103,7 +103,7 @@ export class VersionedStore {
   }
 
   #gapAt(place: number): number {
-    return this.#gaps[place] as number; // In range by the search.
+    return this.#gaps[place] as number; // The search keeps the index in range.
   }
 
   #add(key: string, version: Version): void {
@@ -113,7 +113,7 @@ export class VersionedStore {
 
   /** The position of the first key that is not below `key`. */
   #placeOf(key: string): number {
-    const at = (place: number): string => this.#keys[place] as string; // In range by the search.
+    const at = (place: number): string => this.#keys[place] as string; // The search keeps the index in range.
     return firstPlace(this.#keys.length, (place) => at(place) >= key);
   }
 }

@@ -80,7 +80,7 @@ class CronJobChecker implements WorkloadChecker {
   }
 
   missing(): string | undefined {
-    const jobs = this.#scene.store.list("/jobs/") as Job[]; // The folder determines the type.
+    const jobs = this.#scene.store.list("/jobs/") as Job[]; // The key prefix determines the type.
     const active = jobs.find((job) => !isFinished(job));
     if (active) return `${active.metadata.name} is not finished`;
     return jobs.length <= HISTORY_LIMIT ? undefined : `${jobs.length} jobs are kept`;

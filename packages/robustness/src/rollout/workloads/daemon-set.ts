@@ -88,7 +88,7 @@ class DaemonSetChecker implements WorkloadChecker {
   }
 
   get #pods(): Pod[] {
-    return this.#scene.store.list("/pods/") as Pod[]; // The folder determines the type.
+    return this.#scene.store.list("/pods/") as Pod[]; // The key prefix determines the type.
   }
 
   #checkMade(made: Pod): void {

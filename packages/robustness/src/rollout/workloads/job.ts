@@ -87,7 +87,7 @@ class JobChecker implements WorkloadChecker {
   }
 
   missing(): string | undefined {
-    const jobs = this.#scene.store.list("/jobs/") as Job[]; // The folder determines the type.
+    const jobs = this.#scene.store.list("/jobs/") as Job[]; // The key prefix determines the type.
     for (const { metadata, spec, status } of jobs) {
       const isComplete = status?.conditions?.some(
         ({ type, status: is }) => type === "Complete" && is === "True",
@@ -123,7 +123,7 @@ class JobChecker implements WorkloadChecker {
 
   #onPodCreated(made: Pod): void {
     const uid = ownerOf(made);
-    const pods = this.#scene.store.list("/pods/") as Pod[]; // The folder determines the type.
+    const pods = this.#scene.store.list("/pods/") as Pod[]; // The key prefix determines the type.
     const active = ownedBy(pods, uid).filter(isActive);
     const index = made.metadata.annotations?.[INDEX];
     const same = active.filter(({ metadata }) => metadata.annotations?.[INDEX] === index);

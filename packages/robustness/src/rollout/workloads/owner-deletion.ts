@@ -101,7 +101,7 @@ class OwnershipChecker implements WorkloadChecker {
 
   missing(): string | undefined {
     const { store } = this.#scene;
-    const namespaces = store.list("/namespaces/") as Namespace[]; // The folder determines the type.
+    const namespaces = store.list("/namespaces/") as Namespace[]; // The key prefix determines the type.
     const going = namespaces.find(({ metadata }) => metadata.deletionTimestamp !== undefined);
     if (going) return `the namespace ${going.metadata.name} is not gone`;
     const names = new Set(namespaces.map(({ metadata }) => metadata.name));

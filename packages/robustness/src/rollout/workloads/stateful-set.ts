@@ -118,7 +118,7 @@ class StatefulSetChecker implements WorkloadChecker {
   }
 
   get #pods(): Pod[] {
-    return this.#scene.store.list("/pods/") as Pod[]; // The folder determines the type.
+    return this.#scene.store.list("/pods/") as Pod[]; // The key prefix determines the type.
   }
 
   #checkMade(ordinal: number): void {

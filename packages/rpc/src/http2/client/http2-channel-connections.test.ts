@@ -84,7 +84,7 @@ describe("Http2Channel: broken servers", () => {
     await channel.unary(check, REQUEST);
     sessions[0]?.on("ping", () => pings++);
     const hanging = channel.unary({ ...check, path: "/hang" }, REQUEST);
-    hanging.catch(() => {}); // Looked at below.
+    hanging.catch(() => {}); // The rejection is checked below.
     await channel.unary(check, REQUEST);
     clock.advance(10_000);
     await vi.waitFor(() => expect(pings).toBe(1));

@@ -102,7 +102,7 @@ describe("Http2Channel: streams and connections that the server does not process
       expect(call).rejects.toMatchObject({ name: "RpcError", code: StatusCode.unavailable }),
     );
     await channel.unary(check, REQUEST); // By then both are there.
-    sockets[0]?.destroy(); // Without a word of HTTP/2.
+    sockets[0]?.destroy(); // Closes the socket without a GOAWAY.
     await Promise.all(ends);
     expect(await channel.unary(check, REQUEST)).toMatchObject({ status: 7 });
     expect(sessions.length).toBe(2);
@@ -122,7 +122,7 @@ describe("Http2Channel: streams and connections that the server does not process
     for (let answered = 0; answered < 4; answered++) {
       await vi.waitFor(() => expect(held.length).toBeGreaterThan(answered));
       expect(held.length).toBeLessThanOrEqual(answered + 2);
-      succeed(held[answered] as ServerHttp2Stream); // There are that many, as waited for.
+      succeed(held[answered] as ServerHttp2Stream); // The test has waited for that many streams.
     }
     expect(await Promise.all(calls)).toHaveLength(4);
     expect(held.length).toBe(4);

@@ -131,7 +131,7 @@ function frameAt(bytes: Uint8Array, start: number, end: number): Frame {
 
 function headerAt(bytes: Uint8Array, start: number): FrameHeader {
   const type = bytes[start + 3] as number; // The caller has checked that the header is complete.
-  const flags = bytes[start + 4] as number; // The same applies here.
+  const flags = bytes[start + 4] as number; // The header is complete.
   // The reserved bit is ignored (§4.1).
   const high = (bytes[start + 5] as number) & 0x7f;
   const streamId = (high << 24) | uint24At(bytes, start + 6);

@@ -144,6 +144,6 @@ function lengthAt(bytes: Uint8Array, offset: number): number {
   const low =
     ((bytes[offset + 2] as number) << 16) | // In range, too.
     ((bytes[offset + 3] as number) << 8) | // In range, too.
-    (bytes[offset + 4] as number); // In range, too.
+    (bytes[offset + 4] as number); // This index is in range, too.
   return high + low;
 }

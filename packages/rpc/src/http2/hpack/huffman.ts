@@ -98,7 +98,7 @@ export function huffmanDecode(bytes: Uint8Array, start: number, end: number): st
     const byte = bytes[i] as number; // The caller passes a range within the block.
     const high = STEPS[(state << 4) | (byte >> 4)] as number; // 256 states of 16 steps each.
     if (high & EMITS) text += CHARACTERS[(high >> SYMBOL_SHIFT) & 0xff];
-    const low = STEPS[((high & STATE_MASK) << 4) | (byte & 15)] as number; // 256 states, too.
+    const low = STEPS[((high & STATE_MASK) << 4) | (byte & 15)] as number; // The table has 256 states of 16 steps each.
     if (low & EMITS) text += CHARACTERS[(low >> SYMBOL_SHIFT) & 0xff];
     if ((high | low) & FAILS) throw new HpackError("Cannot decode a string: EOS is in it");
     state = low & STATE_MASK;

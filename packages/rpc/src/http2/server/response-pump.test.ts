@@ -37,7 +37,7 @@ describe("ResponsePump", () => {
     const sink = sinkOf(2);
     const pump = new ResponsePump(count(4), sink);
     pump.resume();
-    pump.resume(); // One is asked for already.
+    pump.resume(); // A message was already requested.
     await vi.waitFor(() => expect(sink.log).toEqual([1, 2]));
     await new Promise((resolve) => setImmediate(resolve));
     expect(sink.log).toEqual([1, 2]);

@@ -84,7 +84,7 @@ class Talker {
     }).listen(0, "127.0.0.1");
     open.servers.push(server);
     await once(server, "listening");
-    const { port } = server.address() as AddressInfo; // A listening TCP server's.
+    const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.
     const socket = connectTcp({ host: "127.0.0.1", port, noDelay: true });
     open.sockets.push(socket);
     this.#socket = socket;

@@ -11,7 +11,7 @@ import { openProcessRuntime } from "../process/process-runtime.js";
 import type { DoomedOptions } from "./kill-agent.js";
 
 const [, , text = ""] = process.argv;
-const { rootDir, podCidr, images, command } = JSON.parse(text) as DoomedOptions; // From a test.
+const { rootDir, podCidr, images, command } = JSON.parse(text) as DoomedOptions; // A test has written this JSON.
 const say = (step: string): void => void process.stdout.write(`${step}\n`);
 
 const around = { clock: realClock(), random: seededRandom(randomSeed()), logger: silentLogger };

@@ -54,7 +54,7 @@ export async function serve(answer: Answer, settings: object = {}): Promise<Node
     for (const session of sessions) session.destroy();
     await new Promise((resolve) => server.close(resolve));
   });
-  const { port } = server.address() as AddressInfo; // A server on TCP has one.
+  const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.
   return { server, sessions, sockets, endpoint: `http://127.0.0.1:${port}` };
 }
 
