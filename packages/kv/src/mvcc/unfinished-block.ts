@@ -30,7 +30,7 @@ const FIRST_ARENA_BYTES = 32 * 1024;
 /** An arena with less free space is replaced by a new one. */
 const ARENA_LEFT_MIN_BYTES = 20 * 1024;
 const TWO_32 = 2 ** 32;
-/** How many numbers each entry has. */
+/** The count of numbers in each entry. */
 const NUMBERS = 4;
 /**
  * Initial entry capacity of a block, in versions. Under low load a block has one or two versions,

@@ -15,7 +15,7 @@ import { endpointsOf, type RegistrySettings } from "../registry-client/registry-
  * that does not answer, and a distant server. A machine without a network fails at once.
  */
 const CONNECT_MS_MAX = 3_000;
-/** How long to skip a registry that did not respond. */
+/** A registry that did not respond is skipped for this time. */
 const UNREACHABLE_MS = 10_000;
 /** Faster failures are not remembered, because asking again costs nothing. */
 const SLOW_MS = 100;
