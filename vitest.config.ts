@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { BUILT_MODULES, builtCode } from "./scripts/test/built-code.mjs";
+import { BUILT_MODULES, builtCodePlugin } from "./scripts/test/built-code.mjs";
 import { canIsolateWorkers, ownNetworkPool } from "./scripts/test/own-network-pool.mjs";
 import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 
@@ -34,7 +34,7 @@ const hasOwnNetworks = canIsolateWorkers();
 const longSettings = { sequence: { groupOrder: 1 }, maxWorkers: hasOwnNetworks ? 4 : 1 };
 
 export default defineConfig({
-  plugins: isBuilt ? [builtCode()] : [],
+  plugins: isBuilt ? [builtCodePlugin()] : [],
   resolve: { conditions, alias },
   ssr: { resolve: { conditions, externalConditions: conditions } },
   test: {

@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { SAGONG_VERSION } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { folderRings } from "./support/folder-rings.js";
-import { missingReferences } from "./support/missing-references.js";
+import { findMissingReferences } from "./support/missing-references.js";
 import { PACKAGE_IMPORTS } from "./support/package-imports.js";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -267,7 +267,7 @@ describe("tidy", () => {
   });
 
   it("projects reference the projects from which they import", () => {
-    expect(missingReferences(tracked, read)).toEqual([]);
+    expect(findMissingReferences(tracked, read)).toEqual([]);
   });
 
   it("a file of more than 60 lines opens with a comment that says what it is", () => {

@@ -57,8 +57,8 @@ if (flags["kube-apiserver"] !== undefined) {
 const { BenchedServer } = await import("./api/api-server.mjs");
 const { ApiClient } = await import("./api/api-client.mjs");
 const loads = await import("./api/api-loads.mjs");
-const { watchedRequests } = await import("./api/watched-requests.mjs");
-const { guardedCreates } = await import("./api/guarded-creates.mjs");
+const { measureWatchedRequests } = await import("./api/watched-requests.mjs");
+const { measureGuardedCreates } = await import("./api/guarded-creates.mjs");
 
 const CONNECTIONS = 4;
 const IDLE_MS = 5_000;
@@ -85,7 +85,7 @@ process.once("uncaughtException", (error) => {
   leave();
 });
 try {
-  const client = await connected();
+  const client = await connectClient();
   const bench = { server, client };
   await new Promise((resolve) => setTimeout(resolve, IDLE_MS));
   if (chosen.has("idle")) memory("API server idle", "120 MB");
@@ -93,43 +93,44 @@ try {
   if (hasPods) {
     // The warm-up uses another namespace, because the lists contain the pods that are measured.
     const warm = { namespace: "kube-public", count: flags["warm-up"] };
-    if (warm.count > 0) await loads.creates(bench, warm);
-    const row = await loads.creates(bench, { namespace: "default", count: pods });
+    if (warm.count > 0) await loads.measureCreates(bench, warm);
+    const row = await loads.measureCreates(bench, { namespace: "default", count: pods });
     if (chosen.has("create")) show(row);
   }
   if (chosen.has("guard")) {
     const load = { count: Math.min(pods, 1_500), rounds: 5 };
-    for (const row of await guardedCreates(bench, load)) show(row);
+    for (const row of await measureGuardedCreates(bench, load)) show(row);
   }
   if (chosen.has("watched")) {
     const load = { count: Math.min(pods, 500), rounds: 40 };
-    for (const row of await watchedRequests({ ...bench, folder }, load)) show(row);
+    for (const row of await measureWatchedRequests({ ...bench, folder }, load)) show(row);
   }
   if (chosen.has("get")) {
-    await loads.gets(bench, { pods, count: WARM_UP_GETS });
-    show(await loads.gets(bench, { pods, count: 20_000 }));
+    await loads.measureGets(bench, { pods, count: WARM_UP_GETS });
+    show(await loads.measureGets(bench, { pods, count: 20_000 }));
   }
-  if (chosen.has("list")) for (const row of await loads.lists(bench, { pods, count: 7 })) show(row);
+  if (chosen.has("list"))
+    for (const row of await loads.measureLists(bench, { pods, count: 7 })) show(row);
   if (hasPods) memory(`API server with ${pods + flags["warm-up"]} pods`, "");
   if (chosen.has("watch")) {
     const load = { watchers: 100, perSecond: 1_000, seconds };
-    await loads.watches(bench, load);
-    show(await loads.watches(bench, load));
+    await loads.measureWatches(bench, load);
+    show(await loads.measureWatches(bench, load));
   }
   if (chosen.has("small")) {
     await loads.fill(bench, objects);
     await server.stopApi();
     await server.startApi();
-    const fresh = { server, client: await connected() };
-    await loads.small(fresh, { objects, count: WARM_UP_GETS });
-    show(await loads.small(fresh, { objects, count: 20_000 }));
+    const fresh = { server, client: await connectClient() };
+    await loads.measureSmallObjects(fresh, { objects, count: WARM_UP_GETS });
+    show(await loads.measureSmallObjects(fresh, { objects, count: 20_000 }));
     memory(`API server with ${objects} small objects`, "");
   }
 } finally {
   await cleanUp();
 }
 
-async function connected() {
+async function connectClient() {
   const client = await ApiClient.connect(server, CONNECTIONS);
   clients.push(client);
   return client;

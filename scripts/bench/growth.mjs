@@ -86,12 +86,12 @@ async function run() {
     writer.catchUpWith(Math.floor((nowMs / 1_000) * rate));
     if (nowMs - compactedMs >= COMPACT_EVERY_MS) {
       compactedMs = nowMs;
-      await unlessLate(() => first.compact({ revision: writer.revision }));
+      await ignoreTimeout(() => first.compact({ revision: writer.revision }));
     }
     if (nowMs - sampledMs >= SAMPLE_EVERY_MS) {
       sampledMs = nowMs;
       const progress = { minute: Math.round(nowMs / 60_000), puts: writer.done };
-      await unlessLate(() => sample(clients, progress));
+      await ignoreTimeout(() => sample(clients, progress));
     }
     await new Promise((resolve) => setTimeout(resolve, TICK_MS));
   }
@@ -103,7 +103,7 @@ async function run() {
  * sent on schedule.
  * @param {() => Promise<unknown>} ask
  */
-async function unlessLate(ask) {
+async function ignoreTimeout(ask) {
   try {
     await ask();
   } catch (error) {

@@ -66,8 +66,8 @@ if (process.env[INSIDE] !== "inside") {
 // Imported after the build, which creates these modules.
 const { MODES, NetworkBench } = await import("./network/network-bench.mjs");
 const { churn } = await import("./network/churn.mjs");
-const { fill, scale } = await import("./network/scale.mjs");
-const { speed } = await import("./network/speed.mjs");
+const { fill, measureScale } = await import("./network/scale.mjs");
+const { measureSpeed } = await import("./network/speed.mjs");
 
 const chosen = new Set(flags.only.split(","));
 const folder = mkdtempSync(`${tmpdir()}/sagong-bench-network-`);
@@ -81,7 +81,7 @@ try {
     for (const mode of MODES) await showChurn(mode);
   } else {
     if (chosen.has("speed")) {
-      for (const row of await speed(bench, { folder, requests: flags.requests })) {
+      for (const row of await measureSpeed(bench, { folder, requests: flags.requests })) {
         const { name, perSecond, p50Ms, p99Ms, cpuMicros, ofHaproxy = Number.NaN } = row;
         const latency = `p50 ${ms(p50Ms)}, p99 ${ms(p99Ms)}`;
         const cpu =
@@ -98,7 +98,7 @@ try {
       const { services, endpoints } = flags;
       await fill(bench, { services, endpoints });
       for (const mode of MODES) {
-        const result = await scale(bench, mode);
+        const result = await measureScale(bench, mode);
         console.log(`${services} services of ${endpoints} endpoints, ${mode}
   all there after     ${ms(result.readyMs)}, ${ms(result.startCpuMs)} of CPU
   one change          p50 ${ms(result.changeP50Ms)}, longest ${ms(result.changeMaxMs)}, ${ms(result.changeCpuMs)} of CPU

@@ -28,9 +28,9 @@ const { flags } = readCommandLine(HELP, {
 });
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
-const { lacksContainerd, startContainerd } =
+const { findMissingContainerdRequirements, startContainerd } =
   await import("../../packages/node/dist/agent/runtime/cri/testing/containerd.js");
-const lacks = lacksContainerd(process.env);
+const lacks = findMissingContainerdRequirements(process.env);
 if (lacks !== undefined) {
   console.error(`bench pods ${lacks}`);
   process.exit(1);

@@ -37,7 +37,7 @@ if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
 const { runWorkload } = await import("./schedule/run-workload.mjs");
 const { measureDecisions } = await import("./schedule/decisions.mjs");
-const { quick, WORKLOADS } = await import("./schedule/workloads.mjs");
+const { toQuickVariant, WORKLOADS } = await import("./schedule/workloads.mjs");
 
 const names = flags.only?.split(",") ?? WORKLOADS.map(({ name }) => name);
 const unknown = names.find((name) => !WORKLOADS.some((workload) => workload.name === name));
@@ -49,7 +49,7 @@ const folder = mkdtempSync(`${tmpdir()}/sagong-bench-schedule-`);
 try {
   for (const workload of WORKLOADS.filter(({ name }) => names.includes(name))) {
     const sized = {
-      ...(flags.quick ? quick(workload) : workload),
+      ...(flags.quick ? toQuickVariant(workload) : workload),
       ...(flags.nodes ? { nodes: flags.nodes } : {}),
       ...(flags.placed ? { placed: flags.placed } : {}),
       ...(flags.pods ? { pods: flags.pods } : {}),

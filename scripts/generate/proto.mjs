@@ -313,15 +313,16 @@ function writeOneof({ name, fields }, context) {
 function readText(name, members, context) {
   const declarations = members.map((member) => {
     const { field } = member;
-    if (field?.repeated) return `  const ${local(member)}: ${valueType(field, context)}[] = [];\n`;
-    return `  let ${local(member)}: ${memberType(member, context)} = ${zeroValue(member, context)};\n`;
+    if (field?.repeated)
+      return `  const ${localVariableName(member)}: ${valueType(field, context)}[] = [];\n`;
+    return `  let ${localVariableName(member)}: ${memberType(member, context)} = ${zeroValue(member, context)};\n`;
   });
   const cases = members.flatMap((member) =>
     member.oneof
       ? member.fields.map((field) => readOneofCase(member, field, context))
       : readFieldCases(member, context),
   );
-  const result = members.map((member) => `${member.name}: ${local(member)}`).join(", ");
+  const result = members.map((member) => `${member.name}: ${localVariableName(member)}`).join(", ");
   return (
     `function read${name}(reader: Reader, end: number): ${name} {\n${declarations.join("")}` +
     "  while (reader.position < end) {\n    const tag = reader.tag();\n" +
@@ -333,7 +334,7 @@ function readText(name, members, context) {
 }
 
 /** Name of a local variable that no field name can equal. */
-function local(member) {
+function localVariableName(member) {
   return `${member.name}_`;
 }
 
@@ -344,12 +345,12 @@ function readValue(field, context) {
 
 function readOneofCase(member, field, context) {
   const wire = isMessage(field) ? 2 : scalarOf(field).wire;
-  return `case ${tagOf(field, wire)}: ${local(member)} = { kind: "${camel(field.name)}", value: ${readValue(field, context)} }; break;`;
+  return `case ${tagOf(field, wire)}: ${localVariableName(member)} = { kind: "${camel(field.name)}", value: ${readValue(field, context)} }; break;`;
 }
 
 function readFieldCases(member, context) {
   const { field } = member;
-  const name = local(member);
+  const name = localVariableName(member);
   const wire = isMessage(field) ? 2 : scalarOf(field).wire;
   if (!field.repeated) {
     return [`case ${tagOf(field, wire)}: ${name} = ${readValue(field, context)}; break;`];

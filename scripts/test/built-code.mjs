@@ -14,7 +14,7 @@ export const BUILT_MODULES = /\/packages\/[^/]+\/dist\//;
  * Imports by package name get there through the package's exports.
  * @returns {import("vitest/config").Plugin}
  */
-export function builtCode() {
+export function builtCodePlugin() {
   return {
     name: "built-code",
     enforce: "pre",

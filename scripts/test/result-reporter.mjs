@@ -34,7 +34,7 @@ function resultOf(module) {
   const failed = tests.filter((test) => test.result().state === "failed");
   /** @param {import("vitest/node").TestCase} test */
   const describe = (test) =>
-    `${path} > ${test.fullName}: ${oneLine(test.result().errors?.at(-1)?.message ?? "")}`;
+    `${path} > ${test.fullName}: ${toOneLine(test.result().errors?.at(-1)?.message ?? "")}`;
   const setupErrors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
   return {
     path,
@@ -44,12 +44,12 @@ function resultOf(module) {
     skipped: tests.length - passed.length - failed.length,
     failures: [
       ...failed.map(describe),
-      ...setupErrors.map(({ message }) => `${path}: ${oneLine(message)}`),
+      ...setupErrors.map(({ message }) => `${path}: ${toOneLine(message)}`),
     ],
     retried: passed.filter((test) => test.diagnostic()?.flaky).map(describe),
   };
 }
 
-function oneLine(/** @type {string} */ text) {
+function toOneLine(/** @type {string} */ text) {
   return text.slice(0, ERROR_LENGTH_MAX).replaceAll(/\s+/g, " ");
 }

@@ -74,7 +74,7 @@ const around = new BenchedServer(
   { folder, profile: undefined, checkout: undefined },
   await freePorts(6),
 );
-const server = around.beside(`${folder}/ours`, [
+const server = around.addServer(`${folder}/ours`, [
   // A storage format that kube-apiserver can read.
   "--storage-media-type=application/vnd.kubernetes.protobuf",
 ]);

@@ -35,7 +35,7 @@ prepare();
 const { BenchedServer } = await import("../bench/api/api-server.mjs");
 const { freePorts } = await import("../bench/shared/clusters.mjs");
 const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
-const { keep } = await import("./compare/validation/answers.mjs");
+const { packAnswers } = await import("./compare/validation/answers.mjs");
 const { DISABLED_PLUGINS } = await import("./compare/validation/ask-in-process.mjs");
 const { RunningServer } = await import("./compare/validation/ask-server.mjs");
 const { casesOf, nameOf, SAMPLES } = await import("./compare/validation/cases.mjs");
@@ -62,7 +62,7 @@ const plugins = `--disable-admission-plugins=${DISABLED_PLUGINS.join(",")}`;
 // Each server has its own store, because both write the same objects.
 const ours = new BenchedServer({ folder: `${folder}/ours`, ...options }, await freePorts(6));
 const around = new BenchedServer({ folder: `${folder}/theirs`, ...options }, await freePorts(6));
-const server = ours.beside(`${folder}/ours/api`, [plugins]);
+const server = ours.addServer(`${folder}/ours/api`, [plugins]);
 const reference = new KubeApiServer(`${folder}/theirs/api`);
 let asked = 0;
 /** @type {string[]} */
@@ -82,7 +82,7 @@ try {
     const answers = await Promise.all([right, own].map((one) => one.askAll(sample, cases)));
     const [wanted = [], given = []] = answers;
     differences.push(...differencesOf(cases, wanted, given));
-    kept[nameOf(sample)] = keep(wanted);
+    kept[nameOf(sample)] = packAnswers(wanted);
     asked += cases.length;
   }
   right.close();

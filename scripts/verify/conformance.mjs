@@ -10,8 +10,8 @@ import { readCommandLine, refuse } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
 import { EXCEPTIONS } from "./conformance/exceptions.mjs";
 import { formatTable, isConformant, judge } from "./conformance/report.mjs";
-import { missingRequirement } from "./conformance/requirements.mjs";
-import { ask, runTests } from "./conformance/run.mjs";
+import { describeMissingRequirement } from "./conformance/requirements.mjs";
+import { queryTestProgram, runTests } from "./conformance/run.mjs";
 import { selectTests } from "./conformance/tests.mjs";
 
 const HELP = `npm run verify -- conformance --binary FILE [flags]
@@ -57,19 +57,19 @@ for (const path of [binary, ginkgo, kubectl]) {
 const { workers } = flags;
 const programs = resolve(flags.programs ?? beside);
 const areImagesBuilt = flags.programs !== undefined || existsSync(join(programs, "agnhost"));
-const missing = missingRequirement({ areImagesBuilt });
+const missing = describeMissingRequirement({ areImagesBuilt });
 if (missing !== undefined) fail(missing);
 
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
 const { parseYaml } = await import("../../packages/apiserver/dist/server/parse-yaml.js");
-const { buildImages, conformanceImages, missingPrograms, pullImages } =
+const { buildImages, conformanceImages, describeMissingPrograms, pullImages } =
   await import("./conformance/images.mjs");
 const { nameForRegistry, REPO_LIST } = await import("./conformance/registry.mjs");
 const { startCluster } = await import("./conformance/cluster.mjs");
 
 const all = /** @type {readonly { readonly codename: string }[]} */ (
-  parseYaml(ask(binary, "--list-conformance-tests")).value
+  parseYaml(queryTestProgram(binary, "--list-conformance-tests")).value
 );
 const { parallel, serial } = selectTests(
   all.map(({ codename }) => codename),
@@ -81,9 +81,9 @@ if (selected.length === 0) fail(`no conformance test matches ${flags.focus}`);
 const folder = resolve(flags.results);
 mkdirSync(folder, { recursive: true });
 let images = join(folder, "images");
-const names = conformanceImages(ask(binary, "--list-images").trim().split("\n"));
+const names = conformanceImages(queryTestProgram(binary, "--list-images").trim().split("\n"));
 if (areImagesBuilt) {
-  const lacking = missingPrograms(programs);
+  const lacking = describeMissingPrograms(programs);
   if (lacking !== undefined) fail(lacking);
   console.log(`Making ${names.length} test images …`);
   images = mkdtempSync(`${tmpdir()}/sagong-conformance-`);

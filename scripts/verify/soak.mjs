@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { supervised } from "../bench/shared/clusters.mjs";
+import { supervisedSpawnOptions } from "../bench/shared/clusters.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
 import { judge } from "./soak/bounds.mjs";
@@ -88,7 +88,7 @@ function start() {
   const program = `${root}packages/cli/bin/sagong.mjs`;
   const words = ["start", `--data-dir=${dataDir}`, `--port-offset=${flags["port-offset"]}`];
   words.push(`--history=${HISTORY}`, ...clusterFlags);
-  const started = spawn(process.execPath, [program, ...words], supervised(output));
+  const started = spawn(process.execPath, [program, ...words], supervisedSpawnOptions(output));
   closeSync(output);
   return started;
 }

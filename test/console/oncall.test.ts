@@ -99,7 +99,7 @@ class Console {
     return this.kubectl([`--as=${user}`, "--as-group=system:masters", "--namespace=shop", ...args]);
   }
 
-  async rolledOut(...names: readonly string[]): Promise<void> {
+  async waitForRollouts(...names: readonly string[]): Promise<void> {
     for (const name of names) {
       await this.kubectl([
         "-n",
@@ -132,7 +132,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
       ["apply", "-f", "-"],
       JSON.stringify({ apiVersion: "v1", kind: "List", items: SHOP }),
     );
-    await shop.rolledOut("api", "web", "mail");
+    await shop.waitForRollouts("api", "web", "mail");
     // The cluster notices this after 50 seconds, which is enough time for the other cases.
     agent = shop.cluster.pidOf("node\0--node-name=node-2");
     process.kill(agent, "SIGSTOP");
@@ -162,7 +162,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await page.getByText(/changed it again .*, and the container has not started since/).waitFor();
     await page.getByRole("button", { name: "Delete…" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
-    await shop.rolledOut("api");
+    await shop.waitForRollouts("api");
   });
 
   it("traces a stuck rollout to its author, and rolls it back", async () => {
@@ -179,7 +179,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
       .waitFor();
     await checkAccessibility(page);
     await shop.undo();
-    await shop.rolledOut("web");
+    await shop.waitForRollouts("web");
   });
 
   it("traces a rollout that a quota blocks to the quota's author", async () => {
@@ -195,7 +195,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await page.getByRole("button", { name: "Delete…" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
     await page.getByText("was deleted by kubernetes-admin").waitFor();
-    await shop.rolledOut("mail");
+    await shop.waitForRollouts("mail");
   });
 
   it("restores a deleted namespace with its objects, and shows who deleted it", async () => {
@@ -212,7 +212,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
         timeout: 60_000,
       })
       .toContain("deployment.apps/web");
-    await shop.rolledOut("api", "web");
+    await shop.waitForRollouts("api", "web");
   });
 
   it("shows which machine has a full disk, what it blocks, and when it recovers", async () => {

@@ -27,7 +27,7 @@ import { until } from "../support/until.js";
 import {
   type AnyMethod,
   type Credentials,
-  listeningPorts,
+  readListeningPorts,
   tryGrpc,
   tryHttp,
   type Verdict,
@@ -70,7 +70,7 @@ const namesIn = (heading: string): readonly string[] =>
   markdownTable(PAGE, heading).flatMap(({ names }) => names);
 
 /** The routes for which the table has no request. */
-function unlisted(heading: string, routes: readonly string[]): readonly string[] {
+function findUnlistedRoutes(heading: string, routes: readonly string[]): readonly string[] {
   const paths = namesIn(heading).map((name) => `${name.split(" ")[1]}/`);
   return routes.filter((route) => !paths.some((path) => path.startsWith(`${route}/`)));
 }
@@ -145,7 +145,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
       (spec?.ports ?? []).flatMap(({ port, nodePort }) => [port, nodePort]),
     );
     const listed = namesIn("Ports").flatMap((port) => [Number(port), Number(port) + OFFSET]);
-    const ports = listeningPorts(cluster.pid);
+    const ports = readListeningPorts(cluster.pid);
     expect(ports).toContain(2379 + OFFSET);
     expect(ports.filter((port) => ![...listed, ...ofServices].includes(port))).toEqual([]);
   });
@@ -186,7 +186,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
   });
 
   it("is right about the API server, and lists all its custom routes", async () => {
-    expect(unlisted("The API server", Object.values(OWN_PATHS))).toEqual([]);
+    expect(findUnlistedRoutes("The API server", Object.values(OWN_PATHS))).toEqual([]);
     const wrong = await wrongCells("The API server", (name, as, row) => {
       const path = `/api/v1/namespaces/${namespaceOf(row)}/configmaps`;
       const requests = [{ method: "POST", path, body: { metadata: { generateName: "new-" } } }];
@@ -252,7 +252,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
       return method && tryGrpc({ endpoint }, method, fields);
     });
     expect(wrong).toEqual([]);
-    expect(unlisted("The store over HTTP", HTTP_ROUTES)).toEqual([]);
+    expect(findUnlistedRoutes("The store over HTTP", HTTP_ROUTES)).toEqual([]);
     const overHttp = await wrongCells("The store over HTTP", (name, as) =>
       // 404: profiles are not enabled.
       tryHttp(requestOf(name, endpoint), as, name.includes("pprof") ? [404] : [403]),
@@ -261,7 +261,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
   });
 
   it("is right about the node agent, and lists all its routes", async () => {
-    expect(unlisted("The node agent", AGENT_ROUTES)).toEqual([]);
+    expect(findUnlistedRoutes("The node agent", AGENT_ROUTES)).toEqual([]);
     const agent = at("https", 10_250);
     expect(
       await wrongCells("The node agent", (name, as) => tryHttp(requestOf(name, agent), as)),
@@ -270,7 +270,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
 
   it("is right about the web console, and lists all its routes", async () => {
     expect(
-      unlisted("The web console", [
+      findUnlistedRoutes("The web console", [
         ...CALL_NAMES.map((name) => `/call/${name}`),
         ...Object.values(CONSOLE_PATHS),
       ]),

@@ -57,9 +57,9 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
   afterAll(async () => {
     for (const { client, process: child } of servers) {
       await client.close();
-      await ended(child, "SIGTERM");
+      await stopProcess(child, "SIGTERM");
     }
-    if (store) await ended(store.process, "SIGTERM");
+    if (store) await stopProcess(store.process, "SIGTERM");
     rmSync(dir, { recursive: true, force: true });
   });
 
@@ -137,7 +137,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
 
   it("keep serving when one is killed, which catches up after its restart", async () => {
     const [killed, second, third] = servers as [ApiServer, ApiServer, ApiServer];
-    await ended(killed.process, "SIGKILL");
+    await stopProcess(killed.process, "SIGKILL");
     const made = await second.client.resource<Note>(NOTES).create({
       metadata: { name: "kept" },
       spec: { text: "k" },
@@ -256,7 +256,7 @@ const WEBHOOK = [
   },
 ];
 
-async function ended(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+async function stopProcess(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const exited = once(child, "exit");
   child.kill(signal);

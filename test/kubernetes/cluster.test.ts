@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster, processes } from "../support/local-cluster.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
 
@@ -281,7 +281,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
 
   /** HOSTNAME of each web server process of this cluster, which is the name of its pod. */
   function serverProcesses(): string[] {
-    return processes()
+    return listProcesses()
       .filter(({ command }) => command.startsWith("node\0-e\0") && command.includes("GREETING"))
       .filter(({ environment }) => environment.includes(cluster.dataDir))
       .map(({ environment }) => /(?:^|\0)HOSTNAME=([^\0]*)/.exec(environment)?.[1] ?? "");

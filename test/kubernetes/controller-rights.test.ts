@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { splitComponents } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster, processes } from "../support/local-cluster.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
 
@@ -27,7 +27,7 @@ describe.skipIf(findTool("kubectl") === undefined)("controllers with their own p
    */
   async function startTelling(): Promise<void> {
     const pid = cluster.pidOf("controller-manager\0");
-    const known = processes().find((one) => one.pid === pid)?.command ?? "";
+    const known = listProcesses().find((one) => one.pid === pid)?.command ?? "";
     const words = known.split("\0").filter((word) => word !== "");
     const [[program = "", ...args] = []] = splitComponents(words); // The scheduler shares the process.
     const own = ["--identity=telling", "--secure-port=0", "--log-level=debug"];

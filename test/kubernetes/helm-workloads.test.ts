@@ -89,15 +89,15 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
       HELM_CONFIG_HOME: folder,
       HELM_DATA_HOME: folder,
     };
-    return saidBy(await run(findTool("helm") ?? "helm", args, { env }), args);
+    return requireOutput(await run(findTool("helm") ?? "helm", args, { env }), args);
   }
 
   async function kubectl(args: readonly string[]): Promise<string> {
-    return saidBy(await cluster.kubectl(args), args);
+    return requireOutput(await cluster.kubectl(args), args);
   }
 });
 
-function saidBy({ code, stdout, stderr }: Outcome, args: readonly string[]): string {
+function requireOutput({ code, stdout, stderr }: Outcome, args: readonly string[]): string {
   if (code !== 0) throw new Error(`${args.join(" ")} ended with ${code}: ${stderr}${stdout}`);
   return stdout;
 }

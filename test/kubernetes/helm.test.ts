@@ -117,11 +117,14 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
   }
 
   async function helm(args: readonly string[], program: Tool = "helm"): Promise<string> {
-    return saidBy(await run(findTool(program) ?? program, args, { env: environment() }), args);
+    return requireOutput(
+      await run(findTool(program) ?? program, args, { env: environment() }),
+      args,
+    );
   }
 
   async function kubectl(args: readonly string[]): Promise<string> {
-    return saidBy(await cluster.kubectl(args), args);
+    return requireOutput(await cluster.kubectl(args), args);
   }
 
   async function deployment(): Promise<Deployment> {
@@ -134,7 +137,7 @@ interface Deployment {
   readonly spec: { readonly replicas: number };
 }
 
-function saidBy({ code, stdout, stderr }: Outcome, args: readonly string[]): string {
+function requireOutput({ code, stdout, stderr }: Outcome, args: readonly string[]): string {
   if (code !== 0) throw new Error(`${args.join(" ")} ended with ${code}: ${stderr}${stdout}`);
   return stdout;
 }

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
-import { selfSigned } from "../support/self-signed.js";
+import { writeSelfSignedCertificate } from "../support/self-signed.js";
 import { findModule, findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
 
@@ -120,7 +120,7 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
  */
 async function manifests(): Promise<string> {
   const folder = mkdtempSync(`${tmpdir()}/sagong-operator-`);
-  const { cert, key } = await selfSigned(folder, "operator", `DNS:${SERVICE}`);
+  const { cert, key } = await writeSelfSignedCertificate(folder, "operator", `DNS:${SERVICE}`);
   const [CA_BUNDLE, KEY] = [cert, key].map((file) => readFileSync(file, "base64"));
   rmSync(folder, { recursive: true });
   const values = new Map(

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster, processes } from "../support/local-cluster.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
 import { until } from "../support/until.js";
 
@@ -173,7 +173,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
 
   /** Process ids of the web servers. */
   function servers(): readonly number[] {
-    return processes()
+    return listProcesses()
       .filter(({ command }) => command.startsWith("node\0-e\0") && command.includes("GREETING"))
       .filter(({ environment }) => environment.includes(cluster.dataDir))
       .map(({ pid }) => pid)

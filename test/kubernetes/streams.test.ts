@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { findKubeconfig } from "@sagong/client/rest";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { LocalCluster, processes } from "../support/local-cluster.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { findTool, type Outcome } from "../support/tools.js";
 import { until } from "../support/until.js";
 
@@ -262,7 +262,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
 
   it("a command is stopped when its client disconnects", async () => {
     const isRunning = (): boolean =>
-      processes().some(({ command }) => command.startsWith("sleep\u000054321"));
+      listProcesses().some(({ command }) => command.startsWith("sleep\u000054321"));
     const child = spawn(
       findTool("kubectl") ?? "",
       ["exec", "inside", "-c", "main", "--", "sleep", "54321"],

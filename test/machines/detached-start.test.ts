@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { processes } from "../support/local-cluster.js";
+import { listProcesses } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { run } from "../support/tools.js";
 
@@ -39,8 +39,8 @@ it("a detached cluster runs until sagong stop, and is not started twice", async 
   expect(again.stdout).toContain("already runs");
   expect(again.stderr).toContain("these flags have no effect: --nodes 2 (it has 1). To use");
   expect(await sagong("stop")).toMatchObject({ code: 0 });
-  const left = processes().filter(({ command }) => command.includes(folder));
-  expect([...left, ...processes().filter((one) => one.pid === Number(pid))]).toEqual([]);
+  const left = listProcesses().filter(({ command }) => command.includes(folder));
+  expect([...left, ...listProcesses().filter((one) => one.pid === Number(pid))]).toEqual([]);
   expect((await sagong("stop")).stdout).toBe(`No cluster runs in ${folder}/.sagong.\n`);
 });
 

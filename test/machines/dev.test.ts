@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { processes } from "../support/local-cluster.js";
+import { listProcesses } from "../support/local-cluster.js";
 import { hasMachines } from "../support/machines.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
 import { until } from "../support/until.js";
@@ -166,7 +166,7 @@ services:
     dev.kill("SIGINT");
     const [code] = await once(dev, "exit");
     expect(code).toBe(0);
-    const left = processes().filter(({ command }) => command.includes(dir));
+    const left = listProcesses().filter(({ command }) => command.includes(dir));
     expect(left.map(({ command }) => command)).toEqual([]);
     // Without a default route the cluster had an address and an interface of its own.
     const links = Object.keys(networkInterfaces()).filter((name) => name.startsWith("sagong-"));
@@ -185,6 +185,6 @@ services:
     const test = `test ! -e .sagong/log/mark && wget -qO- http://localhost:${webPort}; exit 7`;
     const tested = await finish("--reset", "--test", test);
     expect(tested).toMatchObject({ code: 7, stdout: "second" });
-    expect(processes().filter(({ command }) => command.includes(dir))).toEqual([]);
+    expect(listProcesses().filter(({ command }) => command.includes(dir))).toEqual([]);
   });
 });

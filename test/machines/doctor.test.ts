@@ -15,7 +15,7 @@ import {
 } from "../support/doctor-machine.js";
 import { hasMachines } from "../support/machines.js";
 import { OrdinaryUser } from "../support/ordinary-user.js";
-import { selfSigned } from "../support/self-signed.js";
+import { writeSelfSignedCertificate } from "../support/self-signed.js";
 
 interface BrokenMachine {
   readonly title: string;
@@ -125,7 +125,11 @@ const MACHINES: readonly BrokenMachine[] = [
   {
     title: "a registry whose authority is unknown",
     harm: async (machine) => {
-      const { cert, key } = await selfSigned(machine.project, "authority", `IP:${OWN_ADDRESS}`);
+      const { cert, key } = await writeSelfSignedCertificate(
+        machine.project,
+        "authority",
+        `IP:${OWN_ADDRESS}`,
+      );
       await machine.must(
         "mount -t tmpfs own /usr/local/share/ca-certificates; rm -rf /etc/ca-certificates/update.d/*",
       );

@@ -46,10 +46,10 @@ async function image(store: string, ...args: string[]): Promise<Outcome> {
     "--store",
     join(dir, store),
   ]);
-  return succeeded(outcome);
+  return requireSuccess(outcome);
 }
 
-function succeeded(outcome: Outcome): Outcome {
+function requireSuccess(outcome: Outcome): Outcome {
   if (outcome.code !== 0) throw new Error(outcome.stderr);
   return outcome;
 }
@@ -78,7 +78,7 @@ describe("sagong image and sagong registry", () => {
       await image("one", "build-from-folder", join(dir, "site"), name);
       await image("one", "save", name, "--output", join(dir, "site.tar"));
       const skopeo = async (...args: string[]): Promise<Outcome> =>
-        succeeded(await run("skopeo", args));
+        requireSuccess(await run("skopeo", args));
       const [source, push] = [
         `docker-archive:${join(dir, "site.tar")}`,
         ["copy", "--dest-tls-verify=false"],

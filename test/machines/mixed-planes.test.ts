@@ -45,7 +45,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         await b.start(CURRENT, [a]);
         const client = connectCluster({ kubeconfig: a.kubeconfig });
         await client.apply([spreadDeployment(REPLICAS, { command: ["sleep", "infinity"] })]);
-        const before = await runningPods(a, REPLICAS);
+        const before = await waitForRunningPods(a, REPLICAS);
 
         const load = new ObjectLoad(machines.map(({ kubeconfig }) => kubeconfig));
         let replicas = REPLICAS;
@@ -57,7 +57,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
           // All components have to work together for another pod.
           replicas += 1;
           await kubectl(a, "scale", "deployment/web", `--replicas=${replicas}`);
-          await runningPods(a, replicas);
+          await waitForRunningPods(a, replicas);
         }
         const { acknowledged, failures, repeated, longestGapMs } = await load.stop();
         const figures = `${acknowledged.length} writes acknowledged, ${repeated} after a retry, ${failures.length} failed`;
@@ -68,7 +68,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         await client.close();
         const found = new Set(maps.map(({ metadata }) => metadata.name));
         expect(acknowledged.filter((name) => !found.has(name))).toEqual([]);
-        expect(await runningPods(a, replicas)).toEqual(expect.arrayContaining([...before]));
+        expect(await waitForRunningPods(a, replicas)).toEqual(expect.arrayContaining([...before]));
         expect(machines.flatMap(({ ended }) => ended)).toEqual([]);
       },
       TEST_MS,
@@ -79,7 +79,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
 /**
  * Waits until `count` pods are ready. Returns their names with the start times of their containers.
  */
-function runningPods(machine: PlaneMachine, count: number): Promise<readonly string[]> {
+function waitForRunningPods(machine: PlaneMachine, count: number): Promise<readonly string[]> {
   const fields = `{range .items[?(@.status.containerStatuses[0].ready==true)]}{.metadata.name} {.status.containerStatuses[0].state.running.startedAt}{"\\n"}{end}`;
   return until(`${count} pods are ready`, LIMIT_MS, async () => {
     const text = await kubectl(machine, "get", "pods", "-o", `jsonpath=${fields}`);

@@ -40,7 +40,7 @@ const ALWAYS_THERE = /^process: .*httpd/m;
 /** Rejects with the first step that fails, and with the state of the cluster. */
 export async function runScenario(stage: Stage, options: ScenarioOptions = {}): Promise<void> {
   const { row, root, user, report } = stage;
-  await leavingNothing(stage, async (noteTraces) => {
+  await expectNoLeftovers(stage, async (noteTraces) => {
     report("start");
     const flags = `--detach --network=${row.network} --insecure-registry=${REGISTRY}`;
     try {
@@ -61,7 +61,7 @@ export async function runScenario(stage: Stage, options: ScenarioOptions = {}): 
 }
 
 /** Runs `use`, and checks that it leaves nothing. It must call `noteTraces` while its pods run. */
-export async function leavingNothing(
+export async function expectNoLeftovers(
   { root, report }: Stage,
   use: (noteTraces: () => Promise<void>) => Promise<void>,
 ): Promise<void> {

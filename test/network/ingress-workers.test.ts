@@ -12,7 +12,7 @@ import { ENDPOINT_SLICES, INGRESSES, SERVICES } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
 import { connectWithKubeconfig } from "@sagong/client";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { LocalCluster, processes } from "../support/local-cluster.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { until } from "../support/until.js";
 import { SAGONG } from "../support/sagong-program.js";
@@ -47,7 +47,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
   let port = 0;
 
   const workers = (): readonly number[] =>
-    processes()
+    listProcesses()
       .filter(
         ({ command }) => command.includes(cluster.kubeconfig) && command.includes("--worker="),
       )
@@ -55,7 +55,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
 
   async function workerListens(): Promise<number> {
     const [worker = 0] = workers();
-    expect(listeningSockets(worker)).toBeGreaterThan(0);
+    expect(countListeningSockets(worker)).toBeGreaterThan(0);
     return worker;
   }
 
@@ -105,7 +105,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
 
     ingress.kill("SIGUSR2"); // Makes the ingress idle.
     await until("the worker accepts no more", WAIT_MS, async () =>
-      expect(listeningSockets(worker)).toBe(0),
+      expect(countListeningSockets(worker)).toBe(0),
     );
     socket.write("still there");
     expect(String(await once(socket, "data"))).toBe("still there");
@@ -151,7 +151,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
 });
 
 /** Number of sockets from which a process accepts connections. */
-function listeningSockets(pid: number): number {
+function countListeningSockets(pid: number): number {
   const sockets = readFileSync("/proc/net/tcp", "utf8").split("\n").slice(1);
   const listening = sockets.flatMap((line) => {
     const [, , , state, , , , , , inode] = line.trim().split(/\s+/); // proc(5)

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { DoctorMachine } from "../support/doctor-machine.js";
-import { processes } from "../support/local-cluster.js";
+import { listProcesses } from "../support/local-cluster.js";
 import { hasMachines } from "../support/machines.js";
 
 const WAIT = { timeout: 100_000 };
@@ -93,7 +93,7 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
     expect(existsSync(folder)).toBe(false);
     expect(await machine.must("ls /run/netns; ip -o link | grep -e sg- -e veth || true")).toBe("");
     await expect
-      .poll(() => processes().filter(({ command }) => command.includes(machine.project)), WAIT)
+      .poll(() => listProcesses().filter(({ command }) => command.includes(machine.project)), WAIT)
       .toEqual([]);
   });
 });

@@ -17,7 +17,7 @@ import {
   writePostgresFiles,
 } from "../support/debian-images.js";
 import { reportOf } from "../support/doctor-machine.js";
-import { processes } from "../support/local-cluster.js";
+import { listProcesses } from "../support/local-cluster.js";
 import { hasMachines, Machine } from "../support/machines.js";
 import { OrdinaryUser } from "../support/ordinary-user.js";
 import { repositoryRoot } from "../support/repository-root.js";
@@ -106,8 +106,8 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
       '(printf "GET / HTTP/1.0\\r\\n\\r\\n"; sleep 0.5) | timeout 2 nc far.example 8000 | grep hello',
     );
   /** Processes of this test's user, and of its containers. */
-  const ofUser = (): ReturnType<typeof processes> =>
-    processes().filter(({ pid, command }) => command !== "" && isOfUser(pid, user));
+  const ofUser = (): ReturnType<typeof listProcesses> =>
+    listProcesses().filter(({ pid, command }) => command !== "" && isOfUser(pid, user));
   const kill = (word: string): void => {
     const found = ofUser().filter(({ command }) => command.includes(word));
     expect(found).not.toEqual([]);

@@ -3,9 +3,9 @@ import { realpathSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { clusterFacts } from "./compatibility/cluster-facts.js";
 import { commandFacts } from "./compatibility/command-facts.js";
-import { brokenTypes } from "./compatibility/compare-types.js";
+import { findBreakingTypeChanges } from "./compatibility/compare-types.js";
 import { CORRECTIONS } from "./compatibility/corrections.js";
-import { brokenFacts, type Facts } from "./compatibility/facts.js";
+import { findBrokenFacts, type Facts } from "./compatibility/facts.js";
 import { readTypes } from "./compatibility/read-types.js";
 import { readRecord } from "./compatibility/records.js";
 import type { TypeGraph } from "./compatibility/type-graph.js";
@@ -21,7 +21,7 @@ describe("exports and types", () => {
   beforeAll(() => void (now = readTypes(realpathSync(repositoryRoot()))));
 
   it.each(RECORDS)("of $commit are kept", ({ commit, types }) => {
-    expect(brokenTypes(types, now)).toEqual(corrected(commit, "types"));
+    expect(findBreakingTypeChanges(types, now)).toEqual(correctionsFor(commit, "types"));
   });
 });
 
@@ -30,7 +30,7 @@ describe("commands and flags", () => {
   beforeAll(async () => void (now = new Map(await commandFacts(CLONE))));
 
   it.each(RECORDS)("of $commit are kept", ({ commit, commands }) => {
-    expect(brokenFacts(commands, now)).toEqual(corrected(commit, "commands"));
+    expect(findBrokenFacts(commands, now)).toEqual(correctionsFor(commit, "commands"));
   });
 });
 
@@ -39,22 +39,22 @@ describe.runIf(process.platform === "linux")("ports, routes and exit codes", () 
   beforeAll(async () => void (now = new Map(await clusterFacts(CLONE))), 300_000);
 
   it.each(RECORDS)("of $commit are kept", ({ commit, cluster }) => {
-    expect(brokenFacts(cluster, now)).toEqual(corrected(commit, "cluster"));
+    expect(findBrokenFacts(cluster, now)).toEqual(correctionsFor(commit, "cluster"));
   });
 });
 
 it("detects the breaking changes of ade8ad53", () => {
   const [old, later] = [readRecord("9b27a4f2"), readRecord("ade8ad53")];
-  expect(brokenTypes(old.types, later.types)).toEqual(
+  expect(findBreakingTypeChanges(old.types, later.types)).toEqual(
     expect.arrayContaining([
       "PodSpec.workloadRef is gone",
       'sagong/client type EtcdErrorCode has lost "noDowngrade"',
     ]),
   );
-  expect(brokenFacts(old.cluster, later.cluster)).toContain("port 7443 is gone");
+  expect(findBrokenFacts(old.cluster, later.cluster)).toContain("port 7443 is gone");
 });
 
-function corrected(commit: string, part: string): readonly string[] {
+function correctionsFor(commit: string, part: string): readonly string[] {
   return CORRECTIONS.filter((one) => one.part === part && one.of.includes(commit)).flatMap(
     ({ changes }) => changes,
   );

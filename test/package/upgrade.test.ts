@@ -11,9 +11,9 @@ import {
   type ObjectRecord,
   type OldestKeys,
   readRecord,
-  recordedKeys,
-  recordedObjects,
-  servedKeys,
+  readRecordedKeys,
+  readRecordedObjects,
+  parseEtcdctlKeys,
 } from "./support/released-records.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findTool, RELEASES, run } from "../support/tools.js";
@@ -92,12 +92,14 @@ describe.skipIf(isMissing).each(FOLDERS)(
 
     it.runIf(commit === OLDEST)("has all keys, with their revisions and values", async () => {
       const { keys } = readRecord<{ keys: OldestKeys }>(folder, "store-keys.json");
-      expect([...servedKeys(await etcdctl(ALL_KEYS)).values()]).toMatchObject(fromOldest(keys));
+      expect([...parseEtcdctlKeys(await etcdctl(ALL_KEYS)).values()]).toMatchObject(
+        fromOldest(keys),
+      );
     });
 
     it.runIf(commit !== OLDEST)("has its keys, lease, users and roles", async () => {
       const record = readRecord<Record<string, number>>(folder, "store-keys.json");
-      expect(servedKeys(await etcdctl(ALL_KEYS)).size).toBe(record["keys"]);
+      expect(parseEtcdctlKeys(await etcdctl(ALL_KEYS)).size).toBe(record["keys"]);
       expect(await etcdctl(["lease", "list"])).toContain(`found ${record["leases"]} leases`);
       expect(await etcdctl(["user", "list"])).toBe("ann\nroot\n");
       expect(await etcdctl(["get", "k000", "k001", "--keys-only"], "ann:a")).toMatch(/^k000/);
@@ -119,18 +121,18 @@ describe.skipIf(isMissing).each(FOLDERS)(
     afterAll(() => cluster.stop());
 
     it("has all keys of its clients on each member, with their revisions and values", async () => {
-      const expected = recordedKeys(folder);
+      const expected = readRecordedKeys(folder);
       for (const endpoint of cluster.endpoints) {
         const { stdout } = await cluster.etcdctl(ALL_KEYS, {
           env: { ETCDCTL_ENDPOINTS: endpoint },
         });
-        const found = servedKeys(stdout);
+        const found = parseEtcdctlKeys(stdout);
         expect(expected.map(({ key }) => found.get(key))).toMatchObject(expected);
       }
     });
 
     it("has all objects with their content, and protects their keys from plain clients", async () => {
-      const objects = recordedObjects(folder);
+      const objects = readRecordedObjects(folder);
       const kinds = [...new Set(objects.map(({ kind }) => kind))];
       const { stdout } = await cluster.kubectl([
         "get",
@@ -169,7 +171,7 @@ describe.skipIf(isMissing).each(FOLDERS)(
     });
 
     it("allows updates of all objects, despite validation rules that were added later", async () => {
-      const names = recordedObjects(folder)
+      const names = readRecordedObjects(folder)
         .filter(({ metadata }) => metadata.namespace === "shop")
         .map(nameOf);
       const { code, stderr } = await cluster.kubectl(["label", ...names, "-n", "shop", "seen=yes"]);

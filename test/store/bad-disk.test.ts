@@ -60,7 +60,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true, force: true });
 });
 
-async function oneMember(
+async function startOneMember(
   dir: string,
   flags: Readonly<Record<string, string | number>> = {},
 ): Promise<StoreProcess> {
@@ -121,7 +121,7 @@ const numbers = (count: number): string[] =>
 
 describe("a data directory", () => {
   it("is rejected and unchanged if it is in use or of another cluster or member", async () => {
-    const member = await oneMember(join(root, "owned"));
+    const member = await startOneMember(join(root, "owned"));
     await writeAndKill(member, 3);
     const as = (name: string, flags: Readonly<Record<string, string>>): StoreProcess =>
       new StoreProcess(name, member.endpoint, { ...member.flags, ...flags });
@@ -151,7 +151,7 @@ describe("a data directory", () => {
   });
 
   it("whose log is corrupt in the middle is rejected, with the position", async () => {
-    const member = await oneMember(join(root, "damaged"));
+    const member = await startOneMember(join(root, "damaged"));
     const [segment = ""] = await writeAndKill(member, 30);
     const bytes = readFileSync(segment);
     const middle = Math.floor(endOfRecords(bytes) / 2);
@@ -171,7 +171,7 @@ describe("a data directory", () => {
   });
 
   it("whose log ends in a torn record is accepted, as that was never acknowledged", async () => {
-    const member = await oneMember(join(root, "torn"));
+    const member = await startOneMember(join(root, "torn"));
     const [segment = ""] = await writeAndKill(member, 30);
     const bytes = readFileSync(segment);
     // The beginning of a record, as after a write that a power failure interrupted.
@@ -187,7 +187,7 @@ describe("a data directory", () => {
   });
 
   it("whose log lost its last records is accepted, and continues from the rest", async () => {
-    const member = await oneMember(join(root, "cut"));
+    const member = await startOneMember(join(root, "cut"));
     const [segment = ""] = await writeAndKill(member, 30);
     truncateSync(segment, endOfRecords(readFileSync(segment)) - 500);
     await member.start();
@@ -203,7 +203,7 @@ describe("a data directory", () => {
   });
 
   it("whose database lost part of its log recovers without gaps from the Raft log", async () => {
-    const member = await oneMember(join(root, "holes"));
+    const member = await startOneMember(join(root, "holes"));
     await writeAndKill(member, 300);
     const store = join(member.dataDir, "member", "store");
     const [log = ""] = readdirSync(store).filter((name) => name.endsWith(".log"));
@@ -258,7 +258,7 @@ describe("an emptied data directory", () => {
 describe("a store at its quota", () => {
   it("rejects writes that need space before they take effect, and recovers automatically", async () => {
     const flags = { "quota-backend-bytes": 4 * MEBIBYTE };
-    const member = await oneMember(join(root, "quota"), flags);
+    const member = await startOneMember(join(root, "quota"), flags);
     await member.start();
     await withChannel(member, async (channel) => {
       const { acknowledged, refusal } = await putUntilRefused(channel, MEBIBYTE / 2);
@@ -293,7 +293,7 @@ describe("a full disk", () => {
     const disk = mountSmallDisk();
     if (disk === undefined) return skip("needs root");
     try {
-      const member = await oneMember(join(disk, "data"));
+      const member = await startOneMember(join(disk, "data"));
       await member.start();
       await withChannel(member, async (channel) => {
         // Many writes at once are refused while there is still some space. Therefore the test
@@ -317,7 +317,7 @@ describe("a full disk", () => {
           expect(raised.alarms).toHaveLength(1);
         });
         expect(acknowledged).toBeGreaterThan(50);
-        await quiet(disk);
+        await waitUntilQuiet(disk);
         // Another program uses the remaining space. The member's own writes must not end it.
         fill(join(disk, "rest"));
         expect(await keysOf(channel)).toEqual(numbers(acknowledged));
@@ -400,7 +400,7 @@ describe("a disk that the store's own data has filled", () => {
 
 describe("a data directory that is removed under a running member", () => {
   it("stops the member with a clear error, so that no write is lost silently", async () => {
-    const member = await oneMember(join(root, "removed"));
+    const member = await startOneMember(join(root, "removed"));
     await member.start();
     rmSync(member.dataDir, { recursive: true });
     expect(await member.exited).toBe(1);
@@ -424,7 +424,7 @@ function mountSmallDisk(name = "disk", size = DISK_SIZE): string | undefined {
 }
 
 /** Resolves when nothing is written any more. A database writes acknowledged data with a delay. */
-async function quiet(disk: string): Promise<void> {
+async function waitUntilQuiet(disk: string): Promise<void> {
   const looks: number[] = [];
   await until("the disk is left alone", LIMIT_MS, async () => {
     looks.push(statfsSync(disk).bavail);

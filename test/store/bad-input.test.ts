@@ -24,7 +24,7 @@ const OPTIONS = { timeoutMs: 10_000 } as const;
 const dir = mkdtempSync(join(tmpdir(), "sagong-bad-input-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-async function oneMember(
+async function startOneMember(
   name: string,
   flags: Readonly<Record<string, string | number>> = {},
 ): Promise<StoreProcess> {
@@ -36,7 +36,7 @@ async function oneMember(
 describe("sagong store with invalid arguments", () => {
   let member: StoreProcess;
   beforeAll(async () => {
-    member = await oneMember("flags");
+    member = await startOneMember("flags");
   });
 
   it.each([
@@ -79,7 +79,7 @@ describe.each([
   beforeAll(async () => {
     if (!can) return;
     if (isOurs) {
-      member = await oneMember("requests");
+      member = await startOneMember("requests");
       await member.start();
     } else {
       await original.start(etcd ?? "");

@@ -18,7 +18,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { crc32c, defined, encodeUtf8, seededRandom } from "@sagong/base";
+import { crc32c, assertDefined, encodeUtf8, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { HashKVRequest, MaintenanceService } from "@sagong/kv/testing";
@@ -143,7 +143,7 @@ function trafficOn(members: readonly StoreProcess[]): Traffic {
     members: members.map(({ endpoint }) => endpoint),
     connect: (_client: string, endpoint: string) => connect({ endpoint }),
   };
-  const plain = defined(
+  const plain = assertDefined(
     TRAFFIC_PROFILES.find(({ name }) => name === "plain"),
     "the plain profile",
   );

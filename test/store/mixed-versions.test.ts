@@ -53,7 +53,7 @@ describe.each(RELEASES)("a store with members of this version and of %s", (commi
       const figures = `${acknowledged.length} writes acknowledged, ${failures.length} failed`;
       console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
       expect(failures).toEqual([]);
-      for (const member of members) expect(await missingKeys(member, acknowledged)).toEqual([]);
+      for (const member of members) expect(await findMissingKeys(member, acknowledged)).toEqual([]);
       expect(output).toContain("compared");
       expect(output).not.toContain("differ");
     },
@@ -70,7 +70,7 @@ async function isHealthy({ endpoint }: StoreProcess): Promise<void> {
 }
 
 /** Acknowledged keys that the member itself does not have. */
-async function missingKeys(
+async function findMissingKeys(
   { endpoint }: StoreProcess,
   acknowledged: readonly string[],
 ): Promise<readonly string[]> {

@@ -159,7 +159,7 @@ export class LocalCluster {
 
   /** Process id of a component, found by its command line. */
   pidOf(part: string): number {
-    const pids = processes().filter(
+    const pids = listProcesses().filter(
       ({ command }) =>
         command.includes(this.dataDir) &&
         // A component may run beside another one, after a plus sign.
@@ -178,7 +178,7 @@ export class LocalCluster {
 
   /** Processes whose command line or environment contains the folder of this cluster. */
   leftovers(): readonly string[] {
-    return processes()
+    return listProcesses()
       .filter(({ pid }) => pid !== process.pid)
       .filter(({ command, environment }) =>
         [command, environment].some((text) => text.includes(this.dataDir)),
@@ -222,7 +222,7 @@ interface Process {
   readonly environment: string;
 }
 
-export function processes(): readonly Process[] {
+export function listProcesses(): readonly Process[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .flatMap((name) => {

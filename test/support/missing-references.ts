@@ -13,7 +13,10 @@ interface Project {
 }
 
 /** @param tracked Paths of all files of the repository. */
-export function missingReferences(tracked: readonly string[], read: ReadFile): readonly string[] {
+export function findMissingReferences(
+  tracked: readonly string[],
+  read: ReadFile,
+): readonly string[] {
   const projects = tracked
     .filter((path) => /^packages\/[^/]+\/tsconfig[a-z.]*\.json$/.test(path))
     .map((path) => readProject(path, read));

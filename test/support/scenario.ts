@@ -45,11 +45,13 @@ export function parseScenario(text: string): readonly ScenarioStep[] {
 export function isAsExpected(shown: string, expected: string): boolean {
   const pattern = expected
     .split("\n")
-    .map((line) => (line === "…" ? "(?:.*\n)*" : `${line.split("…").map(escaped).join(".*")}\n`))
+    .map((line) =>
+      line === "…" ? "(?:.*\n)*" : `${line.split("…").map(escapeRegExp).join(".*")}\n`,
+    )
     .join("");
   return new RegExp(`^${pattern}$`).test(shown === "" ? "\n" : `${shown.trimEnd()}\n`);
 }
 
-function escaped(text: string): string {
+function escapeRegExp(text: string): string {
   return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`).replaceAll(/ {2,}/g, " {2,}");
 }

@@ -12,7 +12,7 @@ export interface CertificateFiles {
  * Writes the files `<folder>/<name>.crt` and `.key`. `altName` has openssl's format: `DNS:name`,
  * `IP:127.0.0.1`.
  */
-export async function selfSigned(
+export async function writeSelfSignedCertificate(
   folder: string,
   name: string,
   altName: string,

@@ -39,7 +39,7 @@ const MODULES = {
 /** Path of the module; undefined if it is not installed. Throws in CI, where it must be. */
 export function findModule(name: keyof typeof MODULES): string | undefined {
   const path = `${TOOLS}${MODULES[name]}`;
-  return existsSync(path) ? path : missing(name);
+  return existsSync(path) ? path : handleMissingTool(name);
 }
 
 /** The commits of the releases, oldest first. */
@@ -64,10 +64,10 @@ export function findTool(tool: Tool): string | undefined {
   if (existsSync(own)) return own;
   const found = spawnSync("sh", ["-c", `command -v ${tool}`], { encoding: "utf8" });
   if (found.status === 0) return found.stdout.trim();
-  return missing(tool);
+  return handleMissingTool(tool);
 }
 
-function missing(tool: string): undefined {
+function handleMissingTool(tool: string): undefined {
   if (process.env["CI"] === "true") {
     throw new Error(`${tool} is not installed: run node scripts/install-tools.mjs`);
   }

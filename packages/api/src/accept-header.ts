@@ -13,7 +13,7 @@ const MAX_KNOWN = 64;
 const MAX_KNOWN_CHARACTERS = 512;
 
 /** Accepted types by quality. For equal quality, wildcards come last, and the others keep the client's order. */
-export function acceptedTypes(accept: string): readonly AcceptedType[] {
+export function parseAcceptHeader(accept: string): readonly AcceptedType[] {
   const known = KNOWN.get(accept);
   if (known) return known;
   const types = parsedTypes(accept);

@@ -1,5 +1,5 @@
 /** Resources, API errors and users: the terms that every component uses. */
-export { type AcceptedType, acceptedTypes } from "./accept-header.js";
+export { type AcceptedType, parseAcceptHeader } from "./accept-header.js";
 export { allContainers } from "./all-containers.js";
 export {
   alreadyExists,
@@ -128,5 +128,5 @@ export {
   serviceRangeTexts,
 } from "./service-ranges.js";
 export { NO_PAUSE, type Pause, runAtOnce, runInTurns, type Steps } from "./steps.js";
-export { includesToleration, matchesTaint, mergedTolerations, tolerates } from "./tolerations.js";
+export { includesToleration, matchesTaint, mergeTolerations, tolerates } from "./tolerations.js";
 export type { AccessAttributes, User } from "./user.js";

@@ -2,7 +2,7 @@
  * Searches in lists that clients have sent, for use in loops. A long list gets an index at its first
  * search, so that a loop stays linear. The list must not change afterwards.
  */
-import { places } from "./patch/element-order.js";
+import { firstPositionsOf } from "./patch/element-order.js";
 
 /** A search without an index is faster in shorter lists. */
 const INDEX_FROM_ITEMS = 16;
@@ -39,7 +39,8 @@ function indexOf<T>(list: readonly T[], field: keyof T | undefined): Index {
   const indexes = INDEXES.get(list) ?? new Map<PropertyKey | undefined, Index>();
   INDEXES.set(list, indexes);
   const index =
-    indexes.get(field) ?? places(field === undefined ? list : list.map((item) => item[field]));
+    indexes.get(field) ??
+    firstPositionsOf(field === undefined ? list : list.map((item) => item[field]));
   indexes.set(field, index);
   return index;
 }

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { parseLogOptions } from "./log-options.js";
 
-const parsed = (query: string) => parseLogOptions(new URLSearchParams(query), "web");
+const parseQuery = (query: string) => parseLogOptions(new URLSearchParams(query), "web");
 
 describe("parseLogOptions()", () => {
   it("parses the options that kubectl logs sends", () => {
-    expect(parsed("follow=true&tailLines=0&sinceSeconds=60&stream=Stderr")).toMatchObject({
+    expect(parseQuery("follow=true&tailLines=0&sinceSeconds=60&stream=Stderr")).toMatchObject({
       follow: true,
       previous: false,
       tailLines: 0,
       sinceSeconds: 60,
       stream: "Stderr",
     });
-    expect(parsed("")).toMatchObject({ follow: false, tailLines: undefined, stream: "All" });
+    expect(parseQuery("")).toMatchObject({ follow: false, tailLines: undefined, stream: "All" });
   });
 
   it.each([
@@ -28,7 +28,7 @@ describe("parseLogOptions()", () => {
     ["tailLines=x", 400, 'tailLines: Invalid value: "x"'],
     ["sinceTime=yesterday", 400, 'sinceTime: Invalid value: "yesterday"'],
   ])("refuses %s with %d", (query, code, message) => {
-    expect(() => parsed(query)).toThrow(
+    expect(() => parseQuery(query)).toThrow(
       expect.objectContaining({ code, message: expect.stringContaining(message) }),
     );
   });

@@ -3,7 +3,7 @@ import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
 import { apiVersionOf } from "./resource.js";
 import { servedKinds } from "./runtime-config.js";
 
-const served = (text: string): string[] =>
+const servedKindNames = (text: string): string[] =>
   servedKinds(text).map((kind) => `${apiVersionOf(kind)} ${kind.resource}`);
 
 describe("servedKinds()", () => {
@@ -12,19 +12,21 @@ describe("servedKinds()", () => {
   });
 
   it("includes beta and alpha versions on request", () => {
-    expect(served("api/beta=true")).toContain("networking.k8s.io/v1beta1 ipaddresses");
-    expect(served("api/beta=true")).not.toContain("scheduling.k8s.io/v1alpha1 workloads");
-    expect(served("api/all=true")).toContain("scheduling.k8s.io/v1alpha1 workloads");
-    const one = served("storage.k8s.io/v1beta1");
+    expect(servedKindNames("api/beta=true")).toContain("networking.k8s.io/v1beta1 ipaddresses");
+    expect(servedKindNames("api/beta=true")).not.toContain("scheduling.k8s.io/v1alpha1 workloads");
+    expect(servedKindNames("api/all=true")).toContain("scheduling.k8s.io/v1alpha1 workloads");
+    const one = servedKindNames("storage.k8s.io/v1beta1");
     expect(one).toHaveLength(BUILT_IN_KINDS.length + 1);
   });
 
   it("lets a version override a set, and a resource override its version", () => {
-    const few = served("api/all=false,apps/v1=true,api/v1/pods=true,apps/v1/deployments=false");
+    const few = servedKindNames(
+      "api/all=false,apps/v1=true,api/v1/pods=true,apps/v1/deployments=false",
+    );
     expect(few.every((name) => name.startsWith("apps/v1 ") || name === "v1 pods")).toBe(true);
     expect(few).toContain("v1 pods");
     expect(few).not.toContain("apps/v1 deployments");
-    expect(served("apps/v1=false")).not.toContain("apps/v1 deployments");
+    expect(servedKindNames("apps/v1=false")).not.toContain("apps/v1 deployments");
   });
 
   it.each([

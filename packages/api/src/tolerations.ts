@@ -30,7 +30,7 @@ export function includesToleration(wider: Toleration, one: Toleration): boolean 
  * The tolerations of both lists, without those that another one includes (pkg/util/tolerations,
  * MergeTolerations).
  */
-export function mergedTolerations(
+export function mergeTolerations(
   first: readonly Toleration[],
   second: readonly Toleration[],
 ): readonly Toleration[] {

@@ -143,7 +143,7 @@ describe("an aggregated API", () => {
       "example.Flunder": { type: "object", properties: { a: { type: "string" } } },
     });
     const gnostic = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
-    const bytes = await server.raw({ path: "/openapi/v2", headers: { accept: gnostic } });
+    const bytes = await server.readRawBody({ path: "/openapi/v2", headers: { accept: gnostic } });
     expect(bytes.includes("example.Flunder")).toBe(true);
   });
 

@@ -153,7 +153,7 @@ describe("the audit log", () => {
 
   it("records the start and the end of a watch", async () => {
     const watch = await server.open({ path: `${MAPS}?watch=true&timeoutSeconds=1` });
-    await watch.rest();
+    await watch.readRemaining();
     const told = await events(2);
     expect(told.map(({ stage }) => stage)).toEqual(["ResponseStarted", "ResponseComplete"]);
   });

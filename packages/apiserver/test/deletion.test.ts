@@ -14,7 +14,7 @@ const send = (method: string, path: string, body?: unknown): Promise<Answer> =>
 const remove = async (path: string, options: object = {}): Promise<Tree> =>
   (await send("DELETE", path, { kind: "DeleteOptions", apiVersion: "v1", ...options })).json();
 
-async function runningPod(name: string): Promise<string> {
+async function createRunningPod(name: string): Promise<string> {
   await send("POST", PODS, pod(name));
   const binding = { metadata: { name }, target: { kind: "Node", name: "node-1" } };
   await send("POST", `${PODS}/${name}/binding`, binding);
@@ -32,13 +32,13 @@ describe("DELETE", () => {
   });
 
   it("with a negative grace period gives a pod one second", async () => {
-    const path = await runningPod("negative");
+    const path = await createRunningPod("negative");
     const going = await remove(path, { gracePeriodSeconds: -1 });
     expect(at(going, "metadata.deletionGracePeriodSeconds")).toBe(1);
   });
 
   it("keeps all digits of a grace period in the URL", async () => {
-    const path = await runningPod("patient");
+    const path = await createRunningPod("patient");
     const answer = await send("DELETE", `${path}?gracePeriodSeconds=9007199254740993`);
     expect(answer.text).toContain('"deletionGracePeriodSeconds":9007199254740993');
   });
@@ -55,7 +55,7 @@ describe("DELETE", () => {
   );
 
   it("counts a second, shorter grace period from the first deletion", async () => {
-    const path = await runningPod("twice");
+    const path = await createRunningPod("twice");
     const endMs = (object: Tree): number =>
       Date.parse(textAt(object, "metadata.deletionTimestamp"));
     const first = await remove(path, { gracePeriodSeconds: 300 });
@@ -83,7 +83,7 @@ describe("DELETE", () => {
 
 describe("an eviction", () => {
   it("is recorded as the reason for the pod's termination", async () => {
-    const path = await runningPod("evicted");
+    const path = await createRunningPod("evicted");
     const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: "evicted" } };
     expect((await send("POST", `${path}/eviction`, eviction)).status).toBe(201);
     const going = (await send("GET", path)).json();
@@ -94,7 +94,7 @@ describe("an eviction", () => {
   });
 
   it("of another version of the pod does nothing", async () => {
-    const path = await runningPod("other");
+    const path = await createRunningPod("other");
     const deleteOptions = { preconditions: { resourceVersion: "1" } };
     const eviction = { metadata: { name: "other" }, deleteOptions };
     expect((await send("POST", `${path}/eviction`, eviction)).status).toBe(409);

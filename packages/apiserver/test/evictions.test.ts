@@ -58,7 +58,7 @@ const protect = (name: string, app: string, spec: object): Promise<Answer> =>
     spec: { selector: { matchLabels: { app } }, ...spec },
   });
 
-async function allowed(name: string, count: number): Promise<void> {
+async function waitForAllowedDisruptions(name: string, count: number): Promise<void> {
   const status = async () => at((await send("GET", `${BUDGETS}/${name}`)).json(), "status");
   await expect
     .poll(status, { timeout: 10_000 })
@@ -71,7 +71,7 @@ const evict = (name: string, query = ""): Promise<Answer> =>
 it("concurrent evictions of all pods remove only as many as the budget allows", async () => {
   const names = await runPods("many", 30);
   await protect("many", "many", { minAvailable: 5 });
-  await allowed("many", 25);
+  await waitForAllowedDisruptions("many", 25);
   const answers = await Promise.all(names.map((name) => evict(name)));
   expect(answers.filter(({ status }) => status === 201)).toHaveLength(25);
   const refused = answers.filter(({ status }) => status === 429);
@@ -81,7 +81,7 @@ it("concurrent evictions of all pods remove only as many as the budget allows", 
     message: "Cannot evict pod as it would violate the pod's disruption budget.",
     details: { causes: [{ reason: "DisruptionBudget" }] },
   });
-  await allowed("many", 0);
+  await waitForAllowedDisruptions("many", 0);
   const { items } = (await send("GET", `${PODS}?labelSelector=app%3Dmany`)).json();
   const lasting = (items as object[]).filter(
     (one) => at(one as never, "metadata.deletionTimestamp") === undefined,
@@ -92,7 +92,7 @@ it("concurrent evictions of all pods remove only as many as the budget allows", 
 it("a dry run is refused as an eviction would be, and takes nothing from the budget", async () => {
   await runPods("dry", 2);
   await protect("dry", "dry", { minAvailable: 1 });
-  await allowed("dry", 1);
+  await waitForAllowedDisruptions("dry", 1);
   expect((await evict("dry-0", "?dryRun=All")).status).toBe(201);
   expect((await evict("dry-0", "?dryRun=All")).status).toBe(201);
   expect((await evict("dry-1")).status).toBe(201);

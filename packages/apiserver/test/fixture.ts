@@ -53,7 +53,7 @@ export interface Lines {
   /** Resolves with undefined after the end of the stream. */
   next(): Promise<Tree | undefined>;
   /** Returns all remaining lines when the stream has ended. */
-  rest(): Promise<Tree[]>;
+  readRemaining(): Promise<Tree[]>;
   stop(): void;
 }
 
@@ -71,7 +71,7 @@ export interface ServerFixture {
   readonly nodeTls: KeyPair;
   send(request: SentRequest): Promise<Answer>;
   /** Returns the unchanged body. */
-  raw(request: SentRequest): Promise<Buffer>;
+  readRawBody(request: SentRequest): Promise<Buffer>;
   /** Sends a request for a watch, whose events are read line by line. */
   open(request: SentRequest): Promise<Lines>;
   /** Sends a request whose response is read in parts. */
@@ -160,7 +160,7 @@ export async function openServer(
     clock,
     nodeTls: await pki.nodeCertificate("node-1", ["127.0.0.1"]),
     send: (request) => transport.send(request),
-    raw: async (request) => bytesOf(await transport.begin(request)),
+    readRawBody: async (request) => bytesOf(await transport.begin(request)),
     open: (request) => transport.open(request),
     begin: (request) => transport.begin(request),
     close: async () => {
@@ -204,7 +204,7 @@ export class Transport {
   }
 
   async send(request: SentRequest): Promise<Answer> {
-    return collected(await this.begin(request));
+    return collectAnswer(await this.begin(request));
   }
 
   async open(request: SentRequest): Promise<Lines> {
@@ -219,7 +219,7 @@ export class Transport {
     const agent =
       this.#agents.get(as) ?? new Agent({ keepAlive: true, ca: this.#ca, ...this.#pairs[as] });
     this.#agents.set(as, agent);
-    const { path, headers, body, method } = prepared(request);
+    const { path, headers, body, method } = prepareRequest(request);
     const outgoing = httpsRequest({
       host: "127.0.0.1",
       port: this.#port,
@@ -243,7 +243,7 @@ export class Transport {
       this.#sessions.get(as) ??
       connect(`https://127.0.0.1:${this.#port}`, { ca: this.#ca, ...this.#pairs[as] });
     this.#sessions.set(as, session);
-    const { path, headers, body, method } = prepared(request);
+    const { path, headers, body, method } = prepareRequest(request);
     const stream = session.request(
       { ":method": method, ":path": path, ...headers },
       { endStream: body === undefined },
@@ -267,7 +267,12 @@ interface PreparedRequest {
   readonly body: string | Buffer | undefined;
 }
 
-function prepared({ method = "GET", path, headers = {}, body }: SentRequest): PreparedRequest {
+function prepareRequest({
+  method = "GET",
+  path,
+  headers = {},
+  body,
+}: SentRequest): PreparedRequest {
   if (body === undefined) return { method, path, headers, body };
   const isRaw = typeof body === "string" || Buffer.isBuffer(body);
   const bytes = isRaw ? Buffer.from(body) : Buffer.from(JSON.stringify(body));
@@ -283,7 +288,7 @@ async function bytesOf({ body }: Pick<Begun, "body">): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-async function collected({ status, headers, body }: Begun): Promise<Answer> {
+async function collectAnswer({ status, headers, body }: Begun): Promise<Answer> {
   const bytes = await bytesOf({ body });
   const text = bytes.toString("utf8");
   return { status, headers, bytes, text, json: () => JSON.parse(text) as Tree }; // Tests expect objects.
@@ -307,7 +312,7 @@ async function lines(begun: Begun): Promise<Lines> {
       const result = await events.next();
       return result.done ? undefined : result.value;
     },
-    rest: async () => {
+    readRemaining: async () => {
       const all: Tree[] = [];
       for await (const event of events) all.push(event);
       return all;

@@ -19,7 +19,7 @@ it("lists every kind, and whether anything acts on it", () => {
     .map((entry) => entry.trim().replaceAll(/\s+/g, " "));
   const kindsOf = (apiVersion: string, isIdle: boolean): string =>
     BUILT_IN_KINDS.filter(
-      (kind) => apiVersionOf(kind) === apiVersion && unattended(kind) === isIdle,
+      (kind) => apiVersionOf(kind) === apiVersion && hasNoController(kind) === isIdle,
     )
       .map(({ kind }) => kind)
       .toSorted()
@@ -45,7 +45,7 @@ it("correctly states that no stable Kubernetes resource is missing", () => {
 });
 
 /** Whether no component acts on the kind. Kinds that only some nodes support do not count. */
-function unattended(kind: ServedDefinition): boolean {
+function hasNoController(kind: ServedDefinition): boolean {
   return "unattended" in kind && Boolean(kind.unattended) && typeof kind.unattended !== "object";
 }
 

@@ -40,8 +40,8 @@ beforeAll(async () => {
   server = await openServer();
   stopServing = serveCustomResources(server.cluster, realClock());
   const path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-  await accepted(send("POST", path, DEFINITION));
-  await vi.waitFor(() => accepted(send("GET", COUNTERS)), { timeout: 20_000 });
+  await expectAccepted(send("POST", path, DEFINITION));
+  await vi.waitFor(() => expectAccepted(send("GET", COUNTERS)), { timeout: 20_000 });
 });
 afterAll(async () => {
   await stopServing();
@@ -56,7 +56,7 @@ function send(method: string, path: string, body?: string, type = "json"): Promi
 const counter = (name: string, spec: string): string =>
   `{"apiVersion": "example.com/v1", "kind": "Counter", "metadata": {"name": "${name}"}, "spec": {${spec}}}`;
 
-async function accepted(answer: Promise<Answer>): Promise<string> {
+async function expectAccepted(answer: Promise<Answer>): Promise<string> {
   const { status, text } = await answer;
   expect([status, text]).toEqual([expect.toSatisfy((code) => code < 300), text]);
   return text;
@@ -64,11 +64,11 @@ async function accepted(answer: Promise<Answer>): Promise<string> {
 
 describe("an integer above 2^53", () => {
   it("keeps its digits in JSON and YAML, in lists, tables and defaults", async () => {
-    const json = await accepted(send("POST", COUNTERS, counter("json", `"n": ${LARGE}`)));
+    const json = await expectAccepted(send("POST", COUNTERS, counter("json", `"n": ${LARGE}`)));
     expect(json).toContain(`"n":${LARGE}`);
     expect(json).toContain(`"standard":${LARGE}`);
     const yaml = `apiVersion: example.com/v1\nkind: Counter\nmetadata: {name: yaml}\nspec: {"n": ${LARGE}}\n`;
-    expect(await accepted(send("POST", COUNTERS, yaml, "yaml"))).toContain(`"n":${LARGE}`);
+    expect(await expectAccepted(send("POST", COUNTERS, yaml, "yaml"))).toContain(`"n":${LARGE}`);
     const table = "application/json;as=Table;v=v1;g=meta.k8s.io";
     for (const accept of ["application/json", "application/yaml", table]) {
       const { text } = await server.send({ path: COUNTERS, headers: { accept } });
@@ -79,14 +79,16 @@ describe("an integer above 2^53", () => {
 
   it("keeps its digits through every kind of patch, and in watches", async () => {
     const own = `${COUNTERS}/patched`;
-    await accepted(send("POST", COUNTERS, counter("patched", `"n": 1`)));
+    await expectAccepted(send("POST", COUNTERS, counter("patched", `"n": 1`)));
     const watch = await server.begin({
       path: `${COUNTERS}?watch=1&fieldSelector=metadata.name=patched`,
     });
     const merge = send("PATCH", own, `{"spec": {"n": ${LARGE}}}`, "merge-patch+json");
-    expect(await accepted(merge)).toContain(`"n":${LARGE}`);
+    expect(await expectAccepted(merge)).toContain(`"n":${LARGE}`);
     const steps = `[{"op": "test", "path": "/spec/n", "value": ${LARGE}}, {"op": "replace", "path": "/spec/n", "value": ${NEXT}}]`;
-    expect(await accepted(send("PATCH", own, steps, "json-patch+json"))).toContain(`"n":${NEXT}`);
+    expect(await expectAccepted(send("PATCH", own, steps, "json-patch+json"))).toContain(
+      `"n":${NEXT}`,
+    );
     const apply = `${own}?fieldManager=test&force=true`;
     const applied = send(
       "PATCH",
@@ -94,7 +96,7 @@ describe("an integer above 2^53", () => {
       counter("patched", `"n": ${LARGE}, "set": [${LARGE}, ${NEXT}]`),
       "apply-patch+yaml",
     );
-    const text = await accepted(applied);
+    const text = await expectAccepted(applied);
     expect(text).toContain(`"n":${LARGE}`);
     expect(text).toContain(`"f:set":{"v:${LARGE}":{},"v:${NEXT}":{}}`);
     let seen = "";
@@ -116,15 +118,15 @@ describe("an integer above 2^53", () => {
     );
     expect(await message(`"n": 9223372036854775808`)).toContain("must be of type");
     const whole = counter("whole", `"n": 1, "ratio": 1.0`);
-    expect(await accepted(send("POST", COUNTERS, whole))).toContain(`"ratio":1`);
+    expect(await expectAccepted(send("POST", COUNTERS, whole))).toContain(`"ratio":1`);
   });
 
   it("keeps its digits in built-in kinds, including in protobuf", async () => {
     const tolerations = `[{"key": "a", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": ${LARGE}}]`;
     const pod = `{"metadata": {"name": "p"}, "spec": {"containers": [{"name": "c", "image": "i"}], "tolerations": ${tolerations}}}`;
-    expect(await accepted(send("POST", PODS, pod))).toContain(`"tolerationSeconds":${LARGE}`);
+    expect(await expectAccepted(send("POST", PODS, pod))).toContain(`"tolerationSeconds":${LARGE}`);
     const accept = "application/vnd.kubernetes.protobuf";
-    const bytes = await server.raw({ path: `${PODS}/p`, headers: { accept } });
+    const bytes = await server.readRawBody({ path: `${PODS}/p`, headers: { accept } });
     expect(decodeProtobuf(server.cluster.schema, bytes).value).toMatchObject({
       spec: {
         tolerations: expect.arrayContaining([
@@ -134,7 +136,7 @@ describe("an integer above 2^53", () => {
     });
     const headers = { "content-type": accept };
     const again = server.send({ method: "PUT", path: `${PODS}/p`, headers, body: bytes });
-    expect(await accepted(again)).toContain(`"tolerationSeconds":${LARGE}`);
+    expect(await expectAccepted(again)).toContain(`"tolerationSeconds":${LARGE}`);
     const patch = `{"spec": {"activeDeadlineSeconds": 9223372036854775808}}`;
     expect((await send("PATCH", `${PODS}/p`, patch, "strategic-merge-patch+json")).text).toContain(
       "into Go struct field PodSpec.spec.activeDeadlineSeconds of type int64",

@@ -29,7 +29,7 @@ beforeAll(async () => {
     const { request, ...type } = question as Review; // Format of the webhook's request.
     const { uid, desiredAPIVersion, objects } = request;
     const result = isDown ? { status: "Failure", message: "down" } : { status: "Success" };
-    const convertedObjects = objects.map((one) => converted(one, desiredAPIVersion));
+    const convertedObjects = objects.map((one) => convertVersion(one, desiredAPIVersion));
     return { ...type, response: { uid, result, convertedObjects } };
   });
   server = await openServer();
@@ -79,7 +79,7 @@ function version(name: string, storage: boolean): Tree {
 const V1 = version("v1", true);
 const V2 = version("v2", false);
 
-function converted(one: Tree, apiVersion: string): Tree {
+function convertVersion(one: Tree, apiVersion: string): Tree {
   const { host, size, target, replicas, note } = (one["spec"] ?? {}) as Tree; // The schemas require objects.
   const spec =
     apiVersion === "example.com/v1"

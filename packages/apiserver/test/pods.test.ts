@@ -14,7 +14,7 @@ const send = (method: string, path: string, body?: unknown): Promise<Answer> =>
 const MAIN = { name: "main", image: "busybox" };
 let pods = 0;
 
-async function created(spec: object, name = `pod-${++pods}`): Promise<Tree> {
+async function createPod(spec: object, name = `pod-${++pods}`): Promise<Tree> {
   const answer = await send("POST", PODS, { ...pod(name), spec: { containers: [MAIN], ...spec } });
   expect(answer.status).toBe(201);
   return answer.json();
@@ -36,7 +36,7 @@ describe("a new pod", () => {
   it("is Guaranteed if its requests equal its limits in another notation", async () => {
     const limits = { cpu: "1", memory: "1Gi" };
     const requests = { cpu: "1000m", memory: "1024Mi" };
-    const made = await created({ containers: [{ ...MAIN, resources: { limits, requests } }] });
+    const made = await createPod({ containers: [{ ...MAIN, resources: { limits, requests } }] });
     expect(at(made, "status.qosClass")).toBe("Guaranteed");
     expect(at(made, "spec.containers.0.resources.requests")).toEqual(limits);
   });
@@ -44,7 +44,7 @@ describe("a new pod", () => {
   it("gets the defaults of every nested type", async () => {
     const fieldRef = { fieldPath: "metadata.name" };
     const resourceFieldRef = { containerName: "main", resource: "limits.cpu" };
-    const made = await created({
+    const made = await createPod({
       containers: [
         {
           ...MAIN,
@@ -91,16 +91,16 @@ describe("a new pod", () => {
     const path = "/api/v1/namespaces/default/serviceaccounts";
     const imagePullSecrets = [{ name: "registry" }];
     await send("POST", path, { metadata: { name: "puller" }, imagePullSecrets });
-    const made = await created({ serviceAccountName: "puller" });
+    const made = await createPod({ serviceAccountName: "puller" });
     expect(at(made, "spec.imagePullSecrets")).toEqual(imagePullSecrets);
     const own = [{ name: "mine" }];
-    const other = await created({ serviceAccountName: "puller", imagePullSecrets: own });
+    const other = await createPod({ serviceAccountName: "puller", imagePullSecrets: own });
     expect(at(other, "spec.imagePullSecrets")).toEqual(own);
   });
 
   it("with scheduling gates reports that, with any scheduler, and cannot be bound", async () => {
     const gates = { schedulingGates: [{ name: "example.com/wait" }], schedulerName: "other" };
-    const made = await created(gates, "gated");
+    const made = await createPod(gates, "gated");
     expect(at(made, "status.conditions.0")).toMatchObject({
       type: "PodScheduled",
       status: "False",
@@ -120,7 +120,7 @@ describe("a new pod", () => {
 
 describe("a binding", () => {
   it("copies its labels and annotations to the pod", async () => {
-    await created({}, "marked");
+    await createPod({}, "marked");
     const metadata = { name: "marked", labels: { zone: "a" }, annotations: { by: "me" } };
     expect((await bind("marked", { metadata })).status).toBe(201);
     expect(at((await send("GET", `${PODS}/marked`)).json(), "metadata")).toMatchObject({
@@ -130,7 +130,7 @@ describe("a binding", () => {
   });
 
   it("to a target that is not a node is rejected", async () => {
-    await created({}, "astray");
+    await createPod({}, "astray");
     const refused = await bind("astray", { target: { kind: "Foo", name: "x" } });
     expect(textAt(refused.json(), "message")).toContain('target.kind: Unsupported value: "Foo"');
   });
@@ -144,7 +144,7 @@ describe("a template", () => {
     const made = (await send("POST", DEPLOYMENTS, deployment("host", { template }))).json();
     expect(at(made, "spec.template.spec.enableServiceLinks")).toBeUndefined();
     expect(at(made, "spec.template.spec.containers.0.ports.0.hostPort")).toBeUndefined();
-    const alone = await created(spec);
+    const alone = await createPod(spec);
     expect(at(alone, "spec.enableServiceLinks")).toBe(true);
     expect(at(alone, "spec.containers.0.ports.0.hostPort")).toBe(80);
   });
@@ -206,7 +206,7 @@ describe("a resize", () => {
   const sizeOf = (cpu: string): object => ({ resources: { requests: { cpu } } });
 
   it("allows any size for an unscheduled pod", async () => {
-    await created(sized("1"), "waiting");
+    await createPod(sized("1"), "waiting");
     const resized = (await resize("waiting", "3")).json();
     expect(at(resized, "spec.containers.0.resources.requests.cpu")).toBe("3");
     expect(at(resized, "spec.nodeName")).toBeUndefined();
@@ -216,7 +216,7 @@ describe("a resize", () => {
   it("of a running pod sets the desired size, which its node then handles", async () => {
     const status = { allocatable: { cpu: "4", memory: "1Gi" } };
     await send("POST", "/api/v1/nodes", { metadata: { name: "large" }, status });
-    await created(sized("2"), "running");
+    await createPod(sized("2"), "running");
     await bind("running", { target: { kind: "Node", name: "large" } });
     for (const cpu of ["1", "3"]) {
       const resized = (await resize("running", cpu)).json();
@@ -234,7 +234,7 @@ describe("a resize", () => {
   });
 
   it("that removes a resource amount is rejected", async () => {
-    await created(
+    await createPod(
       { containers: [{ ...MAIN, resources: { requests: { cpu: "1", memory: "1Gi" } } }] },
       "less",
     );
@@ -244,14 +244,14 @@ describe("a resize", () => {
 
   it("also applies to init containers", async () => {
     const init = { name: "init", image: "busybox:1" };
-    await created({ initContainers: [{ ...init, ...sizeOf("1") }] }, "init");
+    await createPod({ initContainers: [{ ...init, ...sizeOf("1") }] }, "init");
     const initContainers = [{ ...init, ...sizeOf("2") }];
     const resized = (await patch(`${PODS}/init/resize`, { spec: { initContainers } })).json();
     expect(at(resized, "spec.initContainers.0.resources.requests.cpu")).toBe("2");
   });
 
   it("that changes other resources or containers is refused", async () => {
-    await created({}, "whole");
+    await createPod({}, "whole");
     const refused = async (spec: object): Promise<string> =>
       textAt((await patch(`${PODS}/whole/resize`, { spec })).json(), "message");
     expect(await refused({ resources: { limits: { "example.com/gpu": "2" } } })).toContain(
@@ -274,7 +274,7 @@ describe("ephemeral containers", () => {
   const debug = { name: "debug", image: "busybox", targetContainerName: "main" };
 
   it("are added to a pod without changing anything else", async () => {
-    await created({}, "looked-at");
+    await createPod({}, "looked-at");
     const pod = (await extend("looked-at", [debug])).json();
     expect(at(pod, "spec.ephemeralContainers.0")).toMatchObject({
       ...debug,
@@ -286,7 +286,7 @@ describe("ephemeral containers", () => {
   });
 
   it("cannot be changed or removed", async () => {
-    await created({}, "kept");
+    await createPod({}, "kept");
     await extend("kept", [debug]);
     const changed = await extend("kept", [{ ...debug, image: "other" }]);
     expect(changed.status).toBe(422);

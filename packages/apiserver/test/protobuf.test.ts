@@ -22,7 +22,7 @@ afterAll(() => server.close());
 const get = (path: string, headers: Record<string, string>): Promise<Answer> =>
   server.send({ path, headers });
 
-function decoded({ headers, bytes }: Answer): Tree {
+function decodeAnswer({ headers, bytes }: Answer): Tree {
   expect(headers["content-type"]).toBe(PROTOBUF);
   return decodeProtobuf(server.cluster.schema, bytes).value;
 }
@@ -34,7 +34,7 @@ describe("protobuf answers", () => {
       const json = (await get(path, {})).json();
       // Protobuf messages omit empty lists.
       const expected = Array.isArray(json["items"]) && json["items"].length === 0 ? {} : json;
-      expect(decoded(await get(path, FIRST))).toMatchObject(expected);
+      expect(decodeAnswer(await get(path, FIRST))).toMatchObject(expected);
     },
   );
 
@@ -42,10 +42,10 @@ describe("protobuf answers", () => {
     const body = configMap("new");
     const created = await server.send({ method: "POST", path: CONFIG_MAPS, body, headers: FIRST });
     expect(created.status).toBe(201);
-    expect(decoded(created)).toMatchObject(body);
+    expect(decodeAnswer(created)).toMatchObject(body);
     const path = `${CONFIG_MAPS}/new`;
     const deleted = await server.send({ method: "DELETE", path, headers: FIRST });
-    expect(decoded(deleted)).toMatchObject({ kind: "Status", status: "Success" });
+    expect(decodeAnswer(deleted)).toMatchObject({ kind: "Status", status: "Success" });
   });
 
   it.each([FIRST, {}])(
@@ -65,16 +65,16 @@ describe("protobuf answers", () => {
   it("encode errors, including those for unknown paths", async () => {
     const missing = await get(`${PODS}/none`, FIRST);
     expect(missing.status).toBe(404);
-    expect(decoded(missing)).toMatchObject({ reason: "NotFound", details: { name: "none" } });
-    expect(decoded(await get("/apis/none/v1/nothing", FIRST))).toMatchObject({ code: 404 });
+    expect(decodeAnswer(missing)).toMatchObject({ reason: "NotFound", details: { name: "none" } });
+    expect(decodeAnswer(await get("/apis/none/v1/nothing", FIRST))).toMatchObject({ code: 404 });
   });
 
   it("can hold only metadata", async () => {
     const as = (kind: string) => ({ accept: `${PROTOBUF};as=${kind};g=meta.k8s.io;v=v1` });
-    const one = decoded(await get(`${PODS}/p1`, as("PartialObjectMetadata")));
+    const one = decodeAnswer(await get(`${PODS}/p1`, as("PartialObjectMetadata")));
     expect(one).toMatchObject({ kind: "PartialObjectMetadata", metadata: { name: "p1" } });
     expect(one["spec"]).toBeUndefined();
-    const all = decoded(await get(PODS, as("PartialObjectMetadataList")));
+    const all = decodeAnswer(await get(PODS, as("PartialObjectMetadataList")));
     expect(all["items"]).toMatchObject([
       { metadata: { name: "p1" } },
       { metadata: { name: "p2" } },

@@ -114,7 +114,7 @@ describe("pods/proxy", () => {
     expect([moved.status, moved.headers.location]).toEqual([302, `${proxy}/there?x=1`]);
     const page = `<a class=x href="${proxy}/next?a=1&amp;b=2">Grüße</a><a href="//other/x">`;
     expect((await get(`${proxy}/page`)).text).toBe(page);
-    const packed = await server.raw({ path: `${proxy}/packed` });
+    const packed = await server.readRawBody({ path: `${proxy}/packed` });
     expect(gunzipSync(packed).toString()).toBe(page);
   });
 

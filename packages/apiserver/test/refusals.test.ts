@@ -24,7 +24,7 @@ function failure(code: number, reason: string, message: string, details?: Tree):
   };
 }
 
-async function refused(request: SentRequest): Promise<Tree> {
+async function expectRefusal(request: SentRequest): Promise<Tree> {
   const answer = await server.send(request);
   const status = answer.json();
   expect(answer.status).toBe(status["code"]);
@@ -35,13 +35,13 @@ async function refused(request: SentRequest): Promise<Tree> {
 describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
   it("401: for an unknown token", async () => {
     const headers = { authorization: "Bearer unknown" };
-    expect(await refused({ path: CONFIG_MAPS, as: "nobody", headers, http })).toEqual(
+    expect(await expectRefusal({ path: CONFIG_MAPS, as: "nobody", headers, http })).toEqual(
       failure(401, "Unauthorized", "Unauthorized"),
     );
   });
 
   it("403: for an anonymous user", async () => {
-    expect(await refused({ path: CONFIG_MAPS, as: "nobody", http })).toEqual(
+    expect(await expectRefusal({ path: CONFIG_MAPS, as: "nobody", http })).toEqual(
       failure(
         403,
         "Forbidden",
@@ -52,7 +52,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
   });
 
   it("403: names user, verb, resource, group and namespace", async () => {
-    expect(await refused({ path: `${CONFIG_MAPS}/x`, as: "stranger", http })).toEqual(
+    expect(await expectRefusal({ path: `${CONFIG_MAPS}/x`, as: "stranger", http })).toEqual(
       failure(
         403,
         "Forbidden",
@@ -60,7 +60,9 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
         { name: "x", kind: "configmaps" },
       ),
     );
-    expect(await refused({ path: "/apis/apps/v1/deployments", as: "stranger", http })).toEqual(
+    expect(
+      await expectRefusal({ path: "/apis/apps/v1/deployments", as: "stranger", http }),
+    ).toEqual(
       failure(
         403,
         "Forbidden",
@@ -68,7 +70,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
         { group: "apps", kind: "deployments" },
       ),
     );
-    const status = await refused({
+    const status = await expectRefusal({
       path: "/api/v1/namespaces/default/pods/p/status",
       method: "PATCH",
       as: "stranger",
@@ -77,19 +79,19 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
     expect(status["message"]).toBe(
       'pods "p" is forbidden: User "jane" cannot patch resource "pods/status" in API group "" in the namespace "default"',
     );
-    expect(await refused({ path: "/metrics", as: "stranger", http })).toEqual(
+    expect(await expectRefusal({ path: "/metrics", as: "stranger", http })).toEqual(
       failure(403, "Forbidden", 'forbidden: User "jane" cannot get path "/metrics"'),
     );
   });
 
   it("404: names the object", async () => {
-    expect(await refused({ path: `${CONFIG_MAPS}/none`, http })).toEqual(
+    expect(await expectRefusal({ path: `${CONFIG_MAPS}/none`, http })).toEqual(
       failure(404, "NotFound", 'configmaps "none" not found', {
         name: "none",
         kind: "configmaps",
       }),
     );
-    expect(await refused({ path: `${DEPLOYMENTS}/none`, method: "DELETE", http })).toEqual(
+    expect(await expectRefusal({ path: `${DEPLOYMENTS}/none`, method: "DELETE", http })).toEqual(
       failure(404, "NotFound", 'deployments.apps "none" not found', {
         name: "none",
         group: "apps",
@@ -97,7 +99,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
       }),
     );
     const path = "/api/v1/namespaces/nowhere/configmaps";
-    expect(await refused({ path, method: "POST", body: configMap("x"), http })).toEqual(
+    expect(await expectRefusal({ path, method: "POST", body: configMap("x"), http })).toEqual(
       failure(404, "NotFound", 'namespaces "nowhere" not found', {
         name: "nowhere",
         kind: "namespaces",
@@ -139,7 +141,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
       const message =
         "only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf";
       const request = { method: "POST", path, body, http };
-      expect(await refused({ ...request, headers: { accept: table } })).toEqual(
+      expect(await expectRefusal({ ...request, headers: { accept: table } })).toEqual(
         failure(406, "NotAcceptable", message),
       );
       const accept = `${table},application/json`;
@@ -151,7 +153,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
 
   it("406: if no accepted format is available", async () => {
     const headers = { accept: "image/png" };
-    expect(await refused({ path: CONFIG_MAPS, headers, http })).toEqual(
+    expect(await expectRefusal({ path: CONFIG_MAPS, headers, http })).toEqual(
       failure(
         406,
         "NotAcceptable",
@@ -162,14 +164,16 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
 
   it("409: for a name that is taken, and for an update of an older version", async () => {
     const body = configMap("known");
-    expect(await refused({ method: "POST", path: CONFIG_MAPS, body, http })).toEqual(
+    expect(await expectRefusal({ method: "POST", path: CONFIG_MAPS, body, http })).toEqual(
       failure(409, "AlreadyExists", 'configmaps "known" already exists', {
         name: "known",
         kind: "configmaps",
       }),
     );
     const old = configMap("known", { metadata: { name: "known", resourceVersion: "1" } });
-    expect(await refused({ method: "PUT", path: `${CONFIG_MAPS}/known`, body: old, http })).toEqual(
+    expect(
+      await expectRefusal({ method: "PUT", path: `${CONFIG_MAPS}/known`, body: old, http }),
+    ).toEqual(
       failure(
         409,
         "Conflict",
@@ -178,7 +182,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
       ),
     );
     const options = { preconditions: { uid: "another" } };
-    const deletion = await refused({
+    const deletion = await expectRefusal({
       method: "DELETE",
       path: `${CONFIG_MAPS}/known`,
       body: options,
@@ -192,7 +196,9 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
 
   it("415: for a body or a patch with an unknown media type", async () => {
     const headers = { "content-type": "text/plain" };
-    expect(await refused({ method: "POST", path: CONFIG_MAPS, body: "x", headers, http })).toEqual(
+    expect(
+      await expectRefusal({ method: "POST", path: CONFIG_MAPS, body: "x", headers, http }),
+    ).toEqual(
       failure(
         415,
         "UnsupportedMediaType",
@@ -201,11 +207,11 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
     );
     const patch = { method: "PATCH", path: `${CONFIG_MAPS}/known`, body: "{}", http };
     const json = { "content-type": "application/json" };
-    expect((await refused({ ...patch, headers: json }))["message"]).toBe(
+    expect((await expectRefusal({ ...patch, headers: json }))["message"]).toBe(
       "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/strategic-merge-patch+json, application/apply-patch+yaml",
     );
     const apply = { "content-type": "application/apply-patch+yaml" };
-    expect(await refused({ ...patch, headers: apply })).toMatchObject({
+    expect(await expectRefusal({ ...patch, headers: apply })).toMatchObject({
       code: 422,
       message:
         'PatchOptions.meta.k8s.io "" is invalid: fieldManager: Required value: is required for apply patch',
@@ -214,7 +220,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
 
   it("422: with one cause per error, each with its field", async () => {
     const broken = deployment("Web", { replicas: -1, selector: { matchLabels: { app: "other" } } });
-    const status = await refused({ method: "POST", path: DEPLOYMENTS, body: broken, http });
+    const status = await expectRefusal({ method: "POST", path: DEPLOYMENTS, body: broken, http });
     expect(status).toMatchObject({
       code: 422,
       reason: "Invalid",
@@ -251,7 +257,7 @@ describe("invalid URLs", () => {
     ["/apis/constructor/__proto__/toString", 404],
   ])("%s is refused with a Status", async (path, code) => {
     for (const method of ["GET", "DELETE"])
-      expect(await refused({ path, method })).toMatchObject({ kind: "Status", code });
+      expect(await expectRefusal({ path, method })).toMatchObject({ kind: "Status", code });
     // The namespace still exists, so no path was normalized to that of another object.
     expect((await server.send({ path: "/api/v1/namespaces/default" })).status).toBe(200);
   });

@@ -18,7 +18,7 @@ afterAll(async () => {
 });
 
 /** Creates another API server with the same storage. */
-function beside({ storage }: MemoryCluster): MemoryCluster {
+function createSecondServer({ storage }: MemoryCluster): MemoryCluster {
   const schema = new ServerSchema(loadSchema());
   const parts = { clock, random: seededRandom(2), logger: silentLogger, newUid: randomUUID };
   const registry = new Registry({ ...parts, schema, storage });
@@ -28,7 +28,7 @@ function beside({ storage }: MemoryCluster): MemoryCluster {
 
 it("every server serves a custom resource that was defined through one of them", async () => {
   const one = await openMemoryCluster({ clock });
-  const other = beside(one);
+  const other = createSecondServer(one);
   for (const server of [one, other])
     closers.push(() => server.close(), serveCustomResources(server, clock));
   await one.client.create(CUSTOM_RESOURCE_DEFINITIONS, openDefinition("widgets", "Widget"));

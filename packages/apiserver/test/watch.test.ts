@@ -219,7 +219,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     const path = await collection();
     await create(path, "a");
     const watch = await open(path, "timeoutSeconds=1");
-    const events = await watch.rest();
+    const events = await watch.readRemaining();
     expect(events.map(brief)).toEqual([["ADDED", "a"]]);
   });
 
@@ -227,7 +227,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     const path = (await collection()).replace("configmaps", "serviceaccounts");
     const watch = await open(path, "resourceVersion=1");
     expect(watch.status).toBe(200);
-    expect(await watch.rest()).toEqual([
+    expect(await watch.readRemaining()).toEqual([
       {
         type: "ERROR",
         object: {

@@ -21,7 +21,7 @@ export function unreachable(value: never, what = "value"): never {
 }
 
 /** Returns `value`, which an invariant guarantees to be present. `message` names the invariant. */
-export function defined<T>(value: T | undefined | null, message: string): T {
+export function assertDefined<T>(value: T | undefined | null, message: string): T {
   if (value === undefined || value === null) throw new AssertionError(message);
   return value;
 }

@@ -1,7 +1,7 @@
 // Versions
 export { ETCD_API_VERSION, KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } from "./versions.js";
 // Programmer errors
-export { AssertionError, assert, defined, unreachable } from "./assert.js";
+export { AssertionError, assert, assertDefined, unreachable } from "./assert.js";
 // Time and randomness, as parameters
 export {
   type AbortSignalLike,
@@ -39,7 +39,7 @@ export { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.js
 export { shellQuoted, shellWord } from "./shell-word.js";
 export { parseGoBoolean } from "./go-boolean.js";
 export { parseDurationMs, parsePeriodMs } from "./go-duration.js";
-export { counted } from "./counted.js";
+export { formatCount } from "./counted.js";
 export { hostAndPort, urlHost } from "./host-and-port.js";
 // Objects and collections
 export { isRecord } from "./is-record.js";

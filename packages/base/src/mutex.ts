@@ -10,7 +10,7 @@ export class Mutex {
   }
 
   /** Resolves when all work that was added so far has ended. */
-  async idle(): Promise<void> {
+  async waitUntilIdle(): Promise<void> {
     await this.#last;
   }
 }

@@ -2,7 +2,7 @@ import { join, relative, resolve } from "node:path";
 import { shellWord } from "@sagong/base";
 import { Option } from "commander";
 import type { Io } from "./terminal.js";
-import { typedCommands } from "./typed-commands.js";
+import { rewriteCommandHints } from "./typed-commands.js";
 
 /** Default data folder of a cluster, or of one machine's part of it. */
 export const CLUSTER_FOLDER = "./.sagong";
@@ -23,5 +23,5 @@ export function sourceCommand(dataDir: string): string {
 export function stopCommandText(dataDir: string, env: Io["env"]): string {
   const isDefault = dataDir === resolve(CLUSTER_FOLDER);
   const folder = isDefault ? "" : ` --data-dir ${shellWord(relative("", dataDir) || ".")}`;
-  return typedCommands(`sagong stop${folder}`, env);
+  return rewriteCommandHints(`sagong stop${folder}`, env);
 }

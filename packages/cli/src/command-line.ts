@@ -131,7 +131,7 @@ export function wholeNumber(text: string): number {
 }
 
 /** Parses a boolean in the formats of Go's flags. */
-export function truth(text: string): boolean {
+export function parseBooleanFlag(text: string): boolean {
   if (/^(?:1|t|true)$/i.test(text)) return true;
   if (/^(?:0|f|false)$/i.test(text)) return false;
   throw new InvalidArgumentError("Expected true or false.");

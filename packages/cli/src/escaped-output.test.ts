@@ -5,7 +5,7 @@ const EXACT = "\u001b[31ma\u001b[0m\u001b[2J";
 const COLOURED = "\u001b[31ma\u001b[0m\\u001b[2J";
 const ESCAPED = String.raw`\u001b[31ma\u001b[0m\u001b[2J`;
 
-function printed(
+function captureOutput(
   isTerminal: boolean,
   parts: readonly (string | Uint8Array)[],
   how?: Exemption,
@@ -27,13 +27,13 @@ it.each([
   ["terminal control sequences", EXEMPT.control, EXACT, EXACT],
 ])("escapedOutput() prints %s", (_what, how, inTerminal, inPipe) => {
   for (const part of [EXACT, Buffer.from(EXACT)]) {
-    expect(String(printed(true, [part], how))).toBe(inTerminal);
-    expect(String(printed(false, [part], how))).toBe(inPipe);
+    expect(String(captureOutput(true, [part], how))).toBe(inTerminal);
+    expect(String(captureOutput(false, [part], how))).toBe(inPipe);
   }
 });
 
 it("escapedOutput() detects a control character that is split across writes", () => {
   const parts = [Buffer.of(0xc2), Buffer.of(0x9b, 0x9b)];
-  expect(String(printed(true, parts, EXEMPT.data))).toBe("\\u009b\ufffd");
-  expect(printed(false, parts, EXEMPT.data)).toEqual(Buffer.concat(parts));
+  expect(String(captureOutput(true, parts, EXEMPT.data))).toBe("\\u009b\ufffd");
+  expect(captureOutput(false, parts, EXEMPT.data)).toEqual(Buffer.concat(parts));
 });

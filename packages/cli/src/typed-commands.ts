@@ -4,7 +4,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
  * Rewrites the commands in a text so that the user can type them. Under npx, `sagong stop` becomes
  * `npx sagong stop`, because `sagong` is in the project's folder, where a shell does not look.
  */
-export function typedCommands(text: string, env: Environment): string {
+export function rewriteCommandHints(text: string, env: Environment): string {
   if (env["npm_command"] !== "exec") return text;
   return text.replaceAll(/(?<!npx |[-\w./])sagong (?=[a-z])/g, "npx sagong ");
 }

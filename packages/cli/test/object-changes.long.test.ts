@@ -36,28 +36,28 @@ async function withConfigMap(): Promise<CommandsInNamespace> {
   return place;
 }
 
-const said = (out: string): object => ({ code: 0, out, err: "" });
-const refused = (err: string): object => ({ code: 1, out: "", err: `${err}\n` });
+const successWith = (out: string): object => ({ code: 0, out, err: "" });
+const failureWith = (err: string): object => ({ code: 1, out: "", err: `${err}\n` });
 
 describe("sagong label", () => {
   it("sets and removes labels, and overwrites only on request", async () => {
     const { run } = await withConfigMap();
     const label = (words: string): Promise<unknown> => run(labelCommand, words);
-    expect(await label("cm a y=2")).toEqual(said("configmap/a labeled\n"));
-    expect(await label("cm a y=2")).toEqual(said("configmap/a not labeled\n"));
+    expect(await label("cm a y=2")).toEqual(successWith("configmap/a labeled\n"));
+    expect(await label("cm a y=2")).toEqual(successWith("configmap/a not labeled\n"));
     expect(await label("cm a y=3")).toEqual(
-      refused("error: 'y' already has a value (2), and --overwrite is false"),
+      failureWith("error: 'y' already has a value (2), and --overwrite is false"),
     );
     expect(await label("cm/a y=3 --overwrite --dry-run=server")).toEqual(
-      said("configmap/a labeled (server dry run)\n"),
+      successWith("configmap/a labeled (server dry run)\n"),
     );
     expect(await label("cm a x- z-")).toEqual({
       code: 0,
       out: "configmap/a unlabeled\n",
       err: 'label "z" not found.\n',
     });
-    expect(await label("cm a --list")).toEqual(said("y=2\n"));
-    expect(await label("cm -l y=2 m=1")).toEqual(said("configmap/a labeled\n"));
+    expect(await label("cm a --list")).toEqual(successWith("y=2\n"));
+    expect(await label("cm -l y=2 m=1")).toEqual(successWith("configmap/a labeled\n"));
     expect(await label("cm a y=3 --overwrite --resource-version=1")).toMatchObject({ code: 1 });
   });
 
@@ -67,7 +67,7 @@ describe("sagong label", () => {
     ["cm none x=1", 'Error from server (NotFound): configmaps "none" not found'],
   ])("refuses %j", async (words, sentence) => {
     const { run } = await withConfigMap();
-    expect(await run(labelCommand, words)).toEqual(refused(sentence));
+    expect(await run(labelCommand, words)).toEqual(failureWith(sentence));
   });
 });
 
@@ -76,7 +76,7 @@ describe("sagong annotate", () => {
     const { run, namespace } = await withConfigMap();
     const note = 'see "the wiki" = here';
     expect(await run(annotateCommand, ["cm", "a", `note=${note}`])).toEqual(
-      said("configmap/a annotated\n"),
+      successWith("configmap/a annotated\n"),
     );
     const { metadata } = await cluster.client.get(CONFIG_MAPS, { namespace, name: "a" });
     expect(metadata.annotations).toEqual({ note });
@@ -105,7 +105,7 @@ describe("sagong explain", () => {
     ["foo", `error: the server doesn't have a resource type "foo"`],
     ["pod --api-version=v9", 'error: couldn\'t find resource for "v9, Resource=pods"'],
   ])("reports an error for %j", async (words, sentence) => {
-    expect(await cluster.run(explainCommand, words)).toEqual(refused(sentence));
+    expect(await cluster.run(explainCommand, words)).toEqual(failureWith(sentence));
   });
 });
 
@@ -120,7 +120,7 @@ describe("sagong top", () => {
 
   it("rejects types other than nodes and pods", async () => {
     expect(await cluster.run(topCommand, "services")).toEqual(
-      refused('error: expected nodes or pods, found "services"'),
+      failureWith('error: expected nodes or pods, found "services"'),
     );
   });
 });
@@ -137,14 +137,14 @@ describe("sagong diff", () => {
   it("shows what apply would change, and changes nothing", async () => {
     const { run } = await inNamespace();
     await run(applyCommand, "-f -", { stdin: manifest("1") });
-    expect(await run(diffCommand, "-f -", { stdin: manifest("1") })).toEqual(said(""));
+    expect(await run(diffCommand, "-f -", { stdin: manifest("1") })).toEqual(successWith(""));
     const changed = await run(diffCommand, "-f -", { stdin: manifest("2") });
     expect(changed).toMatchObject({ code: 1, err: "" });
     expect(changed.out.split("\n").filter((line) => /^[-+] /.test(line))).toEqual([
       '-  k: "1"',
       '+  k: "2"',
     ]);
-    expect(await run(diffCommand, "-f -", { stdin: manifest("1") })).toEqual(said(""));
+    expect(await run(diffCommand, "-f -", { stdin: manifest("1") })).toEqual(successWith(""));
   });
 
   it("shows that secrets differ without revealing their values", async () => {
@@ -185,7 +185,7 @@ describe("sagong edit", () => {
   it("sends changed fields, and removes deleted ones", async () => {
     const { run, namespace } = await withConfigMap();
     const env = editor("change", `sed -i -e 's/  k: "1"/  z: "2"/' "$1"`);
-    expect(await run(editCommand, "cm a", { env })).toEqual(said("configmap/a edited\n"));
+    expect(await run(editCommand, "cm a", { env })).toEqual(successWith("configmap/a edited\n"));
     const { data } = await cluster.client.get(CONFIG_MAPS, { namespace, name: "a" });
     expect(data).toEqual({ z: "2" });
   });
@@ -218,7 +218,7 @@ describe("sagong edit", () => {
   it("says which editor failed", async () => {
     const { run } = await withConfigMap();
     expect(await run(editCommand, "cm a", { env: { EDITOR: "false" } })).toEqual(
-      refused('error: there was a problem with the editor "false": exit status 1'),
+      failureWith('error: there was a problem with the editor "false": exit status 1'),
     );
   });
 });
@@ -228,13 +228,13 @@ describe("sagong create", () => {
     const { run, namespace } = await inNamespace();
     const words =
       "deployment web --image=node:20 --replicas=0 --port=80 -- node server.js --port=80";
-    expect(await run(createCommand, words)).toEqual(said("deployment.apps/web created\n"));
+    expect(await run(createCommand, words)).toEqual(successWith("deployment.apps/web created\n"));
     const { spec } = await cluster.client.get(DEPLOYMENTS, { namespace, name: "web" });
     expect(spec?.template.spec?.containers).toMatchObject([
       { name: "node", image: "node:20", command: ["node", "server.js", "--port=80"] },
     ]);
     expect(await run(createCommand, words)).toEqual(
-      refused('Error from server (AlreadyExists): deployments.apps "web" already exists'),
+      failureWith('Error from server (AlreadyExists): deployments.apps "web" already exists'),
     );
   });
 
@@ -258,10 +258,10 @@ describe("sagong create", () => {
       "true",
     ]);
     expect(await run(createCommand, "job now --from=cronjob/c")).toEqual(
-      said("job.batch/now created\n"),
+      successWith("job.batch/now created\n"),
     );
     expect(await run(createCommand, "job now --from=cronjob")).toEqual(
-      refused("error: expected TYPE/NAME, found cronjob"),
+      failureWith("error: expected TYPE/NAME, found cronjob"),
     );
   });
 
@@ -270,7 +270,7 @@ describe("sagong create", () => {
     const map = (name: string): string =>
       JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
     expect(await run(createCommand, "-f -", { stdin: map("a") })).toEqual(
-      said("configmap/a created\n"),
+      successWith("configmap/a created\n"),
     );
     expect(await run(createCommand, "-f -", { stdin: `${map("a")}\n---\n${map("b")}` })).toEqual({
       code: 1,

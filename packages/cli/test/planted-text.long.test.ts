@@ -10,7 +10,7 @@ import { consoleCommand } from "../src/console/console-command.js";
 import { type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
 import { NOT_RUN, type Run, RUNS } from "./planted/command-runs.js";
 import { callInputs, signIn, STREAM_INPUTS } from "./planted/console-runs.js";
-import { EVIL, MARKER, PIN, plant } from "./planted/plant.js";
+import { EVIL, MARKER, PIN, plantHostileText } from "./planted/plant.js";
 import { helpOfAllCommands, type Printed, runCommand } from "./planted/run-command.js";
 
 let cluster: ObjectsCluster;
@@ -20,7 +20,7 @@ let helps: ReadonlyMap<string, string>;
 beforeAll(async () => {
   helps = await helpOfAllCommands();
   cluster = await openObjectsCluster();
-  past = await plant(cluster);
+  past = await plantHostileText(cluster);
 }, 120_000);
 afterAll(() => cluster.close());
 

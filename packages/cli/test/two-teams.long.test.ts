@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { DEPLOYMENTS, NAMESPACES, SECRETS } from "@sagong/api";
-import { defined } from "@sagong/base";
+import { assertDefined } from "@sagong/base";
 import { markdownTable } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { COMMANDS } from "../src/commands.js";
@@ -344,7 +344,7 @@ describe("docs/operate/access.md", () => {
 
   it.each(lines)("is right about $line", async ({ line, cells }) => {
     const [name = "", ...words] = line.split(" ");
-    const command = await defined(COMMANDS.get(name), "the page names a command")();
+    const command = await assertDefined(COMMANDS.get(name), "the page names a command")();
     const stdin = asInput([secret("new")]);
     const found = new Map<string, string>();
     for (const user of new Set(Object.values(USERS))) {

@@ -12,7 +12,7 @@ import {
 } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { startControllerManager } from "./start-controller-manager.js";
-import { unreliable } from "./testing/unreliable-client.js";
+import { createUnreliableClient } from "./testing/unreliable-client.js";
 
 let clock: VirtualClock;
 let cluster: MemoryCluster;
@@ -62,7 +62,7 @@ describe("startControllerManager()", () => {
   });
 
   it("hands over immediately, without duplicate pods if the new leader's cache lags", async () => {
-    const late = unreliable(cluster.client);
+    const late = createUnreliableClient(cluster.client);
     const first = start("a");
     await elapse(clock, 1_000);
     const second = start("b", late);

@@ -43,7 +43,7 @@ async function stop(member: TestMember): Promise<void> {
   await stopMember(member);
 }
 
-async function empty({ config, ...member }: TestMember): Promise<void> {
+async function stopAndWipe({ config, ...member }: TestMember): Promise<void> {
   await stop({ config, ...member });
   await rm(config.dataDir, { recursive: true });
 }
@@ -60,7 +60,7 @@ const write = (member: TestMember, value: string): Promise<unknown> =>
   );
 
 /** Reads the member's own data. */
-async function held(member: TestMember): Promise<string | undefined> {
+async function readLocalValue(member: TestMember): Promise<string | undefined> {
   const request = RangeRequest.create({ key: encodeUtf8("k"), serializable: true });
   const { kvs } = await member.channel.unary(range, request, { timeoutMs: 5_000 });
   return kvs[0] && decodeUtf8(kvs[0].value);
@@ -68,7 +68,7 @@ async function held(member: TestMember): Promise<string | undefined> {
 
 const becomes = (member: TestMember, value: string): Promise<unknown> =>
   eventually(
-    async () => (await held(member).catch(() => undefined)) === value || undefined,
+    async () => (await readLocalValue(member).catch(() => undefined)) === value || undefined,
     `${member.config.name} has ${value}`,
   );
 
@@ -86,7 +86,7 @@ describe("a member without data", () => {
     const [first, , third] = await Promise.all([start(0), start(1), start(2)]);
     await write(first, "acknowledged");
     await becomes(third, "acknowledged");
-    await empty(third);
+    await stopAndWipe(third);
     const emptied = await start(2);
     expect(String(await fatal(emptied))).toMatch(
       /the data directory .*m3 is empty, and m3 has taken part in this cluster before: .* Put the directory back; or, if it is lost for good, start m3 once with --initial-cluster-state=existing, while all other members run/,
@@ -98,15 +98,15 @@ describe("a member without data", () => {
     const [first, second, third] = await Promise.all([start(0), start(1), start(2)]);
     await write(first, "acknowledged");
     await becomes(third, "acknowledged");
-    await empty(third);
+    await stopAndWipe(third);
     await stop(second);
     // The member needs the answers of all others, because the missing one may know more than the
     // running one.
     const filled = await start(2, { initialClusterState: "existing" });
-    await expect(held(filled)).rejects.toThrow("etcdserver: no leader");
+    await expect(readLocalValue(filled)).rejects.toThrow("etcdserver: no leader");
     // Clients that have several endpoints go on to the next.
     await eventually(async () => {
-      const why = await held(filled).then(String, String);
+      const why = await readLocalValue(filled).then(String, String);
       return why.includes("No connection established") || undefined;
     }, "the port is closed");
     await start(1);

@@ -1,5 +1,5 @@
 /** A leader that has failed, and whose disk takes long to close the log. */
-import { defined, encodeUtf8, silentLogger } from "@sagong/base";
+import { assertDefined, encodeUtf8, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createChannel } from "@sagong/rpc";
 import { expect, it } from "vitest";
@@ -18,7 +18,7 @@ function losableDisk() {
   const released = new Promise<void>((resolve) => (state.release = resolve));
   const disk: MemberDisk = {
     ...memory,
-    room: () => (state.isLost ? Promise.reject(new DataDirError("lost")) : memory.room()),
+    diskSpace: () => (state.isLost ? Promise.reject(new DataDirError("lost")) : memory.diskSpace()),
     openLog: async (options) => {
       const close = (): Promise<void> => {
         state.isClosing = true;
@@ -47,7 +47,7 @@ it("a failed leader closes its peer port first, so that no follower sends it a w
     });
   try {
     for (const member of members) await put(member);
-    const leader = defined(
+    const leader = assertDefined(
       members.find(({ store }) => store.status().role === "leader"),
       "a write was acknowledged",
     );
@@ -56,7 +56,7 @@ it("a failed leader closes its peer port first, so that no follower sends it a w
     );
     leader.state.isLost = true;
     await eventually(() => leader.state.isClosing, "the leader closes its log", LIMIT_MS);
-    const follower = defined(
+    const follower = assertDefined(
       members.find((member) => member !== leader),
       "there are three members",
     );

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { createLogger, encodeUtf8, type LogRecord, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { recordedIdentity } from "../src/cluster/data-dir.js";
+import { readRecordedIdentity } from "../src/cluster/data-dir.js";
 import type { StoreConfig } from "../src/config/store-config.js";
 import { nodeMemberDisk } from "../src/disk/node-member-disk.js";
 import {
@@ -102,7 +102,7 @@ const areAlike = (): Promise<true> =>
 /** Applies a write that no other member has, as a bug or a flipped bit in memory might. */
 async function addOwnWrite({ dataDir }: StoreConfig): Promise<void> {
   const disk = nodeMemberDisk(dataDir);
-  const identity = await recordedIdentity(disk);
+  const identity = await readRecordedIdentity(disk);
   if (!identity) throw new Error("no member");
   const state = await openState({
     disk,

@@ -52,7 +52,7 @@ function keysOf(name: string): Promise<number> {
   return member.channel.unary(KvService.methods.range, request).then(({ count }) => count);
 }
 
-function waiting(name: string, count: number): Promise<true> {
+function waitForKeyCount(name: string, count: number): Promise<true> {
   return eventually(async () => (await keysOf(name)) === count || undefined, `${count} in line`);
 }
 
@@ -64,12 +64,12 @@ describe("Lock", () => {
     const order: string[] = [];
     const first = await lock("door");
     const others = ["second", "third"].map(async (name, i) => {
-      await waiting("door", i + 1);
+      await waitForKeyCount("door", i + 1);
       const { key } = await lock("door");
       order.push(name);
       await member.channel.unary(locks.unlock, { key });
     });
-    await waiting("door", 3);
+    await waitForKeyCount("door", 3);
     expect(order).toEqual([]);
     await member.channel.unary(locks.unlock, { key: first.key });
     await Promise.all(others);
@@ -88,17 +88,17 @@ describe("Lock", () => {
     await lock("left");
     const leaving = new AbortController();
     const waits = lock("left", { signal: leaving.signal }).catch(() => "left");
-    await waiting("left", 2);
+    await waitForKeyCount("left", 2);
     leaving.abort();
     expect(await waits).toBe("left");
-    await waiting("left", 1);
+    await waitForKeyCount("left", 1);
   });
 
   it("rejects a waiter whose lease has ended", async () => {
     const lease = await newLease();
     const { key } = await lock("late");
     const late = lock("late", { lease }).catch(textOf);
-    await waiting("late", 2);
+    await waitForKeyCount("late", 2);
     await member.channel.unary(LeaseService.methods.leaseRevoke, { id: lease });
     await member.channel.unary(locks.unlock, { key });
     expect(await late).toBe("mutex: session is expired");
@@ -133,7 +133,7 @@ describe("Election", () => {
     await member.channel.unary(elections.proclaim, { leader, value: encodeUtf8("ada, again") });
     await saw("ada", "ada, again");
     const next = campaign("bob");
-    await waiting("chair", 2);
+    await waitForKeyCount("chair", 2);
     await member.channel.unary(elections.resign, { leader });
     await next;
     await saw("ada", "ada, again", "bob");

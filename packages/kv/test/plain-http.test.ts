@@ -46,14 +46,14 @@ afterAll(async () => {
   await dir.remove();
 });
 
-const first = () => {
+const firstMember = () => {
   const [member] = members;
   if (!member) throw new Error("no member");
   return member;
 };
 
 async function get(path: string): Promise<string> {
-  const response = await fetch(`${first().store.clientUrls[0]}${path}`);
+  const response = await fetch(`${firstMember().store.clientUrls[0]}${path}`);
   expect(response.status).toBe(200);
   return response.text();
 }
@@ -61,7 +61,7 @@ async function get(path: string): Promise<string> {
 describe("the client port", () => {
   it("has every metric that etcd's dashboard and alerts use", async () => {
     const key = encodeUtf8("a");
-    await first().channel.unary(KvService.methods.put, PutRequest.create({ key }));
+    await firstMember().channel.unary(KvService.methods.put, PutRequest.create({ key }));
     // Some metrics have no value until the members have measured something.
     await expect
       .poll(async () => {
@@ -79,7 +79,7 @@ describe("the client port", () => {
   });
 
   it("formats the error of a JSON request for clients of every etcd release", async () => {
-    const url = `${first().store.clientUrls[0]}/v3/kv/range`;
+    const url = `${firstMember().store.clientUrls[0]}/v3/kv/range`;
     const response = await fetch(url, { method: "POST", body: "{}" });
     expect(response.status).toBe(400);
     const message = "etcdserver: key is not provided";
@@ -94,7 +94,7 @@ describe("the client port", () => {
   });
 
   it("describes its services to tools that have no proto files", async () => {
-    const call = first().channel.duplex(ServerReflectionService.methods.serverReflectionInfo);
+    const call = firstMember().channel.duplex(ServerReflectionService.methods.serverReflectionInfo);
     const messageRequest = { kind: "fileContainingSymbol", value: "v3lockpb.Lock" } as const;
     await call.send({ host: "", messageRequest });
     call.end();

@@ -45,7 +45,7 @@ describe("the node agent, as a kubelet", () => {
     });
     expect(events).toEqual([expect.stringMatching(/^OutOfcpu: Node didn't have enough resource/)]);
     await cluster.remove("huge");
-    await cluster.gone("huge");
+    await cluster.waitUntilGone("huge");
   });
 
   it("a changed image restarts the container, whatever its restart policy", async () => {

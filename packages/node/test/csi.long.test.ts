@@ -89,7 +89,7 @@ async function run(pod: string, script: string, volume: object): Promise<void> {
   });
 }
 
-const ended = (pod: string) =>
+const waitForSuccess = (pod: string) =>
   cluster.until(pod, ({ status }) => expect(status?.phase).toBe("Succeeded"));
 
 it("publishes a registered driver to the cluster, and tells a rejected driver why", async () => {
@@ -118,7 +118,7 @@ it("mounts a volume once it is attached, and unmounts it when the pod has finish
   await run("writer", "echo kept > data/file", { persistentVolumeClaim: { claimName: "vol-1" } });
   expect(driver.calls).toEqual([]);
   await attachHere("vol-1");
-  await ended("writer");
+  await waitForSuccess("writer");
   expect(readFileSync(join(driver.folderOf("vol-1"), "file"), "utf8")).toBe("kept\n");
   const [request] = driver.published;
   expect(request).toMatchObject({
@@ -148,7 +148,7 @@ it("resizes the file system of an expanded disk", async () => {
   await cluster.client.patch(VOLUMES, { name: "vol-2" }, { spec }, { type: "merge" });
   await attachHere("vol-2");
   await run("larger", "true", { persistentVolumeClaim: { claimName: "vol-2" } });
-  await ended("larger");
+  await waitForSuccess("larger");
   expect(driver.calls).toContain(`expand vol-2 to ${2 * 1024 ** 3}`);
   const claim = await cluster.client.get(CLAIMS, { namespace: "default", name: "vol-2" });
   expect(claim.status?.capacity).toEqual({ storage: "2Gi" });
@@ -173,7 +173,7 @@ it("publishes an ephemeral volume with pod info, without attaching or staging it
     ),
   );
   driver.error = "";
-  await ended("inline");
+  await waitForSuccess("inline");
   const context = driver.published.at(-1)?.volumeContext ?? [];
   expect(context).toContainEqual({ key: "csi.storage.k8s.io/pod.name", value: "inline" });
   expect(context).toContainEqual({ key: "csi.storage.k8s.io/ephemeral", value: "true" });
@@ -194,7 +194,7 @@ it("maps a Block volume to the container's device path", async () => {
   };
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "raw" } }];
   await cluster.run("raw", [main], { restartPolicy: "Never", volumes });
-  await ended("raw");
+  await waitForSuccess("raw");
   expect(await cluster.log("raw", "main")).toBe("first");
   const capability = driver.published.at(-1)?.volumeCapability;
   expect([capability?.block, capability?.mount]).toEqual([{}, undefined]);
@@ -206,6 +206,6 @@ it("unmounts volumes of a previous agent after a restart", async () => {
   await cluster.until("long", ({ status }) => expect(status?.phase).toBe("Running"));
   await cluster.restart();
   await cluster.remove("long", 0);
-  await cluster.gone("long");
+  await cluster.waitUntilGone("long");
   await eventually(() => expect(driver.calls.at(-1)).toContain("unpublish"));
 });

@@ -31,7 +31,7 @@ const startDriver = (versions?: readonly string[]): Promise<DeviceDriver> =>
     cdiFolder: join(cluster.dataDir, "cdi"),
     ...(versions ? { versions } : {}),
   });
-const registered = (driver: DeviceDriver): Promise<void> =>
+const waitForRegistration = (driver: DeviceDriver): Promise<void> =>
   eventually(() => expect(driver.status()?.pluginRegistered).toBe(true));
 const logOf = (pod: string, text: string): Promise<void> =>
   eventually(async () => expect(await cluster.log(pod, "main")).toBe(text));
@@ -60,7 +60,7 @@ async function runWithClaim(name: string, command: readonly string[]): Promise<P
 describe("devices of a node", () => {
   it("a driver prepares a claim before its pod starts, and unprepares it afterwards", async () => {
     const driver = await startDriver();
-    await registered(driver);
+    await waitForRegistration(driver);
     driver.error = "the device is hot";
     await runWithClaim("brief", ["sh", "-c", 'echo "$DRIVER $DEVICE_OF"']);
     await eventually(async () =>
@@ -87,7 +87,7 @@ describe("devices of a node", () => {
     await cluster.until("long", ({ status }) => expect(status?.phase).toBe("Running"));
     await cluster.restart();
     await cluster.remove("long", 0);
-    await cluster.gone("long");
+    await cluster.waitUntilGone("long");
     await eventually(() =>
       expect(driver.calls).toEqual(["prepare long-gpu", "unprepare long-gpu"]),
     );
@@ -126,10 +126,10 @@ describe("devices of a node", () => {
     await logOf("second", "b\n");
     expect(plugin.started).toEqual(["a", "b"]);
     await cluster.remove("first", 0);
-    await cluster.gone("first");
+    await cluster.waitUntilGone("first");
     await cluster.run("third", [main("echo $VISIBLE_DEVICES; exec sleep 1000")]);
     await logOf("third", "a\n");
-    plugin.tell({ a: "Healthy" });
+    plugin.sendDevices({ a: "Healthy" });
     await eventually(async () => expect((await node())?.capacity?.[resource]).toBe("1"));
     await plugin.stop();
     await eventually(async () => expect((await node())?.allocatable?.[resource]).toBe("0"));

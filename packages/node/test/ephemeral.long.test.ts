@@ -27,7 +27,7 @@ const look = async (pod: string, name: string, script: string): Promise<Pod> => 
   return cluster.client.patch(PODS, { namespace: "default", name: pod }, patch, options);
 };
 
-const found = ({ status }: Pod, name: string): ContainerStatus | undefined =>
+const findEphemeralStatus = ({ status }: Pod, name: string): ContainerStatus | undefined =>
   status?.ephemeralContainerStatuses?.find((one) => one.name === name);
 
 describe("ephemeral containers", () => {
@@ -39,10 +39,14 @@ describe("ephemeral containers", () => {
     await look("web", "first", "echo seen; exit 3");
     await look("web", "second", "sleep 1000");
     const pod = await cluster.until("web", (now) => {
-      expect(found(now, "first")?.state?.terminated?.exitCode).toBe(3);
-      expect(found(now, "second")?.state?.running).toBeDefined();
+      expect(findEphemeralStatus(now, "first")?.state?.terminated?.exitCode).toBe(3);
+      expect(findEphemeralStatus(now, "second")?.state?.running).toBeDefined();
     });
-    expect(found(pod, "first")).toMatchObject({ restartCount: 0, ready: false, image: "tools" });
+    expect(findEphemeralStatus(pod, "first")).toMatchObject({
+      restartCount: 0,
+      ready: false,
+      image: "tools",
+    });
     expect(conditionOf(pod, "Ready")).toBe("True");
     expect(statusOf(pod, "main").containerID).toBe(statusOf(before, "main").containerID);
     expect(await cluster.log("web", "first")).toBe("seen\n");
@@ -50,11 +54,11 @@ describe("ephemeral containers", () => {
     await cluster.restart();
     await look("web", "third", "true");
     const later = await cluster.until("web", (now) =>
-      expect(found(now, "third")?.state?.terminated).toBeDefined(),
+      expect(findEphemeralStatus(now, "third")?.state?.terminated).toBeDefined(),
     );
-    expect(found(later, "first")).toEqual(found(pod, "first"));
+    expect(findEphemeralStatus(later, "first")).toEqual(findEphemeralStatus(pod, "first"));
     await cluster.remove("web", 0);
-    await cluster.gone("web");
+    await cluster.waitUntilGone("web");
   });
 
   it("start while an init container is still running", async () => {
@@ -65,7 +69,7 @@ describe("ephemeral containers", () => {
     );
     await look("stuck", "debugger", "sleep 1000");
     await cluster.until("stuck", (pod) =>
-      expect(found(pod, "debugger")?.state?.running).toBeDefined(),
+      expect(findEphemeralStatus(pod, "debugger")?.state?.running).toBeDefined(),
     );
   });
 
@@ -75,7 +79,7 @@ describe("ephemeral containers", () => {
     await cluster.until("brief", (pod) => expect(conditionOf(pod, "Ready")).toBe("True"));
     await look("brief", "debugger", "trap 'exit 0' TERM; while :; do sleep 0.05; done");
     await cluster.until("brief", (pod) =>
-      expect(found(pod, "debugger")?.state?.running).toBeDefined(),
+      expect(findEphemeralStatus(pod, "debugger")?.state?.running).toBeDefined(),
     );
     await look(
       "brief",
@@ -84,7 +88,7 @@ describe("ephemeral containers", () => {
     );
     await cluster.until("brief", (pod) => {
       expect(pod.status?.phase).toBe("Succeeded");
-      expect(found(pod, "debugger")?.state?.terminated).toBeDefined();
+      expect(findEphemeralStatus(pod, "debugger")?.state?.terminated).toBeDefined();
     });
   });
 });

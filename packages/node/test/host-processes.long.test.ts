@@ -30,7 +30,7 @@ const refusal = (why: string) => ({
   message: `The pod may not run as processes of the machine: ${why}`,
 });
 const BASELINE = refusal('namespace "default" enforces Pod Security "baseline"');
-const waitsWith = (state: object) => (pod: Pod) =>
+const expectWaitingState = (state: object) => (pod: Pod) =>
   expect(statusOf(pod, "main").state?.waiting).toMatchObject(state);
 const runs = (pod: Pod) => expect(pod.status?.phase).toBe("Running");
 
@@ -38,17 +38,17 @@ describe("host processes in a namespace that enforces Pod Security", () => {
   it("do not start on a node that cannot run images", async () => {
     await enforce("baseline");
     await cluster.run("new", [sh("main", FOREVER)]);
-    await cluster.until("new", waitsWith(BASELINE));
+    await cluster.until("new", expectWaitingState(BASELINE));
   });
 
   it("do not start for a pod whose sandbox was created before the label", async () => {
     const envFrom = [{ configMapRef: { name: "late" } }];
     await cluster.run("old", [sh("main", FOREVER, { image: "host", envFrom })]);
-    await cluster.until("old", waitsWith({ reason: "CreateContainerConfigError" }));
+    await cluster.until("old", expectWaitingState({ reason: "CreateContainerConfigError" }));
     await enforce("baseline");
     await cluster.client.create(CONFIG_MAPS, { metadata: { namespace: "default", name: "late" } });
     await cluster.restart(); // The new agent tries at once.
-    await cluster.until("old", waitsWith(BASELINE));
+    await cluster.until("old", expectWaitingState(BASELINE));
     for (const name of ["new", "old"]) await cluster.remove(name, 0);
   });
 
@@ -68,7 +68,7 @@ it("a node with --host-processes=never stops host processes, and starts none", a
   await cluster.until("before", runs);
   await cluster.restart(undefined, { hostProcesses: "never" });
   await cluster.run("after", [sh("main", FOREVER, { image: "host" })]);
-  await cluster.until("after", waitsWith(never));
+  await cluster.until("after", expectWaitingState(never));
   await cluster.until("before", ({ status }) =>
     expect(status).toMatchObject({ phase: "Failed", ...never }),
   );

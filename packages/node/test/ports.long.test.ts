@@ -35,20 +35,20 @@ function server(port: number, host: string, more: Partial<Container> = {}): Cont
 const readiness = (port: number): Partial<Container> => ({
   readinessProbe: { httpGet: { port }, periodSeconds: 1 },
 });
-const idle = (port: number, more: Partial<Container> = {}): Container => ({
+const sleepingContainer = (port: number, more: Partial<Container> = {}): Container => ({
   name: "main",
   command: ["sleep", "1000"],
   ports: [{ containerPort: port }],
   ...more,
 });
 
-const ready = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("True");
+const expectReady = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("True");
 const unready = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("False");
 const addressOf = async (name: string): Promise<string> =>
   (await cluster.get(name)).status?.podIP ?? "";
 
 /** Resolves with the message of the pod's latest event with this reason. */
-const told = (name: string, reason: string): Promise<string> =>
+const waitForEventMessage = (name: string, reason: string): Promise<string> =>
   eventually(async () => {
     const found = (await cluster.events(name)).filter((text) => text.startsWith(`${reason}: `));
     expect(found).not.toEqual([]);
@@ -59,25 +59,25 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
   it("a server on all addresses makes no other pod ready, and both pods get a hint", async () => {
     const port = await freePort();
     await cluster.run("greedy", [server(port, '"0.0.0.0"', readiness(port))]);
-    await cluster.until("greedy", ready);
-    expect(await told("greedy", "PortOnAllAddresses")).toBe(
+    await cluster.until("greedy", expectReady);
+    expect(await waitForEventMessage("greedy", "PortOnAllAddresses")).toBe(
       `Container main listens on 0.0.0.0:${port}. This uses the port on the whole machine: it is open to the network, and no other pod here can use it. Listen on the pod's own address instead, $POD_IP (here ${await addressOf("greedy")})`,
     );
-    await cluster.run("probed", [idle(port, readiness(port))]);
-    await cluster.run("declared", [idle(port)]);
-    const message = await told("declared", "PortConflict");
+    await cluster.run("probed", [sleepingContainer(port, readiness(port))]);
+    await cluster.run("declared", [sleepingContainer(port)]);
+    const message = await waitForEventMessage("declared", "PortConflict");
     expect(message).toContain(
       `Port ${port} of this pod is answered by pod default/greedy, which listens on 0.0.0.0:${port}, so the pod is not ready`,
     );
     expect(message).toContain(`$POD_IP (here ${await addressOf("declared")})`);
     await cluster.until("declared", unready);
-    expect(await told("probed", "Unhealthy")).toBe(
+    expect(await waitForEventMessage("probed", "Unhealthy")).toBe(
       `Readiness probe failed: ${await addressOf("probed")}:${port} is answered by pod default/greedy, which listens on 0.0.0.0:${port}`,
     );
     await cluster.until("probed", unready);
     // The condition recovers: without the pod `greedy`, the port is no longer taken.
     await cluster.remove("greedy", 0);
-    await cluster.until("declared", ready);
+    await cluster.until("declared", expectReady);
   });
 
   it("servers on $POD_IP can use the same port", async () => {
@@ -86,7 +86,7 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
       await cluster.run(name, [server(port, "process.env.POD_IP", readiness(port))]);
     }
     for (const name of ["left", "right"]) {
-      await cluster.until(name, ready);
+      await cluster.until(name, expectReady);
       const events = (await cluster.events(name)).filter((text) => text.startsWith("Port"));
       expect(events).toEqual([]);
     }
@@ -95,9 +95,9 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
   it("a pod that exits because its port is taken gets a hint that names the holder", async () => {
     const port = await freePort();
     await cluster.run("first", [server(port, "process.env.POD_IP", readiness(port))]);
-    await cluster.until("first", ready);
+    await cluster.until("first", expectReady);
     await cluster.run("second", [server(port, '"::"')], { restartPolicy: "Never" });
-    expect(await told("second", "PortConflict")).toBe(
+    expect(await waitForEventMessage("second", "PortConflict")).toBe(
       `Container main ended because port ${port} is taken by pod default/first, which listens on ${await addressOf("first")}:${port}. Pods here share the network of the machine: each must listen on its own address, $POD_IP (here ${await addressOf("second")}), and not on 0.0.0.0 or ::`,
     );
   });
@@ -105,9 +105,9 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
   it("a pod is unready if another pod answers on its service's undeclared target port", async () => {
     const port = await freePort();
     await cluster.run("everywhere", [server(port, '"0.0.0.0"')]);
-    await told("everywhere", "PortOnAllAddresses");
+    await waitForEventMessage("everywhere", "PortOnAllAddresses");
     await cluster.run("silent", [{ name: "main", command: ["sleep", "1000"] }]);
-    await cluster.until("silent", ready);
+    await cluster.until("silent", expectReady);
     await cluster.client.create(SERVICES, {
       metadata: { namespace: "default", name: "silent" },
       spec: { selector: { app: "silent" }, ports: [{ port: 80, targetPort: port }] },
@@ -127,9 +127,9 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
       lifecycle: { preStop: { exec: { command: ["sh", "-c", "kill $(cat pid)"] } } },
     };
     await cluster.run("daemon", [main]);
-    await cluster.until("daemon", ready);
+    await cluster.until("daemon", expectReady);
     await cluster.remove("daemon");
-    await cluster.gone("daemon");
+    await cluster.waitUntilGone("daemon");
   });
 
   it("a host server is not attributed to any pod", async () => {
@@ -137,9 +137,9 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
     const machine = createServer().listen(port, "0.0.0.0");
     await once(machine, "listening");
     await cluster.run("shadowed", [
-      idle(port, { readinessProbe: { tcpSocket: { port }, periodSeconds: 1 } }),
+      sleepingContainer(port, { readinessProbe: { tcpSocket: { port }, periodSeconds: 1 } }),
     ]);
-    expect(await told("shadowed", "Unhealthy")).toContain(
+    expect(await waitForEventMessage("shadowed", "Unhealthy")).toContain(
       `is answered by process ${process.pid} (`,
     );
     machine.close();

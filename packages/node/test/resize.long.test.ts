@@ -22,7 +22,7 @@ afterAll(() => cluster.close());
 const ALL_MILLI = availableParallelism() * 1_000;
 const MEMORY = "16Mi";
 
-const sized = (cpu: string, more: Partial<Container> = {}): Container => ({
+const containerWithCpu = (cpu: string, more: Partial<Container> = {}): Container => ({
   name: "main",
   command: ["sh", "-c", 'echo "$CPU"; exec sleep 1000'],
   env: [
@@ -48,20 +48,20 @@ const resize = (name: string, cpu: string): Promise<Pod> => {
   );
 };
 
-const given = (pod: Pod): unknown => statusOf(pod, "main").allocatedResources;
-const pending = ({ status }: Pod): PodCondition | undefined =>
+const allocatedResourcesOf = (pod: Pod): unknown => statusOf(pod, "main").allocatedResources;
+const findResizePending = ({ status }: Pod): PodCondition | undefined =>
   status?.conditions?.find(({ type }) => type === "PodResizePending");
 
 describe("a resize", () => {
   it("raises a running pod's resources without a restart, and reports it", async () => {
-    const before = await run("grows", sized("10m"));
+    const before = await run("grows", containerWithCpu("10m"));
     await resize("grows", "20m");
     const pod = await cluster.until("grows", (now) =>
-      expect(given(now)).toEqual({ cpu: "20m", memory: MEMORY }),
+      expect(allocatedResourcesOf(now)).toEqual({ cpu: "20m", memory: MEMORY }),
     );
     expect(statusOf(pod, "main").containerID).toBe(statusOf(before, "main").containerID);
     expect(statusOf(pod, "main").resources).toEqual(pod.spec?.containers[0]?.resources);
-    expect(pending(pod)).toBeUndefined();
+    expect(findResizePending(pod)).toBeUndefined();
     await cluster.until("grows", () => {});
     const told = await vi.waitFor(async () => {
       const events = (await cluster.events("grows")).filter((text) => text.startsWith("Resize"));
@@ -99,7 +99,7 @@ describe("a resize", () => {
 
   it("restarts a container if its resize policy says so", async () => {
     const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
-    await run("restarts", sized("10m", { resizePolicy }));
+    await run("restarts", containerWithCpu("10m", { resizePolicy }));
     await resize("restarts", "30m");
     await cluster.until("restarts", (pod) =>
       expect(statusOf(pod, "main")).toMatchObject({
@@ -120,29 +120,32 @@ describe("a resize", () => {
   });
 
   it("is deferred until resources are free, across restarts, or rejected as infeasible", async () => {
-    await run("small", sized("10m"));
+    await run("small", containerWithCpu("10m"));
     const others = ALL_MILLI - 300;
-    await run("large", sized(`${others}m`));
+    await run("large", containerWithCpu(`${others}m`));
     await resize("small", "500m");
     const waiting = await cluster.until("small", (pod) =>
-      expect(pending(pod)).toMatchObject({ status: "True", reason: "Deferred" }),
+      expect(findResizePending(pod)).toMatchObject({ status: "True", reason: "Deferred" }),
     );
-    expect(pending(waiting)?.message).toMatch(
+    expect(findResizePending(waiting)?.message).toMatch(
       /^Node didn't have enough resource: cpu, requested: 500, used: \d+, capacity: \d+$/,
     );
-    expect(given(waiting)).toEqual({ cpu: "10m", memory: MEMORY });
+    expect(allocatedResourcesOf(waiting)).toEqual({ cpu: "10m", memory: MEMORY });
     await expect(resize("small", "9999")).rejects.toThrow(
       "node didn't have enough allocatable resources: cpu, requested: 9999000",
     );
     await resize("small", "400m");
-    await cluster.until("small", (pod) => expect(pending(pod)?.reason).toBe("Deferred"));
+    await cluster.until("small", (pod) => expect(findResizePending(pod)?.reason).toBe("Deferred"));
     await cluster.restart();
-    expect(given(await cluster.get("small"))).toEqual({ cpu: "10m", memory: MEMORY });
+    expect(allocatedResourcesOf(await cluster.get("small"))).toEqual({
+      cpu: "10m",
+      memory: MEMORY,
+    });
     await cluster.remove("large", 0);
-    await cluster.gone("large");
+    await cluster.waitUntilGone("large");
     await cluster.until("small", (pod) => {
-      expect(given(pod)).toEqual({ cpu: "400m", memory: MEMORY });
-      expect(pending(pod)).toBeUndefined();
+      expect(allocatedResourcesOf(pod)).toEqual({ cpu: "400m", memory: MEMORY });
+      expect(findResizePending(pod)).toBeUndefined();
     });
   });
 });

@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-const running = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("True");
+const expectReady = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("True");
 
 /**
  * Resolves with the last word of the first log line of container `main`. Scripts print it after
@@ -61,7 +61,7 @@ describe("the node agent's start after a shutdown", () => {
     const isBack = (restartCount: number) => (pod: Pod) =>
       expect(statusOf(pod, "main")).toMatchObject({ restartCount, ready: true });
     await own.run("web", [sh("main", FOREVER)]);
-    await own.until("web", running);
+    await own.until("web", expectReady);
     for (const count of [1, 2]) {
       await own.restart();
       await own.until("web", isBack(count));
@@ -86,10 +86,10 @@ describe("the node agent's deletions", () => {
         },
       ),
     ]);
-    const pod = await cluster.until("polite", running);
+    const pod = await cluster.until("polite", expectReady);
     await firstWord(pod);
     await cluster.remove("polite");
-    await cluster.gone("polite");
+    await cluster.waitUntilGone("polite");
     expect(readFileSync(note, "utf8")).toBe("stop\nterm\n");
     expect(await cluster.events("polite")).toContain("Killing: Stopping container main");
     expect(() => readFileSync(cluster.logFile(pod, "main"))).toThrow("ENOENT");
@@ -98,18 +98,18 @@ describe("the node agent's deletions", () => {
   it("sends SIGKILL to the process group after the grace period", async () => {
     const script = "trap '' TERM; sleep 1000 & echo $!; while :; do sleep 0.02; done";
     await cluster.run("stubborn", [sh("main", script)]);
-    const pod = await cluster.until("stubborn", running);
+    const pod = await cluster.until("stubborn", expectReady);
     const child = Number(await firstWord(pod));
     const startMs = performance.now();
     await cluster.remove("stubborn", 1);
-    await cluster.gone("stubborn");
+    await cluster.waitUntilGone("stubborn");
     expect(performance.now() - startMs).toBeGreaterThan(900);
     await eventually(() => expect(identifyProcess(child)).toBeUndefined());
   });
 
   it("stops a force-deleted pod immediately", async () => {
     await cluster.run("forced", [sh("main", FOREVER)], { terminationGracePeriodSeconds: 0 });
-    await cluster.until("forced", running);
+    await cluster.until("forced", expectReady);
     const before = processesIn(cluster.dataDir).length;
     await cluster.remove("forced", 0);
     await eventually(() => expect(processesIn(cluster.dataDir)).toHaveLength(before - 1));
@@ -119,7 +119,7 @@ describe("the node agent's deletions", () => {
     await cluster.run("unborn", [{ name: "main" }]);
     await cluster.until("unborn", (pod) => expect(pod.status?.podIP).toBeDefined());
     await cluster.remove("unborn");
-    await cluster.gone("unborn");
+    await cluster.waitUntilGone("unborn");
   });
 });
 
@@ -129,7 +129,7 @@ describe("endOrphanedPods()", () => {
     const script = `echo start >> data/log; trap 'echo term > ${note}; exit' TERM; echo ready; while :; do sleep 0.02; done`;
     const main = sh("main", script, { volumeMounts: [{ name: "data", mountPath: "/data" }] });
     const pod = await cluster.run("left", [main], { volumes: [{ name: "data", emptyDir: {} }] });
-    await firstWord(await cluster.until("left", running));
+    await firstWord(await cluster.until("left", expectReady));
     let count = 0;
     let left: readonly number[] = [];
     await cluster.restart(async () => {
@@ -148,13 +148,13 @@ describe("endOrphanedPods()", () => {
 describe("the node agent's restarts", () => {
   it("do not lose, duplicate or restart processes", async () => {
     await cluster.run("steady", [sh("one", `echo $$$$; ${FOREVER}`), sh("two", FOREVER)]);
-    const before = await cluster.until("steady", running);
+    const before = await cluster.until("steady", expectReady);
     const processes = processesIn(cluster.dataDir);
     await cluster.restart();
     // A new pod proves that the agent has processed all existing ones.
     await cluster.run("after", [sh("main", "exit 0")], { restartPolicy: "Never" });
     await cluster.until("after", (pod) => expect(pod.status?.phase).toBe("Succeeded"));
-    const after = await cluster.until("steady", running);
+    const after = await cluster.until("steady", expectReady);
     expect(processesIn(cluster.dataDir)).toEqual(processes);
     for (const name of ["one", "two"]) {
       expect(statusOf(after, name)).toEqual(statusOf(before, name));
@@ -168,7 +168,7 @@ describe("the node agent's restarts", () => {
       `echo run; while [ ! -e ${cluster.dataDir}/go ]; do sleep 0.02; done; exit ${code}`;
     await cluster.run("ended", [sh("main", waiting(4))], { restartPolicy: "Never" });
     await cluster.run("again", [sh("main", waiting(5))]);
-    for (const name of ["ended", "again"]) await cluster.until(name, running);
+    for (const name of ["ended", "again"]) await cluster.until(name, expectReady);
     const before = processesIn(cluster.dataDir).length;
     await cluster.restart(async () => {
       writeFileSync(`${cluster.dataDir}/go`, "");
@@ -199,7 +199,7 @@ describe("the node agent's restarts", () => {
       { restartPolicy: "Never", initContainers: [sh("init", "true")] },
     );
     const areAgain = (pod: Pod): void => {
-      running(pod);
+      expectReady(pod);
       const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
       const all = [...initContainerStatuses, ...containerStatuses];
       expect(all.map(({ restartCount }) => restartCount)).toEqual([1, 1, 1]);
@@ -209,13 +209,13 @@ describe("the node agent's restarts", () => {
     expect(statusOf(before, "main").lastState?.terminated?.exitCode).toBe(88);
     await cluster.restart();
     await cluster.run("later", [sh("main", "exec sleep 1000")]);
-    await cluster.until("later", running);
+    await cluster.until("later", expectReady);
     areAgain(await cluster.get("together"));
   });
 
   it("stop pods that were deleted meanwhile, and remove their folders", async () => {
     await cluster.run("dropped", [sh("main", FOREVER)]);
-    const pod = await cluster.until("dropped", running);
+    const pod = await cluster.until("dropped", expectReady);
     const before = processesIn(cluster.dataDir).length;
     await cluster.restart(() => cluster.remove("dropped", 0));
     await eventually(() => expect(processesIn(cluster.dataDir)).toHaveLength(before - 1));
@@ -234,7 +234,7 @@ describe("the node agent's restarts", () => {
       },
     );
     await cluster.run("graceful", [main]);
-    await firstWord(await cluster.until("graceful", running));
+    await firstWord(await cluster.until("graceful", expectReady));
     await cluster.restart(() => cluster.remove("graceful", 0));
     await eventually(() => expect(readFileSync(note, "utf8")).toBe("stop\nterm\n"));
   });
@@ -242,7 +242,7 @@ describe("the node agent's restarts", () => {
   it("keep ready pods ready until their probes run again", async () => {
     const readinessProbe = { exec: { command: ["true"] }, initialDelaySeconds: 1 };
     await cluster.run("probed", [sh("main", FOREVER, { readinessProbe })]);
-    const before = await cluster.until("probed", running);
+    const before = await cluster.until("probed", expectReady);
     await cluster.restart();
     await cluster.run("later", [sh("main", "exit 0")], { restartPolicy: "Never" });
     await cluster.until("later", (pod) => expect(pod.status?.phase).toBe("Succeeded"));
@@ -252,13 +252,13 @@ describe("the node agent's restarts", () => {
   it("resume deletions that were in progress, without blocking on them", async () => {
     const script = "trap 'sleep 0.3; exit 0' TERM; echo ready; while :; do sleep 0.02; done";
     await cluster.run("slow", [sh("main", script)]);
-    await firstWord(await cluster.until("slow", running));
+    await firstWord(await cluster.until("slow", expectReady));
     await cluster.remove("slow");
     await eventually(async () =>
       expect(await cluster.events("slow")).toContain("Killing: Stopping container main"),
     );
     await cluster.restart();
-    await cluster.gone("slow");
+    await cluster.waitUntilGone("slow");
   });
 
   it("report the image only once per pod", async () => {

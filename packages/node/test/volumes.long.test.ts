@@ -106,7 +106,7 @@ describe("volumes of a pod on the process runtime", () => {
     const [mode, target = ""] = text.split("\n");
     expect([mode, target.endsWith("/data/deep/er")]).toEqual(["777", true]);
     await cluster.remove("empty", 0);
-    await cluster.gone("empty");
+    await cluster.waitUntilGone("empty");
     await eventually(() => expect(existsSync(target)).toBe(false));
   });
 
@@ -119,7 +119,7 @@ describe("volumes of a pod on the process runtime", () => {
     const [size, type, target = ""] = text.split("\n").slice(-3);
     expect([size, type]).toEqual([String(1024 * 1024), "tmpfs"]);
     await cluster.remove("memory", 0);
-    await cluster.gone("memory");
+    await cluster.waitUntilGone("memory");
     const path = join(cluster.dataDir, target.slice(target.indexOf("pods/")));
     await eventually(() => expect([existsSync(path), isMounted(path)]).toEqual([false, false]));
   });

@@ -8,14 +8,14 @@ import { awaitListener } from "./await-listener.js";
 const { signal } = new AbortController();
 
 /** Waits until a connection was refused, and the next one is 50 ms away. */
-async function refused(clock: VirtualClock): Promise<void> {
+async function waitForRefusal(clock: VirtualClock): Promise<void> {
   await vi.waitFor(() => expect((clock.nextAtMs() ?? 0) - clock.monotonicMs()).toBe(50));
 }
 
 it("awaitListener() waits for a program that starts to listen later", async () => {
   const [clock, port] = [new VirtualClock(), await freePort()];
   const listening = awaitListener(`127.0.0.1:${port}`, { clock, timeoutMs: 4_000, signal });
-  await refused(clock);
+  await waitForRefusal(clock);
   const server = createServer().listen(port, "127.0.0.1");
   await once(server, "listening");
   clock.advance(50);
@@ -26,7 +26,7 @@ it("awaitListener() waits for a program that starts to listen later", async () =
 it("awaitListener() gives up after the timeout", async () => {
   const [clock, port] = [new VirtualClock(), await freePort()];
   const listening = awaitListener(`127.0.0.1:${port}`, { clock, timeoutMs: 60, signal });
-  await refused(clock);
+  await waitForRefusal(clock);
   clock.advance(50);
   expect(await listening).toBe(false);
 });

@@ -8,7 +8,7 @@ import type { Controller } from "@sagong/operator";
 import { type OptionNames, unknownOption } from "./known-options.js";
 import { claimDataDir } from "./layout/claim-data-dir.js";
 import { claimPodRange } from "./layout/claim-pod-range.js";
-import { recordedMembers, recordedNetwork, recordedNodes } from "./layout/cluster-record.js";
+import { recordedMembers, recordedNetwork, readNodeCount } from "./layout/cluster-record.js";
 import { writeEnvironmentFile } from "./layout/environment-file.js";
 import { type ClusterLayout, clusterLayout, temporaryLayout } from "./layout/layout.js";
 import { hasRun } from "./layout/lost-members.js";
@@ -98,7 +98,7 @@ async function permanentLocation(
   dataDir: string,
   {
     members = recordedMembers(dataDir) ?? 1,
-    nodes = recordedNodes(dataDir) ?? 1,
+    nodes = readNodeCount(dataDir) ?? 1,
     portOffset = 0,
     refillMembers,
     runtimeConfig,

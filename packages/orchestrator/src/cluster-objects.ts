@@ -24,9 +24,9 @@ import {
   parseManifests,
   planUndo,
   readManifest,
-  shownName,
+  formatObjectName,
   type ToldChange,
-  toldChanges,
+  describeChanges,
   undo,
   undoContents,
   waitUntilReady,
@@ -130,7 +130,7 @@ export class ClusterObjects {
     { limit, ...place }: HistoryOptions = {},
   ): Promise<readonly ToldChange[]> {
     const [{ calls }, { resource, ...key }] = await this.#find(target, place);
-    return toldChanges(
+    return describeChanges(
       await historyOf(calls, resource, keyIn(key.namespace, { resource, ...key }), { limit }),
     );
   }
@@ -146,7 +146,7 @@ export class ClusterObjects {
     const contents = await undoContents(session, undoing, { dryRun });
     const faults: string[] = [];
     for await (const { resource: kind, object: content, fault } of contents.objects) {
-      const text = shownName(kind, content.metadata.name ?? "");
+      const text = formatObjectName(kind, content.metadata.name ?? "");
       if (fault !== undefined) faults.push(`${text} was not created again: ${fault}`);
     }
     if (faults.length > 0) throw new ObjectError(faults.join("\n"));

@@ -5,7 +5,7 @@ import { checkOptions, unknownOption } from "./known-options.js";
 import { startCluster as startTestCluster } from "./testing/index.js";
 
 /** Hides an object's fields from the compiler, to pass options as a JavaScript caller can. */
-const unchecked = (options: object): object => options;
+const asUntyped = (options: object): object => options;
 
 it.each([
   [{ nodes: 3 }, undefined],
@@ -18,19 +18,19 @@ it.each([
 });
 
 it("checkOptions() names the function", () => {
-  const options: { nodes?: 1 } = unchecked({ node: 1 });
+  const options: { nodes?: 1 } = asUntyped({ node: 1 });
   expect(() => checkOptions("f()", options, { nodes: true })).toThrow('f(): unknown option "node"');
 });
 
 it("functions of the package refuse misspelt options", async () => {
-  const node = unchecked({ node: 3 });
+  const node = asUntyped({ node: 3 });
   await expect(startCluster(node)).rejects.toThrow("did you mean nodes?");
   await expect(startTestCluster(node)).rejects.toThrow("did you mean nodes?");
-  await expect(startStore(unchecked({ dataDIR: "x" }))).rejects.toThrow("did you mean dataDir?");
-  const endpoint = unchecked({ endpoint: "127.0.0.1:2379" });
+  await expect(startStore(asUntyped({ dataDIR: "x" }))).rejects.toThrow("did you mean dataDir?");
+  const endpoint = asUntyped({ endpoint: "127.0.0.1:2379" });
   expect(() => connectStore(endpoint)).toThrow(
     'connectStore(): unknown option "endpoint" (did you mean endpoints?)',
   );
-  expect(() => connectStore({ tls: unchecked({ cacert: "x" }) })).toThrow('option "cacert"');
-  expect(() => connectCluster(unchecked({ kubeConfig: "x" }))).toThrow("did you mean kubeconfig?");
+  expect(() => connectStore({ tls: asUntyped({ cacert: "x" }) })).toThrow('option "cacert"');
+  expect(() => connectCluster(asUntyped({ kubeConfig: "x" }))).toThrow("did you mean kubeconfig?");
 });

@@ -78,7 +78,7 @@ const NAMES: { readonly [Name in keyof Operations]: OptionNames<Operations[Name]
 };
 
 /** Returns the options of an operation. Throws `TypeError` if one is misspelt. */
-export function knownOptions<Name extends keyof Operations>(
+export function checkOptionNames<Name extends keyof Operations>(
   operation: Name,
   options: Operations[Name] | undefined,
 ): Operations[Name] | undefined {

@@ -2,14 +2,19 @@
 export { replaceMemberData } from "./backup/replace-member-data.js";
 export { saveBackup } from "./backup/save-backup.js";
 export type { BackupSchedule } from "./layout/backup-schedule.js";
-export { freePortOffset, isPortFree, takenIngressPorts, takenPorts } from "./layout/check-ports.js";
+export {
+  freePortOffset,
+  isPortFree,
+  takenIngressPorts,
+  findTakenPorts,
+} from "./layout/check-ports.js";
 export { claimAddresses } from "./layout/claim-addresses.js";
 export { claimDataDir } from "./layout/claim-data-dir.js";
 export {
-  recordedMachine,
+  readMachineRecord,
   recordedMembers,
   recordedNetwork,
-  recordedNodes,
+  readNodeCount,
 } from "./layout/cluster-record.js";
 export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export {
@@ -19,7 +24,7 @@ export {
   lockDataDir,
   markReady,
   markStopping,
-  stoppingProcess,
+  findStoppingProcess,
   waitForRelease,
 } from "./layout/data-dir-lock.js";
 export { explainDiskError } from "./layout/disk-error.js";
@@ -35,7 +40,7 @@ export {
   defaultAddress,
   isAssigned,
   machineAddress,
-  unroutedRanges,
+  findUnroutedRanges,
 } from "./layout/machine-address.js";
 export type { MachineSettings } from "./layout/machine-record.js";
 export {
@@ -57,9 +62,9 @@ export {
   claimDevFolder,
   emptyDevFolder,
   keepPresentFiles,
-  ownEntries,
+  listOwnEntries,
   removeOwnFiles,
-  unexpectedEntries,
+  listUnexpectedEntries,
 } from "./layout/own-files.js";
 export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";

@@ -39,6 +39,6 @@ export type {
   Term,
 } from "./core/types.js";
 export { majorityOf } from "./core/quorum.js";
-export { furthest } from "./core/rejoin-after-disk-loss.js";
+export { furthestLogPoint } from "./core/rejoin-after-disk-loss.js";
 export type { IdleFollowerLimits } from "./core/idle-follower.js";
 export type { RaftObserver } from "./node/raft-node-options.js";

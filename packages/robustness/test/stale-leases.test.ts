@@ -1,7 +1,7 @@
 import { LeaseGrantRequest, LeaseService } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
 import type { Machine } from "../src/member/machine.js";
-import { electedCluster, LIMIT_MS } from "./support/elected-cluster.js";
+import { startElectedCluster, LIMIT_MS } from "./support/elected-cluster.js";
 
 const { leaseGrant, leaseKeepAlive, leaseLeases, leaseRevoke, leaseTimeToLive } =
   LeaseService.methods;
@@ -33,7 +33,7 @@ describe.each([
   const ask = QUESTIONS[name];
 
   it("reports it as gone on a leader whose disk has not written the revocation", async () => {
-    const { world, leader, follower, done } = await electedCluster();
+    const { world, leader, follower, done } = await startElectedCluster();
     await done(grant(leader, 60));
     expect(await done(QUESTIONS.renewal(leader))).toBe(60);
     leader.disk.faults.stalledUntilMs = world.nowMs + 500;
@@ -43,7 +43,7 @@ describe.each([
   });
 
   it("fails on a former leader that was paused and is partitioned", async () => {
-    const { cluster, world, leader, follower, done, isolate } = await electedCluster();
+    const { cluster, world, leader, follower, done, isolate } = await startElectedCluster();
     await done(grant(leader, 20));
     expect(await done(QUESTIONS.renewal(leader))).toBe(20);
     isolate(leader);
@@ -57,7 +57,7 @@ describe.each([
 });
 
 it("a lease that a renewal has reported as expired does not return with the next leader", async () => {
-  const { world, leader, follower, done } = await electedCluster();
+  const { world, leader, follower, done } = await startElectedCluster();
   await done(grant(leader, 2));
   await world.runUntil(world.nowMs + 2_001);
   expect(await done(QUESTIONS.renewal(leader))).toBe(0);

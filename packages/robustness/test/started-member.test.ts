@@ -9,7 +9,7 @@ import type { Channel } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
 import { replaceMember } from "../src/faults/replace-member.js";
 import { callStore } from "../src/history/call-store.js";
-import { type ElectedCluster, electedCluster } from "./support/elected-cluster.js";
+import { type ElectedCluster, startElectedCluster } from "./support/elected-cluster.js";
 
 const { hash, hashKv, snapshot, status } = MaintenanceService.methods;
 const READ = { kind: "range", key: "a", serializable: true } as const;
@@ -36,8 +36,8 @@ const READS: Record<string, (channel: Channel) => Promise<number | undefined>> =
 };
 
 /** Writes revision 2 on the follower, kills all members after `afterMs`, and starts the follower alone. */
-async function restartedAlone(afterMs: number): Promise<ElectedCluster> {
-  const elected = await electedCluster();
+async function restartFollowerAlone(afterMs: number): Promise<ElectedCluster> {
+  const elected = await startElectedCluster();
   const { cluster, world, follower, done } = elected;
   await done(callStore(follower.channel("client"), { kind: "put", key: "a", value: "1" }));
   await world.runUntil(world.nowMs + afterMs);
@@ -48,7 +48,7 @@ async function restartedAlone(afterMs: number): Promise<ElectedCluster> {
 
 describe.each(Object.entries(READS))("%s on a member that is started alone", (_, read) => {
   it("is refused while the database lags the log, and answered once there is a quorum", async () => {
-    const { leader, follower, done } = await restartedAlone(0);
+    const { leader, follower, done } = await restartFollowerAlone(0);
     const { header } = await done(follower.channel("operator").unary(status, {}));
     expect(header?.revision).toBe(1);
     await expect(done(read(follower.channel("client")))).rejects.toThrow("etcdserver: no leader");
@@ -58,13 +58,13 @@ describe.each(Object.entries(READS))("%s on a member that is started alone", (_,
   });
 
   it("is answered without a majority if the database has the whole log", async () => {
-    const { follower, done } = await restartedAlone(5_000);
+    const { follower, done } = await restartFollowerAlone(5_000);
     expect(await done(read(follower.channel("client")))).toBe(2);
   });
 });
 
 it("a new learner answers a serializable read only when it has the keys", async () => {
-  const { cluster, world, leader, follower, done } = await electedCluster();
+  const { cluster, world, leader, follower, done } = await startElectedCluster();
   await done(callStore(leader.channel("client"), { kind: "put", key: "a", value: "1" }));
   let read: Promise<unknown> | undefined;
   const replaced = replaceMember({

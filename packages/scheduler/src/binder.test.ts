@@ -60,7 +60,7 @@ describe("Binder", () => {
 
   it("bind() gives up when there is no answer for 30 s", async () => {
     const pod = await create();
-    const binder = new Binder({ client: silent(cluster.client), clock });
+    const binder = new Binder({ client: unresponsiveClient(cluster.client), clock });
     const outcome = binder.bind(pod, "node-1");
     clock.advance(30_000);
     expect(await outcome).toEqual({ kind: "failed", message: "no answer within 30000 ms" });
@@ -68,7 +68,7 @@ describe("Binder", () => {
 
   it("close() waits 2 s for bindings in progress, then aborts them", async () => {
     const pod = await create();
-    const binder = new Binder({ client: silent(cluster.client), clock });
+    const binder = new Binder({ client: unresponsiveClient(cluster.client), clock });
     const outcome = binder.bind(pod, "node-1");
     const closed = binder.close();
     expect(binder.count).toBe(1);
@@ -81,14 +81,14 @@ describe("Binder", () => {
 });
 
 /** A client whose server never responds. Its calls end when they are aborted. */
-function silent(client: ObjectClient): ObjectClient {
+function unresponsiveClient(client: ObjectClient): ObjectClient {
   return new Proxy(client, {
     get: (target, name) =>
-      name === "createSubresource" ? neverAnswered : Reflect.get(target, name),
+      name === "createSubresource" ? hangUntilAborted : Reflect.get(target, name),
   });
 }
 
-const neverAnswered: ObjectClient["createSubresource"] = (
+const hangUntilAborted: ObjectClient["createSubresource"] = (
   _resource,
   _key,
   _subresource,

@@ -23,7 +23,7 @@ import { podKey } from "./framework/pod-info.js";
 import {
   claimsInTheWay,
   type PlacedClaim,
-  placedClaims,
+  allocateClaimsOnNode,
   usesClaims,
 } from "./plugins/dynamic-resources/dynamic-resources.js";
 
@@ -50,7 +50,7 @@ export class ResourceClaimReserver {
   reserve(pod: Pod, node: Stored<Node> | undefined): void {
     if (!usesClaims(pod) || !node) return;
     const { ledger } = this.#dependencies;
-    const placed = placedClaims(pod, node, ledger) ?? [];
+    const placed = allocateClaimsOnNode(pod, node, ledger) ?? [];
     for (const { claim, allocation } of placed)
       if (allocation) ledger.assume(claim.metadata.uid, allocation);
     this.#placed.set(podKey(pod), placed);

@@ -45,9 +45,9 @@ export interface SchedulingAttempt {
 }
 
 export interface SchedulerMetrics {
-  attempted(attempt: SchedulingAttempt): void;
+  recordAttempt(attempt: SchedulingAttempt): void;
   /** Records the time of the search for a node. */
-  searched(seconds: number): void;
+  recordSearch(seconds: number): void;
 }
 
 /** Registers the metrics. */
@@ -70,8 +70,8 @@ export function schedulerMetrics(
     buckets: BUCKETS,
   });
   return {
-    searched: (seconds) => search.observe(seconds),
-    attempted: ({ result, profile, seconds, pod }) => {
+    recordSearch: (seconds) => search.observe(seconds),
+    recordAttempt: ({ result, profile, seconds, pod }) => {
       const labels = { profile, result };
       registry.counter(ATTEMPTS, labels).increment();
       registry.histogram(ATTEMPT_SECONDS, labels).observe(seconds);

@@ -294,7 +294,7 @@ export class Scheduler {
     this.#nextStartIndex = length === 0 ? 0 : (this.#nextStartIndex + choice.examined) % length;
     const result = choice.kind === "node" ? "scheduled" : "unschedulable";
     const tookMs = clock.monotonicMs() - beganMs;
-    this.#metrics?.searched(tookMs / 1_000);
+    this.#metrics?.recordSearch(tookMs / 1_000);
     onDecision?.({ result, tookMs });
     if (choice.kind === "none") {
       this.#observeAttempt(beganMs, "unschedulable", pod);
@@ -326,7 +326,7 @@ export class Scheduler {
     const nowMs = this.#dependencies.clock.monotonicMs();
     const pod = effort && { ...effort, seconds: (nowMs - effort.queuedMs) / 1_000 };
     const profile = spec?.schedulerName || DEFAULT_SCHEDULER_NAME;
-    this.#metrics?.attempted({ result, profile, seconds: (nowMs - beganMs) / 1_000, pod });
+    this.#metrics?.recordAttempt({ result, profile, seconds: (nowMs - beganMs) / 1_000, pod });
   }
 
   async #bind(pod: Pod, nodeName: string): Promise<string> {

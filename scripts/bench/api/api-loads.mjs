@@ -1,7 +1,7 @@
 // @ts-check
 /** The loads of `npm run bench -- api`. Each load is a function that returns one row. */
 import { median, quantile } from "../shared/statistics.mjs";
-import { DeliveryTimes, stampedData } from "./delivery-times.mjs";
+import { DeliveryTimes, timestampedData } from "./delivery-times.mjs";
 
 const PODS = "/api/v1/namespaces/default/pods";
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
@@ -74,7 +74,7 @@ const rate = (/** @type {{ perSecond: number, p50Ms: number, p99Ms: number }} */
   `${result.perSecond.toFixed(0)}/s, p50 ${result.p50Ms.toFixed(1)} ms, p99 ${result.p99Ms.toFixed(1)} ms`;
 
 /** @param {Bench} bench @param {{ namespace: string, count: number }} load @returns {Promise<Row>} */
-export async function creates(bench, { namespace, count }) {
+export async function measureCreates(bench, { namespace, count }) {
   const path = `/api/v1/namespaces/${namespace}/pods`;
   const act = (/** @type {number} */ i) =>
     bench.client.send(path, { method: "POST", body: pod(`web-${i}`) });
@@ -87,7 +87,7 @@ export async function creates(bench, { namespace, count }) {
  * @param {{ pods: number, count: number, namespace?: string }} range
  * @returns {Promise<Row>}
  */
-export async function gets(bench, { pods, count, namespace = "default" }) {
+export async function measureGets(bench, { pods, count, namespace = "default" }) {
   const path = `/api/v1/namespaces/${namespace}/pods`;
   const act = (/** @type {number} */ i) => bench.client.send(`${path}/web-${(i * 7919) % pods}`);
   const result = await repeat(bench, { count, inFlight: 64, act });
@@ -95,7 +95,7 @@ export async function gets(bench, { pods, count, namespace = "default" }) {
 }
 
 /** @param {Bench} bench @param {{ pods: number, count: number }} range @returns {Promise<Row[]>} */
-export async function lists(bench, { pods, count }) {
+export async function measureLists(bench, { pods, count }) {
   const forms = {
     JSON: {},
     protobuf: { accept: "application/vnd.kubernetes.protobuf,application/json" },
@@ -124,7 +124,7 @@ const MAX_WRITES_IN_FLIGHT = 100;
  * @param {{ watchers: number, perSecond: number, seconds: number }} load
  * @returns {Promise<Row>}
  */
-export async function watches({ server, client }, { watchers, perSecond, seconds }) {
+export async function measureWatches({ server, client }, { watchers, perSecond, seconds }) {
   // Slightly more writes than requested may start at the end.
   const times = new DeliveryTimes((perSecond * seconds + MAX_WRITES_IN_FLIGHT) * watchers);
   const { metadata } = JSON.parse(await client.read(`${CONFIG_MAPS}?limit=1`));
@@ -144,7 +144,7 @@ export async function watches({ server, client }, { watchers, perSecond, seconds
   for (let ms = 0; ms < seconds * 1_000; ms = performance.now() - began) {
     // If the server does not keep up, writes go as fast as it answers.
     while (written < (ms / 1_000) * perSecond && inFlight < MAX_WRITES_IN_FLIGHT) {
-      const data = stampedData("x".repeat(200));
+      const data = timestampedData("x".repeat(200));
       const metadata = { name: `event-${written++}-${began.toFixed(0)}` };
       const body = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
       inFlight++;
@@ -201,7 +201,7 @@ export async function fill({ server }, count) {
 }
 
 /** @param {Bench} bench @param {{ objects: number, count: number }} load @returns {Promise<Row>} */
-export async function small(bench, { objects, count }) {
+export async function measureSmallObjects(bench, { objects, count }) {
   const path = "/api/v1/namespaces/many/configmaps/small-";
   // The first read of so many objects is slow. That belongs to the server's start, not to a get.
   await bench.client.send(

@@ -8,7 +8,13 @@ import { once } from "node:events";
 import { request } from "node:https";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { root } from "../../lib/prepare.mjs";
-import { Cluster, cpuMicros, freePorts, residentBytes, supervised } from "../shared/clusters.mjs";
+import {
+  Cluster,
+  cpuMicros,
+  freePorts,
+  residentBytes,
+  supervisedSpawnOptions,
+} from "../shared/clusters.mjs";
 
 const MEMBERS = 3;
 const START_LIMIT_MS = 60_000;
@@ -81,7 +87,7 @@ export class BenchedServer {
    * @param {string} folder
    * @param {readonly string[]} flags
    */
-  beside(folder, flags) {
+  addServer(folder, flags) {
     const options = { folder, profile: this.#profile, checkout: this.#checkout };
     const other = new BenchedServer(options, [1]);
     other.store = this.store;
@@ -126,7 +132,7 @@ export class BenchedServer {
         "--log-level=warn",
         ...this.#flags,
       ],
-      supervised(log),
+      supervisedSpawnOptions(log),
     );
     closeSync(log);
     this.url = `https://127.0.0.1:${port}`;

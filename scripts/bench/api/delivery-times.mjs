@@ -15,7 +15,7 @@ const POINT = 0x2e;
 const ZERO = 0x30;
 
 /** Data of a config map that contains the time of writing. @param {string} text */
-export function stampedData(text) {
+export function timestampedData(text) {
   return { text, [STAMP_NAME]: performance.now().toFixed(3).padStart(STAMP_CHARACTERS, "0") };
 }
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { DeliveryTimes, stampedData } from "./delivery-times.mjs";
+import { DeliveryTimes, timestampedData } from "./delivery-times.mjs";
 
 const line = () =>
-  `${JSON.stringify({ type: "ADDED", object: { kind: "ConfigMap", data: stampedData("x") } })}\n`;
+  `${JSON.stringify({ type: "ADDED", object: { kind: "ConfigMap", data: timestampedData("x") } })}\n`;
 
 it("DeliveryTimes measures the age of events, even if a chunk ends within one", () => {
   const times = new DeliveryTimes(10);

@@ -4,7 +4,7 @@
  * applies to other objects.
  */
 import { median } from "../shared/statistics.mjs";
-import { creates } from "./api-loads.mjs";
+import { measureCreates } from "./api-loads.mjs";
 
 const GROUP = "/apis/admissionregistration.k8s.io/v1";
 /** Time until the API server applies new policies and webhooks. */
@@ -54,7 +54,7 @@ const GUARDS = [
  * @param {{ count: number, rounds: number }} load
  * @returns {Promise<import("./api-loads.mjs").Row[]>}
  */
-export async function guardedCreates(bench, { count, rounds }) {
+export async function measureGuardedCreates(bench, { count, rounds }) {
   const { client } = bench;
   /** @type {{ free: import("./api-loads.mjs").Row[], guarded: import("./api-loads.mjs").Row[] }} */
   const rows = { free: [], guarded: [] };
@@ -68,7 +68,7 @@ export async function guardedCreates(bench, { count, rounds }) {
       const namespace = `${kind}-${round}`;
       const body = JSON.stringify({ metadata: { name: namespace } });
       await client.send("/api/v1/namespaces", { method: "POST", body });
-      rows[kind].push(await creates(bench, { namespace, count }));
+      rows[kind].push(await measureCreates(bench, { namespace, count }));
       if (kind === "guarded")
         for (const { path, object } of GUARDS)
           await client.send(`${path}/${object.metadata.name}`, { method: "DELETE" });

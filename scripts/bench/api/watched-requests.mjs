@@ -8,7 +8,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { median } from "../shared/statistics.mjs";
 import { ApiClient } from "./api-client.mjs";
-import { creates, gets } from "./api-loads.mjs";
+import { measureCreates, measureGets } from "./api-loads.mjs";
 
 const POLICY = {
   kind: "Policy",
@@ -44,7 +44,7 @@ const WARM_UP_PODS = 5_000;
  * @param {{ count: number, rounds: number }} load
  * @returns {Promise<Row[]>}
  */
-export async function watchedRequests({ server, folder }, { count, rounds }) {
+export async function measureWatchedRequests({ server, folder }, { count, rounds }) {
   /** @type {Record<string, Row[]>} */
   const rows = {};
   const benches = await twoServers(server, folder);
@@ -61,13 +61,13 @@ export async function watchedRequests({ server, folder }, { count, rounds }) {
   await takeTurns("create pods", async (bench, namespace, isWarmUp) => {
     const body = JSON.stringify({ metadata: { name: namespace } });
     await bench.client.send("/api/v1/namespaces", { method: "POST", body });
-    return creates(bench, { namespace, count: isWarmUp ? WARM_UP_PODS : count });
+    return measureCreates(bench, { namespace, count: isWarmUp ? WARM_UP_PODS : count });
   });
   // The gets run after all creates. Otherwise garbage of the creates would be collected during the
   // gets, at random for one server or the other.
   await takeTurns("get pods", (bench, namespace, isWarmUp) => {
     const pods = isWarmUp ? WARM_UP_PODS : count;
-    return gets(bench, { namespace, pods, count: pods * 4 });
+    return measureGets(bench, { namespace, pods, count: pods * 4 });
   });
   for (const [, bench] of benches) {
     bench.client.close();
@@ -97,11 +97,11 @@ async function twoServers(server, folder) {
   for (const one of [plain, watched]) mkdirSync(one, { recursive: true });
   writeFileSync(`${watched}/policy.yaml`, JSON.stringify(POLICY));
   const servers = {
-    none: server.beside(plain, [
+    none: server.addServer(plain, [
       "--authorization-mode=AlwaysAllow",
       `--disable-admission-plugins=${CHECKS.join()}`,
     ]),
-    all: server.beside(watched, [
+    all: server.addServer(watched, [
       `--audit-policy-file=${watched}/policy.yaml`,
       `--audit-log-path=${watched}/audit.log`,
     ]),

@@ -32,11 +32,11 @@ export async function fill(client, pods) {
     return create(client, "/api/v1/namespaces", body);
   });
   await repeat(NAMESPACES * DEPLOYMENTS_PER_NAMESPACE, (i) => {
-    const [folder, name] = parted(deploymentPath(i));
+    const [folder, name] = splitPath(deploymentPath(i));
     return create(client, folder, deployment(name));
   });
   await repeat(pods, (i) => {
-    const [folder, name] = parted(podPath(i));
+    const [folder, name] = splitPath(podPath(i));
     return create(client, folder, pod(name));
   });
 }
@@ -59,7 +59,7 @@ function isTimeout(/** @type {unknown} */ error) {
 }
 
 /** Folder and name. @param {string} path @returns {[string, string]} */
-function parted(path) {
+function splitPath(path) {
   const end = path.lastIndexOf("/");
   return [path.slice(0, end), path.slice(end + 1)];
 }
@@ -120,7 +120,7 @@ export class Changes {
     void this.#patch(`${path}/status`, { status: { replicas: 2, readyReplicas: i % 3 } });
     void this.#send(`/api/v1/namespaces/${namespaceOf(i)}/events`, {
       method: "POST",
-      body: JSON.stringify(warning(i, parted(path)[1])),
+      body: JSON.stringify(warning(i, splitPath(path)[1])),
     });
   }
 

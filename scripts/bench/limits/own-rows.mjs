@@ -7,7 +7,7 @@ import {
   configMap,
   keys,
   manyMaps,
-  maps,
+  configMapsPath,
   nameOf,
   PATCH_TYPES,
   patch,
@@ -25,8 +25,8 @@ const FITTING = Math.floor(limits.MAX_ANSWER_BYTES / (LARGE_BYTES + 1_000));
 const transaction = (requests) => post("/sagong/transaction", { requests });
 /** @param {string} namespace @param {number} count */
 const versions = (namespace, count) => [
-  post(maps(namespace), LARGE),
-  ...times(count - 1, (i) => patch("merge", maps(namespace), { data: { n: String(i) } })),
+  post(configMapsPath(namespace), LARGE),
+  ...times(count - 1, (i) => patch("merge", configMapsPath(namespace), { data: { n: String(i) } })),
 ];
 
 /** @type {readonly import("./shapes.mjs").Row[]} */
@@ -37,7 +37,9 @@ export const OWN_ROWS = [
     limit: limits.MAX_TRANSACTION_REQUESTS,
     past: limits.MAX_TRANSACTION_REQUESTS + 1,
     requests: (n, ns) => [
-      transaction(times(n, (i) => post(maps(ns), configMap(keys(20), { name: nameOf(i) })))),
+      transaction(
+        times(n, (i) => post(configMapsPath(ns), configMap(keys(20), { name: nameOf(i) }))),
+      ),
     ],
   },
   {
@@ -48,11 +50,11 @@ export const OWN_ROWS = [
     requests: (n, ns) => {
       const one = {
         method: "PATCH",
-        path: `${maps(ns)}/a`,
+        path: `${configMapsPath(ns)}/a`,
         contentType: PATCH_TYPES.merge,
         body: {},
       };
-      return [post(maps(ns), LARGE), transaction(times(n, () => one))];
+      return [post(configMapsPath(ns), LARGE), transaction(times(n, () => one))];
     },
   },
   {
@@ -60,7 +62,7 @@ export const OWN_ROWS = [
     usual: 1,
     limit: FITTING,
     past: 120,
-    requests: (n, ns) => [...versions(ns, n), { path: `/sagong/history${maps(ns)}/a` }],
+    requests: (n, ns) => [...versions(ns, n), { path: `/sagong/history${configMapsPath(ns)}/a` }],
   },
   {
     name: "history: deleted objects",
@@ -68,8 +70,8 @@ export const OWN_ROWS = [
     limit: 1_000,
     requests: (n, ns) => [
       ...manyMaps(n, ns),
-      { method: "DELETE", path: maps(ns) },
-      { path: `/sagong/history${maps(ns)}?limit=${n}` },
+      { method: "DELETE", path: configMapsPath(ns) },
+      { path: `/sagong/history${configMapsPath(ns)}?limit=${n}` },
     ],
   },
   {
@@ -90,7 +92,7 @@ export const OWN_ROWS = [
     usual: 1,
     limit: limits.MAX_BATCH_WRITES,
     requests: (n, namespace) => [
-      post(maps(namespace), LARGE),
+      post(configMapsPath(namespace), LARGE),
       (client) => {
         const key = { namespace, name: "a" };
         return Promise.all(times(n, () => client.patch(CONFIG_MAPS, key, {}, { type: "merge" })));

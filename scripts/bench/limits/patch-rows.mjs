@@ -4,15 +4,15 @@ import { MAX_OBJECT_VALUES, MAX_PATCH_OPERATIONS } from "@sagong/api/limits";
 import {
   configMap,
   deployment,
-  deployments,
+  deploymentsPath,
   keys,
-  maps,
+  configMapsPath,
   nameOf,
   patch,
   post,
   times,
   ENTRIES,
-  stored,
+  storedSizeOf,
 } from "./shapes.mjs";
 import { env, yamlMap } from "./write-rows.mjs";
 
@@ -33,7 +33,10 @@ export const PATCH_ROWS = [
     ...OPERATIONS,
     requests: (n, ns) => {
       const operations = times(n, (i) => ({ op: "add", path: `/data/${nameOf(i)}`, value: "v" }));
-      return [post(maps(ns), configMap({ a: "b" })), patch("json", maps(ns), operations)];
+      return [
+        post(configMapsPath(ns), configMap({ a: "b" })),
+        patch("json", configMapsPath(ns), operations),
+      ];
     },
   },
   {
@@ -42,10 +45,10 @@ export const PATCH_ROWS = [
     requests: (n, ns) => {
       const move = { op: "move", from: `${CONTAINER}/args/0`, path: `${CONTAINER}/args/2` };
       return [
-        post(deployments(ns), deployment({ args: times(90_000, () => "") })),
+        post(deploymentsPath(ns), deployment({ args: times(90_000, () => "") })),
         patch(
           "json",
-          deployments(ns),
+          deploymentsPath(ns),
           times(n, () => move),
         ),
       ];
@@ -59,15 +62,18 @@ export const PATCH_ROWS = [
     requests: (n, ns) => {
       const copies = times(Math.log2(n), () => ({ op: "copy", from: "/a", path: "/a/-" }));
       const operations = [{ op: "add", path: "/a", value: [1] }, ...copies];
-      return [post(maps(ns), configMap({})), patch("json", maps(ns), operations)];
+      return [
+        post(configMapsPath(ns), configMap({})),
+        patch("json", configMapsPath(ns), operations),
+      ];
     },
   },
   {
     name: "merge patch: changed keys",
     ...ENTRIES,
     requests: (n, ns) => [
-      post(maps(ns), configMap(keys(stored(n)))),
-      patch("merge", maps(ns), { data: keys(n, "v") }, "other"),
+      post(configMapsPath(ns), configMap(keys(storedSizeOf(n)))),
+      patch("merge", configMapsPath(ns), { data: keys(n, "v") }, "other"),
     ],
   },
   {
@@ -80,8 +86,8 @@ export const PATCH_ROWS = [
       const order = changed.map(({ name }) => ({ name }));
       const body = ofContainer({ env: changed, "$setElementOrder/env": order });
       return [
-        post(deployments(ns), deployment({ env: env(stored(n)) })),
-        patch("strategic", deployments(ns), body),
+        post(deploymentsPath(ns), deployment({ env: env(storedSizeOf(n)) })),
+        patch("strategic", deploymentsPath(ns), body),
       ];
     },
   },
@@ -93,15 +99,20 @@ export const PATCH_ROWS = [
     requests: (n, ns) => {
       const containers = env(n).map((one) => ({ name: "main", env: [one] }));
       const body = { spec: { template: { spec: { containers } } } };
-      return [post(deployments(ns), deployment({})), patch("strategic", deployments(ns), body)];
+      return [
+        post(deploymentsPath(ns), deployment({})),
+        patch("strategic", deploymentsPath(ns), body),
+      ];
     },
   },
   {
     name: "strategic patch: finalizers",
     ...ENTRIES,
     requests: (n, ns) => [
-      post(maps(ns), configMap({}, { finalizers: finalizers(Math.floor(n / 2)) })),
-      patch("strategic", maps(ns), { metadata: { finalizers: finalizers(n).toReversed() } }),
+      post(configMapsPath(ns), configMap({}, { finalizers: finalizers(Math.floor(n / 2)) })),
+      patch("strategic", configMapsPath(ns), {
+        metadata: { finalizers: finalizers(n).toReversed() },
+      }),
     ],
   },
   {
@@ -110,8 +121,8 @@ export const PATCH_ROWS = [
     requests: (n, ns) => {
       const data = Object.fromEntries(times(n, (i) => [nameOf(i + (n >> 1)), "v"]));
       return [
-        patch("apply", maps(ns), configMap(keys(stored(n)))),
-        patch("apply", maps(ns), configMap(data)),
+        patch("apply", configMapsPath(ns), configMap(keys(storedSizeOf(n)))),
+        patch("apply", configMapsPath(ns), configMap(data)),
       ];
     },
   },
@@ -119,8 +130,8 @@ export const PATCH_ROWS = [
     name: "apply: variables in a new order",
     ...ENTRIES,
     requests: (n, ns) => [
-      patch("apply", deployments(ns), deployment({ env: env(stored(n)) })),
-      patch("apply", deployments(ns), deployment({ env: env(n).toReversed() })),
+      patch("apply", deploymentsPath(ns), deployment({ env: env(storedSizeOf(n)) })),
+      patch("apply", deploymentsPath(ns), deployment({ env: env(n).toReversed() })),
     ],
   },
   {
@@ -128,13 +139,13 @@ export const PATCH_ROWS = [
     ...ENTRIES,
     status: 409,
     requests: (n, ns) => [
-      post(maps(ns), configMap(keys(stored(n)))),
-      patch("apply", maps(ns), configMap(keys(n, "v")), "other"),
+      post(configMapsPath(ns), configMap(keys(storedSizeOf(n)))),
+      patch("apply", configMapsPath(ns), configMap(keys(n, "v")), "other"),
     ],
   },
   {
     name: "apply: keys in YAML",
     ...ENTRIES,
-    requests: (n, ns) => [patch("apply", maps(ns), yamlMap(n))],
+    requests: (n, ns) => [patch("apply", configMapsPath(ns), yamlMap(n))],
   },
 ];

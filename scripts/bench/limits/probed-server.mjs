@@ -63,7 +63,7 @@ export class ProbedServer {
 
   /** @param {Request} request @returns {Promise<Answer>} */
   async send(request) {
-    if (typeof request !== "function") return exchange(this.#session, encoded(request));
+    if (typeof request !== "function") return exchange(this.#session, encodeBody(request));
     try {
       await request(this.#objects);
       return { status: 200, text: "" };
@@ -80,7 +80,7 @@ export class ProbedServer {
    * @returns {Promise<Measurement>}
    */
   async measure(request, { collectsGarbage }) {
-    const ready = typeof request === "function" ? request : encoded(request);
+    const ready = typeof request === "function" ? request : encodeBody(request);
     await this.#read(); // Earlier writes are in the cache after this.
     const probe = createConnection(this.#socket);
     probe.write(collectsGarbage ? "g" : "-");
@@ -115,7 +115,7 @@ export class ProbedServer {
 }
 
 /** @param {HttpRequest} request @returns {HttpRequest & { body?: Uint8Array | undefined }} */
-function encoded({ body, ...request }) {
+function encodeBody({ body, ...request }) {
   if (body === undefined || body instanceof Uint8Array) return { ...request, body };
   return { ...request, body: Buffer.from(typeof body === "string" ? body : JSON.stringify(body)) };
 }

@@ -1,7 +1,16 @@
 // @ts-check
 /** Reads, selectors and deletions. */
 import { MAX_SELECTOR_TERMS } from "@sagong/api/limits";
-import { configMap, ENTRIES, keys, manyMaps, maps, nameOf, post, times } from "./shapes.mjs";
+import {
+  configMap,
+  ENTRIES,
+  keys,
+  manyMaps,
+  configMapsPath,
+  nameOf,
+  post,
+  times,
+} from "./shapes.mjs";
 
 const LARGE_OBJECT = { usual: 10, limit: ENTRIES.limit };
 /** The number of objects has no limit. */
@@ -11,15 +20,15 @@ const TERMS = { usual: 2, limit: MAX_SELECTOR_TERMS, past: MAX_SELECTOR_TERMS + 
 /** Rows that only read share the namespace `many-COUNT`. */
 export const SHARED_COUNTS = [10, 100, MANY_OBJECTS.limit / 10, MANY_OBJECTS.limit];
 /** @param {number} count */
-export const sharedMaps = (count) => maps(`many-${count}`);
+export const sharedMaps = (count) => configMapsPath(`many-${count}`);
 
 /** @param {string} name @param {string} accept @param {string} query @returns {import("./shapes.mjs").Row} */
 const getRow = (name, accept, query = "") => ({
   name: `get: keys as ${name}`,
   ...LARGE_OBJECT,
   requests: (n, ns) => [
-    post(maps(ns), configMap(keys(n))),
-    { path: `${maps(ns)}/a${query}`, accept },
+    post(configMapsPath(ns), configMap(keys(n))),
+    { path: `${configMapsPath(ns)}/a${query}`, accept },
   ],
 });
 
@@ -59,14 +68,14 @@ export const READ_ROWS = [
     name: "delete: keys",
     ...LARGE_OBJECT,
     requests: (n, ns) => [
-      post(maps(ns), configMap(keys(n))),
-      { method: "DELETE", path: `${maps(ns)}/a` },
+      post(configMapsPath(ns), configMap(keys(n))),
+      { method: "DELETE", path: `${configMapsPath(ns)}/a` },
     ],
   },
   {
     name: "delete: objects of a collection",
     usual: 10,
     limit: 1_000,
-    requests: (n, ns) => [...manyMaps(n, ns), { method: "DELETE", path: maps(ns) }],
+    requests: (n, ns) => [...manyMaps(n, ns), { method: "DELETE", path: configMapsPath(ns) }],
   },
 ];

@@ -39,7 +39,8 @@ export function failuresOf(result) {
     .map(({ size, status, refusal }) => `status ${status} at ${size}: ${refusal}`);
   if (growthOf(result) > MAX_GROWTH) failures.push("the growth is not linear");
   for (const { size, stretchMs } of past ? [limit, past] : [limit])
-    if (stretchMs > MAX_WAIT_MS) failures.push(`${whole(stretchMs)} ms without a turn at ${size}`);
+    if (stretchMs > MAX_WAIT_MS)
+      failures.push(`${formatWhole(stretchMs)} ms without a turn at ${size}`);
   const namesLimit = /limit|maximum|at most|more than|budget/.test(past?.refusal ?? "");
   if (past && !([400, 413, 422].includes(past.status) && namesLimit))
     failures.push(`status ${past.status} past the limit: ${past.refusal}`);
@@ -66,19 +67,19 @@ export function cellsOf(result) {
   const { name, usual, tenfold, limit, past } = result;
   return [
     name,
-    whole(usual.size),
+    formatWhole(usual.size),
     usual.cpuMs.toFixed(1),
     tenfold.cpuMs.toFixed(1),
-    whole(limit.size),
-    whole(limit.cpuMs),
-    whole(growthOf(result)),
-    whole(limit.memoryBytes / MIB),
-    whole(Math.max(limit.stretchMs, past?.stretchMs ?? 0)),
-    whole(Math.max(limit.waitMs, past?.waitMs ?? 0)),
+    formatWhole(limit.size),
+    formatWhole(limit.cpuMs),
+    formatWhole(growthOf(result)),
+    formatWhole(limit.memoryBytes / MIB),
+    formatWhole(Math.max(limit.stretchMs, past?.stretchMs ?? 0)),
+    formatWhole(Math.max(limit.waitMs, past?.waitMs ?? 0)),
     past ? String(past.status) : "-",
-    past ? whole(past.cpuMs) : "-",
+    past ? formatWhole(past.cpuMs) : "-",
   ];
 }
 
 /** @param {number} value */
-const whole = (value) => Math.round(value).toLocaleString("en");
+const formatWhole = (value) => Math.round(value).toLocaleString("en");

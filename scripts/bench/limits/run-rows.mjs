@@ -1,7 +1,7 @@
 // @ts-check
 /** Measures each row at its sizes. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { CUSTOM_ROWS, THING_DEFINITION, things } from "./custom-rows.mjs";
+import { CUSTOM_ROWS, THING_DEFINITION, thingsPath } from "./custom-rows.mjs";
 import { OWN_ROWS } from "./own-rows.mjs";
 import { PATCH_ROWS } from "./patch-rows.mjs";
 import { READ_ROWS, SHARED_COUNTS } from "./read-rows.mjs";
@@ -25,7 +25,7 @@ export async function prepareRows(server, rows) {
     await succeed(server, post("/api/v1/namespaces", { metadata: { name } }));
     for (const request of manyMaps(count, name)) await succeed(server, request);
   }
-  while ((await server.send({ path: things("default") })).status !== 200) await sleep(POLL_MS);
+  while ((await server.send({ path: thingsPath("default") })).status !== 200) await sleep(POLL_MS);
 }
 
 /**

@@ -30,7 +30,7 @@ export function byValues(each) {
 export const ENTRIES = { usual: 10, limit: MAX_MAP_ENTRIES - 100, past: MAX_MAP_ENTRIES + 2_000 };
 
 /** The size of a stored object, also if the request is past the limit. @param {number} size */
-export const stored = (size) => Math.min(size, ENTRIES.limit);
+export const storedSizeOf = (size) => Math.min(size, ENTRIES.limit);
 
 /** @template T @param {number} count @param {(index: number) => T} make */
 export const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
@@ -43,9 +43,9 @@ export const keys = (count, value = "") =>
   Object.fromEntries(times(count, (index) => [nameOf(index), value]));
 
 /** @param {string} namespace */
-export const maps = (namespace) => `/api/v1/namespaces/${namespace}/configmaps`;
+export const configMapsPath = (namespace) => `/api/v1/namespaces/${namespace}/configmaps`;
 /** @param {string} namespace */
-export const deployments = (namespace) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
+export const deploymentsPath = (namespace) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
 
 /** @param {unknown} data @param {object} metadata */
 export function configMap(data, metadata = {}) {
@@ -91,7 +91,7 @@ export function manyMaps(count, namespace) {
   return times(Math.ceil(count / together), (part) => {
     const requests = times(Math.min(together, count - part * together), (index) => {
       const metadata = { name: nameOf(part * together + index), labels: { app: "a" } };
-      return post(maps(namespace), configMap({ a: "b" }, metadata));
+      return post(configMapsPath(namespace), configMap({ a: "b" }, metadata));
     });
     return post("/sagong/transaction", { requests });
   });

@@ -7,14 +7,14 @@ import {
   byValues,
   configMap,
   deployment,
-  deployments,
+  deploymentsPath,
   keys,
-  maps,
+  configMapsPath,
   nameOf,
   post,
   times,
   ENTRIES,
-  stored,
+  storedSizeOf,
 } from "./shapes.mjs";
 
 const schema = loadSchema();
@@ -51,24 +51,28 @@ export const WRITE_ROWS = [
     usual: 1_000,
     limit: 1_048_000,
     past: limits.MAX_BODY_BYTES,
-    requests: (n, ns) => [post(maps(ns), configMap({ a: "<\n".repeat(n / 2) }))],
+    requests: (n, ns) => [post(configMapsPath(ns), configMap({ a: "<\n".repeat(n / 2) }))],
   },
   {
     name: "create: keys",
     ...ENTRIES,
-    requests: (n, ns) => [post(maps(ns), configMap(keys(n)))],
+    requests: (n, ns) => [post(configMapsPath(ns), configMap(keys(n)))],
   },
   {
     name: "create: keys in protobuf",
     ...ENTRIES,
     requests: (n, ns) => [
-      { ...post(maps(ns), protobuf(configMap(keys(n)))), type: PROTOBUF, accept: PROTOBUF },
+      {
+        ...post(configMapsPath(ns), protobuf(configMap(keys(n)))),
+        type: PROTOBUF,
+        accept: PROTOBUF,
+      },
     ],
   },
   {
     name: "create: keys in YAML",
     ...ENTRIES,
-    requests: (n, ns) => [{ ...post(maps(ns), yamlMap(n)), type: YAML }],
+    requests: (n, ns) => [{ ...post(configMapsPath(ns), yamlMap(n)), type: YAML }],
   },
   {
     name: "create: variables in YAML",
@@ -77,7 +81,7 @@ export const WRITE_ROWS = [
     past: Math.ceil(limits.MAX_YAML_TOKENS / 18),
     requests: (n, ns) => {
       const lines = times(n, (i) => `        - name: ${nameOf(i)}\n          value: v\n`);
-      return [{ ...post(deployments(ns), YAML_DEPLOYMENT + lines.join("")), type: YAML }];
+      return [{ ...post(deploymentsPath(ns), YAML_DEPLOYMENT + lines.join("")), type: YAML }];
     },
   },
   {
@@ -88,7 +92,7 @@ export const WRITE_ROWS = [
     requests: (n, ns) => {
       const aliases = times(n, (i) => `  ${nameOf(i)}: *a\n`).join("");
       const body = `${YAML_HEAD}  a: &a ${"x".repeat(10_000)}\n${aliases}`;
-      return [{ ...post(maps(ns), body), type: YAML }];
+      return [{ ...post(configMapsPath(ns), body), type: YAML }];
     },
   },
   {
@@ -97,25 +101,25 @@ export const WRITE_ROWS = [
     limit: ENTRIES.limit / 2,
     requests: (n, ns) => {
       const fields = times(n, (i) => `"${nameOf(i)}":1.0,"${nameOf(i)}":1`).join(",");
-      return [post(maps(ns), `{"metadata":{"name":"a"},${fields}}`)];
+      return [post(configMapsPath(ns), `{"metadata":{"name":"a"},${fields}}`)];
     },
   },
   {
     name: "create: invalid labels",
     ...ENTRIES,
     status: 422,
-    requests: (n, ns) => [post(maps(ns), configMap({}, { labels: keys(n, "-") }))],
+    requests: (n, ns) => [post(configMapsPath(ns), configMap({}, { labels: keys(n, "-") }))],
   },
   {
     name: "create: variables",
     ...ENTRIES,
-    requests: (n, ns) => [post(deployments(ns), deployment({ env: env(n) }))],
+    requests: (n, ns) => [post(deploymentsPath(ns), deployment({ env: env(n) }))],
   },
   {
     name: "create: variables with one name",
     ...ENTRIES,
     requests: (n, ns) => [
-      post(deployments(ns), deployment({ env: times(n, () => ({ name: "a" })) })),
+      post(deploymentsPath(ns), deployment({ env: times(n, () => ({ name: "a" })) })),
     ],
   },
   {
@@ -138,7 +142,7 @@ export const WRITE_ROWS = [
     requests: (n, ns) => {
       const volumes = times(n, (i) => ({ name: nameOf(i), emptyDir: {} }));
       const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
-      return [post(deployments(ns), deployment({ volumeMounts }, { volumes }))];
+      return [post(deploymentsPath(ns), deployment({ volumeMounts }, { volumes }))];
     },
   },
   {
@@ -146,7 +150,7 @@ export const WRITE_ROWS = [
     ...ENTRIES,
     requests: (n, ns) => [
       post(
-        deployments(ns),
+        deploymentsPath(ns),
         deployment({ ports: times(n, (i) => ({ containerPort: i + 1, name: nameOf(i) })) }),
       ),
     ],
@@ -157,15 +161,15 @@ export const WRITE_ROWS = [
     limit: limits.MAX_QUANTITY_CHARACTERS,
     past: 3_000_000,
     requests: (n, ns) => [
-      post(deployments(ns), deployment({ resources: { limits: { cpu: "7".repeat(n) } } })),
+      post(deploymentsPath(ns), deployment({ resources: { limits: { cpu: "7".repeat(n) } } })),
     ],
   },
   {
     name: "update: keys",
     ...ENTRIES,
     requests: (n, ns) => [
-      post(maps(ns), configMap(keys(stored(n)))),
-      { method: "PUT", path: `${maps(ns)}/a`, body: configMap(keys(n, "v")) },
+      post(configMapsPath(ns), configMap(keys(storedSizeOf(n)))),
+      { method: "PUT", path: `${configMapsPath(ns)}/a`, body: configMap(keys(n, "v")) },
     ],
   },
   {
@@ -180,7 +184,10 @@ export const WRITE_ROWS = [
         return { manager: nameOf(i), ...type, fieldsV1 };
       });
       const body = configMap({ a: "b" }, { managedFields });
-      return [post(maps(ns), configMap({})), { method: "PUT", path: `${maps(ns)}/a`, body }];
+      return [
+        post(configMapsPath(ns), configMap({})),
+        { method: "PUT", path: `${configMapsPath(ns)}/a`, body },
+      ];
     },
   },
 ];

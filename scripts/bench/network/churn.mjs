@@ -7,7 +7,7 @@
  */
 import { once } from "node:events";
 import { connect } from "node:net";
-import { openEcho, until, whoAnswers } from "./network-bench.mjs";
+import { openEcho, until, findAnsweringServer } from "./network-bench.mjs";
 import { median, quantile } from "../shared/statistics.mjs";
 
 const SERVERS = 8;
@@ -28,7 +28,7 @@ export async function churn(bench, { mode, seconds }) {
   const name = `churn-${mode}`;
   const ip = await bench.createService(name, hosts);
   const proxy = bench.startProxy(mode);
-  await until("the service answers", async () => hosts.includes(await whoAnswers(ip)));
+  await until("the service answers", async () => hosts.includes(await findAnsweringServer(ip)));
 
   const stop = new AbortController();
   /** @type {string[]} */
@@ -40,7 +40,7 @@ export async function churn(bench, { mode, seconds }) {
   const clients = Array.from({ length: CLIENTS }, async () => {
     while (!stop.signal.aborted) {
       const beginMs = performance.now();
-      await whoAnswers(ip).then(
+      await findAnsweringServer(ip).then(
         (host) => {
           connections++;
           lastBeginMs.set(host, Math.max(beginMs, lastBeginMs.get(host) ?? 0));

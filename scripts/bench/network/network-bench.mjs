@@ -152,7 +152,7 @@ export async function openEcho(host) {
  * @param {string} host
  * @returns {Promise<string>}
  */
-export function whoAnswers(host) {
+export function findAnsweringServer(host) {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port: 80, timeout: ANSWER_LIMIT_MS });
     socket.once("data", (first) => {

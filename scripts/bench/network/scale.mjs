@@ -5,7 +5,7 @@
  */
 import { residentBytes } from "../shared/clusters.mjs";
 import { median, quantile } from "../shared/statistics.mjs";
-import { cpuMicrosWithChildren, openEcho, until, whoAnswers } from "./network-bench.mjs";
+import { cpuMicrosWithChildren, openEcho, until, findAnsweringServer } from "./network-bench.mjs";
 
 const CREATED_AT_ONCE = 64;
 const CHANGES = 20;
@@ -36,7 +36,7 @@ export async function fill(bench, { services, endpoints }) {
  * @param {import("./network-bench.mjs").NetworkBench} bench
  * @param {import("./network-bench.mjs").Mode} mode
  */
-export async function scale(bench, mode) {
+export async function measureScale(bench, mode) {
   const servers = [await openEcho("127.1.2.1"), await openEcho("127.1.2.2")];
   const [one = "", two = ""] = servers.map(({ host }) => host);
   // Sorted after all other services.
@@ -44,7 +44,7 @@ export async function scale(bench, mode) {
   const ip = await bench.createService(name, [one]);
   const startedMs = performance.now();
   const proxy = bench.startProxy(mode);
-  await until("the last service answers", async () => (await whoAnswers(ip)) === one);
+  await until("the last service answers", async () => (await findAnsweringServer(ip)) === one);
   const readyMs = performance.now() - startedMs;
   await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
   const startCpuMs = cpuMicrosWithChildren(proxy.pid) / MICROS;
@@ -54,7 +54,7 @@ export async function scale(bench, mode) {
     const wanted = i % 2 === 0 ? two : one;
     await bench.setEndpoints(name, [wanted]);
     const sinceMs = performance.now();
-    await until("the change holds", async () => (await whoAnswers(ip)) === wanted);
+    await until("the change holds", async () => (await findAnsweringServer(ip)) === wanted);
     changesMs.push(performance.now() - sinceMs);
   }
   const result = {

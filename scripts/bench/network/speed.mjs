@@ -45,7 +45,7 @@ const GROWTH_MS = 10_000;
  * @param {{ folder: string, requests: number }} options
  * @returns {Promise<readonly SpeedRow[]>}
  */
-export async function speed(bench, { folder, requests }) {
+export async function measureSpeed(bench, { folder, requests }) {
   const servers = HOSTS.map((host) =>
     createServer((_, response) => response.end("hello")).listen(PORT, host),
   );

@@ -78,7 +78,7 @@ async function single() {
   for (let round = -1; round < Number(rounds); round++) {
     for (const { name, start, remove } of contenders) {
       const id = `single-${round + 1}`;
-      const took = await timed(() => start(id));
+      const took = await measureTime(() => start(id));
       if (round >= 0) (results.single[name] ??= []).push(took); // Warm-up rounds fill caches.
       await remove(id);
     }
@@ -88,7 +88,7 @@ async function single() {
 async function many() {
   const ids = Array.from({ length: Number(atOnce) }, (_none, index) => `many-${index}`);
   for (const { name, start, remove } of contenders) {
-    results.many[name] = await Promise.all(ids.map((id) => timed(() => start(id))));
+    results.many[name] = await Promise.all(ids.map((id) => measureTime(() => start(id))));
     await Promise.all(ids.map(remove));
   }
 }
@@ -134,7 +134,7 @@ async function pull() {
       const sandboxId = await runtime.runPodSandbox(podOf(runtimeName, uid));
       let id = "";
       // Some runtimes unpack an image when it is first used.
-      const took = await timed(async () => {
+      const took = await measureTime(async () => {
         const { image } = await images.pullImage(name, { credentials: [] });
         id = image.id;
         await runtime.createContainer(sandboxId, containerOf(name, id));
@@ -149,7 +149,7 @@ async function pull() {
 }
 
 /** @param {() => Promise<unknown>} work */
-async function timed(work) {
+async function measureTime(work) {
   const startMs = performance.now();
   await work();
   return performance.now() - startMs;

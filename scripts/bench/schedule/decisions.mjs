@@ -6,7 +6,7 @@
  */
 import { root } from "../../lib/prepare.mjs";
 import { median, quantile } from "../shared/statistics.mjs";
-import { numbered } from "./many-objects.mjs";
+import { numberedName } from "./many-objects.mjs";
 
 /** @typedef {import("./workloads.mjs").Workload} Workload */
 
@@ -25,11 +25,11 @@ export async function measureDecisions(workload, checkout = root) {
   const cache = new ClusterCache();
   cache.setNamespace("default", {});
   for (let i = 0; i < nodes; i++) {
-    const name = numbered("node", i);
+    const name = numberedName("node", i);
     cache.setNode(name, node(name, `zone-${i % zones}`));
   }
   for (let i = 0; i < placed; i++)
-    cache.setPod(pod(numbered("old", i), labels, placedSpec), numbered("node", i % nodes));
+    cache.setPod(pod(numberedName("old", i), labels, placedSpec), numberedName("node", i % nodes));
   const random = seededRandom(1);
   const options = { plugins, random, start: 0, memory: cache.memory };
   /** @type {number[]} */
@@ -38,7 +38,7 @@ export async function measureDecisions(workload, checkout = root) {
   const before = process.cpuUsage();
   for (let i = 0; i < pods; i++) {
     // Each pod is a separate object, like those from the API server.
-    const one = pod(numbered("new", i), labels, structuredClone(spec));
+    const one = pod(numberedName("new", i), labels, structuredClone(spec));
     const began = performance.now();
     const info = podInfoOf(one);
     const choice = chooseNode(info, cache, options);

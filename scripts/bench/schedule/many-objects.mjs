@@ -16,7 +16,7 @@ const BATCHES_IN_FLIGHT = 8;
  * @param {string} kind
  * @param {number} i
  */
-export const numbered = (kind, i) => `${kind}-${String(i).padStart(5, "0")}`;
+export const numberedName = (kind, i) => `${kind}-${String(i).padStart(5, "0")}`;
 
 /**
  * @typedef {object} Many
@@ -35,7 +35,7 @@ export const numbered = (kind, i) => `${kind}-${String(i).padStart(5, "0")}`;
  * @param {readonly string[]} endpoints
  * @param {string} key
  */
-export async function storedValue(endpoints, key) {
+export async function readStoredValue(endpoints, key) {
   const store = createEtcdClient({ endpoints }, { clock: realClock() });
   try {
     const { kvs } = await store.range(RangeRequest.create({ key: Buffer.from(key) }));
@@ -48,8 +48,11 @@ export async function storedValue(endpoints, key) {
 }
 
 /** @param {readonly string[]} endpoints endpoints of the store @param {Many} many */
-export async function multiply(endpoints, { key, count, texts, model, from = model ? 0 : 1 }) {
-  const value = model ?? (await storedValue(endpoints, key));
+export async function cloneStoredObject(
+  endpoints,
+  { key, count, texts, model, from = model ? 0 : 1 },
+) {
+  const value = model ?? (await readStoredValue(endpoints, key));
   const store = createEtcdClient({ endpoints }, { clock: realClock() });
   try {
     const own = texts(0);
@@ -60,7 +63,7 @@ export async function multiply(endpoints, { key, count, texts, model, from = mod
           const [name = ""] = texts(b + i);
           const put = PutRequest.create({
             key: Buffer.from(key.replace(own[0] ?? "", name)),
-            value: replaced(value, own, texts(b + i)),
+            value: replaceTexts(value, own, texts(b + i)),
           });
           return { request: { kind: /** @type {const} */ ("requestPut"), value: put } };
         });
@@ -74,7 +77,7 @@ export async function multiply(endpoints, { key, count, texts, model, from = mod
 }
 
 /** @param {Buffer} value @param {readonly string[]} from @param {readonly string[]} to */
-function replaced(value, from, to) {
+function replaceTexts(value, from, to) {
   const copy = Buffer.from(value);
   for (const [i, text] of from.entries()) {
     const other = to[i] ?? text;

@@ -11,7 +11,7 @@ import { root } from "../../lib/prepare.mjs";
 import { ApiClient } from "../api/api-client.mjs";
 import { BenchedServer, holderFlags } from "../api/api-server.mjs";
 import { cpuMicros, residentBytes } from "../shared/clusters.mjs";
-import { multiply, numbered, storedValue } from "./many-objects.mjs";
+import { cloneStoredObject, numberedName, readStoredValue } from "./many-objects.mjs";
 
 /** @typedef {import("./workloads.mjs").Workload} Workload */
 /** @typedef {import("./scheduler-process.mjs").Report} Report */
@@ -81,37 +81,37 @@ async function fill(server, { nodes, zones, placed, pods, placedSpec, spec, labe
     /** @type {number} */ count,
     /** @type {Workload["spec"]} */ podSpec,
   ) => {
-    const name = numbered(kind, 0);
+    const name = numberedName(kind, 0);
     const metadata = { name, labels };
     await post(`${NAMESPACE}/pods`, { apiVersion: "v1", kind: "Pod", metadata, spec: podSpec });
     const made = await read(`${NAMESPACE}/pods/${name}`);
-    const texts = (/** @type {number} */ i) => [numbered(kind, i), uid(made.metadata.uid, i)];
+    const texts = (/** @type {number} */ i) => [numberedName(kind, i), uid(made.metadata.uid, i)];
     return { key: `/registry/pods/default/${name}`, count, texts };
   };
   try {
     const scheduling = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass" };
     const high = { ...scheduling, metadata: { name: "high" }, value: 10 };
     await post("/apis/scheduling.k8s.io/v1/priorityclasses", high);
-    await post("/api/v1/nodes", node(numbered("node", 0)));
+    await post("/api/v1/nodes", node(numberedName("node", 0)));
     // New nodes have a taint until the node lifecycle controller has seen that they are ready. That
     // controller does not run here, so the taint is removed.
     const untaint = [{ op: "remove", path: "/spec/taints" }];
-    await client.send(`/api/v1/nodes/${numbered("node", 0)}`, {
+    await client.send(`/api/v1/nodes/${numberedName("node", 0)}`, {
       method: "PATCH",
       body: JSON.stringify(untaint),
       headers: { "content-type": "application/json-patch+json" },
     });
-    const { metadata } = await read(`/api/v1/nodes/${numbered("node", 0)}`);
-    await multiply(endpoints, {
-      key: `/registry/minions/${numbered("node", 0)}`,
+    const { metadata } = await read(`/api/v1/nodes/${numberedName("node", 0)}`);
+    await cloneStoredObject(endpoints, {
+      key: `/registry/minions/${numberedName("node", 0)}`,
       count: nodes,
-      texts: (i) => [numbered("node", i), uid(metadata.uid, i), `zone-${i % zones}`],
+      texts: (i) => [numberedName("node", i), uid(metadata.uid, i), `zone-${i % zones}`],
     });
-    await multiply(endpoints, await podsOf("old", placed, placedSpec));
+    await cloneStoredObject(endpoints, await podsOf("old", placed, placedSpec));
     const measured = await podsOf("new", pods, spec);
-    const model = await storedValue(endpoints, measured.key);
-    await client.send(`${NAMESPACE}/pods/${numbered("new", 0)}`, { method: "DELETE" });
-    return (from, to) => multiply(endpoints, { ...measured, model, from, count: to });
+    const model = await readStoredValue(endpoints, measured.key);
+    await client.send(`${NAMESPACE}/pods/${numberedName("new", 0)}`, { method: "DELETE" });
+    return (from, to) => cloneStoredObject(endpoints, { ...measured, model, from, count: to });
   } finally {
     client.close();
   }
@@ -170,7 +170,7 @@ async function schedule(server, { placed, warmUp, pods, make }, { profile, check
     await make(pods, pods + warmUp);
     await place(placed + warmUp);
     await report("begin");
-    const storedBefore = await stored(server);
+    const storedBefore = await readWriteCounts(server);
     let before = cpu();
     await make(0, pods);
     /** @type {{ report: Report, cpu: Cpu } | undefined} */
@@ -189,7 +189,7 @@ async function schedule(server, { placed, warmUp, pods, make }, { profile, check
     }
     const after = cpu();
     now = await report("end");
-    const storedAfter = await stored(server);
+    const storedAfter = await readWriteCounts(server);
     const left = now.bound - (half?.report.bound ?? now.bound);
     return {
       bound: now.bound,
@@ -227,7 +227,7 @@ function eachOf(pods, before, after) {
 }
 
 /** Writes and batches so far, as a member reports them. @param {BenchedServer} server */
-async function stored({ store: { endpoints } }) {
+async function readWriteCounts({ store: { endpoints } }) {
   const text = await (await fetch(`${endpoints[0]}/metrics`)).text();
   const figure = (/** @type {string} */ name) =>
     Number(new RegExp(`^${name} (\\S+)$`, "m").exec(text)?.[1]);

@@ -52,7 +52,7 @@ async function run({ checkout, endpoint, tls }) {
       onDecision: (/** @type {{ tookMs: number }} */ { tookMs }) => decisions.push(tookMs),
     },
     {
-      client: counting(createGrpcObjectClient({ endpoint, tls }, { clock })),
+      client: withBindingCounter(createGrpcObjectClient({ endpoint, tls }, { clock })),
       clock,
       random: seededRandom(1),
       logger: streamLogger({ level: "error", clock, write }),
@@ -89,7 +89,7 @@ function begin() {
  * @param {Client} client
  * @returns {Client}
  */
-function counting(client) {
+function withBindingCounter(client) {
   return new Proxy(client, {
     get(target, name) {
       const member = Reflect.get(target, name);

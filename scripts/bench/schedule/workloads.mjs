@@ -33,14 +33,14 @@ const containers = (cpu, memory) => [
 const small = { containers: containers("100m", "500Mi") };
 
 /** @param {string} topologyKey @param {Readonly<Record<string, string>>} matchLabels */
-const required = (topologyKey, matchLabels) => ({
+const requiredTerms = (topologyKey, matchLabels) => ({
   requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: { matchLabels } }],
 });
 
 const blue = { color: "blue" };
 const green = { color: "green" };
-const together = { ...small, affinity: { podAffinity: required(ZONE, blue) } };
-const apart = { ...small, affinity: { podAntiAffinity: required(HOSTNAME, green) } };
+const together = { ...small, affinity: { podAffinity: requiredTerms(ZONE, blue) } };
+const apart = { ...small, affinity: { podAntiAffinity: requiredTerms(HOSTNAME, green) } };
 const spread = {
   ...small,
   topologySpreadConstraints: [
@@ -129,7 +129,7 @@ export const WORKLOADS = [
  * @param {Workload} workload
  * @returns {Workload}
  */
-export function quick(workload) {
+export function toQuickVariant(workload) {
   const nodes = 100;
   const size = (/** @type {number} */ count) => Math.round((count * nodes) / workload.nodes);
   const { placed, warmUp, pods } = workload;

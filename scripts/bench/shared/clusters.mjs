@@ -111,7 +111,7 @@ export class Cluster {
     const [program, words] =
       this.kind === "etcd" ? [this.#etcd, ["--logger=zap"]] : [process.execPath, sagong];
     const log = openSync(member.log, "a");
-    const child = spawn(program, [...words, ...member.flags], supervised(log));
+    const child = spawn(program, [...words, ...member.flags], supervisedSpawnOptions(log));
     closeSync(log);
     child.once("error", (error) => console.error(`${this.kind} ${member.name}: ${error.message}`));
     member.child = child;
@@ -181,7 +181,7 @@ export class Cluster {
  * @param {number} log file descriptor for its output
  * @returns {import("node:child_process").SpawnOptions}
  */
-export function supervised(log) {
+export function supervisedSpawnOptions(log) {
   return { stdio: ["pipe", log, log], env: { ...process.env, SAGONG_SUPERVISED: "1" } };
 }
 

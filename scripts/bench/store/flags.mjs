@@ -74,9 +74,9 @@ export function readFlags(args) {
   return {
     action: values.help ? "help" : values.list ? "list" : "measure",
     members: membersOf(values.members ?? defaults.members),
-    rounds: wholeNumber("rounds", values.rounds, defaults.rounds),
-    seconds: wholeNumber("seconds", values.seconds, defaults.seconds),
-    warmUp: wholeNumber("warm-up", values["warm-up"], defaults.warmUp),
+    rounds: parseWholeNumber("rounds", values.rounds, defaults.rounds),
+    seconds: parseWholeNumber("seconds", values.seconds, defaults.seconds),
+    warmUp: parseWholeNumber("warm-up", values["warm-up"], defaults.warmUp),
     isQuick: values.quick === true,
     only: listOf(values.only ?? []),
     stalls: values.stalls === true,
@@ -84,8 +84,8 @@ export function readFlags(args) {
     product,
     etcd: values.etcd ?? "etcd",
     before: values.before,
-    valueBytes: wholeNumber("value-bytes", values["value-bytes"], 256),
-    keys: wholeNumber("keys", values.keys, defaults.keys),
+    valueBytes: parseWholeNumber("value-bytes", values["value-bytes"], 256),
+    keys: parseWholeNumber("keys", values.keys, defaults.keys),
     dataDir: values["data-dir"],
     from: values.from,
     json: values.json,
@@ -144,7 +144,7 @@ function listOf(texts) {
 
 /** @param {string} text */
 function membersOf(text) {
-  const sizes = listOf([text]).map((word) => wholeNumber("members", word, 0));
+  const sizes = listOf([text]).map((word) => parseWholeNumber("members", word, 0));
   const wrong = sizes.find((size) => ![1, 3, 5].includes(size));
   if (wrong !== undefined || sizes.length === 0) {
     throw new Error(`--members ${text}: expected 1, 3 or 5, or several of them`);
@@ -153,7 +153,7 @@ function membersOf(text) {
 }
 
 /** @param {string} name @param {string | undefined} text @param {number} standard */
-function wholeNumber(name, text, standard) {
+function parseWholeNumber(name, text, standard) {
   if (text === undefined) return standard;
   const value = Number(text);
   if (Number.isSafeInteger(value) && value > 0) return value;

@@ -45,7 +45,7 @@ export async function leaderOf(cluster) {
  * @returns {Promise<{ result: T, revisions: number, cpuMicros: number }>} `revisions`: increase of
  * the store's revision; `cpuMicros`: CPU time of all members
  */
-export function watched(cluster, endpoint, work) {
+export function runWithStableLeader(cluster, endpoint, work) {
   return withStore([endpoint], async (client) => {
     const before = await headerOf(client);
     const cpuBefore = cluster.cpuMicros;

@@ -1,7 +1,7 @@
 // @ts-check
 /** The record of a benchmark, as text for a terminal and as the file that `--json` writes. */
 import { readFileSync } from "node:fs";
-import { shortNumber } from "./run-suites.mjs";
+import { formatShortNumber } from "./run-suites.mjs";
 
 /** @typedef {import("./summary.mjs").Row} Row */
 
@@ -71,15 +71,15 @@ function tableOf(rows) {
   ];
   const body = rows.map((row) => [
     row.title,
-    ...kinds.map((kind) => shortNumber(row.values[kind])),
+    ...kinds.map((kind) => formatShortNumber(row.values[kind])),
     row.unit,
-    ...others.map((kind) => shortNumber(row.ratios[kind])),
+    ...others.map((kind) => formatShortNumber(row.ratios[kind])),
     goalText(row),
     ...["p50Ms", "p99Ms", "cpuMicros", "clientCpu"].map((key) =>
       kinds
         .map((kind) => row.details[key]?.[kind])
         .filter((value) => value !== undefined && !Number.isNaN(value))
-        .map(shortNumber)
+        .map(formatShortNumber)
         .join(" / "),
     ),
   ]);

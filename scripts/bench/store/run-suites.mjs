@@ -144,7 +144,7 @@ export class Bench {
       if (this.#isEnding) throw error;
       const reason = error instanceof Error ? error.message : String(error);
       this.failures.push(`${what}: ${reason}`);
-      say(`not measured: ${what}: ${reason}`);
+      printLine(`not measured: ${what}: ${reason}`);
       return false;
     }
   }
@@ -155,7 +155,7 @@ export class Bench {
    */
   async #start(kind, { members, suite, folder }) {
     const { profile, before, etcd } = this.#flags;
-    say(`starting ${members === 1 ? "a member" : `${members} members`} of ${kind}`);
+    printLine(`starting ${members === 1 ? "a member" : `${members} members`} of ${kind}`);
     const cluster = new Cluster(kind, {
       folder,
       flags: suite === "stalls" ? SUITE_FLAGS.stalls : SUITE_FLAGS.standard,
@@ -177,7 +177,7 @@ export class Bench {
       } catch (error) {
         if (attempt === ATTEMPTS || this.#isEnding) throw error;
         const reason = error instanceof Error ? error.message : String(error);
-        say(`${load.name} on ${cluster.kind} again, because ${reason}`);
+        printLine(`${load.name} on ${cluster.kind} again, because ${reason}`);
         // Starts members again that the load stopped or that crashed. They keep their data.
         cluster.start();
         await cluster.ready();
@@ -200,7 +200,7 @@ export class Bench {
         }
         return this.#generator;
       },
-      say,
+      say: printLine,
     };
   }
 
@@ -212,22 +212,22 @@ export class Bench {
    */
   #say(round, load, cluster, figures) {
     const texts = load.figures.map(
-      ({ key, title, unit }) => `${title}${title && " "}${shortNumber(figures[key])} ${unit}`,
+      ({ key, title, unit }) => `${title}${title && " "}${formatShortNumber(figures[key])} ${unit}`,
     );
     const cpu = figures["cpuMicros"];
-    if (cpu !== undefined) texts.push(`members' CPU ${shortNumber(cpu)} µs each`);
+    if (cpu !== undefined) texts.push(`members' CPU ${formatShortNumber(cpu)} µs each`);
     const size = `${cluster.members.length}×${cluster.kind}`.padEnd(9);
-    say(`round ${round}  ${size} ${load.name.padEnd(28)} ${texts.join("  ")}`);
+    printLine(`round ${round}  ${size} ${load.name.padEnd(28)} ${texts.join("  ")}`);
   }
 }
 
 /** @param {string} text */
-function say(text) {
+function printLine(text) {
   console.error(text);
 }
 
 /** Formats a number with three significant digits. @param {number | undefined} value */
-export function shortNumber(value) {
+export function formatShortNumber(value) {
   if (value === undefined || Number.isNaN(value)) return "-";
   if (Math.abs(value) >= 100) return Math.round(value).toLocaleString("en");
   return value.toPrecision(3);

@@ -17,7 +17,7 @@ function chunk(name, { imports = [], length = 1_000, isEntry = false }) {
 }
 
 /** @param {readonly ReturnType<typeof chunk>[]} chunks */
-function merged(chunks) {
+function mergeForTest(chunks) {
   return mergeChunks(chunks).map((part) => part.map(({ moduleIds: [id] }) => id).join(" "));
 }
 
@@ -29,7 +29,7 @@ it("mergeChunks() merges small chunks and those that the same entries load", () 
     chunk("kinds", { length: 500_000 }),
     chunk("bytes", { length: 300_000 }),
   ];
-  expect(merged(chunks)).toHaveLength(1);
+  expect(mergeForTest(chunks)).toHaveLength(1);
 });
 
 it("mergeChunks() does not merge large code that only some entries load, even indirectly", () => {
@@ -40,7 +40,7 @@ it("mergeChunks() does not merge large code that only some entries load, even in
     chunk("patch", { imports: ["kinds"] }),
     chunk("kinds", { length: 500_000 }),
   ];
-  expect(merged(chunks)).toEqual(["/bytes.ts", "/patch.ts /kinds.ts"]);
+  expect(mergeForTest(chunks)).toEqual(["/bytes.ts", "/patch.ts /kinds.ts"]);
 });
 
 it("mergeChunks() creates no import cycle", () => {
@@ -50,5 +50,5 @@ it("mergeChunks() creates no import cycle", () => {
     chunk("apply", { isEntry: true, imports: ["last"] }),
     chunk("last", {}),
   ];
-  expect(merged(chunks)).toEqual(["/first.ts", "/last.ts"]);
+  expect(mergeForTest(chunks)).toEqual(["/first.ts", "/last.ts"]);
 });

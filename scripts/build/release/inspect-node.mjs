@@ -35,7 +35,7 @@ export function inspectNode(given, licence) {
   }
   const prefix = join(path, "../..");
   const runsHere = process.platform === "linux" && arch === process.arch;
-  const version = runsHere ? printedVersion(path) : versionInHeader(prefix);
+  const version = runsHere ? readVersion(path) : versionInHeader(prefix);
   if (version === undefined) throw refusal(`its version is unknown; ${ADVICE}`);
   if (Number.parseInt(version, 10) < NODE_MAJOR_MIN)
     throw refusal(`it has version ${version}, expected ${NODE_MAJOR_MIN} or later`);
@@ -49,7 +49,7 @@ export function inspectNode(given, licence) {
 }
 
 /** @param {string} path */
-function printedVersion(path) {
+function readVersion(path) {
   return /^v(\d+\.\d+\.\d+)/.exec(execFileSync(path, ["--version"], { encoding: "utf8" }))?.[1];
 }
 

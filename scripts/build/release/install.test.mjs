@@ -45,7 +45,8 @@ function writeRelease(version, { arch = String(process.arch), program = `echo ${
 const install = (version) => shell(join(dir, version, "install.sh"), "--prefix", prefix);
 /** @param {...string} words */
 const shell = (...words) => spawnSync("sh", words, { encoding: "utf8" });
-const installed = () => execFileSync(join(prefix, "bin/sagong"), { encoding: "utf8" }).trim();
+const runInstalledProgram = () =>
+  execFileSync(join(prefix, "bin/sagong"), { encoding: "utf8" }).trim();
 const versions = () =>
   readdirSync(join(prefix, "lib/sagong/versions")).map((name) => name.replace(/-.*/, ""));
 
@@ -64,7 +65,7 @@ describe.skipIf(process.platform !== "linux")("install.sh", () => {
     writeRelease("1.0.0");
     expect(install("1.0.0")).toMatchObject({ status: 0, stderr: "" });
     expect(install("1.0.0").stdout).toContain(`Add ${prefix}/bin to PATH`);
-    expect([installed(), versions()]).toEqual(["1.0.0", ["1.0.0"]]);
+    expect([runInstalledProgram(), versions()]).toEqual(["1.0.0", ["1.0.0"]]);
     expect(shell(join(prefix, "lib/sagong/current/install.sh"), "--remove").status).toBe(0);
     expect(readdirSync(prefix, { recursive: true, encoding: "utf8" }).toSorted()).toEqual([
       "bin",
@@ -78,7 +79,7 @@ describe.skipIf(process.platform !== "linux")("install.sh", () => {
     const end = await startProcess();
     for (const version of ["2", "3"]) install(version);
     expect(install("4").stdout).toMatch(/Processes of 1-\w+ go on[^]*sagong upgrade/);
-    expect([installed(), versions()]).toEqual(["4", ["1", "3", "4"]]);
+    expect([runInstalledProgram(), versions()]).toEqual(["4", ["1", "3", "4"]]);
     expect(shell(INSTALLER, "--prefix", prefix, "--remove").stderr).toMatch(/process \d+ uses/);
     await end();
     install("5");
@@ -98,7 +99,7 @@ describe.skipIf(process.platform !== "linux")("install.sh", () => {
       status: 1,
       stderr: expect.stringMatching(/Node does not run here.*no GLIBC_2.28/),
     });
-    expect([installed(), versions()]).toEqual(["1", ["1"]]);
+    expect([runInstalledProgram(), versions()]).toEqual(["1", ["1"]]);
     expect(readdirSync(join(prefix, "lib/sagong"))).toEqual(["current", "versions"]);
   });
 

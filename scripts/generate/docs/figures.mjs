@@ -49,7 +49,7 @@ function storeRun({ machine, options }) {
   return [
     `- **Run:** commit ${machine.commit} beside **etcd ${machine.etcd}**, on ${machine.date}.`,
     `- **Machine:** ${machineText(machine)}. A write with sync takes ${machine.diskSyncMs.toFixed(2)} ms.`,
-    `- **Load:** ${options.rounds} rounds of ${options.seconds} s after a warm-up of ${options.warmUp ?? options.seconds} s, with values of ${options.valueBytes} bytes and fsync on. The large store has ${rounded(options.keys)} keys.`,
+    `- **Load:** ${options.rounds} rounds of ${options.seconds} s after a warm-up of ${options.warmUp ?? options.seconds} s, with values of ${options.valueBytes} bytes and fsync on. The large store has ${formatRounded(options.keys)} keys.`,
   ].join("\n");
 }
 
@@ -60,10 +60,12 @@ function storeTable({ rows }, members) {
     .map(({ title, unit, values, ratios, details: { cpuMicros } }) => [
       title,
       unit,
-      rounded(values["sagong"]),
-      rounded(values["etcd"]),
-      rounded(ratios["etcd"]),
-      cpuMicros ? `${rounded(cpuMicros["sagong"])} / ${rounded(cpuMicros["etcd"])}` : "",
+      formatRounded(values["sagong"]),
+      formatRounded(values["etcd"]),
+      formatRounded(ratios["etcd"]),
+      cpuMicros
+        ? `${formatRounded(cpuMicros["sagong"])} / ${formatRounded(cpuMicros["etcd"])}`
+        : "",
     ]);
   return table(["load", "unit", "Sagong:", "etcd:", "ratio:", "CPU µs, Sagong / etcd:"], cells);
 }
@@ -71,7 +73,7 @@ function storeTable({ rows }, members) {
 /** @param {StoreRecord} record */
 function loadGeneratorTable({ generators }) {
   const ratioOf = (/** @type {string} */ load, /** @type {string} */ kind) =>
-    rounded(generators.find((one) => one.load === load && one.kind === kind)?.ratio);
+    formatRounded(generators.find((one) => one.load === load && one.kind === kind)?.ratio);
   const loads = [...new Set(generators.map(({ load }) => load))];
   const cells = loads.map((load) => [load, ratioOf(load, "sagong"), ratioOf(load, "etcd")]);
   return table(["load@in flight", "on Sagong:", "on etcd:"], cells);
@@ -94,7 +96,7 @@ function machineText({ cores, cpu, kernel, node }) {
 }
 
 /** Three significant digits, or the whole number if it has more. @param {number | undefined} value */
-function rounded(value) {
+function formatRounded(value) {
   if (value === undefined || Number.isNaN(value)) return "";
   return value >= 100 ? Math.round(value).toLocaleString("en") : value.toPrecision(3);
 }

@@ -26,7 +26,9 @@ export function libraryPages() {
   writeFileSync(config, JSON.stringify({ compilerOptions, files: [...entries.values()] }));
   const api = new ts.API({ cwd: folder });
   try {
-    const project = defined(api.updateSnapshot({ openProjects: [config] }).getProject(config));
+    const project = assertDefined(
+      api.updateSnapshot({ openProjects: [config] }).getProject(config),
+    );
     return new Map(
       [...entries].map(([entry, file]) => [
         `docs/reference/library/${entry.replace("sagong/", "")}.md`,
@@ -53,12 +55,16 @@ function entryFiles() {
 
 /** @param {ts.Project} project @param {string} file @returns {Export[]} */
 function exportsOf({ checker, program }, file) {
-  const module = defined(checker.getSymbolAtLocation(defined(program.getSourceFile(file))));
+  const module = assertDefined(
+    checker.getSymbolAtLocation(assertDefined(program.getSourceFile(file))),
+  );
   return checker.getExportsOfModule(module).map((alias) => {
     const symbol = alias.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(alias) : alias;
     if (symbol.declarations.length === 0)
       throw new Error(`Cannot find the declaration of ${alias.name} in ${file}`);
-    const texts = symbol.declarations.map((handle) => statementText(defined(handle.resolve())));
+    const texts = symbol.declarations.map((handle) =>
+      statementText(assertDefined(handle.resolve())),
+    );
     return {
       name: alias.name,
       isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0,
@@ -74,7 +80,7 @@ function exportsOf({ checker, program }, file) {
  */
 function statementText(declaration) {
   const source = declaration.getSourceFile();
-  const { pos, end } = defined(source.statements.find((one) => one.end >= declaration.end));
+  const { pos, end } = assertDefined(source.statements.find((one) => one.end >= declaration.end));
   const text = source.text.slice(pos, end).trim();
   return text
     .slice(Math.max(0, text.lastIndexOf("\n/**")))
@@ -95,14 +101,14 @@ function pageOf(entry, exports) {
   return [
     `# \`${entry}\``,
     GENERATED_NOTE,
-    `All exports of \`${entry}\`. For examples, see ${defined(GUIDES[entry])}.`,
+    `All exports of \`${entry}\`. For examples, see ${assertDefined(GUIDES[entry])}.`,
     ...part("Functions, classes and constants", true),
     ...part("Types", false),
   ].join("\n\n");
 }
 
 /** @template T @param {T | undefined} value @returns {T} */
-function defined(value) {
+function assertDefined(value) {
   if (value === undefined) throw new Error("Cannot read the exports of the package");
   return value;
 }

@@ -21,7 +21,7 @@ import { realClock } from "@sagong/base/real";
 import { buildImage, hostPlatform, ImageStore } from "@sagong/node/images";
 import { writeShellRoot } from "@sagong/node/testing";
 import { copyPrograms } from "../../../test/dist/support/debian-images.js";
-import { selfSigned } from "../../../test/dist/support/self-signed.js";
+import { writeSelfSignedCertificate } from "../../../test/dist/support/self-signed.js";
 import { root } from "../../lib/prepare.mjs";
 import { DEBIAN_PROGRAMS, findProgram } from "./requirements.mjs";
 
@@ -79,7 +79,7 @@ const PROGRAMS = {
  * missing.
  * @param {string} folder
  */
-export function missingPrograms(folder) {
+export function describeMissingPrograms(folder) {
   const missing = Object.entries(PROGRAMS).filter(([name]) => !existsSync(join(folder, name)));
   if (missing.length === 0) return undefined;
   const commands = missing.map(
@@ -173,7 +173,7 @@ async function writeFiles(folder, programs) {
   chmodSync(join(folder, "usr/local/bin/nnp"), 0o4755);
   symlinkSync("agnhost", join(folder, "agnhost-2"));
   symlinkSync("/usr/bin/etcd", join(folder, "usr/local/bin/etcd"));
-  await selfSigned(folder, "localhost", "IP:127.0.0.1");
+  await writeSelfSignedCertificate(folder, "localhost", "IP:127.0.0.1");
   mkdirSync(join(folder, SITE), { recursive: true });
   writeFileSync(join(folder, SITE, "index.html"), "<html><body><h1>It works!</h1></body></html>\n");
 }

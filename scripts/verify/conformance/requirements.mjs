@@ -29,7 +29,7 @@ export const DEBIAN_PROGRAMS = {
  * Returns a sentence about missing programs; undefined if none is missing.
  * @param {{ readonly areImagesBuilt: boolean }} run
  */
-export function missingRequirement({ areImagesBuilt }) {
+export function describeMissingRequirement({ areImagesBuilt }) {
   if (process.platform !== "linux") return "needs Linux";
   if (process.getuid?.() !== 0) return "needs root, for containers and their networks";
   const needed = { ...CLUSTER, ...(areImagesBuilt ? DEBIAN_PROGRAMS : {}) };

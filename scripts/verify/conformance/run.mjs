@@ -20,7 +20,7 @@ const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
  * Returns the output of the test program for a flag that only prints information.
  * @param {string} binary @param {string} flag
  */
-export function ask(binary, flag) {
+export function queryTestProgram(binary, flag) {
   const { status, stdout, stderr, error } = spawnSync(binary, [flag], {
     encoding: "utf8",
     maxBuffer: OUTPUT_BYTES_MAX,

@@ -66,25 +66,25 @@ await until("pods may be made", async () => {
   return true;
 });
 await runTogether(Number(atOnce)); // Warm-up: the first pods create things that stay for all pods.
-const before = await settled();
+const before = await waitUntilSettled();
 made = 0;
 const kills = killNowAndThen(Number(killEvery) * 1_000);
 while (made < total / 2) {
   await runOne();
-  tell();
+  printProgress();
 }
 while (made < total) {
   await runTogether(Math.min(Number(atOnce), total - made));
-  tell();
+  printProgress();
 }
 await kills.end();
-const after = await settled(before);
+const after = await waitUntilSettled(before);
 writeFileSync(join(folder, "results.json"), JSON.stringify([before, after]));
 await client.close();
 cluster.kill("SIGTERM");
 await once(cluster, "exit");
 
-function tell() {
+function printProgress() {
   if (made % 100 === 0) console.error(`${made} pods`);
 }
 
@@ -176,7 +176,7 @@ async function runOne() {
  * It gives up after `SETTLE_MS`.
  * @param {Found} [wanted]
  */
-async function settled(wanted) {
+async function waitUntilSettled(wanted) {
   const endMs = performance.now() + SETTLE_MS;
   let last = look();
   for (;;) {

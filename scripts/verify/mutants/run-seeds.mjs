@@ -20,7 +20,8 @@ if (mutant !== undefined) {
 }
 // Imported last, because the loader changes only modules that are imported after this point.
 const simulate = await simulationOf().catch(refuse);
-const { conclusive } = await import("../../../packages/robustness/dist/mutants/test-mutant.js");
+const { filterConclusive } =
+  await import("../../../packages/robustness/dist/mutants/test-mutant.js");
 const { MUTANT_MARK } = await import("../../../packages/robustness/dist/mutants/mutant-loader.js");
 const found = Reflect.get(globalThis, Symbol.for(MUTANT_MARK));
 if (found !== mutant) {
@@ -30,7 +31,7 @@ const startMs = performance.now();
 for (const seed of seeds) {
   if (performance.now() - startMs > budgetMs) break;
   const result = await simulate({ ...options, seed }).catch(brokeOff);
-  const violations = conclusive(result.violations);
+  const violations = filterConclusive(result.violations);
   const { digest } = result;
   const members = "members" in result ? result.members.length : undefined;
   console.log(JSON.stringify({ seed, violations: violations.slice(0, 1), digest, members }));

@@ -120,7 +120,7 @@ export class Api {
   }
 
   /** Waits until the path answers 404. */
-  async gone(path: string): Promise<void> {
+  async waitUntilGone(path: string): Promise<void> {
     await until(`${path} is gone`, WAIT_MS, async () => {
       const { code, text } = await this.ask(path);
       if (code !== 404) throw new Error(`${code} ${text}`);
@@ -128,7 +128,7 @@ export class Api {
   }
 
   /** Waits until the object satisfies `check`, which throws or returns false until then. */
-  async when<T = AnyObject>(path: string, check: (object: T) => unknown): Promise<T> {
+  async waitUntil<T = AnyObject>(path: string, check: (object: T) => unknown): Promise<T> {
     return until(path, WAIT_MS, async () => {
       const object = await this.get<T>(path);
       if (check(object) === false) throw new Error(JSON.stringify(object));
@@ -151,7 +151,7 @@ export class Api {
     const name = `test-${++this.#count}`;
     const path = `/api/v1/namespaces/${name}`;
     await this.create("/api/v1/namespaces", { metadata: { name, labels } });
-    await this.when(`${path}/serviceaccounts/default`, () => true);
+    await this.waitUntil(`${path}/serviceaccounts/default`, () => true);
     return { name, path };
   }
 

@@ -58,12 +58,12 @@ describe.concurrent("service accounts and reviews", () => {
     const { path } = await api.namespace();
     const map = `${path}/configmaps/kube-root-ca.crt`;
     type ConfigMap = { readonly data: Readonly<Record<string, string>> };
-    const { data } = await api.when<ConfigMap>(map, () => true);
+    const { data } = await api.waitUntil<ConfigMap>(map, () => true);
     expect(data["ca.crt"]).toContain("BEGIN CERTIFICATE");
     await api.remove(map);
-    await api.when(map, () => true);
+    await api.waitUntil(map, () => true);
     await api.patch(map, { data: { "ca.crt": "", more: "1" } });
-    await api.when<ConfigMap>(map, (object) => {
+    await api.waitUntil<ConfigMap>(map, (object) => {
       expect(object.data).toEqual(data);
     });
   });
@@ -94,7 +94,7 @@ describe.concurrent("service accounts and reviews", () => {
       roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "view" },
       subjects: [{ kind: "ServiceAccount", name: "default", namespace: name }],
     });
-    await api.when(`${path}/serviceaccounts/default`, () => true);
+    await api.waitUntil(`${path}/serviceaccounts/default`, () => true);
     const group = "/apis/authorization.k8s.io/v1";
     const attributes = { namespace: name, verb: "list", resource: "pods" };
     const review = async (at: string, spec: object): Promise<unknown> =>

@@ -46,7 +46,7 @@ describe.concurrent("cron jobs", () => {
       metadata: { name: "first", ownerReferences: [{ ...owner, controller: true }] },
       spec: spec.jobTemplate.spec,
     });
-    await api.when(path, ({ status }) => {
+    await api.waitUntil(path, ({ status }) => {
       expect(status).toMatchObject({ active: [{ name: "first" }] });
     });
     return {
@@ -55,7 +55,7 @@ describe.concurrent("cron jobs", () => {
         await api.patch(path, { spec: { suspend: false } });
       },
       jobs: async (count) => {
-        const { items } = await api.when<{ readonly items: readonly AnyObject[] }>(
+        const { items } = await api.waitUntil<{ readonly items: readonly AnyObject[] }>(
           `${group}/jobs`,
           (list) => {
             expect(list.items).toHaveLength(count);
@@ -71,7 +71,7 @@ describe.concurrent("cron jobs", () => {
     const cron = await createCron("Allow");
     await cron.resume();
     await cron.jobs(2);
-    await cluster.api.when(cron.path, ({ status }) => {
+    await cluster.api.waitUntil(cron.path, ({ status }) => {
       expect(status?.["active"]).toHaveLength(2);
     });
   });
@@ -93,7 +93,7 @@ describe.concurrent("cron jobs", () => {
     await cron.resume();
     const namespace = cron.path.split("/")[5];
     const events = `/api/v1/namespaces/${namespace}/events?fieldSelector=reason=JobAlreadyActive`;
-    await cluster.api.when<{ readonly items: readonly object[] }>(events, ({ items }) => {
+    await cluster.api.waitUntil<{ readonly items: readonly object[] }>(events, ({ items }) => {
       expect(items).not.toEqual([]);
     });
     expect(await cron.jobs(1)).toEqual(["first"]);
@@ -103,7 +103,7 @@ describe.concurrent("cron jobs", () => {
   it("a new job replaces the old one with the policy Replace", async () => {
     const cron = await createCron("Replace");
     await cron.resume();
-    await cluster.api.gone(cron.path.replace("cronjobs/often", "jobs/first"));
+    await cluster.api.waitUntilGone(cron.path.replace("cronjobs/often", "jobs/first"));
     await cron.jobs(1);
   });
 

@@ -32,6 +32,6 @@ export async function defineKind(
     },
   });
   const path = (namespace: string): string => `/apis/${group}/v1/namespaces/${namespace}/${plural}`;
-  await api.when(path("default"), () => true);
+  await api.waitUntil(path("default"), () => true);
   return { group, plural, kind, path };
 }

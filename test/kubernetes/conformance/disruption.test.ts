@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { until } from "../../support/until.js";
 import { type AnyObject, WAIT_MS } from "./api.js";
 import { expectLifecycle, replaceCurrent } from "./lifecycle.js";
-import { selecting } from "./pod-spec.js";
+import { workloadSpec } from "./pod-spec.js";
 import { testCluster } from "./test-cluster.js";
 
 const selector = { matchLabels: { app: "web" } };
@@ -23,10 +23,10 @@ describe.concurrent("disruption budgets", () => {
     });
     await api.create(`/apis/apps/v1/namespaces/${name}/replicasets`, {
       metadata: { name: "web" },
-      spec: { replicas, ...selecting("web") },
+      spec: { replicas, ...workloadSpec("web") },
     });
     const budget = `${budgets(name)}/web`;
-    await api.when(budget, ({ status }) => {
+    await api.waitUntil(budget, ({ status }) => {
       expect(status).toMatchObject({ currentHealthy: replicas });
     });
     return [budget, path];
@@ -57,7 +57,7 @@ describe.concurrent("disruption budgets", () => {
       Number(updated.metadata.resourceVersion),
     );
     await api.remove(budget);
-    await api.gone(budget);
+    await api.waitUntilGone(budget);
   });
 
   // Kubernetes: DisruptionController should observe PodDisruptionBudget status updated
@@ -104,7 +104,7 @@ describe.concurrent("disruption budgets", () => {
     await api.patch(budget, { spec: { minAvailable: 2 } });
     await until("the eviction is allowed", WAIT_MS, evict);
     const patched = await api.patch(budget, { spec: { minAvailable: null, maxUnavailable: 0 } });
-    await api.when(budget, ({ status }) => {
+    await api.waitUntil(budget, ({ status }) => {
       const { generation } = patched.metadata;
       expect(status).toMatchObject({ observedGeneration: generation, currentHealthy: 3 });
     });

@@ -32,7 +32,7 @@ describe.concurrent("jobs", () => {
     type: "Complete" | "Failed",
     reason: string,
   ): Promise<AnyObject["status"]> {
-    const { status } = await cluster.api.when(path, (job) => {
+    const { status } = await cluster.api.waitUntil(path, (job) => {
       expect(job.status?.["conditions"]).toContainEqual(
         expect.objectContaining({ type, reason, status: "True" }),
       );
@@ -65,7 +65,7 @@ describe.concurrent("jobs", () => {
   // Kubernetes: Job should apply changes to a job status
   it("a job's status can be patched and updated", async () => {
     const path = await createJob(jobSpec("exec sleep infinity"));
-    await cluster.api.when(path, ({ status }) => {
+    await cluster.api.waitUntil(path, ({ status }) => {
       expect(status).toMatchObject({ ready: 1 });
     });
     const condition = { type: "Checked", status: "True", reason: "Test", message: "by a test" };
@@ -106,7 +106,7 @@ describe.concurrent("jobs", () => {
     // The first pod runs until it is evicted, the second one finds the folder and succeeds.
     const script = `mkdir ${folder}/evicted 2>&- && exec sleep infinity; true`;
     const path = await createJob(jobSpec(script, { backoffLimit: 0, podFailurePolicy }));
-    await cluster.api.when(path, ({ status }) => {
+    await cluster.api.waitUntil(path, ({ status }) => {
       expect(status).toMatchObject({ ready: 1 });
     });
     const [pod] = await podsOf(path);

@@ -59,7 +59,7 @@ export async function expectLifecycle(api: Api, kind: Kind): Promise<void> {
   await expect(api.replace(one, patched)).rejects.toMatchObject({ code: 409, reason: "Conflict" });
 
   await api.remove(one);
-  await api.gone(one);
+  await api.waitUntilGone(one);
   await watch.next("DELETED", name);
   await api.remove(selected);
   await until(`${selected} is empty`, WAIT_MS, async () => {
@@ -112,24 +112,24 @@ export async function expectStatusEndpoint(
   const before = await api.get(`${path}/status`);
   expect(before.metadata.name).toBe(name);
   const patched = await api.patch(`${path}/status`, { status: patch });
-  expect(patched.status).toMatchObject(containing(patch));
+  expect(patched.status).toMatchObject(statusContaining(patch));
   await watch.next("MODIFIED", name, ({ status }) => {
     expect(status).toBeDefined();
   });
   const { apiVersion, kind } = before;
   const applied = await api.apply(`${path}/status`, { apiVersion, kind, status: patch });
-  expect(applied.status).toMatchObject(containing(patch));
+  expect(applied.status).toMatchObject(statusContaining(patch));
   const updated = await until(`replace ${path}/status`, WAIT_MS, async () => {
     const current = await api.get(`${path}/status`);
     return api.replace(`${path}/status`, { ...current, status: { ...current.status, ...update } });
   });
-  expect(updated.status).toMatchObject(containing(update));
+  expect(updated.status).toMatchObject(statusContaining(update));
   expect(updated.spec).toEqual(before.spec);
   watch.close();
 }
 
 /** Expects these fields of a status. Controllers may add conditions of their own. */
-function containing(status: object): object {
+function statusContaining(status: object): object {
   const fields = Object.entries(status).map(([name, value]) => [
     name,
     Array.isArray(value)

@@ -16,12 +16,12 @@ describe.concurrent("namespaces and their limits", () => {
     const longer = await api.replace(`${path}/finalize`, { ...namespace, spec: { finalizers } });
     expect(longer.spec).toEqual({ finalizers });
     await api.remove(path);
-    const waiting = await api.when(path, ({ spec }) => {
+    const waiting = await api.waitUntil(path, ({ spec }) => {
       expect(spec).toEqual({ finalizers: ["example.com/wait"] });
     });
     expect(waiting.status).toMatchObject({ phase: "Terminating" });
     await api.replace(`${path}/finalize`, { ...waiting, spec: { finalizers: [] } });
-    await api.gone(path);
+    await api.waitUntilGone(path);
   });
 
   // Kubernetes: Namespaces [Serial] should apply an update to a Namespace
@@ -53,7 +53,7 @@ describe.concurrent("namespaces and their limits", () => {
     });
     await api.create(`${path}/configmaps`, { metadata: { name: "used", finalizers } });
     await api.remove(path);
-    await api.when(path, ({ status }) => {
+    await api.waitUntil(path, ({ status }) => {
       expect(status?.["conditions"]).toContainEqual(
         expect.objectContaining({ type: "NamespaceContentRemaining", status: "True" }),
       );
@@ -63,11 +63,11 @@ describe.concurrent("namespaces and their limits", () => {
       "deletionTimestamp",
     );
     await api.patch(`${path}/pods/held`, { metadata: { finalizers: null } });
-    await api.when(`${path}/configmaps/used`, ({ metadata }) => {
+    await api.waitUntil(`${path}/configmaps/used`, ({ metadata }) => {
       expect(metadata).toHaveProperty("deletionTimestamp");
     });
     await api.patch(`${path}/configmaps/used`, { metadata: { finalizers: null } });
-    await api.gone(path);
+    await api.waitUntilGone(path);
   });
 
   // Kubernetes: ResourceQuota should manage the lifecycle of a ResourceQuota
@@ -87,7 +87,7 @@ describe.concurrent("namespaces and their limits", () => {
     const quota = `${path}/resourcequotas/small`;
     const hard = { configmaps: "50" };
     await api.create(`${path}/resourcequotas`, { metadata: { name: "small" }, spec: { hard } });
-    await api.when(quota, ({ status }) => {
+    await api.waitUntil(quota, ({ status }) => {
       expect(status).toMatchObject({ hard });
     });
     await expectStatusEndpoint(api, quota, {

@@ -31,7 +31,7 @@ describe.concurrent("services and their endpoints", () => {
     pods = await Promise.all(
       ["east", "west"].map(async (one) => {
         await cluster.api.create(`${path}/pods`, serverPod(one, { app: "web", side: one }));
-        return cluster.api.when<Pod>(
+        return cluster.api.waitUntil<Pod>(
           `${path}/pods/${one}`,
           ({ status }) =>
             status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") ??
@@ -91,7 +91,7 @@ describe.concurrent("services and their endpoints", () => {
   // Kubernetes: EndpointsController should create Endpoints for Pods matching a Service
   it("a service's endpoints are its pods", async () => {
     await createService("endpoints", { selector: { app: "web" } });
-    await cluster.api.when<Endpoints>(`${core}/endpoints/endpoints`, ({ subsets }) => {
+    await cluster.api.waitUntil<Endpoints>(`${core}/endpoints/endpoints`, ({ subsets }) => {
       expect(subsets).toMatchObject([{ ports: [{ name: "main", port: PORTS.main }] }]);
       expect(new Set(subsets?.[0]?.addresses?.map(({ ip }) => ip))).toEqual(new Set(addresses()));
     });
@@ -101,7 +101,7 @@ describe.concurrent("services and their endpoints", () => {
   it("a service's slices list its pods, with the named target port resolved", async () => {
     const ports = [{ name: "named", port: 80, targetPort: "other" }];
     await createService("slices", { selector: { app: "web" }, ports });
-    await cluster.api.when<List<EndpointSlice>>(slicesOf("slices"), ({ items }) => {
+    await cluster.api.waitUntil<List<EndpointSlice>>(slicesOf("slices"), ({ items }) => {
       expect(items).toMatchObject([
         { addressType: "IPv4", ports: [{ name: "named", port: PORTS.other, protocol: "TCP" }] },
       ]);
@@ -114,16 +114,18 @@ describe.concurrent("services and their endpoints", () => {
   it("a service without pods has empty endpoints until it is deleted", async () => {
     await createService("lonely", { selector: { app: "none" } });
     const endpoints = `${core}/endpoints/lonely`;
-    expect(await cluster.api.when<Endpoints>(endpoints, () => true)).not.toHaveProperty("subsets");
+    expect(await cluster.api.waitUntil<Endpoints>(endpoints, () => true)).not.toHaveProperty(
+      "subsets",
+    );
     await cluster.api.remove(`${core}/services/lonely`);
-    await cluster.api.gone(endpoints);
+    await cluster.api.waitUntilGone(endpoints);
   });
 
   // Kubernetes: EndpointSlice should create and delete EndpointSlices for a Service with a selector that matches no pods
   it("a service without pods has an empty slice until it is deleted", async () => {
     await createService("alone", { selector: { app: "none" } });
     const expectSlices = (endpoints: readonly object[]): Promise<unknown> =>
-      cluster.api.when<List<EndpointSlice>>(slicesOf("alone"), ({ items }) => {
+      cluster.api.waitUntil<List<EndpointSlice>>(slicesOf("alone"), ({ items }) => {
         expect(items.map((slice) => slice.endpoints ?? [])).toEqual(endpoints);
       });
     await expectSlices([[]]);
@@ -211,7 +213,7 @@ describe.concurrent("services and their endpoints", () => {
       subsets: [{ addresses: [{ ip }], ports: [{ port: 80 }] }],
     });
     const expectMirror = (found: readonly object[]): Promise<unknown> =>
-      cluster.api.when<List<EndpointSlice>>(slicesOf("mirrored"), ({ items }) => {
+      cluster.api.waitUntil<List<EndpointSlice>>(slicesOf("mirrored"), ({ items }) => {
         expect(items).toMatchObject(found);
         expect(items).toHaveLength(found.length);
       });

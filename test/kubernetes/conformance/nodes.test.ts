@@ -47,7 +47,7 @@ describe.concurrent("nodes and scheduling", () => {
     const { api } = cluster;
     const { path } = await api.namespace();
     await api.patch(`${NODES}/node-1/status`, { status: { capacity: { [THING]: "1" } } });
-    await api.when<Node>(`${NODES}/node-1`, ({ status }) => {
+    await api.waitUntil<Node>(`${NODES}/node-1`, ({ status }) => {
       expect(status?.allocatable).toHaveProperty([THING]);
     });
     const createPod = async (name: string, value: number): Promise<void> => {
@@ -62,9 +62,9 @@ describe.concurrent("nodes and scheduling", () => {
       });
     };
     await createPod("minor", 1);
-    await api.when<Pod>(`${path}/pods/minor`, ({ status }) => status?.phase === "Running");
+    await api.waitUntil<Pod>(`${path}/pods/minor`, ({ status }) => status?.phase === "Running");
     await createPod("major", 1_000);
-    await api.when<Pod>(`${path}/pods/minor`, ({ metadata, status }) => {
+    await api.waitUntil<Pod>(`${path}/pods/minor`, ({ metadata, status }) => {
       expect(metadata.deletionTimestamp).toBeDefined();
       expect(status?.conditions).toContainEqual(
         expect.objectContaining({
@@ -74,7 +74,7 @@ describe.concurrent("nodes and scheduling", () => {
         }),
       );
     });
-    await api.when<Pod>(`${path}/pods/major`, ({ spec }) => spec?.nodeName === "node-1");
+    await api.waitUntil<Pod>(`${path}/pods/major`, ({ spec }) => spec?.nodeName === "node-1");
     for (const name of ["minor", "major"]) {
       await api.patch(`${path}/pods/${name}`, { metadata: { finalizers: null } });
     }
@@ -111,8 +111,9 @@ describe.concurrent("nodes and scheduling", () => {
     const { path } = await api.namespace();
     await api.create(CLASSES, { metadata: { name }, handler: "any", ...more });
     await api.create(`${path}/pods`, pod(name));
-    return (await api.when<Pod>(`${path}/pods/one`, ({ spec }) => spec?.nodeName !== undefined))
-      .spec;
+    return (
+      await api.waitUntil<Pod>(`${path}/pods/one`, ({ spec }) => spec?.nodeName !== undefined)
+    ).spec;
   }
 
   // Kubernetes: RuntimeClass should schedule a Pod requesting a RuntimeClass without PodOverhead

@@ -11,7 +11,7 @@ interface Amounts {
 }
 
 /** Equal requests and limits, as in a guaranteed pod. */
-function both(cpu: string, memory: string): Amounts {
+function guaranteedAmounts(cpu: string, memory: string): Amounts {
   return { requests: { cpu, memory }, limits: { cpu, memory } };
 }
 
@@ -37,7 +37,7 @@ describe.concurrent("pods that are resized", () => {
 
   /** Waits until the containers have these amounts, without a restart. */
   async function expectSize(path: string, amounts: readonly Amounts[]): Promise<void> {
-    await cluster.api.when<Pod>(path, ({ spec, status }) => {
+    await cluster.api.waitUntil<Pod>(path, ({ spec, status }) => {
       expect(spec?.containers.map(({ resources }) => resources)).toEqual(amounts);
       expect(status?.containerStatuses).toMatchObject(
         amounts.map((resources) => ({
@@ -68,22 +68,46 @@ describe.concurrent("pods that are resized", () => {
   // Kubernetes: Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase: CPU (c1,c3), memory (c2, c3) ; decrease: CPU (c2) [MinimumKubeletVersion:1.34]
   it("each container of a guaranteed pod can shrink or grow independently", () =>
     expectResize(
-      [both("20m", "20Mi"), both("22m", "22Mi"), both("24m", "24Mi")],
-      [both("25m", "20Mi"), both("17m", "27Mi"), both("29m", "29Mi")],
+      [
+        guaranteedAmounts("20m", "20Mi"),
+        guaranteedAmounts("22m", "22Mi"),
+        guaranteedAmounts("24m", "24Mi"),
+      ],
+      [
+        guaranteedAmounts("25m", "20Mi"),
+        guaranteedAmounts("17m", "27Mi"),
+        guaranteedAmounts("29m", "29Mi"),
+      ],
     ));
 
   // Kubernetes: Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase cpu & mem on c1, c2, decrease cpu & mem on c3 - net increase [MinimumKubeletVersion:1.34]
   it("a guaranteed pod becomes larger while one of its containers becomes smaller", () =>
     expectResize(
-      [both("20m", "20Mi"), both("22m", "22Mi"), both("24m", "24Mi")],
-      [both("25m", "25Mi"), both("27m", "27Mi"), both("19m", "19Mi")],
+      [
+        guaranteedAmounts("20m", "20Mi"),
+        guaranteedAmounts("22m", "22Mi"),
+        guaranteedAmounts("24m", "24Mi"),
+      ],
+      [
+        guaranteedAmounts("25m", "25Mi"),
+        guaranteedAmounts("27m", "27Mi"),
+        guaranteedAmounts("19m", "19Mi"),
+      ],
     ));
 
   // Kubernetes: Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase cpu & mem on c1, decrease cpu & mem on c2, c3 - net decrease [MinimumKubeletVersion:1.34]
   it("a guaranteed pod becomes smaller while one of its containers becomes larger", () =>
     expectResize(
-      [both("20m", "20Mi"), both("22m", "22Mi"), both("24m", "24Mi")],
-      [both("25m", "25Mi"), both("17m", "17Mi"), both("19m", "19Mi")],
+      [
+        guaranteedAmounts("20m", "20Mi"),
+        guaranteedAmounts("22m", "22Mi"),
+        guaranteedAmounts("24m", "24Mi"),
+      ],
+      [
+        guaranteedAmounts("25m", "25Mi"),
+        guaranteedAmounts("17m", "17Mi"),
+        guaranteedAmounts("19m", "19Mi"),
+      ],
     ));
 
   // Kubernetes: Pod InPlace Resize Container burstable pods - extended 6 containers - various operations performed (including adding limits and requests) [MinimumKubeletVersion:1.34]
@@ -95,7 +119,7 @@ describe.concurrent("pods that are resized", () => {
         { requests: { memory: "20Mi" } },
         { requests: { cpu: "20m", memory: "20Mi" } },
         { requests: { cpu: "20m" }, limits: { cpu: "30m" } },
-        both("20m", "20Mi"),
+        guaranteedAmounts("20m", "20Mi"),
       ],
       [
         { requests: { cpu: "20m", memory: "20Mi" } },
@@ -103,7 +127,7 @@ describe.concurrent("pods that are resized", () => {
         { requests: { memory: "20Mi" }, limits: { memory: "30Mi" } },
         { requests: { cpu: "25m", memory: "25Mi" }, limits: { cpu: "35m", memory: "35Mi" } },
         { requests: { cpu: "15m" }, limits: { cpu: "25m" } },
-        both("25m", "25Mi"),
+        guaranteedAmounts("25m", "25Mi"),
       ],
     ));
 
@@ -116,8 +140,8 @@ describe.concurrent("pods that are resized", () => {
 
   // Kubernetes: Pod InPlace Resize Container resize pod via the replace endpoint [MinimumKubeletVersion:1.34]
   it("a pod is resized by an update", async () => {
-    const path = await runPod([both("20m", "20Mi")]);
-    const larger = [both("25m", "25Mi")];
+    const path = await runPod([guaranteedAmounts("20m", "20Mi")]);
+    const larger = [guaranteedAmounts("25m", "25Mi")];
     await until("the pod is replaced", WAIT_MS, async () => {
       const pod = await cluster.api.get<Pod>(path);
       const containers = pod.spec?.containers.map((one, i) => ({ ...one, resources: larger[i] }));

@@ -7,7 +7,7 @@ export function podSpec(command: readonly string[] = FOREVER, more: object = {})
 }
 
 /** Common part of the specs of workloads. */
-export function selecting(app: string, spec: object = podSpec()): object {
+export function workloadSpec(app: string, spec: object = podSpec()): object {
   const labels = { app };
   return { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } };
 }

@@ -35,7 +35,7 @@ describe.concurrent("pods", () => {
   }
 
   const inPhase = (path: string, phase: string): Promise<Pod> =>
-    cluster.api.when<Pod>(path, ({ status }) => status?.phase === phase);
+    cluster.api.waitUntil<Pod>(path, ({ status }) => status?.phase === phase);
 
   async function logOf(path: string, query = ""): Promise<string> {
     const { code, text } = await cluster.api.ask(`${path}/log${query}`);
@@ -90,7 +90,7 @@ describe.concurrent("pods", () => {
     for (let i = 0; i < 500; i++) {
       await cluster.api.patch(path, { spec: { activeDeadlineSeconds: 10_000 - i } });
     }
-    const { metadata } = await cluster.api.when<Pod>(path, ({ status }) => {
+    const { metadata } = await cluster.api.waitUntil<Pod>(path, ({ status }) => {
       expect(status?.observedGeneration).toBe(501);
     });
     expect(metadata.generation).toBe(501);
@@ -119,7 +119,7 @@ describe.concurrent("pods", () => {
     await inPhase(path, "Running");
     const spec = { ephemeralContainers: [ephemeral("guest")] };
     await cluster.api.patch(`${path}/ephemeralcontainers`, { spec }, "strategic-merge-patch");
-    await cluster.api.when<Pod>(path, (pod) => isRunning(pod, "guest"));
+    await cluster.api.waitUntil<Pod>(path, (pod) => isRunning(pod, "guest"));
     expect(await logOf(path, "?container=guest")).toBe("I am guest\n");
   });
 
@@ -137,7 +137,10 @@ describe.concurrent("pods", () => {
         spec: { ...pod.spec, ephemeralContainers },
       });
     });
-    await cluster.api.when<Pod>(path, (pod) => isRunning(pod, "first") && isRunning(pod, "second"));
+    await cluster.api.waitUntil<Pod>(
+      path,
+      (pod) => isRunning(pod, "first") && isRunning(pod, "second"),
+    );
   });
 
   const probed = (service: string): object => ({
@@ -165,7 +168,7 @@ describe.concurrent("pods", () => {
   // Kubernetes: Probing container should be restarted with a GRPC liveness probe
   it("a container that fails its gRPC probe is restarted", async () => {
     const path = await createPod(podSpec([], probed("bad")));
-    await cluster.api.when<Pod>(path, ({ status }) => {
+    await cluster.api.waitUntil<Pod>(path, ({ status }) => {
       expect(status?.containerStatuses?.[0]?.restartCount).toBeGreaterThan(0);
     });
   });

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { json } from "node:stream/consumers";
 import { afterAll, beforeAll } from "vitest";
-import { selfSigned } from "../../support/self-signed.js";
+import { writeSelfSignedCertificate } from "../../support/self-signed.js";
 
 /**
  * Takes the request of a review and returns the response. The server adds the fields that both
@@ -34,7 +34,7 @@ export function webhookServer(reviewers: Readonly<Record<string, Reviewer>>): We
     });
   });
   beforeAll(async () => {
-    const { cert, key } = await selfSigned(folder, "webhook", "IP:127.0.0.1");
+    const { cert, key } = await writeSelfSignedCertificate(folder, "webhook", "IP:127.0.0.1");
     certificate = readFileSync(cert);
     server.setSecureContext({ cert: certificate, key: readFileSync(key) });
     server.listen(0, "127.0.0.1");

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Api } from "./api.js";
 import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.js";
-import { podSpec, selecting } from "./pod-spec.js";
+import { podSpec, workloadSpec } from "./pod-spec.js";
 import { testCluster } from "./test-cluster.js";
 
 const condition = { type: "Checked", status: "True", reason: "Test", message: "by a test" };
@@ -22,7 +22,7 @@ describe.concurrent("workloads", () => {
   async function createReady(path: string, spec: object, count: string): Promise<string> {
     const one = `${path}/web`;
     await cluster.api.create(path, { metadata: { name: "web" }, spec });
-    await cluster.api.when(one, ({ status }) => {
+    await cluster.api.waitUntil(one, ({ status }) => {
       expect(status?.[count]).toBe(1);
     });
     return one;
@@ -39,9 +39,9 @@ describe.concurrent("workloads", () => {
     });
     const set = await api.create(path.replace("controllerrevisions", "daemonsets"), {
       metadata: { name: "web" },
-      spec: selecting("web"),
+      spec: workloadSpec("web"),
     });
-    await api.when<{ readonly items: readonly object[] }>(path, ({ items }) => {
+    await api.waitUntil<{ readonly items: readonly object[] }>(path, ({ items }) => {
       expect(items).toMatchObject([
         { metadata: { ownerReferences: [{ uid: set.metadata.uid }] }, revision: 1 },
       ]);
@@ -52,7 +52,7 @@ describe.concurrent("workloads", () => {
   it("daemon sets support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: await collection("daemonsets"),
-      sample: { spec: selecting("web") },
+      sample: { spec: workloadSpec("web") },
       change: { spec: { minReadySeconds: 1 } },
     });
   });
@@ -60,28 +60,28 @@ describe.concurrent("workloads", () => {
   // Kubernetes: Daemon set [Serial] should verify changes to a daemon set status
   it("a daemon set's status can be patched and updated", async () => {
     const path = await collection("daemonsets");
-    const set = await createReady(path, selecting("web"), "numberReady");
+    const set = await createReady(path, workloadSpec("web"), "numberReady");
     await expectStatusEndpoint(cluster.api, set, statusOf);
   });
 
   // Kubernetes: Deployment should validate Deployment Status endpoints
   it("a deployment's status can be patched and updated", async () => {
     const path = await collection("deployments");
-    const deployment = await createReady(path, selecting("web"), "readyReplicas");
+    const deployment = await createReady(path, workloadSpec("web"), "readyReplicas");
     await expectStatusEndpoint(cluster.api, deployment, statusOf);
   });
 
   // Kubernetes: ReplicaSet should validate Replicaset Status endpoints
   it("a replica set's status can be patched and updated", async () => {
     const path = await collection("replicasets");
-    const set = await createReady(path, selecting("web"), "readyReplicas");
+    const set = await createReady(path, workloadSpec("web"), "readyReplicas");
     await expectStatusEndpoint(cluster.api, set, statusOf);
   });
 
   // Kubernetes: StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should validate Statefulset Status endpoints
   it("a stateful set's status can be patched and updated", async () => {
     const path = await collection("statefulsets");
-    const set = await createReady(path, selecting("web"), "readyReplicas");
+    const set = await createReady(path, workloadSpec("web"), "readyReplicas");
     await expectStatusEndpoint(cluster.api, set, statusOf);
   });
 
@@ -98,7 +98,7 @@ describe.concurrent("workloads", () => {
       status: { replicas: 1 },
     });
     await replaceCurrent(api, scale, {}, { spec: { replicas: 2 } });
-    await api.when(path, ({ spec, status }) => {
+    await api.waitUntil(path, ({ spec, status }) => {
       expect(spec).toMatchObject({ replicas: 2 });
       expect(status).toMatchObject({ replicas: 2 });
     });
@@ -111,13 +111,13 @@ describe.concurrent("workloads", () => {
   // Kubernetes: Deployment Deployment should have a working scale subresource
   it("a deployment is scaled through its scale subresource", async () => {
     const path = await collection("deployments");
-    await expectScale(cluster.api, await createReady(path, selecting("web"), "replicas"));
+    await expectScale(cluster.api, await createReady(path, workloadSpec("web"), "replicas"));
   });
 
   // Kubernetes: ReplicaSet Replicaset should have a working scale subresource
   it("a replica set is scaled through its scale subresource", async () => {
     const path = await collection("replicasets");
-    await expectScale(cluster.api, await createReady(path, selecting("web"), "replicas"));
+    await expectScale(cluster.api, await createReady(path, workloadSpec("web"), "replicas"));
   });
 
   // Kubernetes: ReplicationController should get and update a ReplicationController scale
@@ -133,7 +133,7 @@ describe.concurrent("workloads", () => {
   it("replica sets support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: await collection("replicasets"),
-      sample: { spec: selecting("web") },
+      sample: { spec: workloadSpec("web") },
       change: { spec: { replicas: 2 } },
     });
   });
@@ -142,10 +142,10 @@ describe.concurrent("workloads", () => {
   it("a replica set's pods follow a scale and a patch", async () => {
     const { api } = cluster;
     const path = await collection("replicasets");
-    const set = await createReady(path, selecting("web"), "readyReplicas");
+    const set = await createReady(path, workloadSpec("web"), "readyReplicas");
     const { spec } = await api.get(set);
     await replaceCurrent(api, set, {}, { spec: { ...spec, replicas: 3 } });
-    await api.when(set, ({ status }) => {
+    await api.waitUntil(set, ({ status }) => {
       expect(status).toMatchObject({ readyReplicas: 3 });
     });
     const template = { spec: { containers: [{ name: "main", image: "other" }] } };
@@ -155,7 +155,7 @@ describe.concurrent("workloads", () => {
       "strategic-merge-patch",
     );
     expect(patched).toMatchObject({ metadata: { labels: { patched: "yes" } }, spec: { template } });
-    await api.when(set, ({ status }) => {
+    await api.waitUntil(set, ({ status }) => {
       expect(status).toMatchObject({ readyReplicas: 4 });
     });
   });
@@ -164,7 +164,7 @@ describe.concurrent("workloads", () => {
   it("stateful sets support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: await collection("statefulsets"),
-      sample: { spec: selecting("web") },
+      sample: { spec: workloadSpec("web") },
       change: { spec: { replicas: 2 } },
     });
   });

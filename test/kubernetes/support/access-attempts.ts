@@ -96,7 +96,7 @@ async function firstAnswer(
 const LISTENING: Readonly<Record<string, string>> = { tcp: "0A", udp: "07" };
 
 /** The TCP and UDP ports on which a process listens. */
-export function listeningPorts(pid: number): readonly number[] {
+export function readListeningPorts(pid: number): readonly number[] {
   const sockets = new Set(
     readdirSync(`/proc/${pid}/fd`).flatMap((fd) => {
       try {

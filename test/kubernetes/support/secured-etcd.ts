@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { freePorts } from "@sagong/base/testing";
-import { selfSigned } from "../../support/self-signed.js";
+import { writeSelfSignedCertificate } from "../../support/self-signed.js";
 import { findTool, run } from "../../support/tools.js";
 import { until } from "../../support/until.js";
 
@@ -24,7 +24,7 @@ export async function startSecuredEtcd(
   const [port, peerPort] = await freePorts(2);
   const endpoint = `https://127.0.0.1:${port}`;
   const peer = `http://127.0.0.1:${peerPort}`;
-  const certificate = (name: string) => selfSigned(dir, name, "IP:127.0.0.1");
+  const certificate = (name: string) => writeSelfSignedCertificate(dir, name, "IP:127.0.0.1");
   const own = await certificate("etcd");
   const root = await certificate("root");
   const kube = await certificate("kube");

@@ -6,9 +6,9 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { Machine } from "../../support/machines.js";
-import { selfSigned } from "../../support/self-signed.js";
+import { writeSelfSignedCertificate } from "../../support/self-signed.js";
 import { IMAGE_PATH, listensAt, REGISTRY_NAME, REGISTRY_PORT, startDaemon } from "../outside.js";
-import { eventually, leavingNothing, type Stage, usePods } from "../scenario.js";
+import { eventually, expectNoLeftovers, type Stage, usePods } from "../scenario.js";
 
 const DISK = "/srv/data";
 const DATA_DIR = `${DISK}/sagong`;
@@ -34,7 +34,7 @@ export async function checkService(given: Stage, outside: Machine): Promise<void
       const lines = await root.must("journalctl --output=cat --unit=sagong");
       assert.equal(lines.match(READY)?.length, count, lines);
     });
-  await leavingNothing(stage, async (noteTraces) => {
+  await expectNoLeftovers(stage, async (noteTraces) => {
     try {
       report("init --service");
       await user.must(`sagong init --service --single --data-dir ${DATA_DIR}`);
@@ -62,7 +62,11 @@ export async function checkService(given: Stage, outside: Machine): Promise<void
 
 /** Logs root in, as `docker login` does. Returns the path of the registry's certificate. */
 async function startPrivateRegistry(outside: Machine): Promise<string> {
-  const { cert, key } = await selfSigned("/root", "registry", `DNS:${REGISTRY_NAME}`);
+  const { cert, key } = await writeSelfSignedCertificate(
+    "/root",
+    "registry",
+    `DNS:${REGISTRY_NAME}`,
+  );
   mkdirSync("/root/.docker");
   const config = { auths: { [REGISTRY_NAME]: { auth: LOGIN } } };
   writeFileSync("/root/.docker/config.json", JSON.stringify(config));

@@ -4,7 +4,7 @@ import { LocalCluster } from "../../support/local-cluster.js";
 import { until } from "../../support/until.js";
 import { exitFacts } from "./exit-facts.js";
 import type { Fact } from "./facts.js";
-import { ALL_ROUTES, BASIC_ROUTES, grpcFacts, listeningPorts, Prober } from "./port-facts.js";
+import { ALL_ROUTES, BASIC_ROUTES, grpcFacts, readListeningPorts, Prober } from "./port-facts.js";
 import type { Version } from "./versions.js";
 
 const OFFSET = 1_000;
@@ -44,8 +44,8 @@ async function withCluster(
   offset: number,
   use: (cluster: LocalCluster, ports: () => readonly number[]) => Promise<readonly Fact[]>,
 ): Promise<readonly Fact[]> {
-  const before = new Set(listeningPorts());
-  const ports = (): readonly number[] => listeningPorts().filter((port) => !before.has(port));
+  const before = new Set(readListeningPorts());
+  const ports = (): readonly number[] => readListeningPorts().filter((port) => !before.has(port));
   const cluster = new LocalCluster(offset, ["--container-runtime=process"], {
     command: [process.execPath, program],
     cwd: process.cwd(),

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { brokenTypes } from "./compare-types.js";
+import { findBreakingTypeChanges } from "./compare-types.js";
 import type { TypeGraph, TypeNode } from "./type-graph.js";
 
 type Members = Readonly<Record<string, TypeNode>>;
@@ -27,7 +27,7 @@ it.each<[string, TypeGraph]>([
   ["a new member of a result", graph(OPTIONS, { ...CLUSTER, port: "number" })],
   ["an argument that becomes optional", graph(OPTIONS, CLUSTER, 0)],
 ])("accepts %s", (_, now) => {
-  expect(brokenTypes(graph(OPTIONS, CLUSTER), now)).toEqual([]);
+  expect(findBreakingTypeChanges(graph(OPTIONS, CLUSTER), now)).toEqual([]);
 });
 
 it.each<[string, TypeGraph]>([
@@ -40,5 +40,5 @@ it.each<[string, TypeGraph]>([
   ["Cluster.url is optional", graph(OPTIONS, { "url?": "string" })],
   ["Cluster.url can also be null", graph(OPTIONS, { url: either("string", "null") })],
 ])("finds that %s", (sentence, now) => {
-  expect(brokenTypes(graph(OPTIONS, CLUSTER), now)).toEqual([sentence]);
+  expect(findBreakingTypeChanges(graph(OPTIONS, CLUSTER), now)).toEqual([sentence]);
 });

@@ -17,7 +17,7 @@ const REVERSED = { gives: "gets", gets: "gives", names: "gives" } as const;
 const ACCEPTS_ALL = new Set<TypeNode>(["unknown", "any"]);
 
 /** One sentence for each change. */
-export function brokenTypes(old: TypeGraph, now: TypeGraph): readonly string[] {
+export function findBreakingTypeChanges(old: TypeGraph, now: TypeGraph): readonly string[] {
   const comparison = new Comparison(old, now);
   const breaks = Object.entries(old.exports).flatMap(([name, type]) => {
     const current = now.exports[name];

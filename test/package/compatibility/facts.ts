@@ -8,7 +8,7 @@ const SEPARATOR = " → ";
 const JSON_DEPTH = 3;
 
 /** One sentence for each fact of `old` that no longer holds. */
-export function brokenFacts(old: Facts, now: Facts): readonly string[] {
+export function findBrokenFacts(old: Facts, now: Facts): readonly string[] {
   return [...old].flatMap(([subject, value]) => {
     const current = now.get(subject);
     if (current === value) return [];

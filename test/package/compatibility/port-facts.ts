@@ -46,7 +46,7 @@ const TIMEOUT_MS = 20_000;
 const GRPC_UNIMPLEMENTED = 12;
 
 /** The TCP ports at 127.0.0.1 on which a program listens. */
-export function listeningPorts(): readonly number[] {
+export function readListeningPorts(): readonly number[] {
   const rows = readFileSync("/proc/net/tcp", "utf8").matchAll(/: 0100007F:(\w{4}) \S+ 0A /g);
   return [...rows]
     .map(([, port = ""]) => Number.parseInt(port, 16))

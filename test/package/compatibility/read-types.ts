@@ -25,7 +25,7 @@ export function readTypes(root: string): TypeGraph {
   const api = new ts.API({ cwd: folder });
   try {
     const project = api.updateSnapshot({ openProjects: [config] }).getProject(config);
-    return new GraphReader(defined(project), root).read(entries);
+    return new GraphReader(assertDefined(project), root).read(entries);
   } finally {
     api.close();
     rmSync(folder, { recursive: true });
@@ -62,11 +62,13 @@ class GraphReader {
     const checker = this.#checker;
     const exports: Record<string, TypeNode> = {};
     for (const [entry, file] of entries) {
-      const source = defined(this.#project.program.getSourceFile(file));
-      for (const one of checker.getExportsOfModule(defined(checker.getSymbolAtLocation(source)))) {
+      const source = assertDefined(this.#project.program.getSourceFile(file));
+      for (const one of checker.getExportsOfModule(
+        assertDefined(checker.getSymbolAtLocation(source)),
+      )) {
         const symbol = one.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(one) : one;
         const add = (kind: string, type: ts.Type | undefined): void => {
-          exports[`${entry} ${kind} ${one.name}`] = this.#node(defined(type), one.name);
+          exports[`${entry} ${kind} ${one.name}`] = this.#node(assertDefined(type), one.name);
         };
         if (symbol.flags & ts.SymbolFlags.Type)
           add("type", checker.getDeclaredTypeOfSymbol(symbol));
@@ -129,7 +131,7 @@ class GraphReader {
       if (member.declarations.length > 0 && !this.#isOurs(member)) continue;
       const name = member.name.replace(/^__@(\w+)@\d+$/, "[Symbol.$1]");
       const mark = member.flags & ts.SymbolFlags.Optional ? "?" : "";
-      members[`${name}${mark}`] = this.#node(defined(checker.getTypeOfSymbol(member)), name);
+      members[`${name}${mark}`] = this.#node(assertDefined(checker.getTypeOfSymbol(member)), name);
     }
     for (const { keyType, valueType } of checker.getIndexInfosOfType(type))
       members[`[${checker.typeToString(keyType)}]`] = this.#node(valueType, "entry");
@@ -147,9 +149,9 @@ class GraphReader {
     const checker = this.#checker;
     const symbols = signature.getParameters();
     const parameters = symbols.map((one) =>
-      this.#node(defined(checker.getTypeOfSymbol(one)), one.name),
+      this.#node(assertDefined(checker.getTypeOfSymbol(one)), one.name),
     );
-    const result = this.#node(defined(checker.getReturnTypeOfSignature(signature)), "result");
+    const result = this.#node(assertDefined(checker.getReturnTypeOfSignature(signature)), "result");
     return { parameters, required: symbols.findLastIndex(isRequired) + 1, result };
   }
 }
@@ -161,7 +163,7 @@ function isRequired({ valueDeclaration }: ts.Symbol): boolean {
   );
 }
 
-function defined<T>(value: T | undefined): T {
+function assertDefined<T>(value: T | undefined): T {
   if (value === undefined) throw new Error("The compiler has given no answer");
   return value;
 }

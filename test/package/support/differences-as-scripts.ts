@@ -30,9 +30,11 @@ export async function differencesAsScripts(
       // A variable without a value gets it later, which importing scripts do not notice.
       (name) => asModule[name] === undefined || textOf(asScript[name]) !== textOf(asModule[name]),
     );
-    return [...differences, ...unknownImports(code, folder), ...unsupported(code, module)].map(
-      (difference) => `${module}: ${difference}`,
-    );
+    return [
+      ...differences,
+      ...unknownImports(code, folder),
+      ...findUnsupportedCode(code, module),
+    ].map((difference) => `${module}: ${difference}`);
   });
 }
 
@@ -88,7 +90,7 @@ function unknownImports(code: string, folder: string): readonly string[] {
 }
 
 /** Code that scripts cannot express: exported variables that change, and `import()` of a variable. */
-function unsupported(code: string, module: string): readonly string[] {
+function findUnsupportedCode(code: string, module: string): readonly string[] {
   const exported = /^export \{(.*)\}/m.exec(code)?.[1]?.split(/[ ,]+/) ?? [];
   const variables = [...code.matchAll(/^let (\w+)/gm)].map(([, name = ""]) => name);
   const imports = ONLY_A_MODULE.test(module) ? null : code.match(/(?<![.#$\w])import\([^"].*/g);

@@ -40,7 +40,7 @@ export function readRecord<T>(folder: string, file: string): T {
   return JSON.parse(readFileSync(`${folder}/${file}`, "utf8")) as T; // Documented in the folder's README.
 }
 
-export function recordedKeys(folder: string): readonly KeyRecord[] {
+export function readRecordedKeys(folder: string): readonly KeyRecord[] {
   const file = readRecord<{ keys?: (ListedKey & { sha256: string })[] }>(
     folder,
     "cluster-keys.json",
@@ -60,7 +60,7 @@ export function fromOldest(keys: OldestKeys): readonly KeyRecord[] {
   }));
 }
 
-export function recordedObjects(folder: string): readonly ObjectRecord[] {
+export function readRecordedObjects(folder: string): readonly ObjectRecord[] {
   const file = readRecord<ObjectRecord[] | { items: ObjectRecord[] }>(
     folder,
     "cluster-objects.json",
@@ -69,7 +69,7 @@ export function recordedObjects(folder: string): readonly ObjectRecord[] {
 }
 
 /** Converts the output of `etcdctl get -w json`. */
-export function servedKeys(output: string): ReadonlyMap<string, KeyRecord> {
+export function parseEtcdctlKeys(output: string): ReadonlyMap<string, KeyRecord> {
   const { kvs } = JSON.parse(output) as { kvs: readonly (ListedKey & { value?: string })[] };
   return new Map(
     kvs.map((kv) => {

@@ -97,7 +97,7 @@ export class ChaosNetwork {
     this.#apply();
   }
 
-  mend(links: readonly (readonly [from: Place, to: Place])[]): void {
+  restoreLinks(links: readonly (readonly [from: Place, to: Place])[]): void {
     for (const [from, to] of links) {
       this.#cuts.delete(link(from, to));
       this.#losses.delete(link(from, to));

@@ -19,7 +19,7 @@ interface Pair {
   readonly called: Socket;
 }
 
-async function connected(): Promise<Pair> {
+async function connectPair(): Promise<Pair> {
   const [peerPort = 0, ...proxyPorts] = await freePorts(3);
   const network: Addresses = {
     names: ["a", "b"],
@@ -64,7 +64,7 @@ function closeOf(socket: Socket): Promise<void> {
 
 describe("PeerProxy", () => {
   it("forwards bytes from the caller's address", async () => {
-    const { caller, called } = await connected();
+    const { caller, called } = await connectPair();
     caller.write("there");
     expect(await textOf(called, 5)).toBe("there");
     called.write("and back");
@@ -73,7 +73,7 @@ describe("PeerProxy", () => {
   });
 
   it("delays one direction, and keeps the order when the delay is removed", async () => {
-    const { proxy, caller, called } = await connected();
+    const { proxy, caller, called } = await connectPair();
     proxy.setLink("a", "b", { delayMs: DELAY_MS });
     const startedMs = performance.now();
     caller.write("1");
@@ -85,7 +85,7 @@ describe("PeerProxy", () => {
   });
 
   it("limits the bandwidth of a link", async () => {
-    const { proxy, caller, called } = await connected();
+    const { proxy, caller, called } = await connectPair();
     proxy.setLink("a", "b", { bytesPerSecond: 10_000 });
     const startedMs = performance.now();
     caller.write("x".repeat(2_000));
@@ -94,7 +94,7 @@ describe("PeerProxy", () => {
   });
 
   it("buffers data on a stalled link until it is healed", async () => {
-    const { proxy, caller, called } = await connected();
+    const { proxy, caller, called } = await connectPair();
     proxy.setLink("a", "b", { isStalled: true });
     caller.write("late");
     called.write("back");
@@ -105,14 +105,14 @@ describe("PeerProxy", () => {
   });
 
   it("resets both ends", async () => {
-    const { proxy, caller, called } = await connected();
+    const { proxy, caller, called } = await connectPair();
     const closed = Promise.all([closeOf(caller), closeOf(called)]);
     expect(proxy.reset("b", "a")).toBe(1);
     await closed;
   });
 
   it("does not notify the caller when a connection becomes half-open", async () => {
-    const { proxy, caller, called } = await connected();
+    const { proxy, caller, called } = await connectPair();
     const closed = closeOf(called);
     expect(proxy.halfOpen("a", "b")).toBe(1);
     await closed;

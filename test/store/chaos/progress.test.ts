@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type ProgressStream, streamProgress } from "./progress.js";
 
-function written(
+function captureStream(
   isTTY: boolean,
   columns: number,
 ): { text: string; readonly stream: ProgressStream } {
@@ -20,7 +20,7 @@ function written(
 
 describe("streamProgress()", () => {
   it("writes lines with their time", () => {
-    const file = written(false, 80);
+    const file = captureStream(false, 80);
     const progress = streamProgress(file.stream, () => 1_234);
     progress.line("3 members serve");
     progress.status("process/kill-leader");
@@ -28,7 +28,7 @@ describe("streamProgress()", () => {
   });
 
   it("shows a status line on a terminal, and clears it", () => {
-    const terminal = written(true, 20);
+    const terminal = captureStream(true, 20);
     const progress = streamProgress(terminal.stream, () => 0);
     progress.status("process/kill-leader");
     expect(terminal.text).toBe("\r\x1b[K    0.0 s  process/");
@@ -37,7 +37,7 @@ describe("streamProgress()", () => {
   });
 
   it("does not truncate the status line if the terminal's width is unknown", () => {
-    const terminal = written(true, 0);
+    const terminal = captureStream(true, 0);
     streamProgress(terminal.stream, () => 0).status("process/kill-leader");
     expect(terminal.text).toBe("\r\x1b[K    0.0 s  process/kill-leader");
   });

@@ -13,23 +13,23 @@ const END: MemberEnd = {
   isOutOfMemory: false,
 };
 
-function failing(healedMs?: number): Trouble {
+function diskTrouble(healedMs?: number): Trouble {
   return { cause: "its disk fails", healedMs };
 }
 
 describe("excuseOf()", () => {
   it("excuses a member that stops itself because of a disk fault", () => {
-    const trouble = failing();
+    const trouble = diskTrouble();
     expect(excuseOf(END, [trouble])).toBe(trouble);
   });
 
   it("excuses such a stop only for a short time after the fault is healed", () => {
-    expect(excuseOf(END, [failing(1_000)])).toBeDefined();
-    expect(excuseOf({ ...END, endedMs: 1_001 + CLOSING_MS }, [failing(1_000)])).toBeUndefined();
+    expect(excuseOf(END, [diskTrouble(1_000)])).toBeDefined();
+    expect(excuseOf({ ...END, endedMs: 1_001 + CLOSING_MS }, [diskTrouble(1_000)])).toBeUndefined();
   });
 
   it("does not excuse a process that started after the fault was healed", () => {
-    expect(excuseOf(END, [failing(99)])).toBeUndefined();
+    expect(excuseOf(END, [diskTrouble(99)])).toBeUndefined();
   });
 
   it("does not excuse an exit that no injected fault explains", () => {
@@ -38,17 +38,17 @@ describe("excuseOf()", () => {
   });
 
   it("does not excuse crashes or uncaught exceptions", () => {
-    expect(excuseOf({ ...END, how: "SIGABRT" }, [failing()])).toBeUndefined();
-    expect(excuseOf({ ...END, how: 97 }, [failing()])).toBeUndefined();
+    expect(excuseOf({ ...END, how: "SIGABRT" }, [diskTrouble()])).toBeUndefined();
+    expect(excuseOf({ ...END, how: 97 }, [diskTrouble()])).toBeUndefined();
     const output = "Error: EIO: i/o error, write\n    at file.js:1\n";
-    expect(excuseOf({ ...END, output }, [failing()])).toBeUndefined();
+    expect(excuseOf({ ...END, output }, [diskTrouble()])).toBeUndefined();
   });
 
   it("excuses a SIGKILL under memory pressure if the kernel reports an OOM kill", () => {
     const short: Trouble = { cause: "its memory is short", healedMs: undefined };
     const killed: MemberEnd = { ...END, how: "SIGKILL", output: "", isOutOfMemory: true };
-    expect(excuseOf(killed, [failing(), short])).toBe(short);
-    expect(excuseOf(killed, [failing()])).toBeUndefined();
+    expect(excuseOf(killed, [diskTrouble(), short])).toBe(short);
+    expect(excuseOf(killed, [diskTrouble()])).toBeUndefined();
     expect(excuseOf({ ...killed, isOutOfMemory: false }, [short])).toBeUndefined();
     expect(excuseOf({ ...killed, how: "SIGSEGV" }, [short])).toBeUndefined();
   });
@@ -57,7 +57,7 @@ describe("excuseOf()", () => {
     const full: Trouble = { cause: "its disk is full", healedMs: undefined };
     const sentence = "Cannot open the database in /m1: IO error: 7.log: No space left on device";
     const end = { ...END, output: `sagong store: ${sentence}\n` };
-    expect(excuseOf(end, [failing(), full])).toBe(full);
+    expect(excuseOf(end, [diskTrouble(), full])).toBe(full);
   });
 });
 

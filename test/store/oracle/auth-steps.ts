@@ -48,7 +48,7 @@ export function anAuthStep(set: KeySet): Arbitrary<CallStep> {
     fc.constant(callStep(auth.roleList, {})),
     aRole.map((role) => callStep(auth.roleDelete, { role })),
     fc
-      .record({ name: aRole, perm: aPermission(set) })
+      .record({ name: aRole, perm: arbitraryPermission(set) })
       .map((fields) => callStep(auth.roleGrantPermission, fields)),
     fc
       .tuple(aRole, aKeyRange(set))
@@ -71,7 +71,7 @@ const IN_FORCE: readonly CallStep[] = [
 /** Steps that add users, grant permissions and enable authentication. */
 export function someAuthSetup(set: KeySet): Arbitrary<readonly CallStep[]> {
   const aGrant = fc
-    .record({ name: fc.constantFrom(...ROLES), perm: aPermission(set) })
+    .record({ name: fc.constantFrom(...ROLES), perm: arbitraryPermission(set) })
     .map((fields) => callStep(auth.roleGrantPermission, fields));
   return fc
     .array(aGrant, { minLength: 1, maxLength: 6 })
@@ -79,12 +79,12 @@ export function someAuthSetup(set: KeySet): Arbitrary<readonly CallStep[]> {
 }
 
 /** The user of each step. Undefined for a step without a login. */
-export function someCallers(count: number): Arbitrary<readonly (string | undefined)[]> {
+export function arbitraryCallers(count: number): Arbitrary<readonly (string | undefined)[]> {
   const aCaller = fc.constantFrom(...USERS, ...USERS, "root", "root", undefined);
   return fc.array(aCaller, { minLength: count, maxLength: count });
 }
 
-function aPermission(set: KeySet): Arbitrary<Permission> {
+function arbitraryPermission(set: KeySet): Arbitrary<Permission> {
   return fc
     .tuple(aKeyRange(set), fc.constantFrom(...Object.values(PermissionType)))
     .map(([range, permType]) => Permission.create({ ...range, permType }));

@@ -79,7 +79,7 @@ export async function compareServers(pairs: readonly Pair[], choice: Choice): Pr
   const work = async (pair: Pair): Promise<string | undefined> => {
     for (let number = await take(pair); number !== undefined; number = await take(pair)) {
       const again = `Again: --seed ${seed} --rebuild-every ${rebuildEvery} --path ${number}`;
-      const outcome = await withinLimit(runProgram(pair, source.at(number))).catch(
+      const outcome = await runWithTimeout(runProgram(pair, source.at(number))).catch(
         (cause: unknown) => {
           isOver = true;
           throw new Error(`a program has no answer. ${again}\n${pair.store.output}`, { cause });
@@ -111,7 +111,7 @@ async function shorten(pair: Pair, found: Found, limitMs: number): Promise<Found
   ) {
     for (let at = 0; at < shortest.steps.length && performance.now() < endMs;) {
       const rest: readonly Step[] = shortest.steps.toSpliced(at, size);
-      const { difference } = await withinLimit(runProgram(pair, rest));
+      const { difference } = await runWithTimeout(runProgram(pair, rest));
       if (difference) shortest = difference;
       else at += size;
     }
@@ -120,7 +120,7 @@ async function shorten(pair: Pair, found: Found, limitMs: number): Promise<Found
 }
 
 /** Rejects if a program does not end within the limit. */
-async function withinLimit<T>(program: Promise<T>): Promise<T> {
+async function runWithTimeout<T>(program: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {

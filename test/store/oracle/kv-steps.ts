@@ -89,15 +89,21 @@ export function aKvStep(set: KeySet): Arbitrary<CallStep> {
     .map(([range, isNegative]) => (isNegative ? { ...range, revision: -1 } : range));
   const aCompaction = fc.record({ revision: aRevision, physical: fc.boolean() });
   return fc.oneof(
-    { weight: 24, arbitrary: aPut(set).map((request) => callStep(kv.put, request)) },
+    { weight: 24, arbitrary: arbitraryPut(set).map((request) => callStep(kv.put, request)) },
     { weight: 5, arbitrary: aPutThatKeeps(set).map((request) => callStep(kv.put, request)) },
     { weight: 22, arbitrary: aRange.map((request) => callStep(kv.range, request)) },
     { weight: 6, arbitrary: aDeleteRange(set).map((request) => callStep(kv.deleteRange, request)) },
-    { weight: 7, arbitrary: aTxn(set, aDeleteRange(set).map(deletionOp), NESTING_MAX).map(txn) },
-    { weight: 5, arbitrary: aTxn(set, aPutThatKeeps(set).map(putOp), NESTING_MAX).map(txn) },
-    { weight: 10, arbitrary: aRewrite(set).map(txn) },
+    {
+      weight: 7,
+      arbitrary: arbitraryTxn(set, aDeleteRange(set).map(deletionOp), NESTING_MAX).map(txn),
+    },
+    {
+      weight: 5,
+      arbitrary: arbitraryTxn(set, aPutThatKeeps(set).map(putOp), NESTING_MAX).map(txn),
+    },
+    { weight: 10, arbitrary: arbitraryRewrite(set).map(txn) },
     { weight: 2, arbitrary: aCompaction.map((request) => callStep(kv.compact, request)) },
-    ...(set.crowd.length === 0 ? [] : [{ weight: 2, arbitrary: aCrowd(set).map(txn) }]),
+    ...(set.crowd.length === 0 ? [] : [{ weight: 2, arbitrary: arbitraryBulkPut(set).map(txn) }]),
   );
 }
 
@@ -151,7 +157,7 @@ function aRangeInTxn(set: KeySet): Arbitrary<RangeRequest> {
     .map(([range, fields]) => RangeRequest.create({ ...range, ...fields }));
 }
 
-function aPut(set: KeySet): Arbitrary<PutRequest> {
+function arbitraryPut(set: KeySet): Arbitrary<PutRequest> {
   return fc
     .record({ key: aKeyOf(set), value: aValue, lease: rarely(aLease, 0n, 2), prevKv: fc.boolean() })
     .map((fields) => PutRequest.create(fields));
@@ -183,7 +189,7 @@ function aDeleteRange(
     .map(([range, prevKv]) => DeleteRangeRequest.create({ ...range, prevKv }));
 }
 
-function aCompare(set: KeySet): Arbitrary<Compare> {
+function arbitraryCompare(set: KeySet): Arbitrary<Compare> {
   const aTarget = fc.oneof(
     fc.nat(3).map((value) => [CompareTarget.VERSION, { kind: "version", value }] as const),
     aRevision.map((value) => [CompareTarget.CREATE, { kind: "createRevision", value }] as const),
@@ -205,18 +211,25 @@ function aCompare(set: KeySet): Arbitrary<Compare> {
  * A transaction with `special` operations in addition to ranges and puts. They are either deletions
  * or puts that keep something.
  */
-function aTxn(set: KeySet, special: Arbitrary<RequestOp>, nesting: number): Arbitrary<TxnRequest> {
+function arbitraryTxn(
+  set: KeySet,
+  special: Arbitrary<RequestOp>,
+  nesting: number,
+): Arbitrary<TxnRequest> {
   const operation = fc.oneof(
     { weight: 16, arbitrary: aRangeInTxn(set).map(rangeOp) },
-    { weight: 16, arbitrary: aPut(set).map(putOp) },
+    { weight: 16, arbitrary: arbitraryPut(set).map(putOp) },
     { weight: 10, arbitrary: special },
-    { weight: 8, arbitrary: nesting === 0 ? special : aTxn(set, special, nesting - 1).map(txnOp) },
+    {
+      weight: 8,
+      arbitrary: nesting === 0 ? special : arbitraryTxn(set, special, nesting - 1).map(txnOp),
+    },
     { weight: 1, arbitrary: fc.constant<RequestOp>({ request: undefined }) },
   );
   const some = { maxLength: OPERATIONS_MAX };
   return fc
     .record({
-      compare: fc.array(aCompare(set), some),
+      compare: fc.array(arbitraryCompare(set), some),
       success: fc.array(operation, some),
       failure: fc.array(operation, some),
     })
@@ -228,13 +241,13 @@ function aTxn(set: KeySet, special: Arbitrary<RequestOp>, nesting: number): Arbi
  * deletion has an open end, or if it is nested and follows a nested put. It refuses a second put of
  * a key.
  */
-function aRewrite(set: KeySet): Arbitrary<TxnRequest> {
+function arbitraryRewrite(set: KeySet): Arbitrary<TxnRequest> {
   const nested = (op: RequestOp): RequestOp => txnOp(TxnRequest.create({ success: [op] }));
   const anOpenRange = aKeyOf(set).map((key) => ({ key, rangeEnd: OPEN_END }));
   const anOpenDeletion = aDeleteRange(set, anOpenRange).map(deletionOp);
   const operation = fc.oneof(
-    { weight: 4, arbitrary: aPut(set).map(putOp) },
-    { weight: 3, arbitrary: aPut(set).map(putOp).map(nested) },
+    { weight: 4, arbitrary: arbitraryPut(set).map(putOp) },
+    { weight: 3, arbitrary: arbitraryPut(set).map(putOp).map(nested) },
     { weight: 4, arbitrary: anOpenDeletion },
     { weight: 1, arbitrary: anOpenDeletion.map(nested) },
     { weight: 2, arbitrary: aDeleteRange(set).map(deletionOp).map(nested) },
@@ -246,7 +259,7 @@ function aRewrite(set: KeySet): Arbitrary<TxnRequest> {
 }
 
 /** A transaction that puts many keys of the crowd, in a random order. */
-function aCrowd({ crowd }: KeySet): Arbitrary<TxnRequest> {
+function arbitraryBulkPut({ crowd }: KeySet): Arbitrary<TxnRequest> {
   return fc
     .tuple(fc.shuffledSubarray([...crowd], { maxLength: CROWD_PUTS_MAX }), aValue)
     .map(([keys, value]) => keys.map((key) => putOp(PutRequest.create({ key, value }))))

@@ -33,12 +33,12 @@ export const aMaintenanceStep: Arbitrary<CallStep> = fc.oneof(
       })
       // An alarm without a kind has no meaning, and crashes etcd if it belongs to no member.
       .filter(({ action, alarm }) => action === AlarmAction.GET || alarm !== AlarmType.NONE)
-      .map((fields) => toldStep(maintenance.alarm, fields, alarmsInOrder)),
+      .map((fields) => comparedStep(maintenance.alarm, fields, alarmsInOrder)),
   },
   {
     weight: 3,
     arbitrary: fc.constant(
-      toldStep(maintenance.status, {}, ({ header, errors, isLearner }) => ({
+      comparedStep(maintenance.status, {}, ({ header, errors, isLearner }) => ({
         header: { revision: header?.revision },
         errors: errors.toSorted(),
         isLearner,
@@ -46,15 +46,15 @@ export const aMaintenanceStep: Arbitrary<CallStep> = fc.oneof(
     ),
   },
   // etcd sends no header in this response and in the response of a leadership transfer.
-  { weight: 1, arbitrary: fc.constant(toldStep(maintenance.defragment, {}, () => ({}))) },
+  { weight: 1, arbitrary: fc.constant(comparedStep(maintenance.defragment, {}, () => ({}))) },
   {
     weight: 1,
-    arbitrary: fc.constant(toldStep(maintenance.hash, {}, ({ header }) => ({ header }))),
+    arbitrary: fc.constant(comparedStep(maintenance.hash, {}, ({ header }) => ({ header }))),
   },
   {
     weight: 3,
     arbitrary: aRevision.map((revision) =>
-      toldStep(maintenance.hashKv, { revision }, ({ header, compactRevision }) => ({
+      comparedStep(maintenance.hashKv, { revision }, ({ header, compactRevision }) => ({
         header,
         compactRevision,
       })),
@@ -65,7 +65,7 @@ export const aMaintenanceStep: Arbitrary<CallStep> = fc.oneof(
     weight: 2,
     arbitrary: fc
       .constantFrom(0n, 1n, 201n, 202n)
-      .map((targetId) => toldStep(maintenance.moveLeader, { targetId }, () => ({}))),
+      .map((targetId) => comparedStep(maintenance.moveLeader, { targetId }, () => ({}))),
   },
   {
     weight: 1,
@@ -106,7 +106,7 @@ export const aRenewal: Arbitrary<CallStep> = fc
   });
 
 /** `tell` returns the parts of the response that must be equal. */
-function toldStep<Request, Response>(
+function comparedStep<Request, Response>(
   method: MethodDescriptor<Request, Response, "unary">,
   fields: Partial<Request>,
   tell: (response: Response) => unknown,

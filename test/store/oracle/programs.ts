@@ -8,7 +8,7 @@
 import { type Random, randomBelow, seededRandom } from "@sagong/base";
 import { AuthService, LeaseService } from "@sagong/kv/testing";
 import fc, { type Arbitrary } from "fast-check";
-import { anAuthStep, aSwitchOfAuth, someAuthSetup, someCallers } from "./auth-steps.js";
+import { anAuthStep, aSwitchOfAuth, someAuthSetup, arbitraryCallers } from "./auth-steps.js";
 import { CONTEST_PATH } from "./contest.js";
 import { type KeySet, keySets } from "./key-sets.js";
 import { aKvStep, aLeaseStep } from "./kv-steps.js";
@@ -63,7 +63,7 @@ export class Programs {
     // Authentication is used only since etcd 3.5, because 3.4 lacks later security fixes.
     if (randomBelow(random, GUARDED_EVERY) === 0 && minor >= 5) {
       setup = draw(random, someAuthSetup(chosen.set));
-      const users = draw(random, someCallers(length));
+      const users = draw(random, arbitraryCallers(length));
       steps = steps.map((step, i) => (users[i] === undefined ? step : { ...step, user: users[i] }));
     }
     if (!this.hasRebuild(number)) return [...setup, ...steps];

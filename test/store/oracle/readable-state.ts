@@ -111,8 +111,8 @@ async function readEvents(
   const stream = await server.openStream(ROOT);
   try {
     await stream.create(WatchCreateRequest.create({ ...EVERYTHING, startRevision, prevKv: true }));
-    await stream.reached(last);
-    const events = stream.told().flatMap((watch) => watch.events);
+    await stream.waitForRevision(last);
+    const events = stream.takeEvents().flatMap((watch) => watch.events);
     return server.names.fromServer(events) as readonly NamedEvent[];
   } finally {
     stream.close();

@@ -24,7 +24,7 @@ export async function endAlarms(channel: Channel, options: CallOptions): Promise
 }
 
 /** The only member before a program runs. */
-export async function onlyMember(channel: Channel, options: CallOptions): Promise<Member> {
+export async function getOnlyMember(channel: Channel, options: CallOptions): Promise<Member> {
   const { memberList } = ClusterService.methods;
   const { members } = await channel.unary(memberList, MemberListRequest.create(), options);
   const [member] = members;

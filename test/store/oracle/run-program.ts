@@ -88,7 +88,7 @@ class ProgramRun {
 
   async begin(): Promise<void> {
     const { ours, theirs } = this.#pair;
-    const [own, other] = await this.#onBoth((server) => server.empty());
+    const [own, other] = await this.#onBoth((server) => server.removeEverything());
     const revision = Math.max(own, other);
     await Promise.all([ours.begin(own, revision), theirs.begin(other, revision)]);
   }

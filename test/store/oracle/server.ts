@@ -21,7 +21,7 @@ import { type CallOptions, type Channel, type MethodDescriptor, RpcError } from 
 import { AlarmHistory } from "./alarm-history.js";
 import { deletionOp, type KeyRange, putOp } from "./kv-steps.js";
 import { Names, PEERS } from "./names.js";
-import { endAlarms, onlyMember, restoreMembers } from "./restore-cluster.js";
+import { endAlarms, getOnlyMember, restoreMembers } from "./restore-cluster.js";
 import {
   answerOf,
   type CallStep,
@@ -98,9 +98,9 @@ export class OracleServer {
   }
 
   /** Removes everything that a program has left. Returns the revision. */
-  async empty(): Promise<number> {
+  async removeEverything(): Promise<number> {
     this.#closeStreams();
-    this.#member ??= await onlyMember(this.#channel, OPTIONS);
+    this.#member ??= await getOnlyMember(this.#channel, OPTIONS);
     await this.#endAlarms();
     if (this.#hasUsers) await this.#removeUsers();
     this.#forgetLogins();
@@ -199,7 +199,7 @@ export class OracleServer {
 
   /** Called when a member with another id and other URLs has replaced the only one. */
   async adoptMember(): Promise<void> {
-    const member = await onlyMember(this.#channel, await this.rootOptions());
+    const member = await getOnlyMember(this.#channel, await this.rootOptions());
     this.#names.replaceMember(this.#member?.id ?? 0n, member.id);
     this.#member = member;
   }
@@ -269,7 +269,7 @@ export class OracleServer {
       const writes = keys.map((key) => ({ key, ...written }));
       await Promise.all(streams.map((stream) => stream.caughtUp(writes)));
     }
-    return streams.map((stream) => this.#names.fromServer(stream.told()));
+    return streams.map((stream) => this.#names.fromServer(stream.takeEvents()));
   }
 
   /** Puts the keys in one revision, and deletes them in the next one. */

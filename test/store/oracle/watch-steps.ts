@@ -21,7 +21,7 @@ export function aWatchStep(set: KeySet): Arbitrary<WatchStep> {
       arbitrary: fc.record({
         kind: fc.constant("watch" as const),
         stream: aStream,
-        request: aWatch(set),
+        request: arbitraryWatch(set),
       }),
     },
     {
@@ -39,7 +39,7 @@ export function aWatchStep(set: KeySet): Arbitrary<WatchStep> {
   );
 }
 
-function aWatch(set: KeySet): Arbitrary<WatchCreateRequest> {
+function arbitraryWatch(set: KeySet): Arbitrary<WatchCreateRequest> {
   return fc
     .tuple(
       aKeyRange(set),

@@ -101,7 +101,7 @@ export class WatchStream {
   }
 
   /** Resolves when each open watch has received an event of the revision or has ended. */
-  async reached(revision: number): Promise<void> {
+  async waitForRevision(revision: number): Promise<void> {
     for (const watch of this.#watches.values()) {
       const isThere = (): boolean => watch.events.at(-1)?.kv?.modRevision === revision;
       await this.#until(() => watch.end !== undefined || isThere());
@@ -109,7 +109,7 @@ export class WatchStream {
   }
 
   /** Events since the last call. Watches without events are included. */
-  told(): readonly Told[] {
+  takeEvents(): readonly Told[] {
     return [...this.#watches].map(([watchId, watch]) => {
       const { end } = watch;
       const events = watch.events.splice(0);

@@ -65,7 +65,7 @@ function fieldsOf(
 ): Arbitrary<Uint8Array> {
   if (type.field.length === 0) return fc.uint8Array({ maxLength: 4 });
   const fields = type.field.map((field) => fieldOf(field, messages, depth));
-  return fc.array(fc.oneof(...fields), { maxLength: FIELDS_MAX }).map(joined);
+  return fc.array(fc.oneof(...fields), { maxLength: FIELDS_MAX }).map(concatBytes);
 }
 
 function fieldOf(
@@ -75,7 +75,7 @@ function fieldOf(
 ): Arbitrary<Uint8Array> {
   const { number, type, typeName } = field;
   const withTag = (wire: number) => (value: Uint8Array) =>
-    joined([varint(BigInt((number << 3) | wire)), value]);
+    concatBytes([varint(BigInt((number << 3) | wire)), value]);
   const wrong = fc.constantFrom(
     ...[0, 1, 2, 3, 4, 5, 6, 7].map((wire) => withTag(wire)(utf8("1234567"))),
   );
@@ -108,11 +108,11 @@ function endless(number: number): Uint8Array {
     heads.push(head);
     length += head.length;
   }
-  return joined(heads.toReversed());
+  return concatBytes(heads.toReversed());
 }
 
 function withLength(bytes: Uint8Array): Uint8Array {
-  return joined([varint(BigInt(bytes.length)), bytes]);
+  return concatBytes([varint(BigInt(bytes.length)), bytes]);
 }
 
 function varint(value: bigint): Uint8Array {
@@ -122,7 +122,7 @@ function varint(value: bigint): Uint8Array {
   return Uint8Array.of(...bytes, Number(rest));
 }
 
-function joined(parts: readonly Uint8Array[]): Uint8Array {
+function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return Buffer.concat(parts);
 }
 

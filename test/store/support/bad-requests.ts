@@ -46,7 +46,7 @@ const unary =
   ({ channel }: Server): Promise<unknown> =>
     // The rows below pair each method with its own request type.
     channel.unary(kv[method] as typeof kv.put, request as PutRequest, OPTIONS);
-const raw =
+const rawRequestCheck =
   (path: string, body: Uint8Array) =>
   async ({ endpoint }: Server): Promise<void> => {
     const { code, message } = await rawGrpcCall({ endpoint, path, body });
@@ -188,22 +188,25 @@ export const BAD_REQUESTS: readonly BadRequest[] = [
   {
     what: "an unknown method",
     code: unimplemented,
-    make: raw("/etcdserverpb.KV/Frobnicate", grpcFrame(new Uint8Array(0))),
+    make: rawRequestCheck("/etcdserverpb.KV/Frobnicate", grpcFrame(new Uint8Array(0))),
   },
   {
     what: "an unknown service",
     code: unimplemented,
-    make: raw("/example.Nothing/Put", grpcFrame(new Uint8Array(0))),
+    make: rawRequestCheck("/example.Nothing/Put", grpcFrame(new Uint8Array(0))),
   },
   {
     what: "invalid protobuf: a truncated field",
     code: internal,
-    make: raw("/etcdserverpb.KV/Put", grpcFrame(Uint8Array.of(0x0a, 0xff, 0xff, 0x03, 1, 2))),
+    make: rawRequestCheck(
+      "/etcdserverpb.KV/Put",
+      grpcFrame(Uint8Array.of(0x0a, 0xff, 0xff, 0x03, 1, 2)),
+    ),
   },
   {
     what: "invalid protobuf: an unterminated varint",
     code: internal,
-    make: raw(
+    make: rawRequestCheck(
       "/etcdserverpb.KV/Put",
       grpcFrame(Uint8Array.of(0x18, ...Array.from({ length: 11 }, () => 0xff))),
     ),
@@ -211,11 +214,11 @@ export const BAD_REQUESTS: readonly BadRequest[] = [
   {
     what: "invalid protobuf on a stream",
     code: internal,
-    make: raw("/etcdserverpb.Watch/Watch", grpcFrame(Uint8Array.of(0x0a, 0x7f))),
+    make: rawRequestCheck("/etcdserverpb.Watch/Watch", grpcFrame(Uint8Array.of(0x0a, 0x7f))),
   },
   {
     what: "a frame that claims four gigabytes",
     code: resourceExhausted,
-    make: raw("/etcdserverpb.KV/Put", grpcFrame(Uint8Array.of(1, 2, 3), 0xffff_ffff)),
+    make: rawRequestCheck("/etcdserverpb.KV/Put", grpcFrame(Uint8Array.of(1, 2, 3), 0xffff_ffff)),
   },
 ];

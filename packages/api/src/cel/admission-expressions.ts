@@ -2,7 +2,7 @@
  * Expressions about a write, in policies and in match conditions of webhooks: their variables and
  * their cost limit (k8s.io/apiserver, plugin/cel/compile.go and apis/cel/config.go).
  */
-import { declaredTypes } from "./declared-types.js";
+import { createTypeProvider } from "./declared-types.js";
 import { type Compiled, compileExpression, kubernetesEnvironment } from "./expression.js";
 import { type Environment, extend, type TypeProvider } from "./language/environment.js";
 import { type CelType, DYN, structType } from "./language/types.js";
@@ -14,7 +14,7 @@ export const MAX_EXPRESSION_COST = 1_000_000;
 const REQUEST = "kubernetes.AdmissionRequest";
 const NAMESPACE = "kubernetes.Namespace";
 const VARIABLES = "kubernetes.variables";
-const BASE_TYPES = declaredTypes({
+const BASE_TYPES = createTypeProvider({
   [REQUEST]: {
     kind: "kubernetes.GroupVersionKind",
     resource: "kubernetes.GroupVersionResource",
@@ -98,7 +98,7 @@ export interface ComposedEnvironment {
 }
 
 /** Compiles the variables in order. Each can use the ones before it. */
-export function composed(
+export function compileVariables(
   base: Environment,
   expressions: readonly NamedExpression[],
 ): ComposedEnvironment {

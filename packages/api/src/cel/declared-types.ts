@@ -6,7 +6,7 @@ import { CelError, ObjectValue, type Value } from "./language/values.js";
 /** Fields by type name. Each field has a type as in function signatures, or the name of another declared type. */
 export type Declarations = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-export function declaredTypes(declarations: Declarations): TypeProvider {
+export function createTypeProvider(declarations: Declarations): TypeProvider {
   const find = (name: string): CelType | undefined =>
     Object.hasOwn(declarations, name) ? structType(name) : undefined;
   return {

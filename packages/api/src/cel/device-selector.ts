@@ -1,6 +1,6 @@
 /** Conditions on devices (`device.attributes["gpu.example.com"].model == "a100"`) in claims and device classes. */
 import type { Device, DeviceAttribute } from "../gen/resource-v1.js";
-import { DeclaredObject, declaredTypes } from "./declared-types.js";
+import { DeclaredObject, createTypeProvider } from "./declared-types.js";
 import {
   type Compiled,
   compileCondition,
@@ -25,7 +25,7 @@ const LARGEST_VALUE = 64;
 const MAX_KEPT = 1_000;
 
 const DEVICE = "DRADevice";
-const TYPES = declaredTypes({
+const TYPES = createTypeProvider({
   [DEVICE]: {
     driver: "string",
     attributes: "map<string, map<string, any>>",

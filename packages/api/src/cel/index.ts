@@ -1,7 +1,7 @@
 /** CEL expressions, with the libraries of Kubernetes. */
 export {
   compileForWrite,
-  composed,
+  compileVariables,
   MAX_EXPRESSION_COST,
   writeEnvironment,
 } from "./admission-expressions.js";
@@ -18,5 +18,5 @@ export { DYN, structType, typeText } from "./language/types.js";
 export { CelError, isList, MapValue, Uint, type Value } from "./language/values.js";
 export { AuthorizerValue, type Decide, ResourceCheck } from "./libraries/access-checks.js";
 export { deviceSelectors, loadDeviceSelectors } from "./load-device-selectors.js";
-export { madeJson } from "./mutation-types.js";
+export { toCheckedJson } from "./mutation-types.js";
 export { type CompiledMutation, compileMutation, mutationEnvironment } from "./mutations.js";

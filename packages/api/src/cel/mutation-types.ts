@@ -58,11 +58,11 @@ class MadeObject extends ObjectValue {
  * Converts the value to JSON. Throws if an object's type does not match its place: an `Object.spec`
  * belongs in `spec`.
  */
-export function madeJson(value: Value, place?: string): unknown {
-  if (Array.isArray(value)) return value.map((item: Value) => madeJson(item, place));
+export function toCheckedJson(value: Value, place?: string): unknown {
+  if (Array.isArray(value)) return value.map((item: Value) => toCheckedJson(item, place));
   if (value instanceof MapValue)
     return Object.fromEntries(
-      [...value.keys()].map((key) => [String(jsonOf(key)), madeJson(value.get(key) ?? null)]),
+      [...value.keys()].map((key) => [String(jsonOf(key)), toCheckedJson(value.get(key) ?? null)]),
     );
   if (!(value instanceof MadeObject)) return jsonOf(value);
   const { name } = value.type;
@@ -73,7 +73,7 @@ export function madeJson(value: Value, place?: string): unknown {
   return Object.fromEntries(
     [...value.fields].map(([field, inner]) => [
       field,
-      madeJson(inner, isObject(name) ? `${name}.${field}` : undefined),
+      toCheckedJson(inner, isObject(name) ? `${name}.${field}` : undefined),
     ]),
   );
 }

@@ -14,7 +14,7 @@ const bodies = Object.entries(
   JSON.parse(readFileSync(RECORDED, "utf8")) as Record<string, { readonly base64: string }>, // A file of this project.
 ).map(([name, { base64 }]) => [name, Buffer.from(base64, "base64")] as const);
 
-function recorded(name: string): Buffer {
+function recordedBody(name: string): Buffer {
   const found = bodies.find(([one]) => one === name);
   if (!found) throw new Error(`nothing was recorded of ${name}`);
   return found[1];
@@ -50,13 +50,13 @@ describe("decodeProtobuf()", () => {
   });
 
   it("returns the same tree as the object's JSON", () => {
-    expect(decodeProtobuf(schema, recorded("configmaps")).value).toMatchObject({
+    expect(decodeProtobuf(schema, recordedBody("configmaps")).value).toMatchObject({
       apiVersion: "v1",
       kind: "ConfigMap",
       metadata: { name: "b" },
       data: { x: "漢", y: "" },
     });
-    expect(decodeProtobuf(schema, recorded("deployments")).value).toMatchObject({
+    expect(decodeProtobuf(schema, recordedBody("deployments")).value).toMatchObject({
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata: { name: "q", labels: { app: "q" } },
@@ -71,13 +71,13 @@ describe("decodeProtobuf()", () => {
         },
       },
     });
-    expect(decodeProtobuf(schema, recorded("secrets")).value).toMatchObject({
+    expect(decodeProtobuf(schema, recordedBody("secrets")).value).toMatchObject({
       data: { p: Buffer.from("w").toString("base64") },
     });
-    expect(decodeProtobuf(schema, recorded("services")).value).toMatchObject({
+    expect(decodeProtobuf(schema, recordedBody("services")).value).toMatchObject({
       spec: { ports: [{ port: 80, targetPort: "http" }], type: "ClusterIP" },
     });
-    expect(decodeProtobuf(schema, recorded("services-2")).value).toMatchObject({
+    expect(decodeProtobuf(schema, recordedBody("services-2")).value).toMatchObject({
       spec: { ports: [{ port: 80, targetPort: 8080 }], type: "NodePort" },
     });
   });

@@ -14,16 +14,16 @@ const KINDS = Object.entries(schema.facts.types).flatMap(([typeName, { gvk = [],
   return [{ typeName, kind, apiVersion: group === "" ? String(version) : `${group}/${version}` }];
 });
 
-function throughProtobuf(type: (typeof KINDS)[number], object: object): unknown {
+function roundTripProtobuf(type: (typeof KINDS)[number], object: object): unknown {
   const message = encodeMessage(schema, type.typeName, object);
   const body = Buffer.concat([envelopeHead(type, message.length), message]);
   return decodeProtobuf(schema, body).value;
 }
 
 /** Creates a value of the type with all fields set, down to the level where types repeat. */
-function full(type: TypeRef, above: readonly string[] = []): unknown {
+function createFullValue(type: TypeRef, above: readonly string[] = []): unknown {
   if (typeof type !== "string") {
-    const item = full(isListType(type) ? type[0] : type["*"], above);
+    const item = createFullValue(isListType(type) ? type[0] : type["*"], above);
     if (isListType(type)) return item === undefined ? undefined : [item, item];
     return item === undefined ? undefined : { "a.b/c": item, d: item };
   }
@@ -61,13 +61,14 @@ function full(type: TypeRef, above: readonly string[] = []): unknown {
     case "JSONSchemaPropsOrStringArray":
       return ["a", "b"];
   }
-  if (type.endsWith("JSONSchemaPropsOrArray")) return full(type.replace("OrArray", ""), above);
+  if (type.endsWith("JSONSchemaPropsOrArray"))
+    return createFullValue(type.replace("OrArray", ""), above);
   if (above.includes(type)) return undefined;
   const fields = Object.entries(schema.typeOf(type)?.fields ?? {});
   const within = [...above, type];
   const entries = fields
     .filter(([name, { proto }]) => proto !== undefined && name !== "__proto__")
-    .map(([name, field]) => [name, full(field.type, within)] as const)
+    .map(([name, field]) => [name, createFullValue(field.type, within)] as const)
     .filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries);
 }
@@ -77,8 +78,8 @@ describe("encodeMessage()", () => {
     "keeps every field of %s",
     (_name, type) => {
       const { apiVersion, kind } = type;
-      const object = { ...(full(type.typeName) as object), apiVersion, kind };
-      expect(throughProtobuf(type, object)).toEqual(object);
+      const object = { ...(createFullValue(type.typeName) as object), apiVersion, kind };
+      expect(roundTripProtobuf(type, object)).toEqual(object);
     },
   );
 
@@ -129,7 +130,7 @@ describe("encodeMessage()", () => {
     const type = { typeName: "io.k8s.api.core.v1.Pod", apiVersion: "v1", kind: "Pod" };
     fc.assert(
       fc.property(pod, (object) => {
-        expect(throughProtobuf(type, object)).toEqual(object);
+        expect(roundTripProtobuf(type, object)).toEqual(object);
       }),
       { seed: 1, numRuns: 200 },
     );
@@ -138,7 +139,7 @@ describe("encodeMessage()", () => {
   it("omits null values and unknown fields", () => {
     const type = { typeName: "io.k8s.api.core.v1.Pod", apiVersion: "v1", kind: "Pod" };
     const object = { metadata: { creationTimestamp: null, name: "a" }, other: 1 };
-    expect(throughProtobuf(type, object)).toEqual({
+    expect(roundTripProtobuf(type, object)).toEqual({
       apiVersion: "v1",
       kind: "Pod",
       metadata: { name: "a" },

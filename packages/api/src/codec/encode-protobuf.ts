@@ -7,7 +7,7 @@ import { writeJson } from "./json.js";
 import { Writer } from "@sagong/rpc/message";
 import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
 import { decodeBase64 } from "./base64.js";
-import { escaped } from "./json-text.js";
+import { escapeHtmlCharacters } from "./json-text.js";
 import {
   ALTERNATIVES,
   type AlternativeLayout,
@@ -168,7 +168,7 @@ class Encoder {
       case "JSON":
       case "RawExtension":
         // Clients compare the data of a controller revision byte for byte with Go's output.
-        return this.#writeValue(1, "string", escaped(writeJson(value)));
+        return this.#writeValue(1, "string", escapeHtmlCharacters(writeJson(value)));
       default: {
         const alternative = ALTERNATIVES.get(short);
         if (alternative) return this.#writeAlternative(alternative, value);

@@ -16,7 +16,7 @@ export {
 } from "./integer.js";
 export { readJson, writeJson } from "./json.js";
 export { JsonParser, JsonSyntaxError, type WholeFloats } from "./json-parser.js";
-export { compactJson, escaped, prettyJson, sorted } from "./json-text.js";
+export { compactJson, escapeHtmlCharacters, prettyJson, sortFields } from "./json-text.js";
 export { copyTree, equalTrees, fieldOf, type Tree } from "./json-tree.js";
 export { KUBERNETES_YAML, parseKubernetesYaml, type YamlOptions } from "./kubernetes-yaml.js";
 export { layoutOf, type MessageLayout, shortName } from "./message-layout.js";

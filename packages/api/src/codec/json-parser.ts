@@ -78,7 +78,7 @@ export class JsonParser {
       if (this.#text[this.#at] !== '"')
         throw this.#unexpectedError("looking for beginning of object key string");
       const key = this.#string();
-      if (key === "__proto__") throw refusedKey();
+      if (key === "__proto__") throw protoKeyError();
       this.#skipSpace();
       if (this.#text[this.#at] !== ":") throw this.#unexpectedError("after object key");
       this.#at++;
@@ -227,7 +227,7 @@ export function pathBelow(outer: string | undefined, step: string | number): str
  * The error for the key `__proto__`. Objects are plain JavaScript objects here, where this key has
  * a special meaning.
  */
-export function refusedKey(): JsonSyntaxError {
+export function protoKeyError(): JsonSyntaxError {
   return new JsonSyntaxError(`the key "__proto__" is not accepted`);
 }
 

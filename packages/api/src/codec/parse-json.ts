@@ -9,7 +9,7 @@ import {
   JsonParser,
   type Occurrences,
   type ParsedJson,
-  refusedKey,
+  protoKeyError,
   type WholeFloats,
 } from "./json-parser.js";
 
@@ -115,7 +115,7 @@ function countTreeKeys(value: unknown): number {
   let keys = 0;
   const tree = value as Readonly<Record<string, unknown>>; // Parsed JSON has only string keys.
   for (const key of Object.keys(tree)) {
-    if (key === "__proto__") throw refusedKey();
+    if (key === "__proto__") throw protoKeyError();
     keys += 1 + countTreeKeys(tree[key]);
   }
   return keys;

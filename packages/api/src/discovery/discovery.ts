@@ -63,7 +63,7 @@ export function resourceList(
 }
 
 /** GET /api or /apis as an APIGroupDiscoveryList. */
-export function aggregated(
+export function toAggregatedDiscovery(
   resources: readonly ServedKind[],
   { core, version }: { readonly core: boolean; readonly version: string },
 ): Document {

@@ -1,5 +1,11 @@
 /** Discovery documents. */
-export { aggregated, group, groupList, legacyVersions, resourceList } from "./discovery.js";
+export {
+  toAggregatedDiscovery,
+  group,
+  groupList,
+  legacyVersions,
+  resourceList,
+} from "./discovery.js";
 export {
   type ApiPriorities,
   groupListOf,

@@ -21,8 +21,8 @@ import { RESOURCE_CLAIM } from "./resource/resource-claim.js";
 import { RESOURCE_CLAIM_TEMPLATE } from "./resource/resource-claim-template.js";
 import { RESOURCE_SLICE } from "./resource/resource-slice.js";
 import { VOLUME_ATTRIBUTES_CLASS } from "./storage/volume-attributes-class.js";
-import { METADATA_ONLY, NO_WARNINGS, plain, workload } from "./strategies.js";
-import { status } from "./subresources.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy, workloadStrategy } from "./strategies.js";
+import { statusSubresource } from "./subresources.js";
 import { COLLECTION_VERBS } from "./verbs.js";
 
 /** A kind without a stable version. */
@@ -155,11 +155,11 @@ function storedKinds({ versions, hasStatus, ...names }: StoredKind): readonly Ki
     shortNames: [],
     categories: [],
     verbs: COLLECTION_VERBS,
-    subresources: hasStatus ? [status(identity)] : [],
+    subresources: hasStatus ? [statusSubresource(identity)] : [],
     unattended: true,
     storage: { folder: names.resource },
     defaults: (object) => object,
-    strategy: hasStatus ? workload<KubeObject>() : plain<KubeObject>(),
+    strategy: hasStatus ? workloadStrategy<KubeObject>() : clientOwnedStrategy<KubeObject>(),
     rules: METADATA_ONLY,
     warnings: NO_WARNINGS,
     columns: [NAME, AGE],

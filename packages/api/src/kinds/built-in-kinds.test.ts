@@ -26,7 +26,7 @@ const VERBS_OF_CONNECTIONS: ReadonlyMap<string, string> = new Map([
   ["connect:put", "update"],
 ]);
 
-const discovered = (verb: string): string[] =>
+const discoveryVerbsOf = (verb: string): string[] =>
   verb.startsWith("connect:") ? [VERBS_OF_CONNECTIONS.get(verb) ?? []].flat() : [verb];
 
 describe("BUILT_IN_KINDS", () => {
@@ -49,7 +49,7 @@ describe("BUILT_IN_KINDS", () => {
           kind: own?.kind,
           group: own?.kindGroup ?? kind.group,
           version: own?.kindVersion ?? kind.version,
-          verbs: own?.verbs.flatMap(discovered).toSorted(),
+          verbs: own?.verbs.flatMap(discoveryVerbsOf).toSorted(),
         });
       }
     },

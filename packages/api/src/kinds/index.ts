@@ -77,7 +77,7 @@ export { allowsExternalBackends } from "./networking/external-backends.js";
 export {
   EXPRESSION_SYNTAX,
   type ForeignSettings,
-  foreignSettings,
+  findForeignSettings,
 } from "./networking/foreign-annotations.js";
 export {
   CONTROLLER_NAME,
@@ -102,8 +102,8 @@ export { RESOURCE_CLAIM } from "./resource/resource-claim.js";
 export { SYSTEM_PRIORITY_CLASSES } from "./scheduling/system-priorities.js";
 export { defaultClassOf } from "./storage/storage-class.js";
 export { storedType } from "./stored-type.js";
-export { plain, type WithParts } from "./strategies.js";
-export { scaleOfPods, status } from "./subresources.js";
+export { clientOwnedStrategy, type WithParts } from "./strategies.js";
+export { scaleOfPods, statusSubresource } from "./subresources.js";
 export { partialMetadata, rowOf, tableOf, type TableOptions } from "./table.js";
 export { validateCreate, validateStatus, validateUpdate } from "./validate-kind.js";
 export { COLLECTION_VERBS } from "./verbs.js";

@@ -15,7 +15,7 @@ export interface WithParts extends KubeObject {
  * The strategy for objects that belong completely to their clients. The server sets only the
  * metadata.
  */
-export function plain<S extends KubeObject>(): Strategy<S> {
+export function clientOwnedStrategy<S extends KubeObject>(): Strategy<S> {
   return {
     createsOnUpdate: false,
     updatesUnconditionally: true,
@@ -36,7 +36,7 @@ export function plain<S extends KubeObject>(): Strategy<S> {
  */
 export function specAndStatus<S extends WithParts>(fresh: S["status"] = {}): Strategy<S> {
   return {
-    ...plain<S>(),
+    ...clientOwnedStrategy<S>(),
     prepareCreate: (object) => ({ ...object, status: fresh }),
     prepareUpdate: (object, before) => ({ ...object, status: before.status }),
   };
@@ -56,7 +56,7 @@ export function withMetadataOf<S extends KubeObject>(now: S, { metadata }: KubeO
  * Strategy for objects whose spec a controller implements. The generation lets the controller
  * report which spec it has processed.
  */
-export function workload<S extends WithParts>(fresh: S["status"] = {}): Strategy<S> {
+export function workloadStrategy<S extends WithParts>(fresh: S["status"] = {}): Strategy<S> {
   return { ...specAndStatus<S>(fresh), generationOf: ({ spec }) => spec };
 }
 

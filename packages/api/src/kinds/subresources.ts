@@ -12,7 +12,7 @@ import type { WithParts } from "./strategies.js";
  * The status subresource. Also writes labels and annotations, because controllers mark objects when
  * they report.
  */
-export function status<S extends WithParts>({
+export function statusSubresource<S extends WithParts>({
   group,
   version,
   kind,
@@ -36,7 +36,7 @@ export function status<S extends WithParts>({
 }
 
 /** Forwards requests to the server that the object stands for. */
-export function proxy<T extends KubeObject>({ kind }: Resource): Subresource<T> {
+export function proxySubresource<T extends KubeObject>({ kind }: Resource): Subresource<T> {
   return {
     name: "proxy",
     group: "",
@@ -59,7 +59,7 @@ interface Selecting extends Scalable {
 }
 
 /** The number of replicas. Lets clients scale an object without knowing its kind. */
-export function scale<S extends Selecting>(): Subresource<S> {
+export function scaleSubresource<S extends Selecting>(): Subresource<S> {
   return scaleOfPods(({ spec }) => (spec?.selector ? selectorText(spec.selector) : ""));
 }
 

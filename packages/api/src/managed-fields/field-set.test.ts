@@ -26,7 +26,7 @@ function setOf(wanted: readonly (readonly string[])[]): FieldSet {
 
 const listOf = (set: FieldSet): string[] =>
   [...pathsOf(set)].map((path) => path.join(" ")).toSorted();
-const unique = (wanted: readonly (readonly string[])[]): string[] =>
+const uniquePaths = (wanted: readonly (readonly string[])[]): string[] =>
   [...new Set(wanted.map((path) => path.join(" ")))].toSorted();
 
 describe("sets of fields", () => {
@@ -34,7 +34,7 @@ describe("sets of fields", () => {
     fc.assert(
       fc.property(paths, paths, (left, right) => {
         const [a, b] = [setOf(left), setOf(right)];
-        const [inA, inB] = [unique(left), unique(right)];
+        const [inA, inB] = [uniquePaths(left), uniquePaths(right)];
         expect(listOf(a)).toEqual(inA);
         expect(listOf(union(a, b))).toEqual([...new Set([...inA, ...inB])].toSorted());
         expect(listOf(difference(a, b))).toEqual(inA.filter((path) => !inB.includes(path)));

@@ -182,7 +182,7 @@ class Struct implements StructShape {
 }
 
 /** A copy of the struct in which `change` replaces the shape of a field, or removes the field. */
-export function reshaped(
+export function changeFieldShapes(
   struct: StructShape,
   change: (field: Pick<StructField, "name" | "shape">) => FieldShape | undefined,
 ): StructShape {

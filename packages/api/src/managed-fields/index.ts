@@ -11,7 +11,7 @@ export {
   withNewRecord,
 } from "./last-applied.js";
 export {
-  capped,
+  capManagers,
   entriesOf,
   isReset,
   isSameOwnership,

@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { capped, isReset, type ManagedEntry, managedFieldsOf, readEntries } from "./managers.js";
+import {
+  capManagers,
+  isReset,
+  type ManagedEntry,
+  managedFieldsOf,
+  readEntries,
+} from "./managers.js";
 
 describe("readEntries()", () => {
   const entry = { manager: "m", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1" };
@@ -45,7 +51,7 @@ it("capped() merges the oldest updaters of a version, and no appliers", () => {
     fields: { [`f:${i}`]: {} },
   });
   const entries = Array.from({ length: 14 }, (_, i) => entry(i, i % 2 === 0 ? "v1" : "v2"));
-  const kept = capped(entries);
+  const kept = capManagers(entries);
   expect(kept).toHaveLength(11);
   const ancient = kept.filter(({ manager }) => manager === "ancient-changes");
   expect(ancient.map(({ apiVersion, fields }) => [apiVersion, Object.keys(fields)])).toEqual([

@@ -163,7 +163,7 @@ const MAX_UPDATERS = 10;
 /** The manager that gets the fields of the oldest entries above the limit. */
 const ANCIENT = "ancient-changes";
 
-export function capped(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
+export function capManagers(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
   const updaters = entries.filter(({ operation }) => operation === "Update");
   if (updaters.length <= MAX_UPDATERS) return entries;
   let excess = updaters.length - MAX_UPDATERS;

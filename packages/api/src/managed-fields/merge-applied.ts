@@ -5,7 +5,7 @@
  */
 import { isRecord } from "@sagong/base";
 import { fieldOf } from "../codec/json-tree.js";
-import { places } from "../patch/element-order.js";
+import { firstPositionsOf } from "../patch/element-order.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { type ItemList, itemStep } from "./list-items.js";
 
@@ -40,7 +40,7 @@ function mergeLists(
   applied: readonly unknown[],
 ): readonly unknown[] {
   const steps = live.map((item) => itemStep(list, item));
-  const firstPlaces = places(steps);
+  const firstPlaces = firstPositionsOf(steps);
   const repeated = new Set(steps.filter((step, place) => firstPlaces.get(step) !== place));
   const wanted = new Set(applied.map((item) => itemStep(list, item)));
   const shape = list.type === "keyed" ? list.items : WHOLE;

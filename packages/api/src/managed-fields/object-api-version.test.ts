@@ -33,12 +33,12 @@ function versionOf(apiVersion: string): ObjectApiVersion {
     fromStored: (object) => object,
     convert: (objects, to) => {
       asked.push(objects.length);
-      return Promise.resolve((objects as readonly Counted[]).map((one) => converted(one, to)));
+      return Promise.resolve((objects as readonly Counted[]).map((one) => convertCounted(one, to)));
     },
   };
 }
 
-function converted({ spec, ...rest }: Counted, to: string): Counted {
+function convertCounted({ spec, ...rest }: Counted, to: string): Counted {
   const { size, replicas = size, note } = spec ?? {};
   const count = replicas === undefined ? {} : { [to === "v1" ? "size" : "replicas"]: replicas };
   return { ...rest, spec: { ...count, ...(note === undefined ? {} : { note }) } };
@@ -50,7 +50,7 @@ interface Application {
   readonly spec: Counted["spec"];
 }
 
-async function applied(
+async function applyAs(
   { manager, in: apiVersion, spec }: Application,
   { object, entries }: Pick<Applied, "entries" | "object"> = {
     object: { metadata: {} },
@@ -73,9 +73,9 @@ async function applied(
 describe("applyConfiguration() converts between API versions", () => {
   /** The object in v1, as the registry would read it. */
   const shared = async (): Promise<Applied> => {
-    const first = await applied({ manager: "one", in: "v2", spec: { replicas: 1 } });
-    const object = converted(first.object as Counted, "v1");
-    const both = await applied(
+    const first = await applyAs({ manager: "one", in: "v2", spec: { replicas: 1 } });
+    const object = convertCounted(first.object as Counted, "v1");
+    const both = await applyAs(
       { manager: "two", in: "v1", spec: { note: "a" } },
       { ...first, object },
     );
@@ -84,13 +84,13 @@ describe("applyConfiguration() converts between API versions", () => {
   };
 
   it("never if nothing changes", async () => {
-    await applied({ manager: "two", in: "v1", spec: { note: "a" } }, await shared());
+    await applyAs({ manager: "two", in: "v1", spec: { note: "a" } }, await shared());
     expect(asked).toEqual([]);
   });
 
   it("once for the old and new object if something changes", async () => {
     const spec = { note: "b", size: 2 };
-    const { conflicts } = await applied({ manager: "two", in: "v1", spec }, await shared());
+    const { conflicts } = await applyAs({ manager: "two", in: "v1", spec }, await shared());
     expect(conflicts).toMatchObject([
       { manager: { manager: "one" }, path: ["f:spec", "f:replicas"] },
     ]);
@@ -98,7 +98,7 @@ describe("applyConfiguration() converts between API versions", () => {
   });
 
   it("also before removing a field, and back if another manager owns it", async () => {
-    const { object } = await applied({ manager: "two", in: "v1", spec: {} }, await shared());
+    const { object } = await applyAs({ manager: "two", in: "v1", spec: {} }, await shared());
     expect(object).toMatchObject({ spec: { size: 1 } });
     expect((object as Counted).spec?.note).toBeUndefined();
     expect(asked).toEqual([2, 1, 2]);

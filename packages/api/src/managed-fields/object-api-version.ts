@@ -47,7 +47,7 @@ export async function allConverted<T extends readonly KubeObject[]>(
   return converted as unknown as T; // Conversion keeps the number of objects.
 }
 
-export async function converted(object: KubeObject, versions: Versions): Promise<KubeObject> {
+export async function convertObject(object: KubeObject, versions: Versions): Promise<KubeObject> {
   const [one] = await allConverted([object] as const, versions);
   return one;
 }
@@ -83,7 +83,7 @@ export async function changesOf(
   const isSame = isEmptySet(own.written) && isEmptySet(own.removed);
   const changesFor = async (to: ObjectApiVersion): Promise<FieldChanges> => {
     if (isSame) return NO_CHANGES;
-    if (!before) return to.fieldsOfNew.of(await converted(after, { from: version, to }));
+    if (!before) return to.fieldsOfNew.of(await convertObject(after, { from: version, to }));
     const both = [before, after] as const;
     const [was, is] = await allConverted(both, { from: version, to });
     return compareFields(to.ownable, was, is);

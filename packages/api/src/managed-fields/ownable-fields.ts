@@ -1,6 +1,6 @@
 /** The fields of a kind that can be owned, depending on the written subresource. */
 import type { FieldShape, StructShape } from "./field-shape.js";
-import { reshaped } from "./field-shape.js";
+import { changeFieldShapes } from "./field-shape.js";
 
 /**
  * Fields without an owner: the identity of the object, and values that only the server sets
@@ -35,10 +35,10 @@ export function ownableFields(
   { subresource, hasStatus }: WrittenPart,
 ): StructShape {
   const isStatus = subresource === "status";
-  return reshaped(object, ({ name, shape }): FieldShape | undefined => {
+  return changeFieldShapes(object, ({ name, shape }): FieldShape | undefined => {
     if (UNOWNED.has(name)) return undefined;
     if (name === "metadata" && shape.type === "struct") {
-      return reshaped(shape, (field) =>
+      return changeFieldShapes(shape, (field) =>
         UNOWNED_METADATA.has(field.name) || (isStatus && KEPT_BY_STATUS.has(field.name))
           ? undefined
           : field.shape,

@@ -5,7 +5,7 @@
 import { compareText, isRecord } from "@sagong/base";
 import { compareIntegers, isNumber } from "../codec/integer.js";
 import { readJson, writeJson } from "../codec/json.js";
-import { escaped } from "../codec/json-text.js";
+import { escapeHtmlCharacters } from "../codec/json-text.js";
 import type { Tree } from "../codec/json-tree.js";
 
 export function fieldStep(name: string): string {
@@ -21,7 +21,7 @@ const PLAIN = /^[\w ./-]*$/;
 
 function goJson(value: unknown): string {
   if (typeof value === "string" && PLAIN.test(value)) return `"${value}"`;
-  return escaped(writeJson(value));
+  return escapeHtmlCharacters(writeJson(value));
 }
 
 /** Defaults for missing keys of an item. Kubernetes' schema has only this one. */

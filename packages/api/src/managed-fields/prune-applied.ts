@@ -22,7 +22,7 @@ import { type FieldShape, type StructShape, WHOLE } from "./field-shape.js";
 import type { ManagedEntry } from "./managers.js";
 import {
   allConverted,
-  converted,
+  convertObject,
   type FindVersion,
   type ObjectApiVersion,
 } from "./object-api-version.js";
@@ -48,7 +48,7 @@ export async function pruneApplied(
 ): Promise<KubeObject> {
   const lastVersion = findVersion(last.apiVersion);
   if (!lastVersion) return merged;
-  const object = await converted(merged, { from: version, to: lastVersion });
+  const object = await convertObject(merged, { from: version, to: lastVersion });
   const { whole } = lastVersion;
   const applied = withStructs(whole, last.fields);
   await pause();
@@ -76,7 +76,7 @@ export async function pruneApplied(
   await pause();
   return isEmptySet(gone)
     ? merged
-    : converted(removeFields(whole, object, gone), { from: lastVersion, to: version });
+    : convertObject(removeFields(whole, object, gone), { from: lastVersion, to: version });
 }
 
 interface Pruned {
@@ -102,7 +102,7 @@ async function withOwned(
   await pause();
   const unowned = difference(gone, wanted);
   await pause();
-  return converted(removeFields(to.whole, all, unowned), { from: to, to: from });
+  return convertObject(removeFields(to.whole, all, unowned), { from: to, to: from });
 }
 
 /** The owned fields by API version. Uses a Map because clients choose the names of the versions. */

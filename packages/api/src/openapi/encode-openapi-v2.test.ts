@@ -20,7 +20,7 @@ function valuesOf(bytes: Uint8Array, field: number): Uint8Array[] {
 }
 
 /** Follows the path of field numbers, using the first value of each field. */
-function first(bytes: Uint8Array | undefined, ...path: number[]): Uint8Array {
+function firstValueAt(bytes: Uint8Array | undefined, ...path: number[]): Uint8Array {
   let at = bytes ?? new Uint8Array();
   for (const field of path) at = valuesOf(at, field)[0] ?? new Uint8Array();
   return at;
@@ -29,9 +29,11 @@ function first(bytes: Uint8Array | undefined, ...path: number[]): Uint8Array {
 const textOf = (bytes: Uint8Array | undefined): string => decodeUtf8(bytes ?? new Uint8Array());
 
 /** The `additional_properties` of Definitions or Properties, by name. */
-function named(bytes: Uint8Array, field = 1): Map<string, Uint8Array> {
+function entriesByName(bytes: Uint8Array, field = 1): Map<string, Uint8Array> {
   return new Map(
-    valuesOf(bytes, field).map((pair) => [textOf(first(pair, 1)), first(pair, 2)] as const),
+    valuesOf(bytes, field).map(
+      (pair) => [textOf(firstValueAt(pair, 1)), firstValueAt(pair, 2)] as const,
+    ),
   );
 }
 
@@ -39,38 +41,40 @@ describe("encodeOpenApiV2()", () => {
   const schema = loadSchema();
   const document = openApiV2(schema, BUILT_IN_KINDS);
   const bytes = encodeOpenApiV2(document);
-  const definitions = named(first(bytes, 9));
+  const definitions = entriesByName(firstValueAt(bytes, 9));
 
   it("holds every definition and path of the document", () => {
-    expect(textOf(first(bytes, 1))).toBe("2.0");
+    expect(textOf(firstValueAt(bytes, 1))).toBe("2.0");
     const names = (part: string): string[] => Object.keys(document[part] as Document); // This part is an object.
     expect([...definitions.keys()]).toEqual(names("definitions"));
-    expect([...named(first(bytes, 8), 2).keys()]).toEqual(names("paths"));
+    expect([...entriesByName(firstValueAt(bytes, 8), 2).keys()]).toEqual(names("paths"));
   });
 
   it("writes references, types and lists in the messages that have them", () => {
-    const deployment = named(first(definitions.get("io.k8s.api.apps.v1.Deployment"), 25));
-    expect(textOf(first(deployment.get("spec"), 1))).toBe(
+    const deployment = entriesByName(
+      firstValueAt(definitions.get("io.k8s.api.apps.v1.Deployment"), 25),
+    );
+    expect(textOf(firstValueAt(deployment.get("spec"), 1))).toBe(
       "#/definitions/io.k8s.api.apps.v1.DeploymentSpec",
     );
-    expect(textOf(first(deployment.get("kind"), 22, 1))).toBe("string");
-    const spec = named(first(definitions.get("io.k8s.api.core.v1.PodSpec"), 25));
-    expect(textOf(first(spec.get("containers"), 23, 1, 1))).toBe(
+    expect(textOf(firstValueAt(deployment.get("kind"), 22, 1))).toBe("string");
+    const spec = entriesByName(firstValueAt(definitions.get("io.k8s.api.core.v1.PodSpec"), 25));
+    expect(textOf(firstValueAt(spec.get("containers"), 23, 1, 1))).toBe(
       "#/definitions/io.k8s.api.core.v1.Container",
     );
-    expect(textOf(first(spec.get("nodeSelector"), 21, 1, 22, 1))).toBe("string");
+    expect(textOf(firstValueAt(spec.get("nodeSelector"), 21, 1, 22, 1))).toBe("string");
   });
 
   it("writes extensions as YAML, on types and on operations", () => {
     const pod = definitions.get("io.k8s.api.core.v1.Pod");
-    expect(textOf(first(pod, 31, 1))).toBe("x-kubernetes-group-version-kind");
+    expect(textOf(firstValueAt(pod, 31, 1))).toBe("x-kubernetes-group-version-kind");
     const gvk = { group: "", version: "v1", kind: "Pod" };
-    expect(JSON.parse(textOf(first(pod, 31, 2, 2)))).toEqual([gvk]);
-    const paths = named(first(bytes, 8), 2);
-    const patch = first(paths.get("/api/v1/namespaces/{namespace}/pods/{name}"), 8);
-    const extensions = valuesOf(patch, 13).map((one) => textOf(first(one, 2, 2)));
+    expect(JSON.parse(textOf(firstValueAt(pod, 31, 2, 2)))).toEqual([gvk]);
+    const paths = entriesByName(firstValueAt(bytes, 8), 2);
+    const patch = firstValueAt(paths.get("/api/v1/namespaces/{namespace}/pods/{name}"), 8);
+    const extensions = valuesOf(patch, 13).map((one) => textOf(firstValueAt(one, 2, 2)));
     expect(extensions).toContain(JSON.stringify(gvk));
-    const queries = valuesOf(patch, 8).map((one) => textOf(first(one, 1, 2, 3, 4)));
+    const queries = valuesOf(patch, 8).map((one) => textOf(firstValueAt(one, 1, 2, 3, 4)));
     expect(queries).toContain("fieldValidation");
   });
 

@@ -7,7 +7,7 @@ export { withRemoteOpenApi } from "./remote-openapi.js";
 export {
   elementOf,
   type GroupVersionKind,
-  resolved,
+  resolveReference,
   schemaOfKind,
   type TypeDocument,
   type TypeSchema,

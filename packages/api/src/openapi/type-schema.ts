@@ -48,7 +48,7 @@ function referenceOf({ $ref, allOf }: TypeSchema): string | undefined {
 }
 
 /** The schema with its reference resolved. Its own description has priority over that of the referenced type. */
-export function resolved(document: TypeDocument, schema: TypeSchema): TypeSchema {
+export function resolveReference(document: TypeDocument, schema: TypeSchema): TypeSchema {
   const name = referenceOf(schema);
   const target = name === undefined ? undefined : document.components?.schemas?.[name];
   if (!target) return schema;
@@ -58,14 +58,14 @@ export function resolved(document: TypeDocument, schema: TypeSchema): TypeSchema
 
 /** The element type of nested lists and maps, or the type itself. */
 export function elementOf(document: TypeDocument, schema: TypeSchema): TypeSchema {
-  const { items, additionalProperties } = resolved(document, schema);
+  const { items, additionalProperties } = resolveReference(document, schema);
   const inner = items ?? (isRecord(additionalProperties) ? additionalProperties : undefined);
-  return inner ? elementOf(document, inner) : resolved(document, schema);
+  return inner ? elementOf(document, inner) : resolveReference(document, schema);
 }
 
 /** Type name in Go's notation: `string`, `[]Container`, `map[string]string`. */
 export function typeText(document: TypeDocument, schema: TypeSchema): string {
-  const { items, additionalProperties, type, properties } = resolved(document, schema);
+  const { items, additionalProperties, type, properties } = resolveReference(document, schema);
   if (items) return `[]${typeText(document, items)}`;
   if (isRecord(additionalProperties))
     return `map[string]${typeText(document, additionalProperties)}`;

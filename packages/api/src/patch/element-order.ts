@@ -17,8 +17,8 @@ export function inOrder<T>(
   keyOf: (item: T) => unknown,
   { wanted, live }: Orders,
 ): readonly T[] {
-  const wantedPlaces = places(wanted);
-  const livePlaces = places(live);
+  const wantedPlaces = firstPositionsOf(wanted);
+  const livePlaces = firstPositionsOf(live);
   const sorted = (some: readonly T[], by: ReadonlyMap<unknown, number>): readonly T[] =>
     some.toSorted((a, b) => (by.get(keyOf(a)) ?? 0) - (by.get(keyOf(b)) ?? 0));
   const named = sorted(
@@ -44,7 +44,7 @@ export function inOrder<T>(
 }
 
 /** The first position of each key. */
-export function places(keys: readonly unknown[]): Map<unknown, number> {
+export function firstPositionsOf(keys: readonly unknown[]): Map<unknown, number> {
   const found = new Map<unknown, number>();
   for (const [at, key] of keys.entries()) if (!found.has(key)) found.set(key, at);
   return found;

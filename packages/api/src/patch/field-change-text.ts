@@ -1,5 +1,5 @@
 /** Formats a changed field as one line of text. Pure. */
-import { counted, escapeLine } from "@sagong/base";
+import { formatCount, escapeLine } from "@sagong/base";
 import { writeJson } from "../codec/json.js";
 import type { FieldChange } from "./changed-fields.js";
 import { type TextDifference, textDifferences, type TextRange } from "./text-differences.js";
@@ -28,7 +28,7 @@ export function fieldChangeText(change: FieldChange, maxLength: number = MAX_LEN
     .slice(0, MAX_DIFFERENCES)
     .map((one) => `${excerpt(old, one.before, maxLength)} → ${excerpt(now, one.after, maxLength)}`);
   const more = differences.length - shown.length;
-  if (more > 0) shown.push(`and ${counted(more, "more difference")}`);
+  if (more > 0) shown.push(`and ${formatCount(more, "more difference")}`);
   return `${field}: ${shown.join("; ")}`;
 }
 

@@ -3,7 +3,7 @@ import { isRecord } from "@sagong/base";
 import { plainError } from "../api-status.js";
 import { writeJson } from "../codec/json.js";
 import type { Tree } from "../codec/json-tree.js";
-import { inOrder, places } from "./element-order.js";
+import { inOrder, firstPositionsOf } from "./element-order.js";
 
 export function mergeScalars(
   live: readonly unknown[],
@@ -44,7 +44,7 @@ export function mergeKeyed(
   const keys = kept.map(keyOf);
   // Stores each key beside its item, because the merge removes a null key from a new item.
   const merged = kept.map((item, i): readonly [unknown, unknown] => [keys[i], item]);
-  const known = places(keys);
+  const known = firstPositionsOf(keys);
   const named = new Set<unknown>();
   for (const item of items) {
     const key = keyOf(item);
@@ -84,7 +84,7 @@ export function keyOfItem(item: unknown, mergeKey: string | undefined): unknown 
 }
 
 /** Checks that `order` contains the patch's items in the same sequence. Throws `ApiError` if not. */
-export function withinOrder(
+export function assertPatchOrder(
   patch: readonly unknown[],
   order: readonly unknown[],
   mergeKey: string | undefined,

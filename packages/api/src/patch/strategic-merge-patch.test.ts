@@ -8,50 +8,50 @@ const schema = new Schema(
     readFileSync(new URL("../../schema/kubernetes-1.36.json", import.meta.url), "utf8"),
   ) as SchemaFacts,
 );
-const typed =
+const patcherFor =
   (type: string) =>
   (document: unknown, patch: unknown): unknown =>
     strategicMergePatch(schema, `io.k8s.api.${type}`, { document, patch });
-const pod = typed("core.v1.PodSpec");
+const pod = patcherFor("core.v1.PodSpec");
 const meta = (document: unknown, patch: unknown): unknown =>
   strategicMergePatch(schema, "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta", {
     document,
     patch,
   });
-const named = (...names: readonly string[]) => names.map((name) => ({ name }));
+const itemsNamed = (...names: readonly string[]) => names.map((name) => ({ name }));
 
 describe("strategicMergePatch() of lists", () => {
   it("inserts a new init container after its predecessor and before an injected one", () => {
     expect(
       pod(
-        { initContainers: named("mine", "injected") },
+        { initContainers: itemsNamed("mine", "injected") },
         {
-          "$setElementOrder/initContainers": named("mine", "second"),
-          initContainers: named("second"),
+          "$setElementOrder/initContainers": itemsNamed("mine", "second"),
+          initContainers: itemsNamed("second"),
         },
       ),
-    ).toEqual({ initContainers: named("mine", "second", "injected") });
+    ).toEqual({ initContainers: itemsNamed("mine", "second", "injected") });
   });
 
   it("keeps the positions of other writers' items when it reorders a list", () => {
     expect(
       pod(
-        { containers: named("a", "x", "b", "y", "c") },
-        { "$setElementOrder/containers": named("b", "a", "c") },
+        { containers: itemsNamed("a", "x", "b", "y", "c") },
+        { "$setElementOrder/containers": itemsNamed("b", "a", "c") },
       ),
-    ).toEqual({ containers: named("x", "b", "a", "y", "c") });
+    ).toEqual({ containers: itemsNamed("x", "b", "a", "y", "c") });
   });
 
   it("appends an item that replaces a deleted one to the end of the list", () => {
     expect(
       pod(
-        { containers: named("old", "injected") },
+        { containers: itemsNamed("old", "injected") },
         {
-          "$setElementOrder/containers": named("new"),
-          containers: [{ name: "old", $patch: "delete" }, ...named("new")],
+          "$setElementOrder/containers": itemsNamed("new"),
+          containers: [{ name: "old", $patch: "delete" }, ...itemsNamed("new")],
         },
       ),
-    ).toEqual({ containers: named("injected", "new") });
+    ).toEqual({ containers: itemsNamed("injected", "new") });
   });
 
   it("merges items by their key, including in nested lists", () => {
@@ -71,7 +71,7 @@ describe("strategicMergePatch() of lists", () => {
   });
 
   it("deletes all items that share the key, and all items at once", () => {
-    const service = typed("core.v1.ServiceSpec");
+    const service = patcherFor("core.v1.ServiceSpec");
     const ports = [{ port: 53, protocol: "TCP" }, { port: 53, protocol: "UDP" }, { port: 80 }];
     expect(service({ ports }, { ports: [{ port: 53, $patch: "delete" }] })).toEqual({
       ports: [{ port: 80 }],
@@ -99,7 +99,7 @@ describe("strategicMergePatch() of lists", () => {
 
 describe("strategicMergePatch() of maps", () => {
   it("a disruption budget's selector is replaced as a whole", () => {
-    const budget = typed("policy.v1.PodDisruptionBudgetSpec");
+    const budget = patcherFor("policy.v1.PodDisruptionBudgetSpec");
     expect(
       budget(
         { maxUnavailable: 1, selector: { matchLabels: { app: "a" } } },
@@ -109,7 +109,7 @@ describe("strategicMergePatch() of maps", () => {
   });
 
   it("$retainKeys replaces one member of a union with another", () => {
-    const deployment = typed("apps.v1.DeploymentSpec");
+    const deployment = patcherFor("apps.v1.DeploymentSpec");
     const rolling = { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1 } } };
     expect(deployment(rolling, { strategy: { $retainKeys: ["type"], type: "Recreate" } })).toEqual({
       strategy: { type: "Recreate" },
@@ -128,7 +128,7 @@ describe("strategicMergePatch() of maps", () => {
     const container = {
       name: "a",
       image: null,
-      "$setElementOrder/env": named("X"),
+      "$setElementOrder/env": itemsNamed("X"),
       env: [{ name: "X" }, { name: "Y", $patch: "delete" }],
     };
     expect(pod({}, { containers: [container], securityContext: { runAsUser: null } })).toEqual({
@@ -145,7 +145,7 @@ it("adds an item whose merge key is null, without the key", () => {
       { name: "a", image: "y" },
     ],
   };
-  expect(pod({ containers: named("a") }, patch)).toEqual({
+  expect(pod({ containers: itemsNamed("a") }, patch)).toEqual({
     containers: [{ image: "x" }, { name: "a", image: "y" }],
   });
 });
@@ -153,7 +153,7 @@ it("adds an item whose merge key is null, without the key", () => {
 it.each([
   [{ containers: [{ image: "x" }] }, "does not contain declared merge key: name"],
   [
-    { "$setElementOrder/containers": named("b", "a"), containers: named("a", "b") },
+    { "$setElementOrder/containers": itemsNamed("b", "a"), containers: itemsNamed("a", "b") },
     "doesn't match $setElementOrder list",
   ],
   [{ "$setElementOrder/containers": "a" }, "$setElementOrder/containers is"],
@@ -161,15 +161,18 @@ it.each([
   [{ nodeSelector: { $patch: "jump" } }, 'unknown patch type: "jump"'],
   [{ nodeSelector: { $retainKeys: ["a"], b: "1" } }, "invalid patch format of retainKeys", 400],
 ])("strategicMergePatch() refuses %j", (patch, message, code = 500) => {
-  const document = { containers: named("a"), nodeSelector: { a: "1" } };
+  const document = { containers: itemsNamed("a"), nodeSelector: { a: "1" } };
   expect(() => pod(document, patch)).toThrow(
     expect.objectContaining({ code, message: expect.stringContaining(message) }),
   );
 });
 
 it("rejects a patch that merges into the same entry too often", () => {
-  const containers = Array.from({ length: 1_000 }, (_, i) => ({ name: "a", env: named(`v${i}`) }));
-  const document = { containers: named("a") };
+  const containers = Array.from({ length: 1_000 }, (_, i) => ({
+    name: "a",
+    env: itemsNamed(`v${i}`),
+  }));
+  const document = { containers: itemsNamed("a") };
   expect(() => pod(document, { containers })).toThrow(
     "exceeds the limit of 50000 values in list entries",
   );

@@ -17,7 +17,7 @@ import type { Tree } from "../codec/json-tree.js";
 import { MAX_REMERGED_VALUES, tooMany } from "../limits.js";
 import type { Schema, TypeRef } from "../schema/schema.js";
 import { inOrder } from "./element-order.js";
-import { keyOfItem, liveOrder, mergeKeyed, mergeScalars, withinOrder } from "./merge-lists.js";
+import { keyOfItem, liveOrder, mergeKeyed, mergeScalars, assertPatchOrder } from "./merge-lists.js";
 import { type PatchField, patchFieldOf } from "./patch-field.js";
 
 const ORDER = "$setElementOrder/";
@@ -114,7 +114,7 @@ class Merger {
     if (lists.patch === null) return undefined;
     const live = lists.live === undefined ? undefined : listOf(key, lists.live);
     const patch = lists.patch === undefined ? undefined : listOf(key, lists.patch);
-    withinOrder(patch ?? [], order, field.mergeKey);
+    assertPatchOrder(patch ?? [], order, field.mergeKey);
     const merged = patch === undefined ? live : this.#mergeField(field, live, patch);
     if (!Array.isArray(merged)) return merged;
     const keyOf = (item: unknown): unknown => keyOfItem(item, field.mergeKey);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { textDifferences } from "./text-differences.js";
 
 /** The text with `[old|new]` for each difference, which must lead from one text to the other. */
-function marked(before: string, after: string): string {
+function markDifferences(before: string, after: string): string {
   let text = "";
   let [atBefore, atAfter] = [0, 0];
   for (const difference of textDifferences(before, after)) {
@@ -24,14 +24,14 @@ it.each([
   ["one two", "one and two", "one [|and ]two"],
   ["listen(80, host) // old", "listen(81, host)", "listen(8[0|1], host)[ // old|]"],
 ])("textDifferences() finds every difference between %j and %j", (before, after, text) => {
-  expect(marked(before, after)).toBe(text);
+  expect(markDifferences(before, after)).toBe(text);
 });
 
 it("textDifferences() reports the rest as one difference for very different texts", () => {
   const words = (prefix: string): string =>
     Array.from({ length: 5_000 }, (_, index) => `${prefix}${index}`).join(" ");
   const differences = textDifferences(`${words("a")}.`, `${words("b")}.`);
-  expect(marked(`${words("a")}.`, `${words("b")}.`)).toMatch(
+  expect(markDifferences(`${words("a")}.`, `${words("b")}.`)).toMatch(
     /^\[a0\|b0\] \[a1\|b1\] .+ b4998 b\]4999\.$/,
   );
   expect(differences.length).toBeLessThan(500);

@@ -2,4 +2,4 @@
 export { counterOf, mayGrow, type QuotaCounter } from "./counter.js";
 export { type Counted, quotaStatus } from "./quota-status.js";
 export { growthOf, partOf, sumOf } from "./resource-list.js";
-export { covers } from "./scopes.js";
+export { quotaAppliesTo } from "./scopes.js";

@@ -10,7 +10,7 @@ export function scopesOf(
 }
 
 /** Whether a quota applies to the object: it limits the kind, and all its scopes match. */
-export function covers(
+export function quotaAppliesTo(
   { spec, status }: ResourceQuota,
   counter: QuotaCounter,
   object: KubeObject,

@@ -47,7 +47,7 @@ export function parseFieldSelector(kind: SelectableKind, text: string): FieldMat
  * The value that the selector requires for the field. Undefined if it requires none, or if the text
  * is malformed.
  */
-export function selectedValue(text: string, name: string): string | undefined {
+export function requiredValueOf(text: string, name: string): string | undefined {
   try {
     return fieldTerms(text).find((term) => term.isEqual && term.name === name)?.value;
   } catch (error) {

@@ -3,7 +3,7 @@ export {
   fieldTerms,
   parseFieldSelector,
   type SelectableField,
-  selectedValue,
+  requiredValueOf,
 } from "./field-selector.js";
 export type { Labels } from "./label-requirement.js";
 export {

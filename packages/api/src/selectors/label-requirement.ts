@@ -11,7 +11,10 @@ export interface LabelRequirement {
   readonly values: readonly string[];
 }
 
-export function meets(labels: Labels, { key, operator, values }: LabelRequirement): boolean {
+export function meetsRequirement(
+  labels: Labels,
+  { key, operator, values }: LabelRequirement,
+): boolean {
   // A label can have the name of an inherited property, for example `constructor`.
   const value = labels && Object.hasOwn(labels, key) ? labels[key] : undefined;
   switch (operator) {

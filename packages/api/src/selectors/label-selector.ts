@@ -1,6 +1,6 @@
 /** Label selectors as text (`a=b,c in (d,e),!f,g>1`) and as objects. */
 import type { LabelSelector } from "../gen/meta-v1.js";
-import { type LabelRequirement, type Labels, meets } from "./label-requirement.js";
+import { type LabelRequirement, type Labels, meetsRequirement } from "./label-requirement.js";
 import { parseLabelRequirements } from "./parse-label-requirements.js";
 
 export type { Labels } from "./label-requirement.js";
@@ -9,7 +9,7 @@ export type LabelMatcher = (labels: Labels) => boolean;
 /** Parses a selector. An empty text matches everything. Throws `ApiError` BadRequest if the text is malformed. */
 export function parseLabelSelector(text: string): LabelMatcher {
   const requirements = parseLabelRequirements(text);
-  return (labels) => requirements.every((requirement) => meets(labels, requirement));
+  return (labels) => requirements.every((requirement) => meetsRequirement(labels, requirement));
 }
 
 /** Whether a selector object matches the labels. An undefined selector matches nothing, an empty one everything. */
@@ -29,7 +29,9 @@ export function labelMatcher({
   });
   return (labels) =>
     equal.every(([key, value]) => labels?.[key] === value) &&
-    requirements.every((requirement) => requirement !== undefined && meets(labels, requirement));
+    requirements.every(
+      (requirement) => requirement !== undefined && meetsRequirement(labels, requirement),
+    );
 }
 
 /** A selector object as text, for queries and for output. Keys and values are sorted. */

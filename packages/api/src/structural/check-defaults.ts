@@ -19,7 +19,7 @@ export function checkDefaults(node: StructuralNode, path: string, errors: FieldE
       const own = new FieldErrors();
       const place = { path: "", before: undefined };
       for (const error of checkValue(value, new ValueRules(node.props), place).errors)
-        error.tell(own);
+        error.addTo(own);
       for (const { field = "", ...cause } of own.causes)
         errors.causes.push({ ...cause, field: field === "<nil>" ? at : `${at}.${field}` });
       checkUniqueItems(value, node, { path: at, errors });

@@ -5,7 +5,7 @@
  */
 import { isRecord } from "@sagong/base";
 import { CelError } from "../cel/language/values.js";
-import { pattern } from "../cel/standard/pattern.js";
+import { compilePattern } from "../cel/standard/pattern.js";
 import { equalTrees } from "../codec/json-tree.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
@@ -200,6 +200,6 @@ export function schemaOf(items: JSONSchemaProps["items"]): JSONSchemaProps | und
 
 /** Describes the error of an RE2 regular expression. Undefined if it is valid. */
 function patternError(text: string): string | undefined {
-  const compiled = pattern(text);
+  const compiled = compilePattern(text);
   return compiled instanceof CelError ? compiled.message : undefined;
 }

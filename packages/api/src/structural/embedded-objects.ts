@@ -57,7 +57,7 @@ function checkKind(kind: string, at: string, errors: FieldErrors): void {
 function checkMeta(metadata: unknown, path: string, errors: FieldErrors): void {
   const place = { path: `${path}.metadata`, before: undefined };
   const wrong = checkValue(metadata, META_RULES, place).errors;
-  for (const error of wrong) error.tell(errors);
+  for (const error of wrong) error.addTo(errors);
   if (wrong.length > 0) return;
   const own = new FieldErrors();
   // The types have been checked above. The name is optional here.

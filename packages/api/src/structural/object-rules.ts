@@ -25,7 +25,7 @@ export class ObjectRules {
   *check(object: KubeObject, before: KubeObject | undefined, errors: FieldErrors): Steps {
     const was = before && { value: before };
     for (const error of checkValue(object, this.#values, { path: "", before: was }).errors)
-      error.tell(errors);
+      error.addTo(errors);
     yield;
     checkEmbeddedObjects(object, this.#root, { path: "", errors });
     yield* checkLists(object, before, { root: this.#root, errors });

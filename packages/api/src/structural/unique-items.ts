@@ -1,7 +1,7 @@
 /** Checks that sets have no duplicate values, and lists with keys no duplicate keys. */
 import { isRecord } from "@sagong/base";
 import { writeJson } from "../codec/json.js";
-import { sorted } from "../codec/json-text.js";
+import { sortFields } from "../codec/json-text.js";
 import type { Tree } from "../codec/json-tree.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { StructuralNode } from "./structural-node.js";
@@ -64,5 +64,5 @@ function checkSet(list: readonly unknown[], { path, errors }: Place): void {
 
 /** Equal values have equal texts, whatever the order of their fields. */
 function canonicalText(value: unknown): string {
-  return writeJson(sorted(value));
+  return writeJson(sortFields(value));
 }

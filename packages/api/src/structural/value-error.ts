@@ -6,7 +6,7 @@ import type { FieldErrors } from "../validation/field-errors.js";
 export interface ValueError {
   /** Identifies the error. Equal texts are reported once. */
   readonly text: string;
-  tell(errors: FieldErrors): void;
+  addTo(errors: FieldErrors): void;
 }
 
 /** The result of a check. `matches` tells which of several schemas fits best. */
@@ -35,18 +35,18 @@ function fieldOf(path: string): string {
 
 export function invalidValue(path: string, value: unknown, why: string): ValueError {
   const text = `${path} in body ${why}`;
-  return { text, tell: (errors) => errors.invalid(fieldOf(path), value, text) };
+  return { text, addTo: (errors) => errors.invalid(fieldOf(path), value, text) };
 }
 
 export function wrongType(path: string, expected: string, got: string): ValueError {
   const text = `${path} in body must be of type ${expected}: ${JSON.stringify(got)}`;
-  return { text, tell: (errors) => errors.wrongType(fieldOf(path), got, text) };
+  return { text, addTo: (errors) => errors.wrongType(fieldOf(path), got, text) };
 }
 
 export function missingField(path: string): ValueError {
   return {
     text: `${path} in body is required`,
-    tell: (errors) => errors.required(fieldOf(path)),
+    addTo: (errors) => errors.required(fieldOf(path)),
   };
 }
 
@@ -54,25 +54,25 @@ export function notInEnum(path: string, value: unknown, allowed: readonly unknow
   const supported = allowed.map((one) => (typeof one === "string" ? one : writeJson(one)));
   return {
     text: `${path} in body should be one of ${supported.join(" ")}`,
-    tell: (errors) => errors.notSupported(fieldOf(path), value, supported),
+    addTo: (errors) => errors.notSupported(fieldOf(path), value, supported),
   };
 }
 
 export function tooLong(path: string, most: number): ValueError {
   return {
     text: `${path} in body should be at most ${most} chars long`,
-    tell: (errors) => errors.tooLong(fieldOf(path), most),
+    addTo: (errors) => errors.tooLong(fieldOf(path), most),
   };
 }
 
 export function tooMany(path: string, count: number, most: number): ValueError {
   return {
     text: `${path} in body should have at most ${most} items`,
-    tell: (errors) => errors.tooMany(fieldOf(path), count, most),
+    addTo: (errors) => errors.tooMany(fieldOf(path), count, most),
   };
 }
 
 /** An error of combined schemas (`anyOf`, `oneOf`, …). Kubernetes names the field only in the text. */
 export function ofSchemas(text: string): ValueError {
-  return { text, tell: (errors) => errors.invalid("<nil>", "", text) };
+  return { text, addTo: (errors) => errors.invalid("<nil>", "", text) };
 }

@@ -8,7 +8,7 @@ function errorsOf(field: JSONSchemaProps, value: unknown, before?: unknown): rea
   const errors = new FieldErrors();
   const was = before === undefined ? undefined : { value: { a: before } };
   for (const error of checkValue({ a: value }, rules, { path: "", before: was }).errors)
-    error.tell(errors);
+    error.addTo(errors);
   return errors.causes.map((cause) => `${cause.field}: ${cause.message}`);
 }
 

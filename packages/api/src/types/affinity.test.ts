@@ -5,25 +5,27 @@ import { NAME_PART } from "../testing/name-forms.js";
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 
-const selecting = (expression: object) => [{ matchExpressions: [{ key: "a", ...expression }] }];
+const termsWithExpression = (expression: object) => [
+  { matchExpressions: [{ key: "a", ...expression }] },
+];
 
 describe("a node affinity is refused", () => {
   it.each([
     [[], "nodeSelectorTerms: Required value: must have at least one node selector term"],
     [
-      selecting({ operator: "Foo" }),
+      termsWithExpression({ operator: "Foo" }),
       'nodeSelectorTerms[0].matchExpressions[0].operator: Invalid value: "Foo": not a valid selector operator',
     ],
     [
-      selecting({ operator: "In" }),
+      termsWithExpression({ operator: "In" }),
       "nodeSelectorTerms[0].matchExpressions[0].values: Required value: must be specified when `operator` is 'In' or 'NotIn'",
     ],
     [
-      selecting({ operator: "Exists", values: ["x"] }),
+      termsWithExpression({ operator: "Exists", values: ["x"] }),
       "nodeSelectorTerms[0].matchExpressions[0].values: Forbidden: may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
     ],
     [
-      selecting({ operator: "Gt", values: ["1", "2"] }),
+      termsWithExpression({ operator: "Gt", values: ["1", "2"] }),
       "nodeSelectorTerms[0].matchExpressions[0].values: Required value: must be specified single value when `operator` is 'Lt' or 'Gt'",
     ],
     [
@@ -38,7 +40,7 @@ describe("a node affinity is refused", () => {
   });
 
   it("for an invalid preference weight", () => {
-    const [preference] = selecting({ operator: "Exists" });
+    const [preference] = termsWithExpression({ operator: "Exists" });
     const nodeAffinity = { [PREFERRED]: [{ weight: 0, preference }] };
     expect(podErrors({ affinity: { nodeAffinity } })).toEqual([
       `spec.affinity.nodeAffinity.${PREFERRED}[0].weight: Invalid value: 0: must be in the range 1-100`,

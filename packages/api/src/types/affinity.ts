@@ -14,7 +14,14 @@ import {
   labelValueErrors,
   qualifiedNameErrors,
 } from "../meta/names.js";
-import { all, type Check, each, fields, formed, required } from "../validation/checks.js";
+import {
+  all,
+  type Check,
+  checkEach,
+  checkFields,
+  checkFormat,
+  required,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkLabelSelector, checkOperands } from "../validation/label-selector.js";
 import { checkLabelKeys } from "./label-keys.js";
@@ -28,13 +35,13 @@ function checkNodeLabel(
     const why = "must be specified single value when `operator` is 'Lt' or 'Gt'";
     if (values.length !== 1) errors.required(`${at}.values`, why);
   } else checkOperands({ operator, values }, at, errors);
-  formed(qualifiedNameErrors)(key, `${at}.key`, errors);
+  checkFormat(qualifiedNameErrors)(key, `${at}.key`, errors);
 }
 
 /** Checks the values of a required term. A preferred term may have values that no node can have. */
 function checkRequiredLabel(one: NodeSelectorRequirement, at: string, errors: FieldErrors): void {
   checkNodeLabel(one, at, errors);
-  each(formed(labelValueErrors))(one.values ?? [], `${at}.values`, errors);
+  checkEach(checkFormat(labelValueErrors))(one.values ?? [], `${at}.values`, errors);
 }
 
 /** The name is the only field of a node that can be selected. */
@@ -50,15 +57,18 @@ function checkNodeField(
     errors.required(`${at}.values`, why);
   }
   if (key !== "metadata.name") errors.invalid(`${at}.key`, key, "not a valid field selector key");
-  else each(formed(dnsSubdomainErrors))(values, `${at}.values`, errors);
+  else checkEach(checkFormat(dnsSubdomainErrors))(values, `${at}.values`, errors);
 }
 
 const term = (label: Check<NodeSelectorRequirement>): Check<NodeSelectorTerm> =>
-  fields<NodeSelectorTerm>({ matchExpressions: each(label), matchFields: each(checkNodeField) });
+  checkFields<NodeSelectorTerm>({
+    matchExpressions: checkEach(label),
+    matchFields: checkEach(checkNodeField),
+  });
 
-export const checkNodeSelector: Check<NodeSelector> = fields<NodeSelector>({
+export const checkNodeSelector: Check<NodeSelector> = checkFields<NodeSelector>({
   nodeSelectorTerms: required(
-    each(term(checkRequiredLabel)),
+    checkEach(term(checkRequiredLabel)),
     "must have at least one node selector term",
   ),
 });
@@ -68,35 +78,35 @@ const weight: Check<number> = (value, at, errors) => {
 };
 
 const POD_TERM: Check<PodAffinityTerm> = all(
-  fields<PodAffinityTerm>({
+  checkFields<PodAffinityTerm>({
     labelSelector: checkLabelSelector,
     namespaceSelector: checkLabelSelector,
   }),
   ({ namespaces = [] }, at, errors) => {
-    for (const name of namespaces) formed(dnsLabelErrors)(name, `${at}.namespace`, errors);
+    for (const name of namespaces) checkFormat(dnsLabelErrors)(name, `${at}.namespace`, errors);
   },
   checkLabelKeys,
   ({ topologyKey }, at, errors) => {
     if (!topologyKey) errors.required(`${at}.topologyKey`, "can not be empty");
-    formed(qualifiedNameErrors)(topologyKey ?? "", `${at}.topologyKey`, errors);
+    checkFormat(qualifiedNameErrors)(topologyKey ?? "", `${at}.topologyKey`, errors);
   },
 );
 
-const PODS = fields<PodAffinity>({
-  requiredDuringSchedulingIgnoredDuringExecution: each(POD_TERM),
-  preferredDuringSchedulingIgnoredDuringExecution: each(
-    fields({ weight, podAffinityTerm: POD_TERM }),
+const PODS = checkFields<PodAffinity>({
+  requiredDuringSchedulingIgnoredDuringExecution: checkEach(POD_TERM),
+  preferredDuringSchedulingIgnoredDuringExecution: checkEach(
+    checkFields({ weight, podAffinityTerm: POD_TERM }),
   ),
 });
 
-export const checkNodeAffinity: Check<NodeAffinity> = fields<NodeAffinity>({
+export const checkNodeAffinity: Check<NodeAffinity> = checkFields<NodeAffinity>({
   requiredDuringSchedulingIgnoredDuringExecution: checkNodeSelector,
-  preferredDuringSchedulingIgnoredDuringExecution: each(
-    fields({ weight, preference: term(checkNodeLabel) }),
+  preferredDuringSchedulingIgnoredDuringExecution: checkEach(
+    checkFields({ weight, preference: term(checkNodeLabel) }),
   ),
 });
 
-export const checkAffinity: Check<Affinity> = fields<Affinity>({
+export const checkAffinity: Check<Affinity> = checkFields<Affinity>({
   nodeAffinity: checkNodeAffinity,
   podAffinity: PODS,
   podAntiAffinity: PODS,

@@ -5,7 +5,7 @@ import { canonicalQuantity, canonicalResource } from "../meta/canonical-quantity
 import type { Schema } from "../schema/schema.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { LABEL_SELECTOR } from "../validation/label-selector.js";
-import { defaulted, type TypeDefinition } from "../validation/type-definition.js";
+import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
 import { CONTAINER } from "./container.js";
 import { mapOf, mapTypes, pathText } from "./map-types.js";
 import { POD_SPEC } from "./pod-spec.js";
@@ -42,7 +42,7 @@ const CORE = "io.k8s.api.core.v1";
 const QUANTITY_NAME = "io.k8s.apimachinery.pkg.api.resource.Quantity";
 
 /** Makes TCP the default protocol of container ports and endpoint ports. */
-const TCP: TypeDefinition<object> = defaulted<{ protocol?: string }>({ protocol: "TCP" });
+const TCP: TypeDefinition<object> = defineDefaults<{ protocol?: string }>({ protocol: "TCP" });
 
 const TYPES: ReadonlyMap<string, TypeDefinition<unknown>> = new Map<
   string,
@@ -78,9 +78,12 @@ const TYPES: ReadonlyMap<string, TypeDefinition<unknown>> = new Map<
   [`${CORE}.EndpointPort`, TCP],
   [
     "io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern",
-    defaulted<PodFailurePolicyOnPodConditionsPattern>({ status: "True" }),
+    defineDefaults<PodFailurePolicyOnPodConditionsPattern>({ status: "True" }),
   ],
-  ["io.k8s.api.discovery.v1.EndpointPort", defaulted<EndpointPort>({ name: "", protocol: "TCP" })],
+  [
+    "io.k8s.api.discovery.v1.EndpointPort",
+    defineDefaults<EndpointPort>({ name: "", protocol: "TCP" }),
+  ],
 ]);
 
 const COMPLETED = namesOf("complete");

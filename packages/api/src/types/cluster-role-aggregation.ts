@@ -11,7 +11,7 @@ import { matchesLabels } from "../selectors/label-selector.js";
  * The rules without duplicates, in the order of the selectors and of the roles' names. Undefined if
  * the role is not aggregated.
  */
-export function aggregatedRules(
+export function aggregateRules(
   { metadata, aggregationRule }: ClusterRole,
   roles: readonly ClusterRole[],
 ): readonly PolicyRule[] | undefined {

@@ -3,27 +3,27 @@ import type { Container, ContainerPort } from "../gen/core-v1.js";
 import { portNameErrors } from "../meta/formats.js";
 import {
   all,
-  between,
+  checkRange,
   type Check,
-  each,
-  fields,
-  formed,
+  checkEach,
+  checkFields,
+  checkFormat,
   oneOf,
-  whole,
+  evenIfMissing,
 } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
 export const PROTOCOLS: readonly string[] = ["SCTP", "TCP", "UDP"];
-export const checkPortNumber: Check<number> = between(1, 65_535);
+export const checkPortNumber: Check<number> = checkRange(1, 65_535);
 
 /** Checks a port number, or the name of a container's port. A missing port counts as 0, as in Go. */
 export const checkPortReference: Check<number | string | undefined> = (port = 0, at, errors) => {
   if (typeof port === "number") checkPortNumber(port, at, errors);
-  else formed(portNameErrors)(port, at, errors);
+  else checkFormat(portNameErrors)(port, at, errors);
 };
 
-const ONE = fields<ContainerPort>({
-  containerPort: whole((port, at, errors) => {
+const ONE = checkFields<ContainerPort>({
+  containerPort: evenIfMissing((port, at, errors) => {
     if (port) checkPortNumber(port, at, errors);
     else errors.required(at);
   }),
@@ -33,7 +33,7 @@ const ONE = fields<ContainerPort>({
   protocol: oneOf(...PROTOCOLS),
 });
 
-export const checkPorts: Check<readonly ContainerPort[]> = all(checkNames, each(ONE));
+export const checkPorts: Check<readonly ContainerPort[]> = all(checkNames, checkEach(ONE));
 
 function checkNames(ports: readonly ContainerPort[], at: string, errors: FieldErrors): void {
   const names = new Set<string>();

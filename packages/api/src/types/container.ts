@@ -10,7 +10,14 @@ import type {
   Volume,
 } from "../gen/core-v1.js";
 import { dnsLabelErrors } from "../meta/names.js";
-import { type Check, each, fields, formed, oneOf, required } from "../validation/checks.js";
+import {
+  type Check,
+  checkEach,
+  checkFields,
+  checkFormat,
+  oneOf,
+  required,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { type TypeDefinition, withDefaults } from "../validation/type-definition.js";
 import { checkPorts } from "./container-port.js";
@@ -62,8 +69,8 @@ export interface PodAround {
   readonly isPod: boolean;
 }
 
-const BEFORE_MOUNTS = fields<Container>({
-  name: required(formed(dnsLabelErrors)),
+const BEFORE_MOUNTS = checkFields<Container>({
+  name: required(checkFormat(dnsLabelErrors)),
   image: required(),
   terminationMessagePolicy: oneOf("File", "FallbackToLogsOnError"),
   ports: checkPorts,
@@ -71,7 +78,7 @@ const BEFORE_MOUNTS = fields<Container>({
   envFrom: checkVariableSources,
 });
 
-const AFTER_MOUNTS = fields<Container>({
+const AFTER_MOUNTS = checkFields<Container>({
   imagePullPolicy: oneOf("Always", "IfNotPresent", "Never"),
   resources: checkContainerResources,
   securityContext: checkSecurityContext,
@@ -146,11 +153,11 @@ const POLICIES = oneOf("Always", "Never", "OnFailure");
 const MAX_RULES = 20;
 const MAX_CODES = 255;
 
-const RULES: Check<readonly ContainerRestartRule[]> = each(
-  fields<ContainerRestartRule>({
+const RULES: Check<readonly ContainerRestartRule[]> = checkEach(
+  checkFields<ContainerRestartRule>({
     action: oneOf("Restart", "RestartAllContainers"),
     exitCodes: required(
-      fields<ContainerRestartRuleOnExitCodes>({
+      checkFields<ContainerRestartRuleOnExitCodes>({
         operator: oneOf("In", "NotIn"),
         values: (codes, at, errors) => {
           if (codes.length > MAX_CODES) errors.tooMany(at, codes.length, MAX_CODES);

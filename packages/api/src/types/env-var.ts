@@ -8,32 +8,43 @@ import type {
 } from "../gen/core-v1.js";
 import { backstepErrors, configKeyErrors, variableNameErrors } from "../meta/formats.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
-import { all, type Check, each, fields, formed, required, whole } from "../validation/checks.js";
+import {
+  all,
+  type Check,
+  checkEach,
+  checkFields,
+  checkFormat,
+  required,
+  evenIfMissing,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkVariableField, checkVariableResource } from "./downward-api.js";
 
 const TOO_MANY = "may not have more than one field specified at a time";
 
 /** Reference to a key. Config maps and secrets use the same form. */
-const KEY: Check<ConfigMapKeySelector> = fields<ConfigMapKeySelector>({
-  name: whole((name = "", ...to) => formed(dnsSubdomainErrors)(name, ...to)),
-  key: required(formed(configKeyErrors)),
+const KEY: Check<ConfigMapKeySelector> = checkFields<ConfigMapKeySelector>({
+  name: evenIfMissing((name = "", ...to) => checkFormat(dnsSubdomainErrors)(name, ...to)),
+  key: required(checkFormat(configKeyErrors)),
 });
 
-const SOURCE = fields<EnvVarSource>({
+const SOURCE = checkFields<EnvVarSource>({
   fieldRef: checkVariableField,
   resourceFieldRef: checkVariableResource,
   configMapKeyRef: KEY,
   secretKeyRef: KEY,
-  fileKeyRef: fields<FileKeySelector>({
-    key: required(formed(variableNameErrors)),
-    volumeName: required(formed(dnsLabelErrors)),
-    path: required(formed(backstepErrors)),
+  fileKeyRef: checkFields<FileKeySelector>({
+    key: required(checkFormat(variableNameErrors)),
+    volumeName: required(checkFormat(dnsLabelErrors)),
+    path: required(checkFormat(backstepErrors)),
   }),
 });
 
-export const checkVariables: Check<readonly EnvVar[]> = each(
-  all(fields<EnvVar>({ name: required(formed(variableNameErrors)), valueFrom: SOURCE }), checkOne),
+export const checkVariables: Check<readonly EnvVar[]> = checkEach(
+  all(
+    checkFields<EnvVar>({ name: required(checkFormat(variableNameErrors)), valueFrom: SOURCE }),
+    checkOne,
+  ),
 );
 
 function checkOne({ value, valueFrom }: EnvVar, at: string, errors: FieldErrors): void {
@@ -54,8 +65,8 @@ function countSetFields(source: object): number {
   return Object.values(source).filter((one) => one !== undefined).length;
 }
 
-const NAMED = fields<{ readonly name?: string | undefined }>({
-  name: required(formed(dnsSubdomainErrors)),
+const NAMED = checkFields<{ readonly name?: string | undefined }>({
+  name: required(checkFormat(dnsSubdomainErrors)),
 });
 
 /** Checks `envFrom`, which imports all keys of a config map or secret. */
@@ -69,8 +80,8 @@ export const checkVariableSources: Check<readonly EnvFromSource[]> = (sources, a
   }
 };
 
-const FROM = fields<EnvFromSource>({
-  prefix: formed(variableNameErrors),
+const FROM = checkFields<EnvFromSource>({
+  prefix: checkFormat(variableNameErrors),
   configMapRef: NAMED,
   secretRef: NAMED,
 });

@@ -1,7 +1,7 @@
 /** Rules for the types that several kinds share. */
 export { checkNodeAffinity } from "./affinity.js";
 export { completeTypes } from "./built-in-types.js";
-export { aggregatedRules } from "./cluster-role-aggregation.js";
+export { aggregateRules } from "./cluster-role-aggregation.js";
 export { CONFIGURATION_DIGEST } from "./configuration-digest.js";
 export { defaultPullPolicy, mayRestartAll } from "./container.js";
 export {

@@ -5,7 +5,7 @@
 import type { LabelSelector } from "../gen/meta-v1.js";
 import { indexIn, isIn } from "../list-search.js";
 import { qualifiedNameErrors } from "../meta/names.js";
-import { type Check, each, formed } from "../validation/checks.js";
+import { type Check, checkEach, checkFormat } from "../validation/checks.js";
 
 interface Keyed {
   readonly labelSelector?: LabelSelector | undefined;
@@ -18,7 +18,7 @@ export const checkLabelKeys: Check<Keyed> = (keyed, at, errors) => {
   for (const name of ["matchLabelKeys", "mismatchLabelKeys"] as const) {
     const keys = keyed[name] ?? [];
     if (keys.length === 0) continue;
-    if (labelSelector) each(formed(qualifiedNameErrors))(keys, `${at}.${name}`, errors);
+    if (labelSelector) checkEach(checkFormat(qualifiedNameErrors))(keys, `${at}.${name}`, errors);
     else errors.forbidden(`${at}.${name}`, "must not be specified when labelSelector is not set");
   }
   if (matchLabelKeys.length === 0) return;

@@ -5,7 +5,14 @@ import type {
   TypedObjectReference,
 } from "../gen/core-v1.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
-import { all, type Check, fields, formed, oneOf, required } from "../validation/checks.js";
+import {
+  all,
+  type Check,
+  checkFields,
+  checkFormat,
+  oneOf,
+  required,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkLabels, checkLabelSelector } from "../validation/label-selector.js";
 import { validateAnnotations } from "../validation/validate-annotations.js";
@@ -22,28 +29,28 @@ export const checkAccessModes: Check<readonly string[]> = (modes, at, errors) =>
 };
 
 const CLASS: Check<string> = (name, at, errors) => {
-  if (name !== "") formed(dnsSubdomainErrors)(name, at, errors);
+  if (name !== "") checkFormat(dnsSubdomainErrors)(name, at, errors);
 };
 
 const SOURCE: Check<TypedObjectReference> = all(
-  fields<TypedObjectReference>({ name: required(), kind: required() }),
+  checkFields<TypedObjectReference>({ name: required(), kind: required() }),
   ({ apiGroup, kind, namespace }, at, errors) => {
-    if (apiGroup) formed(dnsSubdomainErrors)(apiGroup, `${at}.apiGroup`, errors);
+    if (apiGroup) checkFormat(dnsSubdomainErrors)(apiGroup, `${at}.apiGroup`, errors);
     else if (kind !== "PersistentVolumeClaim") {
       const why = "must be 'PersistentVolumeClaim' when referencing the default apiGroup";
       errors.invalid(at, kind, why);
     }
-    if (namespace) formed(dnsLabelErrors)(namespace, `${at}.namespace`, errors);
+    if (namespace) checkFormat(dnsLabelErrors)(namespace, `${at}.namespace`, errors);
   },
 );
 
 export const checkClaimSpec: Check<PersistentVolumeClaimSpec> = all(
-  fields<PersistentVolumeClaimSpec>({
+  checkFields<PersistentVolumeClaimSpec>({
     accessModes: required(checkAccessModes, "at least 1 access mode is required"),
     selector: checkLabelSelector,
   }),
   checkStorage,
-  fields<PersistentVolumeClaimSpec>({
+  checkFields<PersistentVolumeClaimSpec>({
     storageClassName: CLASS,
     volumeMode: oneOf("Block", "Filesystem"),
     dataSource: SOURCE,

@@ -2,7 +2,7 @@
 import type { PodSpec } from "../gen/core-v1.js";
 import { findBy } from "../list-search.js";
 import { relativePathErrors } from "../meta/formats.js";
-import { formed } from "../validation/checks.js";
+import { checkFormat } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { MIRROR_ANNOTATION } from "./mirror-pod.js";
 
@@ -50,7 +50,7 @@ function checkSeccomp(profile: string, at: string, errors: FieldErrors): void {
   if (["runtime/default", "docker/default", "unconfined"].includes(profile)) return;
   const local = "localhost/";
   if (!profile.startsWith(local)) errors.invalid(at, profile, "must be a valid seccomp profile");
-  else formed(relativePathErrors)(profile.slice(local.length), at, errors);
+  else checkFormat(relativePathErrors)(profile.slice(local.length), at, errors);
 }
 
 /** The annotations for static pods and for security profiles can only be set when the pod is created. */

@@ -1,11 +1,11 @@
 /** Host names and DNS settings of pods (k8s.io/kubernetes validatePodDNSConfig). */
 import type { HostAlias, PodDNSConfig, PodSpec } from "../gen/core-v1.js";
 import { dnsSubdomainErrors } from "../meta/names.js";
-import { type Check, each, fields, formed, isEmpty } from "../validation/checks.js";
+import { type Check, checkEach, checkFields, checkFormat, isEmpty } from "../validation/checks.js";
 import { checkIp } from "./address.js";
 
-export const checkHostAliases: Check<readonly HostAlias[]> = each(
-  fields<HostAlias>({ ip: checkIp, hostnames: each(formed(dnsSubdomainErrors)) }),
+export const checkHostAliases: Check<readonly HostAlias[]> = checkEach(
+  checkFields<HostAlias>({ ip: checkIp, hostnames: checkEach(checkFormat(dnsSubdomainErrors)) }),
 );
 
 /** The limits of libc's DNS resolver. */
@@ -35,7 +35,7 @@ const checkConfig: Check<PodDNSConfig> = (config, at, errors) => {
     const why = `must not have more than ${MAX_SERVERS} nameservers`;
     errors.invalid(`${at}.nameservers`, nameservers, why);
   }
-  each(checkIp)(nameservers, `${at}.nameservers`, errors);
+  checkEach(checkIp)(nameservers, `${at}.nameservers`, errors);
   const field = `${at}.searches`;
   if (searches.length > MAX_SEARCHES)
     errors.invalid(field, searches, `must not have more than ${MAX_SEARCHES} search paths`);

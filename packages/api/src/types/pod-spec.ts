@@ -7,12 +7,12 @@ import { isIn } from "../list-search.js";
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../meta/names.js";
 import {
   all,
-  between,
+  checkRange,
   type Check,
-  distinct,
-  each,
-  fields,
-  formed,
+  checkDistinct,
+  checkEach,
+  checkFields,
+  checkFormat,
   oneOf,
   required,
 } from "../validation/checks.js";
@@ -77,7 +77,7 @@ interface Volumes {
   readonly podName: string | undefined;
 }
 
-const VOLUME_NAME = fields<Volume>({ name: required(formed(dnsLabelErrors)) });
+const VOLUME_NAME = checkFields<Volume>({ name: required(checkFormat(dnsLabelErrors)) });
 
 /** Checks the volumes and returns the valid ones by name. */
 function checkVolumes(
@@ -104,12 +104,12 @@ function checkVolumes(
 }
 
 const CLAIMS: Check<readonly PodResourceClaim[]> = all(
-  each(
+  checkEach(
     all(
-      fields<PodResourceClaim>({
-        name: required(formed(dnsLabelErrors)),
-        resourceClaimName: formed(dnsSubdomainErrors),
-        resourceClaimTemplateName: formed(dnsSubdomainErrors),
+      checkFields<PodResourceClaim>({
+        name: required(checkFormat(dnsLabelErrors)),
+        resourceClaimName: checkFormat(dnsSubdomainErrors),
+        resourceClaimTemplateName: checkFormat(dnsSubdomainErrors),
       }),
       (claim, at, errors) => {
         const { resourceClaimName: name, resourceClaimTemplateName: template } = claim;
@@ -124,7 +124,7 @@ const CLAIMS: Check<readonly PodResourceClaim[]> = all(
       },
     ),
   ),
-  distinct<PodResourceClaim>("name"),
+  checkDistinct<PodResourceClaim>("name"),
 );
 
 interface Around {
@@ -143,11 +143,11 @@ function checkNetworkPorts({ containers }: PodSpec, at: string, { errors, isPod 
   }
 }
 
-const LABEL = formed(dnsLabelErrors);
-const SUBDOMAIN = formed(dnsSubdomainErrors);
+const LABEL = checkFormat(dnsLabelErrors);
+const SUBDOMAIN = checkFormat(dnsSubdomainErrors);
 
 const REST: Check<PodSpec> = all(
-  fields<PodSpec>({
+  checkFields<PodSpec>({
     restartPolicy: oneOf("Always", "OnFailure", "Never"),
     dnsPolicy: oneOf("ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"),
     nodeSelector: checkLabels,
@@ -155,18 +155,20 @@ const REST: Check<PodSpec> = all(
   }),
   checkSysctls,
   checkNamespaces,
-  fields<PodSpec>({ affinity: checkAffinity }),
+  checkFields<PodSpec>({ affinity: checkAffinity }),
   checkDns,
-  fields<PodSpec>({
-    readinessGates: each(fields({ conditionType: required(formed(qualifiedNameErrors)) })),
+  checkFields<PodSpec>({
+    readinessGates: checkEach(
+      checkFields({ conditionType: required(checkFormat(qualifiedNameErrors)) }),
+    ),
     schedulingGates: checkGates,
     topologySpreadConstraints: checkSpread,
   }),
   checkHostname,
-  fields<PodSpec>({
+  checkFields<PodSpec>({
     serviceAccountName: SUBDOMAIN,
     nodeName: SUBDOMAIN,
-    activeDeadlineSeconds: between(1, 2_147_483_647),
+    activeDeadlineSeconds: checkRange(1, 2_147_483_647),
     hostname: LABEL,
     subdomain: LABEL,
     tolerations: checkTolerations,
@@ -186,7 +188,7 @@ function checkGates(
 ): void {
   const seen = new Set<string>();
   for (const [i, { name }] of gates.entries()) {
-    formed(qualifiedNameErrors)(name ?? "", `${at}[${i}]`, errors);
+    checkFormat(qualifiedNameErrors)(name ?? "", `${at}[${i}]`, errors);
     if (seen.has(name)) errors.duplicate(`${at}[${i}]`, name);
     seen.add(name);
   }

@@ -12,39 +12,39 @@ import type {
 import { headerNameErrors } from "../meta/formats.js";
 import {
   type Check,
-  fields,
-  formed,
+  checkFields,
+  checkFormat,
   oneOf,
   required,
-  source,
-  whole,
+  checkExactlyOne,
+  evenIfMissing,
 } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { defaulted, type TypeDefinition } from "../validation/type-definition.js";
+import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
 import { checkPortReference } from "./container-port.js";
 
-export const HTTP_GET_ACTION: TypeDefinition<HTTPGetAction> = defaulted<HTTPGetAction>({
+export const HTTP_GET_ACTION: TypeDefinition<HTTPGetAction> = defineDefaults<HTTPGetAction>({
   path: "/",
   scheme: "HTTP",
 });
 
-export const GRPC_ACTION: TypeDefinition<GRPCAction> = defaulted<GRPCAction>({ service: "" });
+export const GRPC_ACTION: TypeDefinition<GRPCAction> = defineDefaults<GRPCAction>({ service: "" });
 
-const PORT = whole<number | string>(checkPortReference);
+const PORT = evenIfMissing<number | string>(checkPortReference);
 
 /** Kubernetes reports errors at the list, not at the single header. */
 const HEADERS: Check<readonly HTTPHeader[]> = (headers, at, errors) => {
-  for (const { name } of headers) formed(headerNameErrors)(name, at, errors);
+  for (const { name } of headers) checkFormat(headerNameErrors)(name, at, errors);
 };
 
 const SHARED = {
-  exec: fields<ExecAction>({ command: required() }),
-  httpGet: fields<HTTPGetAction>({
+  exec: checkFields<ExecAction>({ command: required() }),
+  httpGet: checkFields<HTTPGetAction>({
     port: PORT,
     scheme: oneOf("HTTP", "HTTPS"),
     httpHeaders: HEADERS,
   }),
-  tcpSocket: fields<TCPSocketAction>({ port: PORT }),
+  tcpSocket: checkFields<TCPSocketAction>({ port: PORT }),
 };
 
 const TEXTS = {
@@ -53,12 +53,12 @@ const TEXTS = {
 };
 
 /** Checks that a probe has exactly one handler. */
-export const checkQuestion: Check<Probe> = source<Probe>(
-  { ...SHARED, grpc: fields<GRPCAction>({ port: PORT }) },
+export const checkQuestion: Check<Probe> = checkExactlyOne<Probe>(
+  { ...SHARED, grpc: checkFields<GRPCAction>({ port: PORT }) },
   TEXTS,
 );
 
-const HOOK = source<LifecycleHandler>({ ...SHARED, sleep: () => {} }, TEXTS);
+const HOOK = checkExactlyOne<LifecycleHandler>({ ...SHARED, sleep: () => {} }, TEXTS);
 
 /** Checks the hooks. `graceSeconds` is the time that a stopping pod gives to all its hooks together. */
 export function checkLifecycle(

@@ -1,12 +1,12 @@
 /** Probes: their intervals, thresholds and handlers. */
 import type { Probe } from "../gen/core-v1.js";
-import { all, type Check, fields, positive } from "../validation/checks.js";
+import { all, type Check, checkFields, checkPositive } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { defaulted, type TypeDefinition } from "../validation/type-definition.js";
-import { notNegative } from "../validation/validate-amount.js";
+import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
+import { checkNotNegative } from "../validation/validate-amount.js";
 import { checkQuestion } from "./probe-and-lifecycle-handlers.js";
 
-export const PROBE: TypeDefinition<Probe> = defaulted<Probe>({
+export const PROBE: TypeDefinition<Probe> = defineDefaults<Probe>({
   timeoutSeconds: 1,
   periodSeconds: 10,
   successThreshold: 1,
@@ -15,13 +15,13 @@ export const PROBE: TypeDefinition<Probe> = defaulted<Probe>({
 
 const ANY = all(
   checkQuestion,
-  fields<Probe>({
-    initialDelaySeconds: notNegative,
-    timeoutSeconds: notNegative,
-    periodSeconds: notNegative,
-    successThreshold: notNegative,
-    failureThreshold: notNegative,
-    terminationGracePeriodSeconds: positive,
+  checkFields<Probe>({
+    initialDelaySeconds: checkNotNegative,
+    timeoutSeconds: checkNotNegative,
+    periodSeconds: checkNotNegative,
+    successThreshold: checkNotNegative,
+    failureThreshold: checkNotNegative,
+    terminationGracePeriodSeconds: checkPositive,
   }),
 );
 

@@ -3,7 +3,7 @@ import type { ResourceClaim, ResourceRequirements } from "../gen/core-v1.js";
 import { isIn } from "../list-search.js";
 import { dnsLabelErrors } from "../meta/names.js";
 import { parseQuantity } from "../meta/quantity.js";
-import { type Check, formed } from "../validation/checks.js";
+import { type Check, checkFormat } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkContainerResource, isHugePages, isOvercommitted, isWhole } from "./resource-name.js";
 
@@ -93,7 +93,7 @@ export function checkClaims(
       errors.required(field);
       continue;
     }
-    if (request !== "") formed(dnsLabelErrors)(request, `${field}.request`, errors);
+    if (request !== "") checkFormat(dnsLabelErrors)(request, `${field}.request`, errors);
     const key = request === "" ? name : `${name}/${request}`;
     const isPart = request === "" && withRequest.has(name);
     if (seen.has(name) || seen.has(key) || isPart)

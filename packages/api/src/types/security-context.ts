@@ -8,11 +8,19 @@ import type {
 } from "../gen/core-v1.js";
 import { relativePathErrors } from "../meta/formats.js";
 import { dnsSubdomainErrors } from "../meta/names.js";
-import { all, between, type Check, each, fields, formed, oneOf } from "../validation/checks.js";
+import {
+  all,
+  checkRange,
+  type Check,
+  checkEach,
+  checkFields,
+  checkFormat,
+  oneOf,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
 /** User and group ids: non-negative int32 values. */
-const ID = between(0, 0x7fff_ffff);
+const ID = checkRange(0, 0x7fff_ffff);
 const PROFILES = ["Localhost", "RuntimeDefault", "Unconfined"];
 
 interface Profile {
@@ -45,7 +53,7 @@ function profile(
 
 const SECCOMP: Check<SeccompProfile> = profile(
   { system: "seccomp", field: "seccompProfile" },
-  formed(relativePathErrors),
+  checkFormat(relativePathErrors),
 );
 
 const MAX_PROFILE_BYTES = 4_095;
@@ -59,8 +67,8 @@ const APP_ARMOR: Check<AppArmorProfile> = profile(
   },
 );
 
-const WINDOWS = fields<WindowsSecurityContextOptions>({
-  gmsaCredentialSpecName: formed(dnsSubdomainErrors),
+const WINDOWS = checkFields<WindowsSecurityContextOptions>({
+  gmsaCredentialSpecName: checkFormat(dnsSubdomainErrors),
 });
 
 const SHARED = {
@@ -72,7 +80,7 @@ const SHARED = {
 };
 
 export const checkSecurityContext: Check<SecurityContext> = all(
-  fields<SecurityContext>({ ...SHARED, procMount: oneOf("Default", "Unmasked") }),
+  checkFields<SecurityContext>({ ...SHARED, procMount: oneOf("Default", "Unmasked") }),
   checkEscalation,
 );
 
@@ -85,10 +93,10 @@ function checkEscalation(context: SecurityContext, at: string, errors: FieldErro
     cannot("`capabilities.Add` CAP_SYS_ADMIN");
 }
 
-export const checkPodSecurityContext: Check<PodSecurityContext> = fields<PodSecurityContext>({
+export const checkPodSecurityContext: Check<PodSecurityContext> = checkFields<PodSecurityContext>({
   fsGroup: ID,
   ...SHARED,
-  supplementalGroups: each(ID),
+  supplementalGroups: checkEach(ID),
   fsGroupChangePolicy: oneOf("Always", "OnRootMismatch"),
   supplementalGroupsPolicy: oneOf("Merge", "Strict"),
   seLinuxChangePolicy: oneOf("MountOption", "Recursive"),

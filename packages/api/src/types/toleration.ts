@@ -1,17 +1,25 @@
 /** Taints of nodes and tolerations of pods (k8s.io/kubernetes ValidateTolerations). */
 import type { Taint, Toleration } from "../gen/core-v1.js";
 import { labelValueErrors, qualifiedNameErrors } from "../meta/names.js";
-import { type Check, each, fields, formed, oneOf, required, whole } from "../validation/checks.js";
+import {
+  type Check,
+  checkEach,
+  checkFields,
+  checkFormat,
+  oneOf,
+  required,
+  evenIfMissing,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
 const OPERATORS = ["Equal", "Exists"];
 const EFFECT = oneOf("NoSchedule", "PreferNoSchedule", "NoExecute");
 
-export const checkTolerations: Check<readonly Toleration[]> = each(checkToleration);
+export const checkTolerations: Check<readonly Toleration[]> = checkEach(checkToleration);
 
 function checkToleration(toleration: Toleration, at: string, errors: FieldErrors): void {
   const { key = "", operator = "", value = "", effect = "", tolerationSeconds } = toleration;
-  if (key !== "") formed(qualifiedNameErrors)(key, `${at}.key`, errors);
+  if (key !== "") checkFormat(qualifiedNameErrors)(key, `${at}.key`, errors);
   else if (operator !== "Exists") {
     const why =
       'operator must be Exists when `key` is empty, which means "match all values and all keys"';
@@ -34,8 +42,8 @@ function checkValue(value: string, at: string, errors: FieldErrors): void {
   if (wrong.length > 0) errors.invalid(at, value, wrong.join(";"));
 }
 
-const ONE_TAINT = fields<Taint>({
-  key: whole((key = "", ...to) => formed(qualifiedNameErrors)(key, ...to)),
+const ONE_TAINT = checkFields<Taint>({
+  key: evenIfMissing((key = "", ...to) => checkFormat(qualifiedNameErrors)(key, ...to)),
   value: checkValue,
   effect: required(EFFECT),
 });

@@ -3,12 +3,12 @@ import type { TopologySpreadConstraint } from "../gen/core-v1.js";
 import {
   all,
   type Check,
-  each,
-  fields,
+  checkEach,
+  checkFields,
   oneOf,
-  positive,
+  checkPositive,
   required,
-  whole,
+  evenIfMissing,
 } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkLabelSelector } from "../validation/label-selector.js";
@@ -17,29 +17,32 @@ import { checkLabelKeys } from "./label-keys.js";
 const POLICY = oneOf("Honor", "Ignore");
 
 const ONE: Check<TopologySpreadConstraint> = all(
-  fields<TopologySpreadConstraint>({
-    maxSkew: whole((skew = 0, ...to) => positive(skew, ...to)),
+  checkFields<TopologySpreadConstraint>({
+    maxSkew: evenIfMissing((skew = 0, ...to) => checkPositive(skew, ...to)),
     topologyKey: required(undefined, "can not be empty"),
     // A missing value is reported as an empty string.
-    whenUnsatisfiable: whole((action = "", at, errors) => {
+    whenUnsatisfiable: evenIfMissing((action = "", at, errors) => {
       if (!ACTIONS.includes(action)) errors.notSupported(at, action, ACTIONS);
     }),
   }),
   ({ minDomains, whenUnsatisfiable }, at, errors) => {
     if (minDomains === undefined) return;
-    positive(minDomains, `${at}.minDomains`, errors);
+    checkPositive(minDomains, `${at}.minDomains`, errors);
     if (whenUnsatisfiable === "DoNotSchedule") return;
     const why = `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${whenUnsatisfiable}`;
     errors.invalid(`${at}.minDomains`, minDomains, why);
   },
-  fields<TopologySpreadConstraint>({ nodeAffinityPolicy: POLICY, nodeTaintsPolicy: POLICY }),
+  checkFields<TopologySpreadConstraint>({ nodeAffinityPolicy: POLICY, nodeTaintsPolicy: POLICY }),
   checkLabelKeys,
-  fields<TopologySpreadConstraint>({ labelSelector: checkLabelSelector }),
+  checkFields<TopologySpreadConstraint>({ labelSelector: checkLabelSelector }),
 );
 
 const ACTIONS = ["DoNotSchedule", "ScheduleAnyway"];
 
-export const checkSpread: Check<readonly TopologySpreadConstraint[]> = all(each(ONE), checkPairs);
+export const checkSpread: Check<readonly TopologySpreadConstraint[]> = all(
+  checkEach(ONE),
+  checkPairs,
+);
 
 /** Each pair of key and action can only occur once. */
 function checkPairs(

@@ -16,9 +16,9 @@ import { volumePathErrors } from "../meta/formats.js";
 import {
   all,
   type Check,
-  each,
-  fields,
-  formed,
+  checkEach,
+  checkFields,
+  checkFormat,
   isEmpty,
   oneOf,
   required,
@@ -31,11 +31,13 @@ const MODE: Check<number> = (mode, at, errors) => {
   if (mode < 0 || mode > 0o777)
     errors.invalid(at, mode, "must be a number between 0 and 0777 (octal), both inclusive");
 };
-const PATH = formed(volumePathErrors);
+const PATH = checkFormat(volumePathErrors);
 
-const KEYS = each(fields<KeyToPath>({ key: required(), path: required(PATH), mode: MODE }));
+const KEYS = checkEach(
+  checkFields<KeyToPath>({ key: required(), path: required(PATH), mode: MODE }),
+);
 
-const FILE = fields<DownwardAPIVolumeFile>({
+const FILE = checkFields<DownwardAPIVolumeFile>({
   path: required(PATH),
   fieldRef: checkFileField,
   resourceFieldRef: checkFileResource,
@@ -55,24 +57,24 @@ const FILES: Check<readonly DownwardAPIVolumeFile[]> = (files, items, errors) =>
   }
 };
 
-export const checkSecretFiles: Check<SecretVolumeSource> = fields<SecretVolumeSource>({
+export const checkSecretFiles: Check<SecretVolumeSource> = checkFields<SecretVolumeSource>({
   secretName: required(),
   defaultMode: MODE,
   items: KEYS,
 });
 
-export const checkConfigFiles: Check<ConfigMapVolumeSource> = fields<ConfigMapVolumeSource>({
+export const checkConfigFiles: Check<ConfigMapVolumeSource> = checkFields<ConfigMapVolumeSource>({
   name: required(),
   defaultMode: MODE,
   items: KEYS,
 });
 
-export const checkPodFiles: Check<DownwardAPIVolumeSource> = fields<DownwardAPIVolumeSource>({
+export const checkPodFiles: Check<DownwardAPIVolumeSource> = checkFields<DownwardAPIVolumeSource>({
   defaultMode: MODE,
   items: FILES,
 });
 
-const NAMED = fields<{
+const NAMED = checkFields<{
   readonly name?: string | undefined;
   readonly items?: readonly KeyToPath[] | undefined;
 }>({ name: required(), items: KEYS });
@@ -80,7 +82,7 @@ const NAMED = fields<{
 const MIN_TOKEN_SECONDS = 600;
 const MAX_TOKEN_SECONDS = 2 ** 32;
 
-const TOKEN = fields<ServiceAccountTokenProjection>({
+const TOKEN = checkFields<ServiceAccountTokenProjection>({
   expirationSeconds: (seconds, at, errors) => {
     if (seconds < MIN_TOKEN_SECONDS)
       errors.invalid(at, seconds, "may not specify a duration less than 10 minutes");
@@ -100,7 +102,7 @@ const BUNDLE: Check<ClusterTrustBundleProjection> = all(
       errors.invalid(`${at}.labelSelector`, labelSelector, why);
     }
   },
-  fields<ClusterTrustBundleProjection>({
+  checkFields<ClusterTrustBundleProjection>({
     labelSelector: checkLabelSelector,
     path: required(PATH),
   }),
@@ -109,7 +111,7 @@ const BUNDLE: Check<ClusterTrustBundleProjection> = all(
 const CERTIFICATE_PATHS = ["credentialBundlePath", "keyPath", "certificateChainPath"] as const;
 
 const CERTIFICATE: Check<PodCertificateProjection> = all(
-  fields<PodCertificateProjection>({
+  checkFields<PodCertificateProjection>({
     signerName: required(),
     keyType: oneOf("RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"),
     credentialBundlePath: PATH,
@@ -123,10 +125,10 @@ const CERTIFICATE: Check<PodCertificateProjection> = all(
   },
 );
 
-const PROJECTION = fields<VolumeProjection>({
+const PROJECTION = checkFields<VolumeProjection>({
   secret: NAMED,
   configMap: NAMED,
-  downwardAPI: fields<DownwardAPIProjection>({ items: FILES }),
+  downwardAPI: checkFields<DownwardAPIProjection>({ items: FILES }),
   serviceAccountToken: TOKEN,
   clusterTrustBundle: BUNDLE,
   podCertificate: CERTIFICATE,

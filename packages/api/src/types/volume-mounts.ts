@@ -2,12 +2,12 @@
 import type { Container, Volume, VolumeDevice, VolumeMount } from "../gen/core-v1.js";
 import { findBy } from "../list-search.js";
 import { backstepErrors, relativePathErrors } from "../meta/formats.js";
-import { formed, oneOf } from "../validation/checks.js";
+import { checkFormat, oneOf } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
 const PROPAGATIONS = oneOf("Bidirectional", "HostToContainer", "None");
 const RECURSIONS = oneOf("Disabled", "Enabled", "IfPossible");
-const PATH = formed(relativePathErrors);
+const PATH = checkFormat(relativePathErrors);
 
 interface Mounted {
   readonly errors: FieldErrors;

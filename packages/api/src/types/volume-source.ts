@@ -35,14 +35,14 @@ import { backstepErrors, relativePathErrors } from "../meta/formats.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
 import {
   all,
-  between,
+  checkRange,
   type Check,
-  fields,
-  formed,
+  checkFields,
+  checkFormat,
   isEmpty,
   oneOf,
   required,
-  source,
+  checkExactlyOne,
 } from "../validation/checks.js";
 import { checkClaimTemplate } from "./persistent-volume-claim-spec.js";
 import {
@@ -52,8 +52,8 @@ import {
   checkSecretFiles,
 } from "./volume-files.js";
 
-const NAMED = fields<{ readonly name?: string | undefined }>({ name: required() });
-const LUN = between(0, 255);
+const NAMED = checkFields<{ readonly name?: string | undefined }>({ name: required() });
+const LUN = checkRange(0, 255);
 
 /** Zero means the whole disk, although the message does not say so. */
 const PARTITION: Check<number> = (partition, at, errors) => {
@@ -74,12 +74,12 @@ const HOST_PATH_TYPES = [
 
 export const checkHostPath: Check<HostPathVolumeSource> = ({ path, type = "" }, at, errors) => {
   if (isEmpty(path)) return errors.required(`${at}.path`);
-  formed(backstepErrors)(path, `${at}.path`, errors);
+  checkFormat(backstepErrors)(path, `${at}.path`, errors);
   if (!HOST_PATH_TYPES.includes(type)) errors.notSupported(`${at}.type`, type, HOST_PATH_TYPES);
 };
 
 export const checkNfs: Check<NFSVolumeSource> = all(
-  fields<NFSVolumeSource>({ server: required(), path: required() }),
+  checkFields<NFSVolumeSource>({ server: required(), path: required() }),
   ({ path }, at, errors) => {
     if (!path?.startsWith("/"))
       errors.invalid(`${at}.path`, path ?? "", "must be an absolute path");
@@ -99,7 +99,7 @@ const INITIATOR: Check<string> = (name, at, errors) => {
 };
 
 const ISCSI: Check<ISCSIVolumeSource> = all(
-  fields<ISCSIVolumeSource>({ targetPortal: required(), iqn: required(INITIATOR), lun: LUN }),
+  checkFields<ISCSIVolumeSource>({ targetPortal: required(), iqn: required(INITIATOR), lun: LUN }),
   ({ chapAuthDiscovery, chapAuthSession, secretRef, initiatorName }, at, errors) => {
     if ((chapAuthDiscovery || chapAuthSession) && !secretRef) errors.required(`${at}.secretRef`);
     if (initiatorName !== undefined) INITIATOR(initiatorName, `${at}.initiatorname`, errors);
@@ -140,7 +140,7 @@ const QUOBYTE: Check<QuobyteVolumeSource> = ({ registry, tenant = "", volume }, 
 };
 
 const FLEX: Check<FlexVolumeSource> = all(
-  fields<FlexVolumeSource>({ driver: required() }),
+  checkFields<FlexVolumeSource>({ driver: required() }),
   ({ options = {} }, at, errors) => {
     for (const key of Object.keys(options)) {
       const domain = `.${key.split("/", 1)[0]?.toLowerCase()}`;
@@ -156,7 +156,7 @@ const MANAGED_DISK =
 const BLOB = "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd";
 
 const AZURE_DISK: Check<AzureDiskVolumeSource> = all(
-  fields<AzureDiskVolumeSource>({
+  checkFields<AzureDiskVolumeSource>({
     diskName: required(),
     diskURI: required(),
     cachingMode: oneOf("None", "ReadOnly", "ReadWrite"),
@@ -178,61 +178,68 @@ export const checkCsiDriver: Check<string> = (driver, at, errors) => {
 };
 
 /** In Kubernetes' order: the first source is checked, and any other is reported as one too many. */
-export const checkVolumeSource: Check<Volume> = source<Volume>(
+export const checkVolumeSource: Check<Volume> = checkExactlyOne<Volume>(
   {
     emptyDir: ({ sizeLimit }: EmptyDirVolumeSource, at, errors) => {
       if (sizeLimit?.startsWith("-"))
         errors.forbidden(`${at}.sizeLimit`, "SizeLimit field must be a valid resource quantity");
     },
     hostPath: checkHostPath,
-    gitRepo: fields<GitRepoVolumeSource>({
+    gitRepo: checkFields<GitRepoVolumeSource>({
       repository: required(),
-      directory: formed(relativePathErrors),
+      directory: checkFormat(relativePathErrors),
     }),
-    gcePersistentDisk: fields<GCEPersistentDiskVolumeSource>({
+    gcePersistentDisk: checkFields<GCEPersistentDiskVolumeSource>({
       pdName: required(),
       partition: PARTITION,
     }),
-    awsElasticBlockStore: fields<AWSElasticBlockStoreVolumeSource>({
+    awsElasticBlockStore: checkFields<AWSElasticBlockStoreVolumeSource>({
       volumeID: required(),
       partition: PARTITION,
     }),
     secret: checkSecretFiles,
     nfs: checkNfs,
     iscsi: ISCSI,
-    glusterfs: fields<GlusterfsVolumeSource>({ endpoints: required(), path: required() }),
+    glusterfs: checkFields<GlusterfsVolumeSource>({ endpoints: required(), path: required() }),
     flocker: FLOCKER,
-    persistentVolumeClaim: fields<PersistentVolumeClaimVolumeSource>({ claimName: required() }),
-    rbd: fields<RBDVolumeSource>({ monitors: required(), image: required() }),
-    cinder: fields<CinderVolumeSource>({ volumeID: required(), secretRef: NAMED }),
-    cephfs: fields<CephFSVolumeSource>({ monitors: required() }),
+    persistentVolumeClaim: checkFields<PersistentVolumeClaimVolumeSource>({
+      claimName: required(),
+    }),
+    rbd: checkFields<RBDVolumeSource>({ monitors: required(), image: required() }),
+    cinder: checkFields<CinderVolumeSource>({ volumeID: required(), secretRef: NAMED }),
+    cephfs: checkFields<CephFSVolumeSource>({ monitors: required() }),
     quobyte: QUOBYTE,
     downwardAPI: checkPodFiles,
     fc: FC,
     flexVolume: FLEX,
     configMap: checkConfigFiles,
-    azureFile: fields<AzureFileVolumeSource>({ secretName: required(), shareName: required() }),
-    vsphereVolume: fields<VsphereVirtualDiskVolumeSource>({ volumePath: required() }),
-    photonPersistentDisk: fields<PhotonPersistentDiskVolumeSource>({ pdID: required() }),
-    portworxVolume: fields<PortworxVolumeSource>({ volumeID: required() }),
+    azureFile: checkFields<AzureFileVolumeSource>({
+      secretName: required(),
+      shareName: required(),
+    }),
+    vsphereVolume: checkFields<VsphereVirtualDiskVolumeSource>({ volumePath: required() }),
+    photonPersistentDisk: checkFields<PhotonPersistentDiskVolumeSource>({ pdID: required() }),
+    portworxVolume: checkFields<PortworxVolumeSource>({ volumeID: required() }),
     azureDisk: AZURE_DISK,
-    storageos: fields<StorageOSVolumeSource>({
-      volumeName: required(formed(dnsLabelErrors)),
-      volumeNamespace: formed(dnsLabelErrors),
+    storageos: checkFields<StorageOSVolumeSource>({
+      volumeName: required(checkFormat(dnsLabelErrors)),
+      volumeNamespace: checkFormat(dnsLabelErrors),
       secretRef: NAMED,
     }),
     projected: checkProjected,
-    scaleIO: fields<ScaleIOVolumeSource>({
+    scaleIO: checkFields<ScaleIOVolumeSource>({
       gateway: required(),
       system: required(),
       volumeName: required(),
     }),
-    csi: fields<CSIVolumeSource>({
+    csi: checkFields<CSIVolumeSource>({
       driver: required(checkCsiDriver),
       nodePublishSecretRef: NAMED,
     }),
-    ephemeral: fields<EphemeralVolumeSource>({ volumeClaimTemplate: required(checkClaimTemplate) }),
-    image: fields<ImageVolumeSource>({ pullPolicy: oneOf("Always", "IfNotPresent", "Never") }),
+    ephemeral: checkFields<EphemeralVolumeSource>({
+      volumeClaimTemplate: required(checkClaimTemplate),
+    }),
+    image: checkFields<ImageVolumeSource>({ pullPolicy: oneOf("Always", "IfNotPresent", "Never") }),
   },
   { none: "must specify a volume type", many: "may not specify more than 1 volume type" },
 );

@@ -10,7 +10,7 @@ import type {
   ServiceAccountTokenProjection,
   Volume,
 } from "../gen/core-v1.js";
-import { defaulted, type TypeDefinition } from "../validation/type-definition.js";
+import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
 import { defaultPullPolicy } from "./container.js";
 
 export const VOLUME: TypeDefinition<Volume> = {
@@ -28,16 +28,16 @@ export const VOLUME: TypeDefinition<Volume> = {
 
 /** The iSCSI source, which pod volumes and persistent volumes share. */
 export const ISCSI_SOURCE: TypeDefinition<{ readonly iscsiInterface?: string | undefined }> =
-  defaulted({ iscsiInterface: "default" });
+  defineDefaults({ iscsiInterface: "default" });
 
-export const RBD_SOURCE: TypeDefinition<RBDVolumeSource> = defaulted<RBDVolumeSource>({
+export const RBD_SOURCE: TypeDefinition<RBDVolumeSource> = defineDefaults<RBDVolumeSource>({
   pool: "rbd",
   user: "admin",
   keyring: "/etc/ceph/keyring",
 });
 
 export const AZURE_DISK_SOURCE: TypeDefinition<AzureDiskVolumeSource> =
-  defaulted<AzureDiskVolumeSource>({
+  defineDefaults<AzureDiskVolumeSource>({
     cachingMode: "ReadWrite",
     kind: "Shared",
     fsType: "ext4",
@@ -46,27 +46,28 @@ export const AZURE_DISK_SOURCE: TypeDefinition<AzureDiskVolumeSource> =
 
 /** The definition that config map, secret, downward API and projected volumes share. */
 export const FILES_SOURCE: TypeDefinition<{ readonly defaultMode?: number | undefined }> =
-  defaulted({ defaultMode: 0o644 });
+  defineDefaults({ defaultMode: 0o644 });
 
 export const HOST_PATH_SOURCE: TypeDefinition<HostPathVolumeSource> =
-  defaulted<HostPathVolumeSource>({ type: "" });
+  defineDefaults<HostPathVolumeSource>({ type: "" });
 
 export const TOKEN_PROJECTION: TypeDefinition<ServiceAccountTokenProjection> =
-  defaulted<ServiceAccountTokenProjection>({ expirationSeconds: 3_600 });
+  defineDefaults<ServiceAccountTokenProjection>({ expirationSeconds: 3_600 });
 
 /** Selects a field of the pod for an environment variable or a file. */
-export const FIELD_SELECTOR: TypeDefinition<ObjectFieldSelector> = defaulted<ObjectFieldSelector>({
-  apiVersion: "v1",
-});
+export const FIELD_SELECTOR: TypeDefinition<ObjectFieldSelector> =
+  defineDefaults<ObjectFieldSelector>({
+    apiVersion: "v1",
+  });
 
 /** The divisor 0 means whole units. */
 export const RESOURCE_FIELD_SELECTOR: TypeDefinition<ResourceFieldSelector> =
-  defaulted<ResourceFieldSelector>({ divisor: "0" });
+  defineDefaults<ResourceFieldSelector>({ divisor: "0" });
 
 /** The spec that claims and claim templates share. */
 export const CLAIM_SPEC: TypeDefinition<PersistentVolumeClaimSpec> =
-  defaulted<PersistentVolumeClaimSpec>({ volumeMode: "Filesystem" });
+  defineDefaults<PersistentVolumeClaimSpec>({ volumeMode: "Filesystem" });
 
 /** Kubernetes always writes the template's metadata. */
 export const CLAIM_TEMPLATE: TypeDefinition<PersistentVolumeClaimTemplate> =
-  defaulted<PersistentVolumeClaimTemplate>({ metadata: {} });
+  defineDefaults<PersistentVolumeClaimTemplate>({ metadata: {} });

@@ -22,7 +22,7 @@ export type FieldChecks<T> = {
   readonly [K in keyof T]?: Check<NonNullable<T[K]>> | WholeField<NonNullable<T[K]>>;
 };
 
-export function fields<T extends object>(checks: FieldChecks<T>): Check<T> {
+export function checkFields<T extends object>(checks: FieldChecks<T>): Check<T> {
   const table = (Object.keys(checks) as (keyof T & string)[]).map((name) => {
     const check = checks[name] as Check<unknown> | WholeField<unknown>; // The value has the field's type.
     return "whole" in check
@@ -32,13 +32,13 @@ export function fields<T extends object>(checks: FieldChecks<T>): Check<T> {
   return (value, at, errors) => {
     for (const { name, check, isWhole } of table) {
       const field = value[name];
-      if (field !== undefined || isWhole) check(field, below(at, name), errors);
+      if (field !== undefined || isWhole) check(field, childPath(at, name), errors);
     }
   };
 }
 
 /** The path of a field inside of the value at `at`. The object itself is at "". */
-export function below(at: string, name: string): string {
+export function childPath(at: string, name: string): string {
   return at === "" ? name : `${at}.${name}`;
 }
 
@@ -48,14 +48,14 @@ export function all<T>(...checks: readonly Check<T>[]): Check<T> {
   };
 }
 
-export function each<T>(check: Check<T>): Check<readonly T[]> {
+export function checkEach<T>(check: Check<T>): Check<readonly T[]> {
   return (list, at, errors) => {
     for (let i = 0; i < list.length; i++) check(list[i] as T, `${at}[${i}]`, errors); // The index is in range.
   };
 }
 
 /** Makes a check also run if the field is missing. Use it for fields whose default is invalid. */
-export function whole<T>(check: Check<T | undefined>): WholeField<T> {
+export function evenIfMissing<T>(check: Check<T | undefined>): WholeField<T> {
   return { whole: check };
 }
 
@@ -66,7 +66,7 @@ export function required<T extends string | readonly unknown[] | object | number
   check: Check<T> = NOTHING,
   why?: string,
 ): WholeField<T> {
-  return whole((value, at, errors) => {
+  return evenIfMissing((value, at, errors) => {
     if (isEmpty(value)) errors.required(at, why);
     else check(value, at, errors);
   });
@@ -86,17 +86,17 @@ export function oneOf(...values: readonly string[]): Check<string> {
 }
 
 /** Checks a text with a function of `meta/names.ts` or `meta/formats.ts`. */
-export function formed(errorsOf: (text: string) => readonly string[]): Check<string> {
+export function checkFormat(errorsOf: (text: string) => readonly string[]): Check<string> {
   return (value, at, errors) => {
     for (const why of errorsOf(value)) errors.invalid(at, value, why);
   };
 }
 
-export const positive: Check<number> = (value, at, errors) => {
+export const checkPositive: Check<number> = (value, at, errors) => {
   if (value <= 0) errors.invalid(at, value, "must be greater than 0");
 };
 
-export function between(least: number, most: number): Check<number> {
+export function checkRange(least: number, most: number): Check<number> {
   return (value, at, errors) => {
     if (value < least || value > most)
       errors.invalid(at, value, `must be between ${least} and ${most}, inclusive`);
@@ -112,7 +112,7 @@ interface SourceTexts {
  * Checks that exactly one of several fields is set, for example the source of a volume or the
  * handler of a probe. Without the text `none`, all of them may be missing.
  */
-export function source<T extends object>(
+export function checkExactlyOne<T extends object>(
   checks: { readonly [K in keyof T]?: Check<NonNullable<T[K]>> },
   { none, many }: SourceTexts,
 ): Check<T> {
@@ -131,7 +131,7 @@ export function source<T extends object>(
 }
 
 /** Reports items with the same key as an earlier item. `name` is the field with the key. */
-export function distinct<T extends object>(name: keyof T & string): Check<readonly T[]> {
+export function checkDistinct<T extends object>(name: keyof T & string): Check<readonly T[]> {
   return (list, at, errors) => {
     if (list.length < 2) return;
     const seen = new Set<unknown>();

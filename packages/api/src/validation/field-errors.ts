@@ -1,5 +1,5 @@
 /** Collects the errors of an object by field path, with Kubernetes' messages. */
-import { counted } from "@sagong/base";
+import { formatCount } from "@sagong/base";
 import { ApiError } from "../api-status.js";
 import { writeJson } from "../codec/json.js";
 import type { StatusCause } from "../gen/meta-v1.js";
@@ -72,7 +72,7 @@ export class FieldErrors {
   }
 
   tooMany(field: string, count: number, most: number): void {
-    const why = `must have at most ${counted(most, "item")}`;
+    const why = `must have at most ${formatCount(most, "item")}`;
     this.#add("FieldValueTooMany", field, `Too many: ${count}: ${why}`);
   }
 

@@ -3,19 +3,19 @@ import type { LabelSelector, LabelSelectorRequirement } from "../gen/meta-v1.js"
 import { labelValueErrors, qualifiedNameErrors } from "../meta/names.js";
 import type { Given } from "../resource.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { type Check, each, fields, formed, isEmpty } from "./checks.js";
+import { type Check, checkEach, checkFields, checkFormat, isEmpty } from "./checks.js";
 import type { TypeDefinition } from "./type-definition.js";
 
 export const checkLabels: Check<Readonly<Record<string, string>>> = (labels, at, errors) => {
   for (const key of Object.keys(labels)) {
-    formed(qualifiedNameErrors)(key, at, errors);
-    formed(labelValueErrors)(labels[key] ?? "", at, errors);
+    checkFormat(qualifiedNameErrors)(key, at, errors);
+    checkFormat(labelValueErrors)(labels[key] ?? "", at, errors);
   }
 };
 
-const FIELDS = fields<Given<LabelSelector>>({
+const FIELDS = checkFields<Given<LabelSelector>>({
   matchLabels: checkLabels,
-  matchExpressions: each(checkRequirement),
+  matchExpressions: checkEach(checkRequirement),
 });
 
 /**
@@ -32,8 +32,8 @@ function checkRequirement(
   errors: FieldErrors,
 ): void {
   checkOperands({ operator, values }, at, errors);
-  formed(qualifiedNameErrors)(key, `${at}.key`, errors);
-  each(formed(labelValueErrors))(values, `${at}.values`, errors);
+  checkFormat(qualifiedNameErrors)(key, `${at}.key`, errors);
+  checkEach(checkFormat(labelValueErrors))(values, `${at}.values`, errors);
 }
 
 export const LABEL_SELECTOR: TypeDefinition<LabelSelector> = { check: checkLabelSelector };

@@ -30,6 +30,6 @@ export function withDefaults<T extends object>(value: T, defaults: Partial<T>): 
 }
 
 /** A type that has defaults but no checks. */
-export function defaulted<T extends object>(defaults: Partial<T>): TypeDefinition<T> {
+export function defineDefaults<T extends object>(defaults: Partial<T>): TypeDefinition<T> {
   return { complete: (value) => withDefaults(value, defaults) };
 }

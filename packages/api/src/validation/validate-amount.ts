@@ -7,23 +7,23 @@ export type Amount = number | string | undefined;
 export const NOT_NEGATIVE = "must be greater than or equal to 0";
 
 /** Checks that a number is not negative. A missing one is valid. */
-export function notNegative(value: number | undefined, at: string, errors: FieldErrors): void {
+export function checkNotNegative(value: number | undefined, at: string, errors: FieldErrors): void {
   if (value !== undefined && value < 0) errors.invalid(at, value, NOT_NEGATIVE);
 }
 
 /** Checks that none of these fields is negative. */
-export function noneNegative(
+export function checkNoneNegative(
   part: object | undefined,
   fields: readonly string[],
   { at, errors }: { readonly at: string; readonly errors: FieldErrors },
 ): void {
   for (const field of fields) {
     const value = (part as Readonly<Record<string, unknown>> | undefined)?.[field]; // Any object can be read like this.
-    if (typeof value === "number") notNegative(value, `${at}.${field}`, errors);
+    if (typeof value === "number") checkNotNegative(value, `${at}.${field}`, errors);
   }
 }
 
-export function immutable(
+export function checkImmutable(
   at: string,
   { now, before }: { readonly now: unknown; readonly before: unknown },
   errors: FieldErrors,
@@ -32,7 +32,7 @@ export function immutable(
 }
 
 export function validateAmount(amount: Amount, at: string, errors: FieldErrors): void {
-  if (typeof amount === "number") notNegative(amount, at, errors);
+  if (typeof amount === "number") checkNotNegative(amount, at, errors);
   if (typeof amount === "string" && percentOf(amount) === undefined) {
     const why =
       "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')";

@@ -3,13 +3,13 @@
  * conformance suite needs it.
  */
 import type { Expr } from "../../src/cel/language/ast.js";
-import { order } from "../../src/cel/language/compare.js";
+import { compareValues } from "../../src/cel/language/compare.js";
 import type { Extension } from "../../src/cel/language/environment.js";
-import { func, type Overload } from "../../src/cel/language/functions.js";
+import { declareFunction, type Overload } from "../../src/cel/language/functions.js";
 import { Builder, type Macro } from "../../src/cel/language/macros.js";
 import { ExpressionSyntaxError } from "../../src/cel/language/source-error.js";
 import { CelError, Uint, type Value } from "../../src/cel/language/values.js";
-import { int } from "../../src/cel/standard/integers.js";
+import { checkedInt } from "../../src/cel/standard/integers.js";
 
 const NUMBERS = ["int", "uint", "double"];
 const BITS = 64n;
@@ -27,33 +27,43 @@ export const MATH: Extension = {
     ofDouble("abs", Math.abs),
     ofDouble("sign", Math.sign),
     ofDouble("sqrt", Math.sqrt),
-    func("math.isInf(double): bool", (value: number) => Math.abs(value) === Infinity),
-    func("math.isNaN(double): bool", Number.isNaN),
-    func("math.isFinite(double): bool", Number.isFinite),
-    func("math.abs(int): int", (value: bigint) => int(value < 0n ? -value : value)),
-    func("math.abs(uint): uint", (value: Uint) => value),
-    func("math.sign(int): int", (value: bigint) => (value < 0n ? -1n : value > 0n ? 1n : 0n)),
-    func("math.sign(uint): uint", ({ value }: Uint) => new Uint(value > 0n ? 1n : 0n)),
-    func("math.sqrt(int): double", (value: bigint) => Math.sqrt(Number(value))),
-    func("math.sqrt(uint): double", ({ value }: Uint) => Math.sqrt(Number(value))),
+    declareFunction("math.isInf(double): bool", (value: number) => Math.abs(value) === Infinity),
+    declareFunction("math.isNaN(double): bool", Number.isNaN),
+    declareFunction("math.isFinite(double): bool", Number.isFinite),
+    declareFunction("math.abs(int): int", (value: bigint) =>
+      checkedInt(value < 0n ? -value : value),
+    ),
+    declareFunction("math.abs(uint): uint", (value: Uint) => value),
+    declareFunction("math.sign(int): int", (value: bigint) =>
+      value < 0n ? -1n : value > 0n ? 1n : 0n,
+    ),
+    declareFunction("math.sign(uint): uint", ({ value }: Uint) => new Uint(value > 0n ? 1n : 0n)),
+    declareFunction("math.sqrt(int): double", (value: bigint) => Math.sqrt(Number(value))),
+    declareFunction("math.sqrt(uint): double", ({ value }: Uint) => Math.sqrt(Number(value))),
     ...bitwise("bitAnd", (a, b) => a & b),
     ...bitwise("bitOr", (a, b) => a | b),
     ...bitwise("bitXor", (a, b) => a ^ b),
-    func("math.bitNot(int): int", (value: bigint) => ~value),
-    func("math.bitNot(uint): uint", ({ value }: Uint) => new Uint(BigInt.asUintN(64, ~value))),
+    declareFunction("math.bitNot(int): int", (value: bigint) => ~value),
+    declareFunction(
+      "math.bitNot(uint): uint",
+      ({ value }: Uint) => new Uint(BigInt.asUintN(64, ~value)),
+    ),
     ...shift("bitShiftLeft", (value, bits) => value << bits),
     ...shift("bitShiftRight", (value, bits) => value >> bits),
   ],
 };
 
 function ofDouble(name: string, call: (value: number) => number): Overload {
-  return func(`math.${name}(double): double`, call);
+  return declareFunction(`math.${name}(double): double`, call);
 }
 
 function bitwise(name: string, call: (a: bigint, b: bigint) => bigint): readonly Overload[] {
   return [
-    func(`math.${name}(int, int): int`, call),
-    func(`math.${name}(uint, uint): uint`, (a: Uint, b: Uint) => new Uint(call(a.value, b.value))),
+    declareFunction(`math.${name}(int, int): int`, call),
+    declareFunction(
+      `math.${name}(uint, uint): uint`,
+      (a: Uint, b: Uint) => new Uint(call(a.value, b.value)),
+    ),
   ];
 }
 
@@ -64,11 +74,11 @@ function shift(name: string, call: (value: bigint, bits: bigint) => bigint): rea
     return bits >= BITS ? 0n : BigInt.asUintN(64, call(BigInt.asUintN(64, value), bits));
   };
   return [
-    func(`math.${name}(int, int): int`, (value: bigint, bits: bigint) => {
+    declareFunction(`math.${name}(int, int): int`, (value: bigint, bits: bigint) => {
       const made = shifted(value, bits);
       return made instanceof CelError ? made : BigInt.asIntN(64, made);
     }),
-    func(`math.${name}(uint, int): uint`, ({ value }: Uint, bits: bigint) => {
+    declareFunction(`math.${name}(uint, int): uint`, ({ value }: Uint, bits: bigint) => {
       const made = shifted(value, bits);
       return made instanceof CelError ? made : new Uint(made);
     }),
@@ -78,17 +88,17 @@ function shift(name: string, call: (value: bigint, bits: bigint) => bigint): rea
 function extremes(name: string, isBetter: (order: number) => boolean): readonly Overload[] {
   const best = (...values: readonly Value[]): Value =>
     values.reduce((one, other) => {
-      const is = order(one, other);
+      const is = compareValues(one, other);
       if (typeof is !== "number") return is ?? new CelError(`no such overload: ${name}`);
       return isBetter(is) ? one : other;
     });
   return NUMBERS.flatMap((type) => [
-    func(`${name}(${type}): ${type}`, best),
-    func(`${name}(list<${type}>): ${type}`, (list: readonly Value[]) =>
+    declareFunction(`${name}(${type}): ${type}`, best),
+    declareFunction(`${name}(list<${type}>): ${type}`, (list: readonly Value[]) =>
       list.length === 0 ? new CelError(`${name}(list) argument must not be empty`) : best(...list),
     ),
     ...NUMBERS.map((other) =>
-      func(`${name}(${type}, ${other}): ${type === other ? type : "dyn"}`, best),
+      declareFunction(`${name}(${type}, ${other}): ${type === other ? type : "dyn"}`, best),
     ),
   ]);
 }

@@ -14,7 +14,7 @@ const CREATION: AdmissionRequest = {
 };
 
 /** A plug-in that adds its name to the object's. */
-function signing(name: string, more: Partial<AdmissionPlugin> = {}): AdmissionPlugin {
+function nameAppendingPlugin(name: string, more: Partial<AdmissionPlugin> = {}): AdmissionPlugin {
   return {
     name,
     operations: ["create"],
@@ -26,10 +26,10 @@ function signing(name: string, more: Partial<AdmissionPlugin> = {}): AdmissionPl
 describe("AdmissionChain.admit()", () => {
   it("passes the object through the plug-ins, and skips those that do not apply", async () => {
     const chain = new AdmissionChain([
-      signing("a"),
-      signing("b", { operations: ["update"] }),
-      signing("c", { resources: ["services"] }),
-      signing("d", { resources: ["pods"] }),
+      nameAppendingPlugin("a"),
+      nameAppendingPlugin("b", { operations: ["update"] }),
+      nameAppendingPlugin("c", { resources: ["services"] }),
+      nameAppendingPlugin("d", { resources: ["pods"] }),
     ]);
     expect((await chain.admit(CREATION, READER)).metadata.name).toBe("ad");
     const context = { ...SERVER_CONTEXT, subresource: "binding" };
@@ -38,14 +38,14 @@ describe("AdmissionChain.admit()", () => {
 
   it("reruns exactly once if a plug-in requests it", async () => {
     const seen: boolean[] = [];
-    const restless = signing("b", {
+    const restless = nameAppendingPlugin("b", {
       admit: ({ object, rounds }) => {
         seen.push(rounds?.isSecond ?? false);
         rounds?.requestReinvocation();
         return object;
       },
     });
-    const chain = new AdmissionChain([signing("a"), restless]);
+    const chain = new AdmissionChain([nameAppendingPlugin("a"), restless]);
     expect((await chain.admit(CREATION, READER)).metadata.name).toBe("aa");
     expect(seen).toEqual([false, true]);
   });

@@ -2,7 +2,7 @@
  * ExtendedResourceToleration: pods that request a device may run on nodes that are reserved for it.
  * Adds tolerations.
  */
-import { mergedTolerations } from "@sagong/api";
+import { mergeTolerations } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isExtended } from "@sagong/api/types";
 import type { AdmissionPlugin } from "./admission.js";
@@ -22,7 +22,7 @@ export const EXTENDED_RESOURCE_TOLERATION: AdmissionPlugin = {
     const added = [...new Set(asked)]
       .toSorted()
       .map((key) => ({ key, operator: "Exists", effect: "NoSchedule" }));
-    const tolerations = mergedTolerations(pod.spec.tolerations ?? [], added);
+    const tolerations = mergeTolerations(pod.spec.tolerations ?? [], added);
     return { ...pod, spec: { ...pod.spec, tolerations } };
   },
 };

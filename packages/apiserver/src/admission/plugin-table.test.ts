@@ -37,7 +37,7 @@ async function cluster(settings: AdmissionSettings = {}) {
 }
 
 /** Settings that enable a plug-in that is off by default, with its configuration. */
-const only = (name: string, configuration?: unknown): AdmissionSettings => ({
+const settingsEnabling = (name: string, configuration?: unknown): AdmissionSettings => ({
   enabled: [name],
   configurations: new Map([[name, configuration]]),
 });
@@ -116,19 +116,19 @@ describe("default plug-ins", () => {
 
 describe("optional plug-ins", () => {
   it("AlwaysPullImages", async () => {
-    const { pod } = await cluster(only("AlwaysPullImages"));
+    const { pod } = await cluster(settingsEnabling("AlwaysPullImages"));
     expect((await pod({})).spec?.containers[0]?.imagePullPolicy).toBe("Always");
   });
 
   it("NamespaceAutoProvision creates a missing namespace on a write", async () => {
-    const { client, create } = await cluster(only("NamespaceAutoProvision"));
+    const { client, create } = await cluster(settingsEnabling("NamespaceAutoProvision"));
     await create(CONFIG_MAPS, { metadata: { namespace: "new", name: "a" } });
     expect((await client.get(NAMESPACES, { name: "new" })).metadata.name).toBe("new");
   });
 
   it("PodNodeSelector keeps the pods of a namespace on its nodes", async () => {
     const { create, pod } = await cluster(
-      only("PodNodeSelector", {
+      settingsEnabling("PodNodeSelector", {
         podNodeSelectorPluginConfig: { clusterDefaultNodeSelector: "a=b" },
       }),
     );
@@ -147,7 +147,7 @@ describe("optional plug-ins", () => {
       { key: "a", operator: "Exists" },
     ];
     const { pod } = await cluster(
-      only("PodTolerationRestriction", {
+      settingsEnabling("PodTolerationRestriction", {
         default: [{ key: "a", operator: "Exists" }],
         whitelist: allowed,
       }),
@@ -160,7 +160,7 @@ describe("optional plug-ins", () => {
 
   it("EventRateLimit rejects events above the limit", async () => {
     const limits = [{ type: "Namespace", qps: 1, burst: 2 }];
-    const { create } = await cluster(only("EventRateLimit", { limits }));
+    const { create } = await cluster(settingsEnabling("EventRateLimit", { limits }));
     const involvedObject = { kind: "Pod", namespace: "default", name: "p" };
     const event = (name: string) =>
       create(EVENTS, { metadata: { namespace: "default", name }, involvedObject });
@@ -176,7 +176,7 @@ describe("optional plug-ins", () => {
   });
 
   it("DenyServiceExternalIPs (CVE-2020-8554)", async () => {
-    const { create } = await cluster(only("DenyServiceExternalIPs"));
+    const { create } = await cluster(settingsEnabling("DenyServiceExternalIPs"));
     const spec = { ports: [{ port: 80 }], externalIPs: ["192.0.2.1"] };
     await expect(
       create(SERVICES, { metadata: { namespace: "default", name: "s" }, spec }),

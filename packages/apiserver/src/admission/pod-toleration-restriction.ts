@@ -2,7 +2,7 @@
  * PodTolerationRestriction: adds default tolerations to the pods of a namespace, and limits the
  * allowed ones. Adds to `spec.tolerations`.
  */
-import { includesToleration, mergedTolerations, qosClass } from "@sagong/api";
+import { includesToleration, mergeTolerations, qosClass } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Namespace, Pod, Toleration } from "@sagong/api/gen/core-v1";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
@@ -41,7 +41,7 @@ export function podTolerationRestriction(given: unknown): AdmissionPlugin {
       const added = own ?? configuration.default ?? [];
       const isSized = qosClass(pod) !== "BestEffort";
       const all = isSized ? [...added, MEMORY] : added;
-      const tolerations = mergedTolerations(pod.spec.tolerations ?? [], all);
+      const tolerations = mergeTolerations(pod.spec.tolerations ?? [], all);
       return { ...pod, spec: { ...pod.spec, tolerations } };
     },
     validate: async (request, reader) => {

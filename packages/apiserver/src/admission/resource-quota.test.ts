@@ -46,7 +46,7 @@ function chargeFor(kind: unknown, object: object, { quota, before, subresource }
   }
 }
 
-const sized = (requests: List, limits: List = {}): object => ({
+const podWithResources = (requests: List, limits: List = {}): object => ({
   spec: { containers: [{ name: "main", image: "i", resources: { requests, limits } }] },
 });
 
@@ -55,14 +55,14 @@ describe("chargeQuotas()", () => {
     [
       "adds a pod's requests to the usage",
       POD,
-      sized({ cpu: "500m", memory: "1Gi" }, { memory: "2Gi" }),
+      podWithResources({ cpu: "500m", memory: "1Gi" }, { memory: "2Gi" }),
       quotaOf({ pods: "5", cpu: "2", "limits.memory": "4Gi" }, { cpu: "1", pods: "2" }),
       { pods: "3", cpu: "1500m", "limits.memory": "2Gi" },
     ],
     [
       "names exactly the exceeded resources",
       POD,
-      sized({ cpu: "1500m", memory: "1Gi" }),
+      podWithResources({ cpu: "1500m", memory: "1Gi" }),
       quotaOf(
         { pods: "5", "requests.cpu": "2", "requests.memory": "1Gi" },
         {
@@ -89,21 +89,21 @@ describe("chargeQuotas()", () => {
     [
       "rejects while the quota's usage is unknown",
       POD,
-      sized({}),
+      podWithResources({}),
       { ...quotaOf({ pods: "5" }), status: { hard: { pods: "5" } } },
       "status unknown for quota: team, resources: pods",
     ],
     [
       "counts devices by their requests",
       POD,
-      sized({ "example.com/gpu": "2" }, { "example.com/gpu": "2" }),
+      podWithResources({ "example.com/gpu": "2" }, { "example.com/gpu": "2" }),
       quotaOf({ "requests.example.com/gpu": "3" }),
       { "requests.example.com/gpu": "2" },
     ],
     [
       "skips pods outside its scopes",
       POD,
-      sized({ cpu: "1" }),
+      podWithResources({ cpu: "1" }),
       quotaOf({ pods: "0" }, {}, { scopes: ["BestEffort"] }),
       undefined,
     ],
@@ -179,13 +179,15 @@ describe("chargeQuotas()", () => {
 
   it("charges only the difference for an update", () => {
     const quota = quotaOf({ pods: "1", "requests.cpu": "2" }, { pods: "1", "requests.cpu": "1" });
-    const before = { metadata: {}, ...sized({ cpu: "1" }) };
+    const before = { metadata: {}, ...podWithResources({ cpu: "1" }) };
     const resize = { quota, before, subresource: "resize" };
-    expect(chargeFor(POD, sized({ cpu: "1500m" }), resize)).toEqual({
+    expect(chargeFor(POD, podWithResources({ cpu: "1500m" }), resize)).toEqual({
       pods: "1",
       "requests.cpu": "1500m",
     });
-    expect(chargeFor(POD, sized({ cpu: "500m" }), resize)).toBeUndefined();
-    expect(chargeFor(POD, sized({ cpu: "3" }), resize)).toContain("requested: requests.cpu=2,");
+    expect(chargeFor(POD, podWithResources({ cpu: "500m" }), resize)).toBeUndefined();
+    expect(chargeFor(POD, podWithResources({ cpu: "3" }), resize)).toContain(
+      "requested: requests.cpu=2,",
+    );
   });
 });

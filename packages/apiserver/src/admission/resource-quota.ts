@@ -6,7 +6,7 @@
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
 import {
   counterOf,
-  covers,
+  quotaAppliesTo,
   growthOf,
   mayGrow,
   partOf,
@@ -26,13 +26,13 @@ export function chargeQuotas(
   const counter = counterOf(request.kind);
   if (!counter) return [];
   const { object, before } = request;
-  const concerned = quotas.filter((quota) => covers(quota, counter, object));
+  const concerned = quotas.filter((quota) => quotaAppliesTo(quota, counter, object));
   for (const quota of concerned) checkCountable(request, quota, counter);
   if (concerned.length === 0) return [];
   const usage = counter.usageOf(object, nowMs);
   const former = before && counter.usageOf(before, nowMs);
   return concerned.flatMap((quota) => {
-    const isCounted = before !== undefined && covers(quota, counter, before);
+    const isCounted = before !== undefined && quotaAppliesTo(quota, counter, before);
     const { hard = {}, used = {} } = quota.status ?? {};
     const requested = partOf(growthOf(usage, isCounted ? former : {}), Object.keys(hard));
     if (Object.keys(requested).length === 0) return [];

@@ -2,7 +2,7 @@
  * RuntimeClass: applies the pod's runtime class, which defines additional resource usage and
  * suitable nodes. Sets `spec.overhead`, `spec.nodeSelector` and `spec.tolerations`.
  */
-import { mergedTolerations, RUNTIME_CLASSES } from "@sagong/api";
+import { mergeTolerations, RUNTIME_CLASSES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { RuntimeClass } from "@sagong/api/gen/node-v1";
 import { amountOf } from "@sagong/api/types";
@@ -69,6 +69,6 @@ function placeOf(
   }
   return {
     nodeSelector: { ...own, ...nodeSelector },
-    tolerations: mergedTolerations(spec?.tolerations ?? [], tolerations),
+    tolerations: mergeTolerations(spec?.tolerations ?? [], tolerations),
   };
 }

@@ -95,7 +95,7 @@ export class AggregatedApis {
   }
 
   /** Resolves when all APIServices are known. */
-  synced(): Promise<void> {
+  waitForSync(): Promise<void> {
     return this.#services.synced();
   }
 

@@ -21,7 +21,7 @@ export function remoteObjects(apis: AggregatedApis, remote: RemoteClient): Remot
     });
   return {
     resources: async () => {
-      await apis.synced();
+      await apis.waitForSync();
       return deletableResources(apis.versions);
     },
     list: (resource, { signal: _signal, namespace, below: subresource, ...query }, user) => {

@@ -4,7 +4,7 @@
  */
 import type { Clock, Logger, MetricsRegistry } from "@sagong/base";
 import { RotatingLogFile, type LogFileRotation } from "@sagong/base/real";
-import { type AuditSink, lostEvents } from "./audit-trail.js";
+import { type AuditSink, createLostEventCounter } from "./audit-trail.js";
 
 export interface AuditFileSettings {
   readonly path: string;
@@ -39,7 +39,7 @@ export class AuditFile implements AuditSink {
     { clock, logger, metrics }: AuditFileDependencies,
   ) {
     this.#clock = clock;
-    this.#lost = lostEvents(metrics, "log");
+    this.#lost = createLostEventCounter(metrics, "log");
     const onError = (sentence: string): void => logger.error("audit events lost", { sentence });
     this.#file = new RotatingLogFile(path, { rotation, clock, onError });
   }

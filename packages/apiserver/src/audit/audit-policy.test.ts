@@ -3,14 +3,14 @@ import { type AuditedRequest, AuditPolicy } from "./audit-policy.js";
 
 const HEAD = "{ kind: Policy, apiVersion: audit.k8s.io/v1, ";
 
-function asks(path: string, given: Partial<AuditedRequest> = {}): AuditedRequest {
+function requestTo(path: string, given: Partial<AuditedRequest> = {}): AuditedRequest {
   return { user: { name: "jane", groups: ["dev"] }, verb: "get", path, info: undefined, ...given };
 }
 
-function about(resource: string, given: Partial<AuditedRequest> = {}): AuditedRequest {
+function resourceRequest(resource: string, given: Partial<AuditedRequest> = {}): AuditedRequest {
   const [whole = "", subresource] = resource.split("/");
   const info = { group: "", resource: whole, subresource, namespace: "shop", name: "a" };
-  return asks("/api/v1", { info, ...given });
+  return requestTo("/api/v1", { info, ...given });
 }
 
 function levelOf(rules: string, request: AuditedRequest): string | undefined {
@@ -20,26 +20,26 @@ function levelOf(rules: string, request: AuditedRequest): string | undefined {
 describe("AuditPolicy", () => {
   it("uses the first rule that matches a request", () => {
     const rules = "{ level: None, users: [jane] }, { level: Metadata }";
-    expect(levelOf(rules, about("pods"))).toBeUndefined();
+    expect(levelOf(rules, resourceRequest("pods"))).toBeUndefined();
     const other = { name: "joe", groups: [] };
-    expect(levelOf(rules, about("pods", { user: other }))).toBe("Metadata");
+    expect(levelOf(rules, resourceRequest("pods", { user: other }))).toBe("Metadata");
   });
 
   it.each([
-    ["userGroups: [dev]", about("pods"), true],
-    ["userGroups: [ops]", about("pods"), false],
-    ["verbs: [delete]", about("pods"), false],
-    ["namespaces: [shop]", about("pods"), true],
-    ["namespaces: [shop]", asks("/metrics"), false],
-    ["resources: [{ resources: [pods] }]", about("pods/log"), false],
-    ["resources: [{ resources: ['pods/*'] }]", about("pods/log"), true],
-    ["resources: [{ resources: ['*/log'] }]", about("pods/log"), true],
-    ["resources: [{ group: apps }]", about("pods"), false],
-    ["resources: [{ group: '*', resources: [pods] }]", about("pods"), true],
-    ["resources: [{ resources: [pods], resourceNames: [b] }]", about("pods"), false],
-    ["nonResourceURLs: ['/healthz*']", asks("/healthz/etcd"), true],
-    ["nonResourceURLs: ['/healthz*']", about("pods"), false],
-    ["nonResourceURLs: ['*']", asks("/metrics"), true],
+    ["userGroups: [dev]", resourceRequest("pods"), true],
+    ["userGroups: [ops]", resourceRequest("pods"), false],
+    ["verbs: [delete]", resourceRequest("pods"), false],
+    ["namespaces: [shop]", resourceRequest("pods"), true],
+    ["namespaces: [shop]", requestTo("/metrics"), false],
+    ["resources: [{ resources: [pods] }]", resourceRequest("pods/log"), false],
+    ["resources: [{ resources: ['pods/*'] }]", resourceRequest("pods/log"), true],
+    ["resources: [{ resources: ['*/log'] }]", resourceRequest("pods/log"), true],
+    ["resources: [{ group: apps }]", resourceRequest("pods"), false],
+    ["resources: [{ group: '*', resources: [pods] }]", resourceRequest("pods"), true],
+    ["resources: [{ resources: [pods], resourceNames: [b] }]", resourceRequest("pods"), false],
+    ["nonResourceURLs: ['/healthz*']", requestTo("/healthz/etcd"), true],
+    ["nonResourceURLs: ['/healthz*']", resourceRequest("pods"), false],
+    ["nonResourceURLs: ['*']", requestTo("/metrics"), true],
   ])("matches { %s } against a request: %#", (rule, request, isMeant) => {
     expect(levelOf(`{ level: Request, ${rule} }`, request)).toBe(isMeant ? "Request" : undefined);
   });
@@ -49,7 +49,7 @@ describe("AuditPolicy", () => {
       `${HEAD} omitStages: [RequestReceived], omitManagedFields: true,
         rules: [{ level: Request, omitStages: [ResponseStarted], omitManagedFields: false }] }`,
     );
-    const decision = policy.decide(about("pods"));
+    const decision = policy.decide(resourceRequest("pods"));
     expect([...(decision?.omitStages ?? [])]).toEqual(["RequestReceived", "ResponseStarted"]);
     expect(decision?.omitManagedFields).toBe(false);
   });
@@ -63,6 +63,6 @@ describe("AuditPolicy", () => {
     ["{ level: None, omitStages: [Soon] }", "allowed stages are"],
     ["{ level: None, resources: [{ resourceNames: [a] }] }", "requires at least one resource"],
   ])("refuses the rules [%s]", (rules, message) => {
-    expect(() => levelOf(rules, about("pods"))).toThrow(message);
+    expect(() => levelOf(rules, resourceRequest("pods"))).toThrow(message);
   });
 });

@@ -80,7 +80,7 @@ export class AuditTrail {
 }
 
 /** Counts events that a sink has lost. */
-export function lostEvents(
+export function createLostEventCounter(
   metrics: MetricsRegistry,
   plugin: "log" | "webhook",
 ): (n: number) => void {

@@ -12,7 +12,7 @@ import {
 } from "@sagong/base";
 import type { Kubeconfig } from "@sagong/client/rest";
 import { postToWebhook } from "../webhook/post-to-webhook.js";
-import { type AuditSink, lostEvents } from "./audit-trail.js";
+import { type AuditSink, createLostEventCounter } from "./audit-trail.js";
 
 export interface AuditWebhookSettings {
   /** `server` contains the complete URL of the webhook. */
@@ -50,7 +50,7 @@ export class AuditWebhook implements AuditSink {
     this.#settings = settings;
     this.#clock = clock;
     this.#logger = logger;
-    this.#lost = lostEvents(metrics, "webhook");
+    this.#lost = createLostEventCounter(metrics, "webhook");
   }
 
   add(event: string): void {

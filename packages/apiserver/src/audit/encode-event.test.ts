@@ -6,13 +6,18 @@ import type { AuditEvent } from "./audit-event.js";
 import { encodeEvent } from "./encode-event.js";
 
 const time = fc.integer({ min: 0, max: 4e12 }).map(microTimeText);
-const maybe = (one: fc.Arbitrary<unknown>) => fc.option(one, { nil: undefined });
+const optionalOf = (one: fc.Arbitrary<unknown>) => fc.option(one, { nil: undefined });
 
 /** Generates events. The order of their fields matters, and is that of `AuditEvent`. */
 function eventsOf(text: fc.Arbitrary<string>) {
-  const notes = maybe(fc.dictionary(text, text));
-  const user = fc.record({ name: text, uid: maybe(text), groups: fc.array(text), extra: notes });
-  const maybeText = maybe(text);
+  const notes = optionalOf(fc.dictionary(text, text));
+  const user = fc.record({
+    name: text,
+    uid: optionalOf(text),
+    groups: fc.array(text),
+    extra: notes,
+  });
+  const maybeText = optionalOf(text);
   return fc.record({
     kind: fc.constant("Event"),
     apiVersion: fc.constant("audit.k8s.io/v1"),
@@ -21,12 +26,12 @@ function eventsOf(text: fc.Arbitrary<string>) {
     stage: fc.constantFrom("RequestReceived", "ResponseComplete"),
     requestURI: text,
     verb: text,
-    user: maybe(user),
-    impersonatedUser: maybe(user),
-    authenticationMetadata: maybe(fc.record({ impersonationConstraint: text })),
-    sourceIPs: maybe(fc.array(text)),
+    user: optionalOf(user),
+    impersonatedUser: optionalOf(user),
+    authenticationMetadata: optionalOf(fc.record({ impersonationConstraint: text })),
+    sourceIPs: optionalOf(fc.array(text)),
     userAgent: maybeText,
-    objectRef: maybe(
+    objectRef: optionalOf(
       fc.record({
         resource: text,
         namespace: maybeText,
@@ -38,16 +43,16 @@ function eventsOf(text: fc.Arbitrary<string>) {
         subresource: maybeText,
       }),
     ),
-    responseStatus: maybe(fc.record({ metadata: fc.constant({}), code: fc.nat(599) })),
-    requestObject: maybe(fc.object()),
-    responseObject: maybe(fc.object()),
+    responseStatus: optionalOf(fc.record({ metadata: fc.constant({}), code: fc.nat(599) })),
+    requestObject: optionalOf(fc.object()),
+    responseObject: optionalOf(fc.object()),
     requestReceivedTimestamp: time,
     stageTimestamp: time,
     annotations: notes,
   });
 }
 
-const told = (one: User | undefined) =>
+const userFieldsOf = (one: User | undefined) =>
   one && { username: one.name, uid: one.uid, groups: one.groups, extra: one.extra };
 
 const plain = fc.string({ unit: fc.constantFrom("w", "1", "/", ":", " ") });
@@ -58,7 +63,10 @@ describe("encodeEvent()", () => {
     fc.assert(
       fc.property(fc.oneof(eventsOf(plain), eventsOf(any)), (one) => {
         const given = one as AuditEvent;
-        const by = { user: told(given.user) ?? {}, impersonatedUser: told(given.impersonatedUser) };
+        const by = {
+          user: userFieldsOf(given.user) ?? {},
+          impersonatedUser: userFieldsOf(given.impersonatedUser),
+        };
         expect(encodeEvent(given)).toBe(JSON.stringify({ ...given, ...by }));
       }),
     );

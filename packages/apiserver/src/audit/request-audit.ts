@@ -61,7 +61,7 @@ export class RequestAudit implements DecisionListener {
     this.#object = objectOf(start.about.info);
   }
 
-  received(): void {
+  recordReceived(): void {
     this.#emitStage("RequestReceived");
   }
 
@@ -81,19 +81,19 @@ export class RequestAudit implements DecisionListener {
   }
 
   /** Sets the source of the annotations for the last event. */
-  notedIn(notes: { readonly annotations: ReadonlyMap<string, string> }): void {
+  setAnnotationSource(notes: { readonly annotations: ReadonlyMap<string, string> }): void {
     this.#notes = notes;
   }
 
   /** Records the request body, parsed as JSON. */
-  sent(tree: unknown): void {
+  recordRequestBody(tree: unknown): void {
     const { metadata } = Object(tree) as Tree; // `Object()` accepts any value.
     this.#name(Object(metadata) as Tree); // `Object()` accepts any value.
     if (this.#decision.level !== "Metadata") this.#sent = tree;
   }
 
   /** Records the response: an object, a list, or a Status. */
-  answered(object: unknown): void {
+  recordResponse(object: unknown): void {
     const { kind, metadata } = Object(object) as Tree; // `Object()` accepts any value.
     if (kind === "Status") this.#status = object as Status; // The kind determines the type.
     else if (this.#object && !this.#object.name) {
@@ -104,8 +104,8 @@ export class RequestAudit implements DecisionListener {
     if (this.#decision.level === "RequestResponse") this.#answered = object;
   }
 
-  /** Like `answered`. `make` is only called if the response is recorded. */
-  answeredWith(make: () => unknown): void {
+  /** Like `recordResponse`. `make` is only called if the response is recorded. */
+  recordResponseLazily(make: () => unknown): void {
     if (this.#decision.level === "RequestResponse") this.#answered = make();
   }
 

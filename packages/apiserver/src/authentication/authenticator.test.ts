@@ -10,7 +10,7 @@ import { AuthenticationError, AuthenticatorChain, TokenAuthenticators } from "./
 import { BearerTokens, protocolsWithoutToken } from "./bearer-tokens.js";
 import { ClientCertificates } from "./client-certificate.js";
 import { RequestHeaders } from "./request-headers.js";
-import { type SentParts, sentRequest } from "./testing/sent-request.js";
+import { type SentParts, createSentRequest } from "./testing/sent-request.js";
 
 const ADA = { name: "ada", groups: ["staff"] };
 const tokens = {
@@ -26,20 +26,22 @@ const chain = new AuthenticatorChain({
   anonymous: new Anonymous(["/livez"]),
   onRefused: (why) => refusals.push(why),
 });
-const known = (parts: SentParts) => chain.authenticate(sentRequest(parts));
+const authenticateRequest = (parts: SentParts) => chain.authenticate(createSentRequest(parts));
 
 describe("AuthenticatorChain", () => {
   it("authenticates a bearer token, and adds the group system:authenticated", async () => {
     const user = { name: "ada", groups: ["staff", "system:authenticated"] };
     for (const authorization of ["Bearer good", "bearer good", " Bearer  good "])
-      expect(await known({ headers: { authorization } })).toEqual(user);
+      expect(await authenticateRequest({ headers: { authorization } })).toEqual(user);
   });
 
   it("ignores an expired certificate if a valid token is also sent", async () => {
     const shownCertificate = { raw: new Uint8Array(), fault: "CERT_HAS_EXPIRED" };
     const headers = { authorization: "Bearer good" };
-    expect(await known({ headers, shownCertificate })).toMatchObject({ name: "ada" });
-    await expect(known({ url: "/livez", shownCertificate })).rejects.toThrow("Unauthorized");
+    expect(await authenticateRequest({ headers, shownCertificate })).toMatchObject({ name: "ada" });
+    await expect(authenticateRequest({ url: "/livez", shownCertificate })).rejects.toThrow(
+      "Unauthorized",
+    );
     expect(refusals.pop()).toContain("CERT_HAS_EXPIRED");
   });
 
@@ -49,23 +51,23 @@ describe("AuthenticatorChain", () => {
       ["old", "it has expired"],
     ]) {
       const headers = { authorization: `Bearer ${token}` };
-      await expect(known({ url: "/livez", headers })).rejects.toThrow("Unauthorized");
+      await expect(authenticateRequest({ url: "/livez", headers })).rejects.toThrow("Unauthorized");
       expect(refusals.pop()).toBe(why);
     }
   });
 
   it("allows anonymous users on the configured paths, but not on their subpaths", async () => {
-    expect(await known({ url: "/livez?verbose" })).toBe(ANONYMOUS);
+    expect(await authenticateRequest({ url: "/livez?verbose" })).toBe(ANONYMOUS);
     const headers = { authorization: "Basic YTpi" };
-    expect(await known({ url: "/livez", headers })).toBe(ANONYMOUS);
-    await expect(known({ url: "/livez/etcd" })).rejects.toThrow("Unauthorized");
+    expect(await authenticateRequest({ url: "/livez", headers })).toBe(ANONYMOUS);
+    await expect(authenticateRequest({ url: "/livez/etcd" })).rejects.toThrow("Unauthorized");
   });
 });
 
 describe("a token in a WebSocket's protocols", () => {
   const protocol = `base64url.bearer.authorization.k8s.io.${Buffer.from("good").toString("base64url")}`;
   const open = (value: string) =>
-    known({ isUpgrade: true, headers: { "sec-websocket-protocol": value } });
+    authenticateRequest({ isUpgrade: true, headers: { "sec-websocket-protocol": value } });
 
   it("authenticates the user, and is removed from the list of protocols", async () => {
     expect(await open(`${protocol}, v5.channel.k8s.io`)).toMatchObject({ name: "ada" });
@@ -112,7 +114,7 @@ describe("a front proxy", () => {
       onRefused: (why) => refusals.push(why),
     });
     return chain.authenticate(
-      sentRequest({ headers, peerIdentity, shownCertificate: { raw, fault: undefined } }),
+      createSentRequest({ headers, peerIdentity, shownCertificate: { raw, fault: undefined } }),
     );
   };
   const headers = {

@@ -10,7 +10,7 @@ const ADA = { name: "ada", groups: ["system:authenticated"] };
 
 describe("impersonate()", () => {
   it("is undefined if the request has no impersonation headers", () => {
-    expect(impersonate(ADMIN, { accept: "*/*" }, only(ADMIN_ACCESS))).toBeUndefined();
+    expect(impersonate(ADMIN, { accept: "*/*" }, contextWith(ADMIN_ACCESS))).toBeUndefined();
   });
 
   it.each([
@@ -48,31 +48,32 @@ describe("impersonate()", () => {
       { name: "eve", groups: ["system:unauthenticated"] },
     ],
   ])("impersonates the user in %j", async (headers, user) => {
-    expect(await impersonate(ADMIN, headers, only(ADMIN_ACCESS))).toEqual({ user });
+    expect(await impersonate(ADMIN, headers, contextWith(ADMIN_ACCESS))).toEqual({ user });
   });
 
   it("rejects callers without permission, and groups without a user", async () => {
     await expect(
-      impersonate(ADA, { "impersonate-user": "admin" }, only(ADMIN_ACCESS)),
+      impersonate(ADA, { "impersonate-user": "admin" }, contextWith(ADMIN_ACCESS)),
     ).rejects.toThrow(
       'users "admin" is forbidden: User "ada" cannot impersonate resource "users" in API group "" at the cluster scope',
     );
-    expect(() => impersonate(ADMIN, { "impersonate-group": "staff" }, only(ADMIN_ACCESS))).toThrow(
-      "without impersonating a user",
-    );
+    expect(() =>
+      impersonate(ADMIN, { "impersonate-group": "staff" }, contextWith(ADMIN_ACCESS)),
+    ).toThrow("without impersonating a user");
   });
 
   it("authorizes each group, uid and extra value in addition to the user", async () => {
     const verbs = ["impersonate"];
     const identities = "authentication.k8s.io";
-    const authorizer = allowing([
+    const authorizer = authorizerAllowing([
       { verbs, apiGroups: [""], resources: ["users"], resourceNames: ["bob"] },
       { verbs, apiGroups: [""], resources: ["groups"], resourceNames: ["staff"] },
       { verbs, apiGroups: [""], resources: ["serviceaccounts"] },
       { verbs, apiGroups: [identities], resources: ["userextras/scope"], resourceNames: ["read"] },
     ]);
     const as = async (headers: Record<string, string>) =>
-      (await impersonate(ADA, { "impersonate-user": "bob", ...headers }, only(authorizer)))?.user;
+      (await impersonate(ADA, { "impersonate-user": "bob", ...headers }, contextWith(authorizer)))
+        ?.user;
     expect(await as({ "impersonate-group": "staff" })).toMatchObject({ name: "bob" });
     expect(await as({ "impersonate-extra-scope": "read" })).toMatchObject({ name: "bob" });
     expect(await as({ "impersonate-user": "system:serviceaccount:shop:web" })).toBeDefined();
@@ -117,7 +118,7 @@ describe("impersonate() with constrained impersonation", () => {
       ["system:nodes", "system:authenticated"],
     ],
   ])("allows only the permitted requests in mode %s", async (mode, resource, headers, groups) => {
-    const authorizer = allowing([listAs(mode), identity(mode, resource)]);
+    const authorizer = authorizerAllowing([listAs(mode), identity(mode, resource)]);
     const as = async (attributes: AccessAttributes) =>
       impersonate(ADA, headers, () => ({ authorizer, attributes }));
     expect(await as(LIST)).toEqual({
@@ -127,7 +128,7 @@ describe("impersonate() with constrained impersonation", () => {
     await expect(as({ ...LIST, verb: "delete" })).rejects.toThrow(
       `User "ada" cannot impersonate-on:${mode}:delete resource "pods" in API group ""`,
     );
-    const withoutIdentity = allowing([listAs(mode)]);
+    const withoutIdentity = authorizerAllowing([listAs(mode)]);
     await expect(
       impersonate(ADA, headers, () => ({ authorizer: withoutIdentity, attributes: LIST })),
     ).rejects.toThrow(`cannot impersonate:${mode} resource "${resource}"`);
@@ -135,7 +136,7 @@ describe("impersonate() with constrained impersonation", () => {
 
   it("lets a service account impersonate only the node that its pod runs on", async () => {
     const mode = "associated-node";
-    const authorizer = allowing([listAs(mode), identity(mode, "nodes")]);
+    const authorizer = authorizerAllowing([listAs(mode), identity(mode, "nodes")]);
     const agent = {
       name: "system:serviceaccount:shop:agent",
       groups: [],
@@ -157,7 +158,7 @@ describe("impersonate() with constrained impersonation", () => {
     "never allows %j",
     async (headers) => {
       const all = identity("user-info", "users", "groups", "userextras/scope", "uids");
-      const authorizer = allowing([listAs("user-info"), all]);
+      const authorizer = authorizerAllowing([listAs("user-info"), all]);
       const attributes = LIST;
       const sent = { "impersonate-user": "bob", ...headers };
       await expect(impersonate(ADA, sent, () => ({ authorizer, attributes }))).rejects.toThrow(
@@ -167,12 +168,12 @@ describe("impersonate() with constrained impersonation", () => {
   );
 });
 
-function only(authorizer: Authorizer): () => ImpersonationContext {
+function contextWith(authorizer: Authorizer): () => ImpersonationContext {
   return () => ({ authorizer });
 }
 
 /** Returns an authorizer that grants the rules to Ada and to the account of an agent. */
-function allowing(rules: readonly PolicyRule[]): Authorizer {
+function authorizerAllowing(rules: readonly PolicyRule[]): Authorizer {
   const policy = new RbacPolicy();
   const role = { metadata: { name: "double" } };
   const apiGroup = "rbac.authorization.k8s.io";

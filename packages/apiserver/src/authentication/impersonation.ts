@@ -11,7 +11,7 @@
 import { type AccessAttributes, ApiError, isApiError, type User } from "@sagong/api";
 import { type Authorizer, requireAccess } from "@sagong/api/access";
 import { dnsSubdomainError } from "@sagong/api/meta";
-import { decodedKey, headerText, headerValues } from "@sagong/client/rest";
+import { decodeExtraKey, headerText, headerValues } from "@sagong/client/rest";
 
 const EXTRA = "impersonate-extra-";
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
@@ -62,7 +62,9 @@ function parseImpersonation(headers: Headers): Other | undefined {
   const extra: Record<string, readonly string[]> = {};
   for (const header in headers) {
     if (header.startsWith(EXTRA))
-      extra[decodedKey(header.slice(EXTRA.length))] = headerValues(headers[header]).map(headerText);
+      extra[decodeExtraKey(header.slice(EXTRA.length))] = headerValues(headers[header]).map(
+        headerText,
+      );
   }
   if (name) return { name, groups, uid, extra };
   if (groups.length === 0 && uid === undefined && Object.keys(extra).length === 0) return undefined;

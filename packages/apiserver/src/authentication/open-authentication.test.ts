@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { AuthenticationOptions } from "./authentication-options.js";
 import { openAuthentication } from "./open-authentication.js";
 import { JWKS_PATH, OPENID_CONFIGURATION_PATH, openIdDocument } from "./openid-documents.js";
-import { sentRequest } from "./testing/sent-request.js";
+import { createSentRequest } from "./testing/sent-request.js";
 
 const clock = realClock();
 const pkiDir = mkdtempSync(join(tmpdir(), "sagong-authentication-"));
@@ -118,7 +118,7 @@ describe("a token webhook", () => {
     });
     const headers = { authorization: "Bearer good" };
     for (let i = 0; i < 3; i++)
-      expect(await authenticator.authenticate(sentRequest({ headers }))).toEqual({
+      expect(await authenticator.authenticate(createSentRequest({ headers }))).toEqual({
         name: "ada",
         groups: ["staff", "system:authenticated"],
       });
@@ -139,10 +139,10 @@ describe("openAuthentication()", () => {
     const { authenticator } = await write(
       "kind: AuthenticationConfiguration\nanonymous: {enabled: true, conditions: [{path: /livez}]}",
     );
-    expect(await authenticator.authenticate(sentRequest({ url: "/livez" }))).toMatchObject({
+    expect(await authenticator.authenticate(createSentRequest({ url: "/livez" }))).toMatchObject({
       name: "system:anonymous",
     });
-    await expect(authenticator.authenticate(sentRequest({ url: "/api" }))).rejects.toThrow(
+    await expect(authenticator.authenticate(createSentRequest({ url: "/api" }))).rejects.toThrow(
       "Unauthorized",
     );
     await expect(open({ configurationFile, anonymous: true })).rejects.toThrow(
@@ -170,7 +170,7 @@ describe("openAuthentication()", () => {
     write("anonymous: {enabled: true, conditions: [{path: /livez}]}");
     const opened = await open({ configurationFile }, { clock: still, logger });
     const isLetIn = (url: string) =>
-      opened.authenticator.authenticate(sentRequest({ url })).then(
+      opened.authenticator.authenticate(createSentRequest({ url })).then(
         () => true,
         () => false,
       );

@@ -5,7 +5,7 @@
  */
 import type { User } from "@sagong/api";
 import type { CertificateAuthorities } from "@sagong/client/pki";
-import { decodedKey, headerText } from "@sagong/client/rest";
+import { decodeExtraKey, headerText } from "@sagong/client/rest";
 import type { PeerIdentity } from "@sagong/rpc";
 import {
   addAuthenticatedGroup,
@@ -99,7 +99,7 @@ function userOfHeaders(
   for (const prefix of extraHeaderPrefixes) {
     for (const header of Object.keys(request.headers)) {
       if (!header.startsWith(prefix)) continue;
-      const key = decodedKey(header.slice(prefix.length));
+      const key = decodeExtraKey(header.slice(prefix.length));
       extra[key] = [...(extra[key] ?? []), ...valuesOf(header)];
     }
   }

@@ -55,7 +55,7 @@ export class FairnessMetrics {
     }
   }
 
-  dispatched(flow: Flow): void {
+  recordDispatch(flow: Flow): void {
     let counter = this.#dispatched.get(flow);
     if (!counter) {
       counter = this.#registry.counter(DISPATCHED, labelsOf(flow));
@@ -64,11 +64,11 @@ export class FairnessMetrics {
     counter.increment();
   }
 
-  rejected(flow: Flow, reason: string): void {
+  recordRejection(flow: Flow, reason: string): void {
     this.#registry.counter(REJECTED, { ...labelsOf(flow), reason }).increment();
   }
 
-  waited(flow: Flow, seconds: number): void {
+  recordWait(flow: Flow, seconds: number): void {
     const labels = { ...labelsOf(flow), execute: "true" };
     this.#registry.histogram(WAITED, labels).observe(seconds);
   }

@@ -44,7 +44,7 @@ export function distinguisherOf({ spec }: FlowSchema, { user, info }: FlowReques
 }
 
 /** Whether the schema can match requests of this user. */
-export function concerns({ spec }: FlowSchema, user: User): boolean {
+export function canMatchUser({ spec }: FlowSchema, user: User): boolean {
   return (spec?.rules ?? []).some(({ subjects }) => subjects.some((one) => isSubject(one, user)));
 }
 

@@ -6,7 +6,7 @@ import { PriorityAndFairness } from "./priority-and-fairness.js";
 import type { FlowRequest } from "./flow-rules.js";
 import { handOf } from "./shuffle-sharding.js";
 
-function opened(
+function openFairness(
   seats: number,
   levels: readonly PriorityLevelConfiguration[] = [],
   schemas: readonly FlowSchema[] = [],
@@ -21,7 +21,7 @@ function opened(
   return { fairness: new PriorityAndFairness(seats, dependencies), metrics, clock };
 }
 
-function asks(
+function flowRequest(
   name: string,
   groups: readonly string[],
   given: Partial<FlowRequest> = {},
@@ -65,61 +65,77 @@ const schema = (name: string): FlowSchema => ({
     ],
   },
 });
-const never = (): AbortSignal => new AbortController().signal;
+const neverAbortedSignal = (): AbortSignal => new AbortController().signal;
 
 function enter(
   fairness: PriorityAndFairness,
   request: FlowRequest,
   seats = 1,
-  signal = never,
+  signal = neverAbortedSignal,
 ): (() => void) | Promise<() => void> {
   return fairness.enter(fairness.flowOf(request), { request, seats, signal });
 }
 
 describe("PriorityAndFairness", () => {
   it.each([
-    ["an administrator", asks("admin", ["system:masters"]), "exempt"],
+    ["an administrator", flowRequest("admin", ["system:masters"]), "exempt"],
     ["a node's heartbeat", heartbeat("system:node:a", ["system:nodes"]), "node-high"],
-    ["a node", asks("system:node:a", ["system:nodes"]), "system"],
+    ["a node", flowRequest("system:node:a", ["system:nodes"]), "system"],
     ["the scheduler's lease", heartbeat("system:kube-scheduler", []), "leader-election"],
-    ["the scheduler", asks("system:kube-scheduler", []), "workload-high"],
-    ["a pod", asks("system:serviceaccount:shop:web", ["system:serviceaccounts"]), "workload-low"],
-    ["a person", asks("jane", []), "global-default"],
-    ["a probe", asks("x", [], { info: undefined, path: "/readyz", verb: "get" }), "exempt"],
+    ["the scheduler", flowRequest("system:kube-scheduler", []), "workload-high"],
+    [
+      "a pod",
+      flowRequest("system:serviceaccount:shop:web", ["system:serviceaccounts"]),
+      "workload-low",
+    ],
+    ["a person", flowRequest("jane", []), "global-default"],
+    ["a probe", flowRequest("x", [], { info: undefined, path: "/readyz", verb: "get" }), "exempt"],
   ])(
     "assigns %s the same level as Kubernetes if the store has no objects",
     (_who, request, name) => {
-      expect(opened(600).fairness.flowOf(request).level.name).toBe(name);
+      expect(openFairness(600).fairness.flowOf(request).level.name).toBe(name);
     },
   );
 
   it("grants a free seat at once, and queues other requests", async () => {
-    const { fairness } = opened(2, [level("a", 0), level("b", 0)], [schema("a"), schema("b")]);
-    const leave = enter(fairness, asks("a", []));
+    const { fairness } = openFairness(
+      2,
+      [level("a", 0), level("b", 0)],
+      [schema("a"), schema("b")],
+    );
+    const leave = enter(fairness, flowRequest("a", []));
     expect(leave).toBeTypeOf("function");
-    const waiting = enter(fairness, asks("a", []));
+    const waiting = enter(fairness, flowRequest("a", []));
     expect(waiting).toBeInstanceOf(Promise);
     // Seats that are not lendable remain reserved.
-    expect(enter(fairness, asks("b", []))).toBeTypeOf("function");
+    expect(enter(fairness, flowRequest("b", []))).toBeTypeOf("function");
     (leave as () => void)(); // Checked above.
     expect(await waiting).toBeTypeOf("function");
   });
 
   it("lends a level's unused seats, and returns them when the level needs them", () => {
-    const { fairness } = opened(4, [level("a", 0), level("b", 50)], [schema("a"), schema("b")]);
-    const got = [1, 2, 3, 4].map(() => enter(fairness, asks("a", [])) instanceof Promise);
+    const { fairness } = openFairness(
+      4,
+      [level("a", 0), level("b", 50)],
+      [schema("a"), schema("b")],
+    );
+    const got = [1, 2, 3, 4].map(() => enter(fairness, flowRequest("a", [])) instanceof Promise);
     expect(got).toEqual([false, false, false, true]);
-    expect(enter(fairness, asks("b", []))).toBeTypeOf("function");
-    expect(enter(fairness, asks("b", []))).toBeTypeOf("function");
+    expect(enter(fairness, flowRequest("b", []))).toBeTypeOf("function");
+    expect(enter(fairness, flowRequest("b", []))).toBeTypeOf("function");
   });
 
   it("serves flows in turn, however many requests one of them has", async () => {
-    const { fairness } = opened(2, [level("a", 0), level("b", 0)], [schema("a"), schema("b")]);
-    const leave = enter(fairness, asks("a", [])) as () => void; // A seat is free.
+    const { fairness } = openFairness(
+      2,
+      [level("a", 0), level("b", 0)],
+      [schema("a"), schema("b")],
+    );
+    const leave = enter(fairness, flowRequest("a", [])) as () => void; // A seat is free.
     const order: string[] = [];
     const from = async (namespace: string): Promise<void> => {
       const info = { group: "", resource: "pods", subresource: undefined, namespace };
-      const next = await enter(fairness, asks("a", [], { info }));
+      const next = await enter(fairness, flowRequest("a", [], { info }));
       order.push(namespace);
       next();
     };
@@ -131,17 +147,17 @@ describe("PriorityAndFairness", () => {
   });
 
   it("rejects requests on a full queue or a timeout, and drops cancelled ones", async () => {
-    const { fairness, metrics, clock } = opened(
+    const { fairness, metrics, clock } = openFairness(
       2,
       [level("a", 0), level("b", 0)],
       [schema("a"), schema("b")],
     );
-    void enter(fairness, asks("a", []));
+    void enter(fairness, flowRequest("a", []));
     const abort = new AbortController();
-    const left = enter(fairness, asks("a", []), 1, () => abort.signal);
-    const late = [1, 2].map(async () => enter(fairness, asks("a", [])));
+    const left = enter(fairness, flowRequest("a", []), 1, () => abort.signal);
+    const late = [1, 2].map(async () => enter(fairness, flowRequest("a", [])));
     const refusal = { reason: "TooManyRequests", details: { retryAfterSeconds: 1 } };
-    await expect(enter(fairness, asks("a", []))).rejects.toMatchObject(refusal);
+    await expect(enter(fairness, flowRequest("a", []))).rejects.toMatchObject(refusal);
     abort.abort();
     await expect(left).rejects.toMatchObject(refusal);
     expect(dumpOf(fairness, `${DUMPS_PATH}dump_requests`)?.split("\n")).toHaveLength(4);
@@ -176,7 +192,7 @@ function heartbeat(name: string, groups: readonly string[]): FlowRequest {
     subresource: undefined,
     namespace: "kube-node-lease",
   };
-  return asks(name, groups, { verb: "update", info });
+  return flowRequest(name, groups, { verb: "update", info });
 }
 
 /** Two flows in different queues. */

@@ -8,7 +8,7 @@ import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flo
 import type { Clock, MetricsRegistry } from "@sagong/base";
 import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.js";
 import { FairnessMetrics } from "./fairness-metrics.js";
-import { concerns, distinguisherOf, type FlowRequest, inOrder, isAbout } from "./flow-rules.js";
+import { canMatchUser, distinguisherOf, type FlowRequest, inOrder, isAbout } from "./flow-rules.js";
 import { PriorityLevel, type Refusal, type Waiting } from "./priority-level.js";
 
 export interface PriorityAndFairnessDependencies {
@@ -66,7 +66,7 @@ export class PriorityAndFairness {
     const { user } = request;
     let flows = this.#flowsOf.get(user);
     if (!flows) {
-      flows = this.#schemas.filter(({ schema }) => concerns(schema, user));
+      flows = this.#schemas.filter(({ schema }) => canMatchUser(schema, user));
       this.#flowsOf.set(user, flows);
     }
     const flow = flows.find(({ schema }) => isAbout(schema, request));
@@ -104,7 +104,7 @@ export class PriorityAndFairness {
         arrivedMs: clock.wallMs(),
         go: () => {
           end();
-          this.#metrics.waited(flow, (clock.monotonicMs() - arrivedMs) / 1_000);
+          this.#metrics.recordWait(flow, (clock.monotonicMs() - arrivedMs) / 1_000);
           resolve(this.#occupySeats(flow, seats));
         },
       };
@@ -134,7 +134,7 @@ export class PriorityAndFairness {
   }
 
   #reject(flow: Flow, reason: Refusal | "cancelled" | "time-out"): ApiError {
-    this.#metrics.rejected(flow, reason);
+    this.#metrics.recordRejection(flow, reason);
     const message = "Too many requests, please try again later.";
     return new ApiError("TooManyRequests", message, { retryAfterSeconds: 1 });
   }
@@ -144,7 +144,7 @@ export class PriorityAndFairness {
     level.seatsInUse += seats;
     level.executing++;
     level.dispatched++;
-    this.#metrics.dispatched(flow);
+    this.#metrics.recordDispatch(flow);
     let isInside = true;
     return () => {
       if (!isInside) return;
@@ -159,7 +159,7 @@ export class PriorityAndFairness {
 
   #dispatch(level: PriorityLevel): void {
     while (level.waiting > 0) {
-      const next = level.next();
+      const next = level.peek();
       if (!next || !this.#hasRoom(level, next.seats)) return;
       level.takeNext()?.go();
     }

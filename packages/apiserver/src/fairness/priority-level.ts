@@ -99,7 +99,7 @@ export class PriorityLevel {
   }
 
   /** The next request to start, without removing it. */
-  next(): Waiting | undefined {
+  peek(): Waiting | undefined {
     return this.#nextQueue()?.requests[0];
   }
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { neededFor, pageOf } from "./history-page.js";
+import { keepChangesForPage, pageOf } from "./history-page.js";
 import type { RecordedChange } from "./record-codec.js";
 
 const changes = fc.array(fc.nat(9), { maxLength: 30 }).map((sizes) =>
@@ -30,7 +30,7 @@ it("finds the same page while it keeps only that page and its two neighbours", (
     fc.property(changes, sizes, fc.nat(35), (all, size, before) => {
       const query = { ...size, before };
       let kept: RecordedChange[] = [];
-      for (const change of all) kept = neededFor([...kept, change], query);
+      for (const change of all) kept = keepChangesForPage([...kept, change], query);
       expect(kept.length).toBeLessThanOrEqual(size.limit + 2);
       expect(pageOf(kept, query)).toEqual(pageOf(all, query));
     }),

@@ -34,7 +34,10 @@ export function pageOf(changes: readonly RecordedChange[], query: PageQuery): Pa
 }
 
 /** Drops the changes that the page cannot need, even if more changes are added later. */
-export function neededFor(changes: readonly RecordedChange[], query: PageQuery): RecordedChange[] {
+export function keepChangesForPage(
+  changes: readonly RecordedChange[],
+  query: PageQuery,
+): RecordedChange[] {
   const { older, steps, newer } = pageOf(changes, query);
   return [...(older ? [older] : []), ...steps, ...(newer ? [newer] : [])];
 }

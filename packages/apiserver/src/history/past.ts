@@ -11,7 +11,7 @@ import { isCompacted, isKept } from "./compacted-revisions.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";
 import { followChanges, type RevisionRange } from "./follow-changes.js";
 import { isLeftOut, type PartName } from "./history-keys.js";
-import { ALL_CHANGES, neededFor, pageOf, type PageQuery } from "./history-page.js";
+import { ALL_CHANGES, keepChangesForPage, pageOf, type PageQuery } from "./history-page.js";
 import { parseMoment, secondText } from "./moment.js";
 import { findNote, NoteTable } from "./note-table.js";
 import { onePerRevision } from "./one-per-revision.js";
@@ -160,7 +160,7 @@ export class Past {
     const visible = (some: readonly RecordedChange[]): readonly RecordedChange[] =>
       onePerRevision(some.filter(({ version }) => version >= (page.since ?? 0)));
     const keep = (some: readonly RecordedChange[]): RecordedChange[] =>
-      neededFor(visible(some), page);
+      keepChangesForPage(visible(some), page);
     let found: RecordedChange[] = [];
     const recorded = state?.recorded ?? 0;
     const parts = await this.#partsBetween(state?.since ?? 0, recorded);

@@ -5,7 +5,7 @@ import { decodeNotes, type WriteNote } from "./record-codec.js";
 import { WriteAuthors } from "./write-authors.js";
 
 it("lists notes as pending while they are being stored", async () => {
-  const { store, authors, flushed } = await flushing("ann");
+  const { store, authors, flushed } = await startFlush("ann");
   authors.note(2, "bob");
   expect(usersOf(authors.pending)).toEqual(["ann", "bob"]);
   store.answer();
@@ -14,7 +14,7 @@ it("lists notes as pending while they are being stored", async () => {
 });
 
 it("has stored all notes once a second flush is done", async () => {
-  const { store, authors, flushed } = await flushing("ann");
+  const { store, authors, flushed } = await startFlush("ann");
   let isDone = false;
   const second = authors.flush().then(() => (isDone = true));
   await new Promise((resolve) => setImmediate(resolve));
@@ -25,7 +25,7 @@ it("has stored all notes once a second flush is done", async () => {
 });
 
 it("keeps notes that the store rejected", async () => {
-  const { store, authors, flushed } = await flushing("ann");
+  const { store, authors, flushed } = await startFlush("ann");
   authors.note(2, "bob");
   store.answer(new Error("no room"));
   await expect(flushed).rejects.toThrow("no room");
@@ -33,14 +33,14 @@ it("keeps notes that the store rejected", async () => {
 });
 
 /** Records the author of one write, and starts storing that record. */
-async function flushing(user: string) {
+async function startFlush(user: string) {
   const store = new SlowStore();
   const clock = new VirtualClock();
   const around = { store, clock, logger: silentLogger, server: "one", isRecorded: true };
   const authors = new WriteAuthors(around);
   authors.note(1, user);
   const flushed = authors.flush();
-  await store.asked(1);
+  await store.waitForCalls(1);
   return { store, authors, flushed };
 }
 
@@ -62,7 +62,7 @@ class SlowStore implements Pick<EtcdClient, "put"> {
     );
   }
 
-  async asked(count: number): Promise<void> {
+  async waitForCalls(count: number): Promise<void> {
     while (this.values.length < count) {
       await new Promise<void>((resolve) => this.#asked.push(resolve));
     }

@@ -40,7 +40,7 @@ function namesOf(batch: IteratorResult<WatchObjectsBatch>): string[] {
   });
 }
 
-async function* waiting(signal: AbortSignal): AsyncGenerator<WatchEvent> {
+async function* watchUntilAborted(signal: AbortSignal): AsyncGenerator<WatchEvent> {
   yield event("a");
   await new Promise((resolve) => signal.addEventListener("abort", resolve));
 }
@@ -116,7 +116,7 @@ describe("WatchBatches", () => {
 
   it("return() ends the back end's watch, even while it is waiting", async () => {
     const seen = { taken: 0, ended: 0 };
-    const batches = batchesOf(seen, waiting);
+    const batches = batchesOf(seen, watchUntilAborted);
     await batches.next();
     await batches.next();
     const pending = batches.next();

@@ -157,9 +157,9 @@ export class AuditedClient implements ObjectClient {
       auditId: randomUUID(),
       isLong: verb === "watch",
     });
-    audit?.received();
+    audit?.recordReceived();
     if (sender !== user) audit?.actsFor(user);
-    if (sent !== undefined) audit?.sent(sent);
+    if (sent !== undefined) audit?.recordRequestBody(sent);
     return audit;
   }
 
@@ -168,7 +168,7 @@ export class AuditedClient implements ObjectClient {
     if (!audit) return act();
     try {
       const result = await act();
-      if (result !== undefined) audit.answered(result);
+      if (result !== undefined) audit.recordResponse(result);
       audit.ended(request.verb === "create" ? 201 : 200);
       return result;
     } catch (error) {
@@ -193,6 +193,6 @@ async function* auditWatch<T>(audit: RequestAudit, events: AsyncIterable<T>): As
 }
 
 function recordFailure(audit: RequestAudit, error: unknown): void {
-  if (isApiError(error)) audit.answered(error.toStatus());
+  if (isApiError(error)) audit.recordResponse(error.toStatus());
   audit.ended(isApiError(error) ? error.code : 500);
 }

@@ -20,7 +20,7 @@ function clientWith(authorizer: Authorizer): AuthorizedClient {
 }
 
 /** Allows everything except deletions. */
-function noting(asked: string[]): Authorizer {
+function recordingAuthorizer(asked: string[]): Authorizer {
   return {
     decide: ({ name: user }, { verb, resource, namespace = "*", name = "*" }) => {
       asked.push(`${user} ${verb} ${resource} ${namespace} ${name}`);
@@ -32,7 +32,7 @@ function noting(asked: string[]): Authorizer {
 describe("AuthorizedClient", () => {
   it("authorizes every verb", async () => {
     const asked: string[] = [];
-    const client = clientWith(noting(asked));
+    const client = clientWith(recordingAuthorizer(asked));
     const made = await client.create(CONFIG_MAPS, { metadata: KEY });
     await client.get(CONFIG_MAPS, KEY);
     await client.update(CONFIG_MAPS, made);
@@ -69,7 +69,7 @@ describe("AuthorizedClient", () => {
       }),
     };
     const options = { sendInitialEvents: true, allowWatchBookmarks: true, timeoutSeconds: 60 };
-    for (const authorizer of [noting([]), waiting]) {
+    for (const authorizer of [recordingAuthorizer([]), waiting]) {
       const events = clientWith(authorizer).watch(PODS, options)[Symbol.asyncIterator]();
       expect((await events.next()).value).toMatchObject({ type: "BOOKMARK" });
       await events.return?.();
@@ -84,7 +84,7 @@ describe("AuthorizedClient", () => {
   it("does not apply namespace permissions to cluster-scoped objects", async () => {
     const asked: string[] = [];
     const role = { metadata: { name: "all", namespace: "default" }, rules: [] };
-    await clientWith(noting(asked))
+    await clientWith(recordingAuthorizer(asked))
       .create(CLUSTER_ROLES, role)
       .catch(() => {});
     expect(asked).toEqual(["alice create clusterroles * *"]);

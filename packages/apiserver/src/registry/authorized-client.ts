@@ -14,7 +14,7 @@ import type {
   WatchEvent,
 } from "@sagong/api";
 import { type Authorizer, requireAccess } from "@sagong/api/access";
-import { selectedValue } from "@sagong/api/selectors";
+import { requiredValueOf } from "@sagong/api/selectors";
 import type {
   CreateOptions,
   DeleteOptions,
@@ -165,7 +165,7 @@ export class AuthorizedClient implements ObjectClient {
 }
 
 function selectionAttributes({ namespace, fieldSelector = "", labelSelector }: ListOptions): Asked {
-  const name = selectedValue(fieldSelector, "metadata.name");
+  const name = requiredValueOf(fieldSelector, "metadata.name");
   return { namespace, name, fieldSelector, labelSelector };
 }
 

@@ -15,7 +15,7 @@ import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import {
   applyConfiguration,
-  capped,
+  capManagers,
   changesOf,
   conflictsSinceLastApplied,
   duplicateItems,
@@ -106,7 +106,7 @@ export class FieldOwnership {
     await this.#pause();
     const entries = updateOwners(known, { writer, changesIn, nowText });
     await this.#pause();
-    return managedFieldsOf(capped(entries));
+    return managedFieldsOf(capManagers(entries));
   }
 
   /**

@@ -9,13 +9,16 @@ import type { WriteDependencies } from "./write-dependencies.js";
 
 const KIND = new ResourceCatalogue().find(CONFIG_MAPS) as KindDefinition; // The kind is stored.
 const key = { namespace: "default", name: "a" };
-const stored = (version: number): StorageEntry => ({ object: { metadata: key }, version });
+const entryWithVersion = (version: number): StorageEntry => ({
+  object: { metadata: key },
+  version,
+});
 
 /** The cache has version 1, the store version 2. */
 function change(changeFrom: TryUpdate, dryRun = false): Promise<KubeObject> {
   const dependencies = {
-    getCached: async () => stored(1),
-    storageOf: () => ({ get: async () => stored(2) }),
+    getCached: async () => entryWithVersion(1),
+    storageOf: () => ({ get: async () => entryWithVersion(2) }),
   } as unknown as WriteDependencies; // The test uses no other dependencies.
   const context = { ...SERVER_CONTEXT, dryRun };
   return guaranteedUpdate({ kind: KIND, key, context }, dependencies, changeFrom);
@@ -60,9 +63,9 @@ describe("guaranteedUpdate()", () => {
 
 describe("ObjectCache", () => {
   it("get() returns a local write until the watch delivers it or a later version", async () => {
-    const cache = { isReady: true, version: 5, get: async () => stored(5) as never };
+    const cache = { isReady: true, version: 5, get: async () => entryWithVersion(5) as never };
     const known = new ObjectCache(cache, (object) => object);
-    known.cacheWrite("/a", stored(7));
+    known.cacheWrite("/a", entryWithVersion(7));
     expect((await known.get("/a"))?.version).toBe(7);
     expect((await known.get("/b"))?.version).toBe(5);
     cache.version = 8;

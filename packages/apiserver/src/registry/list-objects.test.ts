@@ -16,7 +16,7 @@ async function withCluster(test: (cluster: MemoryCluster) => Promise<void>): Pro
 }
 
 /** Reads a list page by page, like a client. */
-async function paged(cluster: MemoryCluster, query: ListQuery): Promise<string[][]> {
+async function listAllPages(cluster: MemoryCluster, query: ListQuery): Promise<string[][]> {
   const pages: string[][] = [];
   let next: string | undefined;
   const versions = new Set<string | undefined>();
@@ -67,7 +67,7 @@ describe("listObjects()", () => {
               .map((one) => `${one.namespace}/${one.name}`)
               .toSorted();
             const labelSelector = color === undefined ? undefined : `color=${color}`;
-            const pages = await paged(cluster, { limit, namespace, labelSelector });
+            const pages = await listAllPages(cluster, { limit, namespace, labelSelector });
             expect(pages.flat()).toEqual(expected);
             for (const page of pages.slice(0, -1)) expect(page).toHaveLength(limit);
             for (const resourceVersion of [undefined, "0"]) {
@@ -120,7 +120,10 @@ describe("listObjects()", () => {
         return list(prefix, request);
       };
       const query = { limit: 2, labelSelector: "rare" };
-      expect(await paged(cluster, query)).toEqual([["default/n00000", "default/n01500"], []]);
+      expect(await listAllPages(cluster, query)).toEqual([
+        ["default/n00000", "default/n01500"],
+        [],
+      ]);
       expect(reads).toBeLessThan(8);
     });
   });

@@ -16,7 +16,7 @@ const LIMIT = 4;
 const AT_ONCE = { gracePeriodSeconds: 0 };
 
 /** Waits for a random number of event loop turns, so that other tasks continue. */
-async function someTurns(random: Random, most: number): Promise<void> {
+async function waitRandomTurns(random: Random, most: number): Promise<void> {
   for (let turns = randomBelow(random, most + 1); turns > 0; turns--)
     await new Promise((resolve) => setImmediate(resolve));
 }
@@ -41,16 +41,16 @@ async function inTime<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
 /** The storage as seen by one of several API servers: responses and changes arrive late. */
 function farFrom(storage: Storage, random: Random): Storage {
   const late = async <T>(act: () => Promise<T>): Promise<T> => {
-    await someTurns(random, 3);
+    await waitRandomTurns(random, 3);
     const result = await act();
-    await someTurns(random, 3);
+    await waitRandomTurns(random, 3);
     return result;
   };
   const watch = (...asked: Parameters<Storage["watch"]>): StorageWatch => {
     const changes = storage.watch(...asked);
     async function* lateChanges() {
       for await (const batch of changes) {
-        await someTurns(random, 12);
+        await waitRandomTurns(random, 12);
         yield batch;
       }
     }
@@ -121,7 +121,7 @@ it("concurrent creates on several API servers use the whole quota and never exce
         await Promise.all(servers.map(({ registry }) => registry.close()));
       };
       const until = async (condition: () => Promise<boolean>): Promise<void> => {
-        while (!(await condition())) await someTurns(random, 3);
+        while (!(await condition())) await waitRandomTurns(random, 3);
       };
       const usedIn = async (client: InProcessClient): Promise<string | undefined> => {
         const { items } = await client.list(RESOURCE_QUOTAS, { resourceVersion: "0" });
@@ -131,11 +131,11 @@ it("concurrent creates on several API servers use the whole quota and never exce
         for (let round = 0; round < 3; round++) {
           try {
             await create(name);
-            await someTurns(random, 20);
+            await waitRandomTurns(random, 20);
             await anyClient().delete(PODS, { namespace: "default", name }, AT_ONCE);
           } catch (error) {
             if (!isApiError(error, "Forbidden", "Conflict")) throw error;
-            await someTurns(random, 20);
+            await waitRandomTurns(random, 20);
           }
         }
       };

@@ -30,14 +30,14 @@ export function readAppliedConfiguration(
     throw badRequest(`invalid object type: ${givenType(tree)}`);
   if (isRecord(tree["metadata"]) && isSet(tree["metadata"]["managedFields"]))
     throw badRequest("metadata.managedFields must be nil");
-  const refused = (why: string): ApiError => untypedPatch(key, { apiVersion, kind }, [why]);
+  const refused = (why: string): ApiError => patchTypeError(key, { apiVersion, kind }, [why]);
   try {
     const { object, strictErrors } = inspectObject({ tree, errors: [] }, options);
     // Unknown fields cannot be merged. They are always an error, whatever validation the client requests.
     const unknown = strictErrors.map((error) =>
       error.replace(/^unknown field "(.*)"$/, ".$1: field not declared in schema"),
     );
-    if (unknown.length > 0) throw untypedPatch(key, { apiVersion, kind }, unknown);
+    if (unknown.length > 0) throw patchTypeError(key, { apiVersion, kind }, unknown);
     if (errors.length === 0 || fieldValidation === "Ignore")
       return { config: object, sent: tree, warnings: [] };
     const why = `error converting YAML to JSON: yaml: unmarshal errors:\n  ${errors.join("\n  ")}`;
@@ -50,7 +50,7 @@ export function readAppliedConfiguration(
 }
 
 /** The error for a configuration that does not match its type. */
-export function untypedPatch(
+export function patchTypeError(
   { namespace = "", name }: ObjectKey,
   { apiVersion, kind }: { readonly apiVersion: string; readonly kind: string },
   errors: readonly string[],

@@ -1,7 +1,7 @@
 /** Server-side apply of a whole object, which is created if it does not exist, or of a subresource. */
 import { apiVersionOf, conflict, type KubeObject, methodNotAllowed } from "@sagong/api";
 import { timeText } from "@sagong/api/meta";
-import { type ReadAppliedConfiguration, untypedPatch } from "./read-applied-configuration.js";
+import { type ReadAppliedConfiguration, patchTypeError } from "./read-applied-configuration.js";
 import type { WriteTarget, Written } from "./write-object.js";
 import {
   authorizeCreate,
@@ -30,7 +30,11 @@ export async function serverSideApply(
   const errors = registry.ownership.duplicateItems(kind, context.subresource, wholeConfig);
   if (errors.length > 0) {
     const { part } = subject;
-    throw untypedPatch(key, { apiVersion: apiVersionOf(part.kind), kind: part.kind.kind }, errors);
+    throw patchTypeError(
+      key,
+      { apiVersion: apiVersionOf(part.kind), kind: part.kind.kind },
+      errors,
+    );
   }
   const applied = (live: KubeObject): Promise<KubeObject> =>
     registry.ownership.apply({

@@ -5,7 +5,7 @@
  */
 import { type AccessAttributes, expired, type Resource, type User } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
-import { selectedValue } from "@sagong/api/selectors";
+import { requiredValueOf } from "@sagong/api/selectors";
 import type { ListSelection } from "./selection-predicate.js";
 
 export class VisibleVersions {
@@ -22,7 +22,10 @@ export class VisibleVersions {
   }
 
   /** The first version that the user may read. 0 if there is no limit. */
-  async since(user: User, { namespace, ...everywhere }: AccessAttributes): Promise<number> {
+  async firstVisibleVersion(
+    user: User,
+    { namespace, ...everywhere }: AccessAttributes,
+  ): Promise<number> {
     if (namespace === undefined) return 0;
     if ((await this.#authorizer.decide(user, everywhere)).verdict === "allow") return 0;
     return (await this.#createdAt(namespace)) ?? Infinity;
@@ -39,7 +42,7 @@ export class VisibleVersions {
   ): (delivered: number) => Promise<void> {
     return async (delivered) => {
       if (!reader) return;
-      const name = selectedValue(fieldSelector, "metadata.name");
+      const name = requiredValueOf(fieldSelector, "metadata.name");
       const asked = {
         verb,
         group,
@@ -50,7 +53,7 @@ export class VisibleVersions {
         fieldSelector,
         labelSelector,
       };
-      if (delivered >= (await this.since(reader, asked))) return;
+      if (delivered >= (await this.firstVisibleVersion(reader, asked))) return;
       throw expired(
         `too old resource version: ${delivered} is from before the namespace was created`,
       );

@@ -19,7 +19,7 @@ export interface WatchBookmarksOptions {
 }
 
 /** The object of a BOOKMARK event, which contains only the version. */
-export function bookmark(version: number): CachedObject {
+export function createBookmark(version: number): CachedObject {
   return new CachedObject({ object: { metadata: {} }, version });
 }
 

@@ -31,7 +31,7 @@ import {
   selectItems,
   versionOf,
 } from "./selection-predicate.js";
-import { bookmark, WatchBookmarks } from "./watch-bookmarks.js";
+import { createBookmark, WatchBookmarks } from "./watch-bookmarks.js";
 
 export interface WatchQuery extends ListSelection {
   readonly resourceVersion?: string | undefined;
@@ -100,7 +100,7 @@ export async function* watchObjects(
     const { items } = await runInTurns(selectItems(watch.initial, matches), pause);
     const initial: RegistryEvent[] = items.map((stored) => ({ type: "ADDED", stored }));
     if (query.sendInitialEvents && bookmarks)
-      initial.push({ type: "BOOKMARK", stored: bookmark(watch.version), initialEnd: true });
+      initial.push({ type: "BOOKMARK", stored: createBookmark(watch.version), initialEnd: true });
     if (initial.length > 0) yield initial;
     const goesOn = !query.sendInitialEvents && versionOf(query.resourceVersion ?? "") > 0;
     if (goesOn) void bookmarks?.requestWhenCurrent(dependencies.cache);
@@ -116,7 +116,7 @@ export async function* watchObjects(
       }
       // A watch may start at a future version. It gets no bookmark for an earlier one.
       if (bookmarks?.take() && version >= watch.version)
-        yield [...events, { type: "BOOKMARK", stored: bookmark(version) }];
+        yield [...events, { type: "BOOKMARK", stored: createBookmark(version) }];
       else if (events.length > 0) yield events;
     }
   } catch (error) {

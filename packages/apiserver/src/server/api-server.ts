@@ -288,7 +288,7 @@ export class ApiServer {
     const media = errorMedia(request.headers["accept"], this.#dependencies.schema);
     response.setHeader("content-type", media.contentType);
     const status = known.toStatus();
-    audit?.answered(status);
+    audit?.recordResponse(status);
     const parts = valueParts(media, status);
     await sendParts(response, { code: known.code, parts, request });
   }
@@ -303,11 +303,13 @@ export class ApiServer {
     try {
       sender = await this.#authenticator.authenticate(exchange.request);
       if (expiresMs !== undefined)
-        this.#metrics.authenticated((expiresMs - this.#dependencies.clock.wallMs()) / 1_000);
+        this.#metrics.recordCertificateLifetime(
+          (expiresMs - this.#dependencies.clock.wallMs()) / 1_000,
+        );
       return sender;
     } finally {
       exchange.audit = beginAudit(this.#dependencies.audit, sender, exchange);
-      exchange.audit?.received();
+      exchange.audit?.recordReceived();
     }
   }
 
@@ -370,7 +372,7 @@ export class ApiServer {
       { request, response, url, info, user, resource, server, audit },
       exchange,
     );
-    audit?.notedIn(call.notes);
+    audit?.setAnnotationSource(call.notes);
     await (route.past ? handlePast(call, verb, route.past) : handleResource(call, verb));
   }
 }

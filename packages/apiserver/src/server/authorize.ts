@@ -1,7 +1,7 @@
 /** Checks whether the sender may perform the request. */
 import type { AccessAttributes, User } from "@sagong/api";
 import { type Authorizer, type DecisionListener, requireAccess } from "@sagong/api/access";
-import { selectedValue } from "@sagong/api/selectors";
+import { requiredValueOf } from "@sagong/api/selectors";
 import type { HttpRequest } from "@sagong/rpc";
 import type { RequestRoute } from "./request-route.js";
 
@@ -42,6 +42,6 @@ export function buildAttributes(
   const fieldSelector = url.searchParams.get("fieldSelector") ?? "";
   const labelSelector = url.searchParams.get("labelSelector") ?? undefined;
   // A list with a field selector for one name only needs the right to access that object.
-  const name = selectedValue(fieldSelector, "metadata.name");
+  const name = requiredValueOf(fieldSelector, "metadata.name");
   return { ...attributes, name, fieldSelector, labelSelector };
 }

@@ -1,5 +1,5 @@
 /** Content negotiation by the Accept header, in the client's order. Pure. */
-import { acceptedTypes } from "@sagong/api";
+import { parseAcceptHeader } from "@sagong/api";
 
 export type MediaName = "json" | "protobuf" | "yaml";
 
@@ -23,7 +23,7 @@ export function negotiate(
   accept: string | undefined,
   isOffered: (form: AcceptedForm) => boolean,
 ): AcceptedForm | undefined {
-  for (const { type, parameters } of acceptedTypes(accept || "*/*")) {
+  for (const { type, parameters } of parseAcceptHeader(accept || "*/*")) {
     const { as, g: group = "", v: version = "v1" } = parameters;
     for (const [media, ...types] of MEDIA) {
       const isMeant = type === "*/*" || type === "application/*" || types.includes(type);

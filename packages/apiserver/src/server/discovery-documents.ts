@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { type CatalogueChange, notServed, type ResourceCatalogue } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import {
-  aggregated,
+  toAggregatedDiscovery,
   group,
   groupList,
   groupListOf,
@@ -153,7 +153,7 @@ export class DiscoveryDocuments {
       const { version } = form;
       const contentType = `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`;
       const document = this.#json(`${path} ${version}`, () =>
-        core ? aggregated(resources, { core, version }) : this.#discovery(version),
+        core ? toAggregatedDiscovery(resources, { core, version }) : this.#discovery(version),
       );
       return { ...document, contentType, vary: "Accept" };
     }
@@ -164,7 +164,7 @@ export class DiscoveryDocuments {
   /** Aggregated discovery, including the groups of other servers. */
   #discovery(version: string): object {
     const { aggregated: others } = this.#options;
-    const own = aggregated(this.#resources, { core: false, version });
+    const own = toAggregatedDiscovery(this.#resources, { core: false, version });
     const remote = others?.versions ?? [];
     return others && remote.length > 0 ? withRemoteVersions(own, remote, others.priorities) : own;
   }

@@ -1,5 +1,5 @@
 import { CLUSTER_ROLES, NAMESPACES } from "@sagong/api";
-import { aggregatedRules } from "@sagong/api/types";
+import { aggregateRules } from "@sagong/api/types";
 import { openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { expect, it, onTestFinished } from "vitest";
 import { ensureDefaultRoles } from "./ensure-default-roles.js";
@@ -16,6 +16,6 @@ it("ensureDefaultRoles() stores each aggregated role after its parts", async () 
   for (const role of aggregated) {
     const version = Number(role.metadata.resourceVersion);
     const older = items.filter(({ metadata }) => Number(metadata.resourceVersion) <= version);
-    expect(aggregatedRules(role, older)).toEqual(role.rules);
+    expect(aggregateRules(role, older)).toEqual(role.rules);
   }
 });

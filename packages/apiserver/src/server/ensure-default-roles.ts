@@ -16,16 +16,16 @@ import {
 import type { ClusterRole } from "@sagong/api/gen/rbac-v1";
 import type { ObjectClient } from "@sagong/client";
 import { defaultPolicy } from "../authorization/defaults/default-policy.js";
-import { completedBinding, completedRole } from "../authorization/defaults/reconcile-role.js";
+import { completeBinding, completeRole } from "../authorization/defaults/reconcile-role.js";
 
 /** Rejects if an object cannot be stored. The caller then retries all of them. */
 export async function ensureDefaultRoles(client: ObjectClient): Promise<void> {
   const { clusterRoles, clusterRoleBindings, roles, roleBindings } = defaultPolicy();
   await Promise.all([
     completeClusterRoles(client, clusterRoles),
-    complete(client, CLUSTER_ROLE_BINDINGS, { wanted: clusterRoleBindings }, completedBinding),
-    complete(client, ROLES, { wanted: roles }, completedRole),
-    complete(client, ROLE_BINDINGS, { wanted: roleBindings }, completedBinding),
+    complete(client, CLUSTER_ROLE_BINDINGS, { wanted: clusterRoleBindings }, completeBinding),
+    complete(client, ROLES, { wanted: roles }, completeRole),
+    complete(client, ROLE_BINDINGS, { wanted: roleBindings }, completeBinding),
   ]);
 }
 
@@ -41,7 +41,7 @@ async function completeClusterRoles(
   const parts = all.filter(({ aggregationRule }) => !aggregationRule);
   const aggregated = all.filter(({ aggregationRule }) => aggregationRule);
   for (const wanted of [parts, ...aggregated.map((role) => [role])])
-    await complete(client, CLUSTER_ROLES, { wanted, items }, completedRole);
+    await complete(client, CLUSTER_ROLES, { wanted, items }, completeRole);
 }
 
 /** `items` are the stored objects. Default: they are read. */

@@ -129,7 +129,7 @@ async function bodyOptions(call: ResourceCall, body: Buffer): Promise<SentOption
   const { pause } = call.server.registry;
   const source = await runInTurns(parseBody(body, { ...options, contentType }), pause);
   checkObjectSize(source.tree, "the body");
-  call.audit?.sent(source.tree);
+  call.audit?.recordRequestBody(source.tree);
   const { object } = readObject(source, { ...options, fieldValidation: "Ignore" });
   return object as SentOptions; // The schema has validated it as this kind.
 }

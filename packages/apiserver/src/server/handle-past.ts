@@ -55,7 +55,7 @@ export async function handlePast(
     throw refusal(`earlier states can only be read, by get and list; ${verb} is not possible`);
   }
   const access = buildAttributes(call.request, { info: call.info, url: call.url, verb });
-  const since = await call.server.registry.visibleVersions.since(call.user, access);
+  const since = await call.server.registry.visibleVersions.firstVisibleVersion(call.user, access);
   if (asked.kind === "changes") {
     return verb === "get" ? answerChanges(call, past, since) : answerDeletions(call, past, since);
   }

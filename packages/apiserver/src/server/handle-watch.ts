@@ -44,7 +44,7 @@ export async function handleWatch(call: ResourceCall): Promise<void> {
     let next = batches.next();
     // The client must learn that its watch has begun even if there is no event.
     if ((await Promise.race([next, waitForImmediate()])) === undefined) writer.begin();
-    call.begun?.(200);
+    call.onResponseStart?.(200);
     for (let result = await next; !result.done; result = await next) {
       const events = writer.sendsMessages
         ? result.value.map((event) => form.event(event, media))

@@ -46,7 +46,7 @@ export async function handlePatch(call: WriteCall): Promise<void> {
   if (type === undefined) throw unsupportedMediaType([...types.keys(), APPLY]);
   const context = parseWriteOptions(call, "PatchOptions");
   const patch = parsePatch((await readWriteBody(call)).toString("utf8"), type);
-  call.audit?.sent(patch.patch);
+  call.audit?.recordRequestBody(patch.patch);
   await write(call, context, { verb: "patch", patch });
 }
 
@@ -55,7 +55,7 @@ async function handleApply(call: WriteCall): Promise<void> {
   const force = isTrue(call.url.searchParams.get("force"));
   const text = (await readWriteBody(call)).toString("utf8");
   const source = await runInTurns(parseConfiguration(text), call.server.registry.pause);
-  call.audit?.sent(source.tree);
+  call.audit?.recordRequestBody(source.tree);
   await write(call, context, { verb: "apply", source, force });
 }
 
@@ -100,7 +100,7 @@ async function parserOf(
   return async (expected) => {
     const steps = parseBody(body, { schema, contentType, expected });
     const source = await runInTurns(steps, registry.pause);
-    call.audit?.sent(source.tree);
+    call.audit?.recordRequestBody(source.tree);
     return source;
   };
 }

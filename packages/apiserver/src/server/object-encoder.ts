@@ -234,7 +234,7 @@ class ServedObject implements AnsweredObject {
   }
 
   bytes(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array {
-    return this.#cached.encoded(name, (object) => make(fromStored(this.#kind, object)));
+    return this.#cached.encodeCached(name, (object) => make(fromStored(this.#kind, object)));
   }
 }
 

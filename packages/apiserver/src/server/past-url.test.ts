@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { pastUrl } from "./past-url.js";
+import { parsePastUrl } from "./past-url.js";
 import { parseRequestUrl } from "./request-info.js";
 
 const of = (text: string) => {
-  const { past, url } = pastUrl(parseRequestUrl(text));
+  const { past, url } = parsePastUrl(parseRequestUrl(text));
   return { past, path: url.path, search: url.search };
 };
 
-describe("pastUrl()", () => {
+describe("parsePastUrl()", () => {
   it("extracts the point in time and the requested path", () => {
     expect(of("/sagong/at/10m/api/v1/pods?limit=5")).toEqual({
       past: { kind: "at", when: "10m" },

@@ -25,7 +25,7 @@ const AT = new RegExp(`^${OWN_PATHS.at}/([^/]+)(/.*)?$`);
 const CHANGES = OWN_PATHS.history;
 
 /** Throws `ApiError` BadRequest, or NotFound for a path that is not in `OWN_PATHS`. */
-export function pastUrl(url: RequestUrl): PastUrl {
+export function parsePastUrl(url: RequestUrl): PastUrl {
   if (isUnlistedOwnPath(url.path)) throw notServed();
   if (!url.path.startsWith("/sagong/")) return { past: undefined, url };
   const [, when, path = ""] = AT.exec(url.path) ?? [];

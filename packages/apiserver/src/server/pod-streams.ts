@@ -48,7 +48,7 @@ export async function connectPod(call: ResourceCall<ServedDefinition>): Promise<
     return sendText(response, { code: answer.statusCode ?? 500, body, request });
   }
   response.statusCode = 101; // Reported in metrics and the audit log. The client receives the agent's own response.
-  call.begun?.(101);
+  call.onResponseStart?.(101);
   if (translation) return translation.join(agent);
   await pipeConnections({ client: request.takeConnection(), server: agent, answer }, server.clock);
 }

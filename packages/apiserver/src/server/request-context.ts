@@ -43,7 +43,7 @@ export class RequestContext implements ResourceCall<ServedDefinition> {
     this.#leaveSeat = leaveSeat;
   }
 
-  begun(code: number): void {
+  onResponseStart(code: number): void {
     this.audit?.started(code);
     this.#leaveSeat?.();
   }

@@ -5,7 +5,7 @@ import type { HttpRequest } from "@sagong/rpc";
 import type { Registry } from "../registry/registry.js";
 import type { RequestKind } from "./in-flight.js";
 import type { RequestLabels } from "./metrics/request-metrics.js";
-import { type AskedPast, pastUrl } from "./past-url.js";
+import { type AskedPast, parsePastUrl } from "./past-url.js";
 import {
   parseRequestPath,
   parseRequestUrl,
@@ -29,7 +29,7 @@ export interface RequestRoute {
 
 /** Throws `ApiError` BadRequest if the path is invalid. */
 export function requestRoute(request: HttpRequest, registry: Registry): RequestRoute {
-  const { past, url } = pastUrl(parseRequestUrl(request.url));
+  const { past, url } = parsePastUrl(parseRequestUrl(request.url));
   const info = parseRequestPath(url.path);
   const verb = info && requestVerb(request.method, { info, url });
   const isRead = request.method === "GET" || request.method === "HEAD";

@@ -27,7 +27,7 @@ export interface Call {
   /** Warnings and other notes of its writes. */
   readonly notes: WriteNotes;
   /** Called when the response has begun but the request continues. */
-  begun?(code: number): void;
+  onResponseStart?(code: number): void;
   /** Undefined if the audit log does not record the request. */
   readonly audit?: RequestAudit | undefined;
   /** Aborted when the request times out, the client disconnects, or the server shuts down. */

@@ -62,8 +62,9 @@ export function sendObject(
 ): Promise<void> {
   const media = mediaOf(call, negotiateForm(call).media);
   // For a read, the object's name is already in the URL.
-  if (object instanceof CachedObject) call.audit?.answeredWith(() => toServedForm(call, object));
-  else call.audit?.answered(object);
+  if (object instanceof CachedObject)
+    call.audit?.recordResponseLazily(() => toServedForm(call, object));
+  else call.audit?.recordResponse(object);
   return send(call, { code, media, parts: objectForm(call, media).object(object) });
 }
 
@@ -73,7 +74,7 @@ export function sendList(
   metadata: ListMeta,
 ): Promise<void> {
   const media = mediaOf(call, negotiateForm(call).media);
-  call.audit?.answeredWith(() => ({
+  call.audit?.recordResponseLazily(() => ({
     kind: listKindOf(call.resource),
     apiVersion: apiVersionOf(call.resource),
     metadata,
@@ -102,7 +103,7 @@ export function sendStatus(
   code = 200,
 ): Promise<void> {
   const media = mediaOf(call, negotiateForm(call).media);
-  call.audit?.answered(value);
+  call.audit?.recordResponse(value);
   return send(call, { code, media, parts: valueParts(media, value) });
 }
 

@@ -28,7 +28,7 @@ export class CachedObject implements StorageEntry {
    * cached from the second request on. Most objects are requested only once, and caching all of
    * them would triple the time of V8's collections of young objects, which stop all other work.
    */
-  encoded(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array {
+  encodeCached(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array {
     const known = this.#encodings?.get(name)?.bytes;
     if (known) return known;
     const wasAsked = this.#wasRequested;

@@ -8,13 +8,13 @@ const schema = loadSchema();
 const metadata = { name: "a" };
 
 /** Decodes an object of any type. The key does not matter. */
-const decoded = (bytes: Buffer) => Object(new ObjectCodec({ schema }).decode("any/a", bytes));
-const read = (object: object) => decoded(Buffer.from(JSON.stringify(object)));
+const decodeStored = (bytes: Buffer) => Object(new ObjectCodec({ schema }).decode("any/a", bytes));
+const read = (object: object) => decodeStored(Buffer.from(JSON.stringify(object)));
 
 /** Like `read`, but for protobuf. `typeName` is the type of the message. */
 function readMessage(type: { apiVersion: string; kind: string }, typeName: string, object: object) {
   const message = encodeMessage(withFormerTypes(schema), typeName, object);
-  return decoded(Buffer.concat([envelopeHead(type, message.length), message]));
+  return decodeStored(Buffer.concat([envelopeHead(type, message.length), message]));
 }
 
 describe("objects that kube-apiserver stored in another version", () => {

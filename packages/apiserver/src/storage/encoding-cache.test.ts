@@ -7,7 +7,7 @@ describe("EncodingCache", () => {
     const forms = new EncodingCache(10_000);
     const made: string[] = [];
     const read = (object: CachedObject): Uint8Array =>
-      object.encoded("json", ({ metadata }) => {
+      object.encodeCached("json", ({ metadata }) => {
         made.push(metadata.name ?? "");
         return new Uint8Array(1_000);
       });
@@ -35,7 +35,8 @@ describe("EncodingCache", () => {
     );
     const readAll = (): void => {
       for (const object of objects) {
-        for (let time = 0; time < 2; time++) object.encoded("json", () => new Uint8Array(1_000));
+        for (let time = 0; time < 2; time++)
+          object.encodeCached("json", () => new Uint8Array(1_000));
       }
     };
     readAll();

@@ -7,7 +7,7 @@ import {
   decodeProtobuf,
   encodeMessage,
   envelopeHead,
-  escaped,
+  escapeHtmlCharacters,
   messageTypeOf,
   readJson,
   writeJson,
@@ -35,7 +35,7 @@ export function kubernetesBytes(
   const type = storedKindOf(key)?.type;
   const typeName = type && form !== "application/json" ? messageTypeOf(schema, type) : undefined;
   if (!type || typeName === undefined)
-    return Buffer.from(`${escaped(writeJson({ ...type, ...object }))}\n`);
+    return Buffer.from(`${escapeHtmlCharacters(writeJson({ ...type, ...object }))}\n`);
   const message = encodeMessage(schema, typeName, object);
   return Buffer.concat([envelopeHead(type, message.length), message]);
 }

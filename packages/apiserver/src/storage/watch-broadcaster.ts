@@ -94,7 +94,7 @@ export class WatchBroadcaster {
 
   /** A watcher of the changes after `version`, which may be in the future. Throws `ApiError` Expired. */
   watchAfter(version: number): ChangeWatcher {
-    const { after, missed } = this.#window.since(version);
+    const { after, missed } = this.#window.changesSince(version);
     return this.#watcher(after, missed.length > 0 ? [missed] : []);
   }
 

@@ -135,7 +135,7 @@ async function pass(clock: VirtualClock, ms: number): Promise<void> {
 }
 
 /** The next `count` changes as `name@version`, with a minus before deletions. */
-async function seen(watch: CacheWatch, count: number): Promise<string[]> {
+async function takeChanges(watch: CacheWatch, count: number): Promise<string[]> {
   const texts: string[] = [];
   while (texts.length < count) {
     for (const { now, version, deleted } of (await watch.next()).changes) {
@@ -172,7 +172,7 @@ describe("WatchCache", () => {
     expect(watch.initial.map(({ object: { metadata } }) => metadata.name)).toEqual(["a"]);
     const [second, third] = [await put(storage, "a", 2), await put(storage, "b")];
     const fourth = await remove(storage, "a");
-    expect(await seen(watch, 3)).toEqual([`a@${second}`, `b@${third}`, `-a@${fourth}`]);
+    expect(await takeChanges(watch, 3)).toEqual([`a@${second}`, `b@${third}`, `-a@${fourth}`]);
   });
 
   it("a change includes the previous object, and a deletion the deleted object", async () => {
@@ -204,7 +204,7 @@ describe("WatchCache", () => {
     const watch = await cache.watch(first);
     expect(watch.initial).toEqual([]);
     const third = await put(storage, "c");
-    expect(await seen(watch, 2)).toEqual([`b@${second}`, `c@${third}`]);
+    expect(await takeChanges(watch, 2)).toEqual([`b@${second}`, `c@${third}`]);
   });
 
   it("any number of watchers and readers share one watch of the store", async () => {
@@ -212,7 +212,7 @@ describe("WatchCache", () => {
     const { cache } = open(storage);
     const watches = await Promise.all(Array.from({ length: 50 }, () => cache.watch(undefined)));
     const version = await put(storage, "a");
-    for (const watch of watches) expect(await seen(watch, 1)).toEqual([`a@${version}`]);
+    for (const watch of watches) expect(await takeChanges(watch, 1)).toEqual([`a@${version}`]);
     expect(await Promise.all(watches.map(() => cache.catchUp()))).toEqual(watches.map(() => true));
     expect(storage.watches).toBe(1);
   });
@@ -224,7 +224,7 @@ describe("WatchCache", () => {
     const watch = await cache.watchFromNow();
     expect(watch.initial).toEqual([]);
     const version = await put(storage, "b");
-    expect(await seen(watch, 1)).toEqual([`b@${version}`]);
+    expect(await takeChanges(watch, 1)).toEqual([`b@${version}`]);
   });
 
   it("a watcher from any version sees exactly the later changes, in order", async () => {
@@ -249,7 +249,7 @@ describe("WatchCache", () => {
         await caughtUp(cache, all.at(-1)?.version ?? 0);
         for (const { watch, from } of watches) {
           const expected = all.filter(({ version }) => version > from).map(({ text }) => text);
-          expect(await seen(watch, expected.length)).toEqual(expected);
+          expect(await takeChanges(watch, expected.length)).toEqual(expected);
           watch.stop();
         }
       }),
@@ -281,7 +281,7 @@ describe("WatchCache", () => {
     for (let i = 0; i < 300; i++) {
       await caughtUp(cache, await put(storage, "a", i));
       const current = await cache.get(key("a"));
-      for (let time = 0; time < 2; time++) current?.encoded("json", () => new Uint8Array(800));
+      for (let time = 0; time < 2; time++) current?.encodeCached("json", () => new Uint8Array(800));
     }
     expect(forms.bytes).toBe(300_000);
     clock.advance(151_000);
@@ -352,11 +352,11 @@ describe("WatchCache", () => {
     const { cache, clock } = open(storage);
     const watch = await cache.watch(undefined);
     const first = await put(storage, "a");
-    expect(await seen(watch, 1)).toEqual([`a@${first}`]);
+    expect(await takeChanges(watch, 1)).toEqual([`a@${first}`]);
     storage.breakWatches();
     const second = await put(storage, "b");
     await pass(clock, 1_000);
-    expect(await seen(watch, 1)).toEqual([`b@${second}`]);
+    expect(await takeChanges(watch, 1)).toEqual([`b@${second}`]);
     expect(storage.watches).toBe(2);
   });
 
@@ -381,7 +381,7 @@ describe("WatchCache", () => {
     await expect(cache.watch(version - 1)).rejects.toMatchObject({ reason: "Expired" });
     const fresh = await cache.watch(version);
     const next = await put(storage, "next");
-    expect(await seen(fresh, 1)).toEqual([`next@${next}`]);
+    expect(await takeChanges(fresh, 1)).toEqual([`next@${next}`]);
   });
 
   it("requests wait for the first read of the store, up to a timeout", async () => {

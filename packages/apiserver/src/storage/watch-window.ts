@@ -69,7 +69,10 @@ export class WatchWindow {
    * Changes of one transaction have the same version. A client may have seen only some of them, so
    * it gets all of them again. Throws `ApiError` Expired.
    */
-  since(version: number): { readonly after: number; readonly missed: readonly CacheChange[] } {
+  changesSince(version: number): {
+    readonly after: number;
+    readonly missed: readonly CacheChange[];
+  } {
     if (version < this.#start)
       throw expired(`too old resource version: ${version} (${this.#start})`);
     const isShared = this.#changes.filter((change) => change.version === version).length > 1;

@@ -37,7 +37,7 @@ export class ServiceAgent extends Agent {
     const [name = "", namespace = ""] = servername.split(".");
     const port = Number(options.port ?? SERVICE_PORT);
     const { ca, cert, key, rejectUnauthorized = true } = options;
-    const tls = outgoingSettings().trusting({
+    const tls = outgoingSettings().withTrustedCas({
       servername,
       rejectUnauthorized,
       ...(ca ? { ca } : {}),

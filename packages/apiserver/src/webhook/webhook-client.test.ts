@@ -11,7 +11,9 @@ afterEach(async () => {
   for (const close of closers.splice(0)) await close();
 });
 
-async function served(...given: Parameters<typeof webhookServer>): Promise<WebhookServer> {
+async function startWebhookServer(
+  ...given: Parameters<typeof webhookServer>
+): Promise<WebhookServer> {
   const server = await webhookServer(...given);
   closers.push(() => server.close());
   return server;
@@ -35,14 +37,14 @@ const QUESTION = { body: { kind: "Question" }, timeoutMs: 10_000 };
 
 describe("WebhookClient.ask()", () => {
   it("returns the response of a webhook at a URL, and sends it the timeout", async () => {
-    const server = await served((question) => ({ question }));
+    const server = await startWebhookServer((question) => ({ question }));
     const answer = await clientTo().ask({ ...QUESTION, client: server.client });
     expect(answer).toEqual({ question: { kind: "Question" } });
     expect(server.asked).toEqual(["/?timeout=10s"]);
   });
 
   it("finds a service by its name, which its certificate must have", async () => {
-    const server = await served(() => ({ fine: true }), "hook.tools.svc");
+    const server = await startWebhookServer(() => ({ fine: true }), "hook.tools.svc");
     const services: ServicePort[] = [];
     const client = clientTo(server.port, services);
     const service = { name: "hook", namespace: "tools", path: "/convert", port: 8443 };
@@ -61,7 +63,7 @@ describe("WebhookClient.ask()", () => {
   });
 
   it("retries on a new connection if the server has closed the last one", async () => {
-    const server = await served(() => ({ fine: true }), "hook.tools.svc");
+    const server = await startWebhookServer(() => ({ fine: true }), "hook.tools.svc");
     const services: ServicePort[] = [];
     const client = clientTo(server.port, services);
     const service = { name: "hook", namespace: "tools" };
@@ -73,7 +75,7 @@ describe("WebhookClient.ask()", () => {
   });
 
   it("does not trust a server with an unknown CA", async () => {
-    const { client } = await served(() => ({}));
+    const { client } = await startWebhookServer(() => ({}));
     const { url } = client;
     await expect(clientTo().ask({ ...QUESTION, client: { url } })).rejects.toThrow(
       `Post "${url}?timeout=10s": tls: failed to verify certificate: x509: certificate signed by unknown authority`,
@@ -81,14 +83,14 @@ describe("WebhookClient.ask()", () => {
   });
 
   it("gives up after its timeout", async () => {
-    const { client } = await served(() => undefined);
+    const { client } = await startWebhookServer(() => undefined);
     await expect(clientTo().ask({ ...QUESTION, client, timeoutMs: 50 })).rejects.toThrow(
       `Post "${client.url}?timeout=0.05s": context deadline exceeded`,
     );
   });
 
   it("rejects an endless response", async () => {
-    const { client } = await served((_question, _path, response) => {
+    const { client } = await startWebhookServer((_question, _path, response) => {
       const part = Buffer.alloc(1024 * 1024, " ");
       const more = (): void => {
         while (!response.destroyed && response.write(part));
@@ -111,7 +113,7 @@ describe("WebhookClient.ask()", () => {
       'an error on the server ("no disk") has prevented the request from succeeding',
     ],
   ])("reports what is wrong with the response %i %j", async (code, body, message) => {
-    const { client } = await served((_question, _path, response) => {
+    const { client } = await startWebhookServer((_question, _path, response) => {
       response.writeHead(code, { location: "https://127.0.0.1:1/" }).end(body);
     });
     await expect(clientTo().ask({ ...QUESTION, client })).rejects.toThrow(message);
@@ -119,11 +121,11 @@ describe("WebhookClient.ask()", () => {
 
   it("follows no redirect, and reveals nothing about its target (CVE-2020-8561)", async () => {
     let visits = 0;
-    const other = await served(() => {
+    const other = await startWebhookServer(() => {
       visits++;
       return { hidden: true };
     });
-    const { client } = await served((_question, _path, response) => {
+    const { client } = await startWebhookServer((_question, _path, response) => {
       response.writeHead(307, { location: other.client.url }).end();
     });
     await expect(clientTo().ask({ ...QUESTION, client })).rejects.toThrow(

@@ -45,7 +45,7 @@ export function keepCollectorPace(
  * The heap size after the last collection. For a process whose garbage should not lead to earlier
  * collections, such as an API server. In a store it would cost a tenth more CPU time per put.
  */
-export function livingBytes(): () => number {
+export function createLiveHeapReader(): () => number {
   let [before, living] = [0, 0];
   return () => {
     const now = oldBytes();

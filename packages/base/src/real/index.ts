@@ -1,6 +1,6 @@
 export { buildInfo, registerBuildInfo } from "./build-info.js";
 // The platform's own clock, randomness and log stream; everything pure gets them as parameters.
-export { keepCollectorPace, livingBytes } from "./collector-pace.js";
+export { keepCollectorPace, createLiveHeapReader } from "./collector-pace.js";
 export { backgroundClock, realClock } from "./real-clock.js";
 export { randomSeed } from "./random-seed.js";
 export { streamLogger, type StreamLoggerOptions } from "./stream-logger.js";

@@ -4,7 +4,7 @@ import { streamLogger } from "./stream-logger.js";
 
 const TEXT = "a\u001b[2J\u009b\u202e\r\nb";
 
-function logged(format: "console" | "json"): string {
+function captureLog(format: "console" | "json"): string {
   let lines = "";
   const write = (line: string): void => void (lines += line);
   const logger = streamLogger({ level: "info", clock: new VirtualClock(), write, format });
@@ -15,10 +15,10 @@ function logged(format: "console" | "json"): string {
 it.each(["console", "json"] as const)(
   "a record in the format %s is one printable line",
   (format) => {
-    expect(logged(format)).toMatch(/^[ -~]+\n$/);
+    expect(captureLog(format)).toMatch(/^[ -~]+\n$/);
   },
 );
 
 it("a JSON record keeps its strings unchanged", () => {
-  expect(JSON.parse(logged("json"))).toMatchObject({ msg: TEXT, [TEXT]: TEXT });
+  expect(JSON.parse(captureLog("json"))).toMatchObject({ msg: TEXT, [TEXT]: TEXT });
 });

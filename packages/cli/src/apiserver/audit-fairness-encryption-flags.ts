@@ -7,7 +7,7 @@ import { type AuditSettings, readAuditPolicy } from "@sagong/apiserver";
 import type { EncryptionSettings } from "@sagong/apiserver/storage";
 import { loadKubeconfig } from "@sagong/client/rest";
 import type { Command as Program } from "commander";
-import { durationMs, readFlagValue, truth, wholeNumber } from "../command-line.js";
+import { durationMs, readFlagValue, parseBooleanFlag, wholeNumber } from "../command-line.js";
 
 export interface GuardFlags {
   readonly auditPolicyFile?: AuditSettings["policy"];
@@ -105,7 +105,7 @@ export function addGuardFlags(program: Program): Program {
     .option(
       "--enable-priority-and-fairness [boolean]",
       "order requests by flow schemas and priority levels",
-      truth,
+      parseBooleanFlag,
       true,
     )
     .option(

@@ -10,7 +10,7 @@ import { errorText } from "@sagong/base";
 import { publicKeysIn } from "@sagong/client/pki";
 import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { durationMs, pemFile, readFlagValue, truth, wordList } from "../command-line.js";
+import { durationMs, pemFile, readFlagValue, parseBooleanFlag, wordList } from "../command-line.js";
 
 interface Flags {
   readonly anonymousAuth?: boolean;
@@ -55,7 +55,11 @@ export class AuthenticationFlagsError extends Error {
 
 export function addAuthenticationFlags(program: Program): Program {
   return program
-    .option("--anonymous-auth [boolean]", "accept anonymous requests (default: true)", truth)
+    .option(
+      "--anonymous-auth [boolean]",
+      "accept anonymous requests (default: true)",
+      parseBooleanFlag,
+    )
     .option(
       "--api-audiences <names>",
       "names of this API, comma-separated; a token must be issued for one of them",
@@ -73,7 +77,7 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--enable-bootstrap-token-auth [boolean]",
       "accept bootstrap tokens, with which machines join",
-      truth,
+      parseBooleanFlag,
       true,
     )
     .option("--token-auth-file <file>", 'static tokens, one per line: token,user,uid,"group,group"')
@@ -148,13 +152,13 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--service-account-extend-token-expiration [boolean]",
       "extend the lifetime of pods' tokens to one year, for programs that do not reload them",
-      truth,
+      parseBooleanFlag,
       true,
     )
     .option(
       "--service-account-lookup [boolean]",
       "check that the secret of a secret-based token still exists",
-      truth,
+      parseBooleanFlag,
       true,
     )
     .option("--oidc-issuer-url <url>", "URL of the OpenID provider whose ID tokens are accepted")

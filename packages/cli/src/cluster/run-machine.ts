@@ -8,7 +8,7 @@ import {
   type FirstMachineOptions,
   joinCommands,
   type OpenedMachine,
-  recordedMachine,
+  readMachineRecord,
   runMachine as startMachine,
   type RunningCluster,
   storeArgsOfRunning,
@@ -43,7 +43,7 @@ export function machineOptions(
     hostname: hostname().toLowerCase(),
     apiServerArgs: flags.apiserverArg,
     ...endpointSettings(flags),
-    backups: scheduleOf(flags, recordedMachine(dataDir)?.backups),
+    backups: scheduleOf(flags, readMachineRecord(dataDir)?.backups),
     forceNewCluster: flags.forceNewCluster,
   };
 }

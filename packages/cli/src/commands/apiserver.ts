@@ -11,7 +11,7 @@ import {
 import { startApiServer } from "@sagong/apiserver";
 import { KUBERNETES_FORMS, type KubernetesFormat } from "@sagong/apiserver/storage";
 import { ETCD_API_VERSION, type LogLevel, SAGONG_VERSION } from "@sagong/base";
-import { backgroundClock, keepCollectorPace, livingBytes } from "@sagong/base/real";
+import { backgroundClock, keepCollectorPace, createLiveHeapReader } from "@sagong/base/real";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import { addClusterFlags, clusterSettings } from "../apiserver/security-flags.js";
@@ -83,7 +83,7 @@ export async function apiserverCommand(args: readonly string[], io: Io): Promise
     return EXIT_USAGE;
   }
   // All response data passes through array buffers, as in a store.
-  const stopPacing = keepCollectorPace(backgroundClock(), livingBytes());
+  const stopPacing = keepCollectorPace(backgroundClock(), createLiveHeapReader());
   const code = await runDaemon(
     {
       name: "apiserver",

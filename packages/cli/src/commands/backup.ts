@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { recordedMachine, saveBackup } from "@sagong/orchestrator/parts";
+import { readMachineRecord, saveBackup } from "@sagong/orchestrator/parts";
 import { Argument } from "commander";
 import { createProgram, parseArguments, reportFailure } from "../command-line.js";
 import { humanBytes } from "../kv/text/human-bytes.js";
@@ -32,7 +32,7 @@ export async function backupCommand(args: readonly string[], io: Io): Promise<nu
     const { signal } = io;
     const sizeBytes = await saveBackup({ dataDir, path }, { clock: realClock(), signal });
     io.out(`Saved ${path} (${humanBytes(sizeBytes)})\n`);
-    const files = filesIn(recordedMachine(dataDir)?.apiServerArgs ?? []);
+    const files = filesIn(readMachineRecord(dataDir)?.apiServerArgs ?? []);
     if (files.length > 0) io.err(`Keep these files as well: ${files.join(", ")}\n`);
   });
 }

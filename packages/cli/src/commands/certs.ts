@@ -5,7 +5,7 @@ import { realClock } from "@sagong/base/real";
 import { listCertificates, renewAuthority } from "@sagong/client/pki";
 import { Argument } from "commander";
 import { createProgram, parseArguments, reportFailure } from "../command-line.js";
-import { alignedTable } from "../objects/output/align-tabs.js";
+import { formatTable } from "../objects/output/align-tabs.js";
 import type { Io } from "../terminal.js";
 
 const ABOUT = `
@@ -46,6 +46,6 @@ export async function certsCommand(args: readonly string[], io: Io): Promise<num
       return [name, new Date(endMs).toISOString(), left, isAuthority ? "yes" : "no"];
     });
     const head = ["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "AUTHORITY"];
-    io.out(alignedTable([head, ...rows]));
+    io.out(formatTable([head, ...rows]));
   });
 }

@@ -7,7 +7,7 @@ import {
   joinMachine,
   type OpenedMachine,
   openMachine,
-  recordedMachine,
+  readMachineRecord,
 } from "@sagong/orchestrator/parts";
 import { settingsOfArgs } from "../apiserver/api-server-args.js";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
@@ -58,7 +58,7 @@ async function joinOrResume(
 ): Promise<OpenedMachine> {
   const { dataDir, address, name = machine.hostname } = machine;
   const dependencies = { clock, signal: io.signal, say: progress.say };
-  const known = recordedMachine(dataDir);
+  const known = readMachineRecord(dataDir);
   if (known && known.standing !== "joining") return openMachine(machine, dependencies);
   if (flags.forceNewCluster) {
     throw new ClusterError(

@@ -24,7 +24,7 @@ import {
   nodeAccess,
   nodeCertificateSerials,
   serversFileOf,
-  servingCertificate,
+  readServingCertificate,
 } from "@sagong/orchestrator/joining";
 import {
   keepPresentFiles,
@@ -197,7 +197,7 @@ async function startAgent(
     around,
   );
   // Requests for logs and exec do not work before the server has its own certificate.
-  const pair = servingCertificate(dataDir, { address, clock: around.clock }) ?? { cert, key };
+  const pair = readServingCertificate(dataDir, { address, clock: around.clock }) ?? { cert, key };
   return startNodeAgent(
     {
       nodeName,

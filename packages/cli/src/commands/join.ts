@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { LogLevel } from "@sagong/base";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
-import { ClusterError, recordedMachine } from "@sagong/orchestrator/parts";
+import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { apiServerArgOption } from "../apiserver/api-server-args.js";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
@@ -171,9 +171,9 @@ function joinAsService(
 
 /** Whether the folder belongs to a control plane machine. Then users do not have to repeat `--control-plane`. */
 function isControlPlane({ dataDir }: Flags): boolean {
-  if (dataDir !== undefined) return recordedMachine(resolve(dataDir)) !== undefined;
+  if (dataDir !== undefined) return readMachineRecord(resolve(dataDir)) !== undefined;
   const isNode = existsSync(resolve(NODE_FOLDER));
-  return !isNode && recordedMachine(resolve(CLUSTER_FOLDER)) !== undefined;
+  return !isNode && readMachineRecord(resolve(CLUSTER_FOLDER)) !== undefined;
 }
 
 const API_PORT = 6443;

@@ -7,7 +7,7 @@ import {
   HOST,
   imageObstacle,
   privilegedPortCommand,
-  unroutedRanges,
+  findUnroutedRanges,
 } from "@sagong/orchestrator/parts";
 import { sourceCommand } from "../cluster-folder.js";
 import { OWN_ADDRESS } from "../daemon/own-address.js";
@@ -66,7 +66,9 @@ function privilegedText({ proxyMode }: ClusterLayout): string {
 /** Hint if this machine's own programs have no route to services. Pods always have one. */
 function routesText({ podIps, proxyMode, serviceIps, loadBalancerIps }: ClusterLayout): string {
   if (podIps === undefined || proxyMode !== "nftables") return "";
-  const unrouted = unroutedRanges([serviceIps, loadBalancerIps].flatMap((all) => all.split(",")));
+  const unrouted = findUnroutedRanges(
+    [serviceIps, loadBalancerIps].flatMap((all) => all.split(",")),
+  );
   if (unrouted.length === 0) return "";
   const commands = unrouted.map((range) => `\n                 ip route add ${range} dev lo`);
   return `\n               This machine has no route to some; its own programs reach them after${commands.join("")}`;

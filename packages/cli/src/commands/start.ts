@@ -19,10 +19,10 @@ import {
   PROXY_MODES,
   recordedMembers,
   recordedNetwork,
-  recordedNodes,
+  readNodeCount,
   requireImages,
   runProcesses,
-  stoppingProcess,
+  findStoppingProcess,
   waitForRelease,
 } from "@sagong/orchestrator/parts";
 import type { Transport } from "@sagong/rpc";
@@ -167,7 +167,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       const given = clusterFlags(program, true);
       return joinRunning({ dataDir, given }, context);
     }
-    const leaving = stoppingProcess(dataDir);
+    const leaving = findStoppingProcess(dataDir);
     if (leaving !== undefined) {
       // `npx` returns from Ctrl-C before the cluster has stopped.
       const waits = `Waiting for process ${leaving}, which is stopping the cluster on ${dataDir}`;
@@ -182,7 +182,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     let releaseAddresses: (() => void) | undefined;
     try {
       releaseAddresses = await claimAddresses(dataDir, portOffset);
-      const remembered = rest.nodes === undefined ? recordedNodes(options.dataDir) : undefined;
+      const remembered = rest.nodes === undefined ? readNodeCount(options.dataDir) : undefined;
       const start = isSingle
         ? (await import("@sagong/orchestrator/single")).runSingle
         : runProcesses;

@@ -12,9 +12,9 @@ import {
   ClusterError,
   isInUse,
   isPortFree,
-  ownEntries,
+  listOwnEntries,
   POD_SHUTDOWN_MS,
-  recordedMachine,
+  readMachineRecord,
   removeOwnFiles,
 } from "@sagong/orchestrator/parts";
 import { inForeground } from "../cluster/run-cluster.js";
@@ -76,8 +76,8 @@ export async function uninstallCommand(
     if (isInUse(dataDir))
       throw new ClusterError(`Cannot remove ${dataDir}: it is in use; stop it with Ctrl-C first`);
     await removeLeftovers(dataDir, io);
-    const kind = recordedMachine(dataDir) ? "machine" : "node";
-    for (const name of ownEntries(dataDir, kind)) await unmountBelow(join(dataDir, name));
+    const kind = readMachineRecord(dataDir) ? "machine" : "node";
+    for (const name of listOwnEntries(dataDir, kind)) await unmountBelow(join(dataDir, name));
     const kept = removeOwnFiles(dataDir, kind);
     const what = kept.length === 0 ? dataDir : `the data in ${dataDir}`;
     io.out(`Removed ${what}, and everything that this machine had for it.\n`);

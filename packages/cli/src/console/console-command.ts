@@ -7,7 +7,7 @@ import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
 import { type ConsoleOptions, startConsole } from "@sagong/console";
 import { aborted } from "../aborted.js";
 import { portNumber } from "../command-line.js";
-import { unexpectedWords, CommandError } from "../objects/session/errors.js";
+import { unexpectedArgumentsError, CommandError } from "../objects/session/errors.js";
 import { option } from "../objects/session/kubectl-flags.js";
 import { type ConnectionFlags, objectCommand, type Session } from "../objects/session/session.js";
 import { type Command, EXIT_OK, type Io } from "../terminal.js";
@@ -36,7 +36,7 @@ export const consoleCommand: Command = objectCommand<ConsoleFlags>({
     ...STORE_OPTIONS,
   ],
   check: (words, flags) => {
-    if (words.length > 0) throw unexpectedWords(words);
+    if (words.length > 0) throw unexpectedArgumentsError(words);
     checkStoreFlags(flags);
   },
   runOffline: (flags, commandIo) => {

@@ -29,13 +29,19 @@ function start(...words: readonly string[]): Command {
     .parse(words, { from: "user" });
 }
 
-const ignored = (...words: readonly string[]): string | undefined =>
+const ignoredFlagsOf = (...words: readonly string[]): string | undefined =>
   flagsWithoutEffect(dataDir, clusterFlags(start(...words), true));
 
 it("lists each flag that differs from the running cluster, with its current value", () => {
   markReady(dataDir, clusterFlags(start("--detach", "--runtime-config", "api/beta=true")));
   expect(
-    ignored("--detach", "--single", "--members=3", "--port-offset=9000", "--container-runtime=oci"),
+    ignoredFlagsOf(
+      "--detach",
+      "--single",
+      "--members=3",
+      "--port-offset=9000",
+      "--container-runtime=oci",
+    ),
   ).toBe(
     "The cluster already runs, so these flags have no effect: --single, --members 3 (it has 1), " +
       "--port-offset 9000 (it has 0), --container-runtime oci (it has auto). To use them, stop it first with `sagong stop`.",
@@ -45,11 +51,13 @@ it("lists each flag that differs from the running cluster, with its current valu
 it("reports nothing if the flags match the running cluster", () => {
   const words = ["--single", "--members=1", "--port-offset=0", "--runtime-config=api/beta=true"];
   markReady(dataDir, clusterFlags(start(...words)));
-  expect(ignored(...words, "--container-runtime=auto", `--data-dir=${dataDir}`)).toBeUndefined();
+  expect(
+    ignoredFlagsOf(...words, "--container-runtime=auto", `--data-dir=${dataDir}`),
+  ).toBeUndefined();
 });
 
 it("compares the main settings of a cluster that an earlier version runs", () => {
   markReady(dataDir);
-  expect(ignored("--members=1")).toBeUndefined();
-  expect(ignored("--members=3")).toContain("--members 3 (it has 1)");
+  expect(ignoredFlagsOf("--members=1")).toBeUndefined();
+  expect(ignoredFlagsOf("--members=3")).toContain("--members 3 (it has 1)");
 });

@@ -7,7 +7,7 @@ import {
   lastPortOffset,
   recordedMembers,
   recordedNetwork,
-  recordedNodes,
+  readNodeCount,
 } from "@sagong/orchestrator/parts";
 import type { Command } from "commander";
 
@@ -55,7 +55,7 @@ function runningFlags(dataDir: string): ClusterFlags {
   const recorded = {
     "--members": recordedMembers(dataDir),
     "--network": recordedNetwork(dataDir)?.kind,
-    "--nodes": recordedNodes(dataDir),
+    "--nodes": readNodeCount(dataDir),
     "--port-offset": lastPortOffset(dataDir),
   };
   const known = Object.entries(recorded).filter(([, value]) => value !== undefined);

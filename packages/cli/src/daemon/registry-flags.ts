@@ -72,12 +72,12 @@ function mirrors(text: string, all: RegistryFlags["mirror"]): RegistryFlags["mir
   if (registry === "" || url === "") {
     throw new InvalidArgumentError("Expected a form such as docker.io=http://127.0.0.1:5000.");
   }
-  argument(parseEndpoint)(url);
+  toArgumentParser(parseEndpoint)(url);
   return [...all, [registry, url]];
 }
 
 /** Wraps a parser so that commander reports its `ImageError` as an invalid argument. */
-export function argument<T>(parse: (text: string) => T): (text: string) => T {
+export function toArgumentParser<T>(parse: (text: string) => T): (text: string) => T {
   return (text) => {
     try {
       return parse(text);

@@ -6,7 +6,7 @@ import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/orches
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { createProgram, parseArguments, wholeNumber } from "../command-line.js";
-import { argument } from "../daemon/registry-flags.js";
+import { toArgumentParser } from "../daemon/registry-flags.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { runtimeOfTexts } from "../daemon/runtime-texts.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
@@ -46,7 +46,7 @@ export async function doctorCommand(args: readonly string[], io: Io): Promise<nu
   const runtime = isGiven ? given : (running ?? given);
   const settings = given.registries ?? running?.registries ?? {};
   const examination = new Examination({ ...known, runtime }, { io, clock });
-  const findings = await examination.all({ named: flags.registry, settings });
+  const findings = await examination.runAllChecks({ named: flags.registry, settings });
   if (io.signal.aborted) return EXIT_FAILURE;
   if (flags.output === "json") io.out(findingsJson(findings));
   else io.out(`${findingsText(findings, io.env)}\n${summaryText(findings)}`);
@@ -91,7 +91,7 @@ function portOffset(text: string): number {
 }
 
 function registries(text: string, all: readonly string[]): readonly string[] {
-  if (argument(parseEndpoint)(text).host === text) return [...all, text];
+  if (toArgumentParser(parseEndpoint)(text).host === text) return [...all, text];
   throw new InvalidArgumentError(
     "Expected a host with an optional port, such as registry.example.com:5000.",
   );

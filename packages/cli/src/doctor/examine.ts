@@ -10,7 +10,7 @@ import { readDiskFacts } from "./facts/disk.js";
 import { readMachineFacts } from "./facts/machine.js";
 import { readFirewallFacts, readPodNetworkFacts, readPortFacts } from "./facts/network.js";
 import { readOutsideFacts, type RegistryChoice } from "./facts/outside.js";
-import { type Check, type Finding, isProblem, skipped, warning } from "./finding.js";
+import { type Check, type Finding, isProblem, skippedFinding, warningFinding } from "./finding.js";
 import { judgeClock, type ClockFacts } from "./rules/clock.js";
 import { judgeCluster, judgeFolder, judgePodCheck, type NodeCheck } from "./rules/cluster.js";
 import { judgeContainers } from "./rules/containers.js";
@@ -27,7 +27,7 @@ export interface DoctorContext {
 
 type Findings = readonly Finding[];
 
-/** Each method resolves with findings and never rejects. Only `all()` contacts other machines. */
+/** Each method resolves with findings and never rejects. Only `runAllChecks()` contacts other machines. */
 export class Examination {
   readonly #target: Target;
   readonly #context: DoctorContext;
@@ -38,11 +38,11 @@ export class Examination {
     this.#context = context;
   }
 
-  async all(registries: RegistryChoice): Promise<Findings> {
+  async runAllChecks(registries: RegistryChoice): Promise<Findings> {
     const { inContainer } = this.#target;
     if (inContainer !== undefined)
       return [
-        skipped(
+        skippedFinding(
           "cluster",
           "The cluster runs in a container, so the checks must run there",
           inContainer,
@@ -103,14 +103,14 @@ export class Examination {
     return attempt("runtime", async () => {
       if (runtime.kind === "process" || runtime.kind === "cri")
         return [
-          skipped(
+          skippedFinding(
             "runtime",
             `--container-runtime=${runtime.kind} needs neither runc nor overlays of Sagong`,
           ),
         ];
       if (!machine.isLinux)
         return [
-          warning(
+          warningFinding(
             "runtime",
             "Images need Linux, so pods run as processes",
             "sagong start --in docker",
@@ -128,18 +128,19 @@ export class Examination {
   #podNetwork(): Promise<Findings> {
     return attempt("pod-network", async () =>
       this.#sharesNetwork
-        ? [skipped("pod-network", "Pods share this machine's network")]
+        ? [skippedFinding("pod-network", "Pods share this machine's network")]
         : judgePodNetwork(readPodNetworkFacts(this.#machine), this.#machine),
     );
   }
 
   #firewall(podsWork: boolean | undefined): Promise<Findings> {
     return attempt("firewall", async () => {
-      if (this.#sharesNetwork) return [skipped("firewall", "Pods share this machine's network")];
+      if (this.#sharesNetwork)
+        return [skippedFinding("firewall", "Pods share this machine's network")];
       if (this.#machine.mayMount)
         return judgeFirewall(await readFirewallFacts(this.#target), podsWork);
       return [
-        skipped(
+        skippedFinding(
           "firewall",
           "Only root may read the firewall. It does not see the traffic between pods of this user",
         ),
@@ -157,7 +158,7 @@ export class Examination {
   #disk(): Promise<Findings> {
     return attempt("disk", async () =>
       this.#target.unreadable?.isForbidden
-        ? [skipped("disk", "The data folder belongs to another user")]
+        ? [skippedFinding("disk", "The data folder belongs to another user")]
         : [judgeDisk(await readDiskFacts(this.#target.dataDir), this.#machine)],
     );
   }
@@ -243,6 +244,6 @@ function isStartFailure({ result }: NodeCheck): boolean {
  */
 function attempt(check: Check, work: () => Promise<Findings>): Promise<Findings> {
   return work().catch((error: unknown) => [
-    skipped(check, `The check could not run: ${errorText(error)}`),
+    skippedFinding(check, `The check could not run: ${errorText(error)}`),
   ]);
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { findingsJson, findingsText, summaryText } from "./finding-text.js";
-import { ok, problem, skipped, warning } from "./finding.js";
+import { okFinding, problemFinding, skippedFinding, warningFinding } from "./finding.js";
 
-const FOREIGN = problem(
+const FOREIGN = problemFinding(
   "runtime",
   "it says \u001b]0;title\u0007 \u009b2J \u202e\nok  runtime",
   "ls \u001b[2J",
@@ -17,7 +17,10 @@ describe("findingsText()", () => {
   });
 
   it("prints each fix command once, in a form that the user can run", () => {
-    const findings = [problem("ports", "a", "sagong stop"), warning("ports", "b", "sagong stop")];
+    const findings = [
+      problemFinding("ports", "a", "sagong stop"),
+      warningFinding("ports", "b", "sagong stop"),
+    ];
     const fixes = findingsText(findings, { npm_command: "exec" }).match(/Fix: .*/g);
     expect(fixes).toEqual(["Fix: npx sagong stop", 'Fix: as for "ports" above']);
   });
@@ -29,8 +32,10 @@ it("findingsJson() escapes untrusted text without changing it", () => {
 });
 
 it("summaryText() counts the findings that are not ok", () => {
-  expect(summaryText([ok("dns", ""), warning("dns", "", "")])).toBe("No problem, 1 warning.\n");
-  expect(summaryText([FOREIGN, FOREIGN, skipped("dns", "")])).toBe(
+  expect(summaryText([okFinding("dns", ""), warningFinding("dns", "", "")])).toBe(
+    "No problem, 1 warning.\n",
+  );
+  expect(summaryText([FOREIGN, FOREIGN, skippedFinding("dns", "")])).toBe(
     "2 problems, 1 check skipped.\n",
   );
 });

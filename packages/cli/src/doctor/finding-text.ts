@@ -1,6 +1,6 @@
 /** Prints findings for a terminal or as JSON. Messages quote programs and servers, so both forms escape them. Pure. */
 import { escapeLine, escapeText } from "@sagong/base";
-import { typedCommands } from "../typed-commands.js";
+import { rewriteCommandHints } from "../typed-commands.js";
 import { type Finding, isProblem } from "./finding.js";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -20,7 +20,7 @@ export function findingsText(findings: readonly Finding[], env: Environment): st
     if (fix === undefined) return [head];
     const first = fixes.indexOf(fix);
     const command =
-      first < at ? `as for "${findings[first]?.check}" above` : typedCommands(fix, env);
+      first < at ? `as for "${findings[first]?.check}" above` : rewriteCommandHints(fix, env);
     return [head, `${" ".repeat(LEVEL_COLUMNS + CHECK_COLUMNS)}Fix: ${command}`];
   });
   return lines.map((line) => `${escapeLine(line)}\n`).join("");

@@ -33,19 +33,19 @@ export type Finding =
       readonly fix: string;
     };
 
-export function ok(check: Check, message: string): Finding {
+export function okFinding(check: Check, message: string): Finding {
   return { check, level: "ok", message };
 }
 
-export function skipped(check: Check, message: string, fix?: string): Finding {
+export function skippedFinding(check: Check, message: string, fix?: string): Finding {
   return { check, level: "skipped", message, ...(fix === undefined ? {} : { fix }) };
 }
 
-export function warning(check: Check, message: string, fix: string): Finding {
+export function warningFinding(check: Check, message: string, fix: string): Finding {
   return { check, level: "warning", message, fix };
 }
 
-export function problem(check: Check, message: string, fix: string): Finding {
+export function problemFinding(check: Check, message: string, fix: string): Finding {
   return { check, level: "problem", message, fix };
 }
 
@@ -60,7 +60,7 @@ export function asRoot(command: string, { isRoot }: { readonly isRoot: boolean }
 }
 
 /** Turns a clause into the beginning of a sentence. */
-export function capitalized(clause: string): string {
+export function capitalize(clause: string): string {
   return clause.replace(
     /^(?:th(?:e|is)|neither|it) /,
     (word) => word.charAt(0).toUpperCase() + word.slice(1),

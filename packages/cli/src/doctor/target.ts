@@ -10,10 +10,10 @@ import {
   clusterProcess,
   lastPortOffset,
   type NetworkKind,
-  recordedMachine,
+  readMachineRecord,
   recordedMembers,
   recordedNetwork,
-  recordedNodes,
+  readNodeCount,
 } from "@sagong/orchestrator/parts";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { readContainerRecord } from "../in-container/container-record.js";
@@ -75,9 +75,9 @@ export function readTarget(choice: TargetChoice): Target {
       runtime: given.runtime,
       portOffset: portOffset ?? lastPortOffset(dataDir),
       members: recorded ?? given.members,
-      nodes: nodes ?? recordedNodes(dataDir) ?? 1,
+      nodes: nodes ?? readNodeCount(dataDir) ?? 1,
       exists: recorded !== undefined,
-      machine: recordedMachine(dataDir)?.name,
+      machine: readMachineRecord(dataDir)?.name,
       process,
       inContainer:
         container &&
@@ -92,7 +92,7 @@ export function readTarget(choice: TargetChoice): Target {
 }
 
 /** Name of the cluster's first node on this machine. */
-export function ownNode({ machine }: Target): string {
+export function firstNodeName({ machine }: Target): string {
   return machine ?? "node-1";
 }
 

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { podCheckFailure, type PodCheckResult } from "@sagong/api/types";
 import { type Clock, delay, errorText } from "@sagong/base";
 import type { Io } from "../terminal.js";
-import { ownNode, readTarget, type TargetChoice } from "./target.js";
+import { firstNodeName, readTarget, type TargetChoice } from "./target.js";
 
 export interface PodCheckOptions extends TargetChoice {
   /** Default: the first node of the data folder. */
@@ -60,7 +60,7 @@ async function follow(
 ): Promise<void> {
   const { io, clock, say } = context;
   const target = readTarget(options);
-  const { node = ownNode(target) } = options;
+  const { node = firstNodeName(target) } = options;
   const result = await read({ ...options, node }, context);
   if (podCheckFailure(result) === undefined) return;
   const [{ Examination }, { findingsText }] = await Promise.all([

@@ -8,7 +8,7 @@ import {
   shortDigest,
 } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
-import { argument } from "../daemon/registry-flags.js";
+import { toArgumentParser } from "../daemon/registry-flags.js";
 import type { Command } from "../terminal.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 import { splitCommand } from "./split-command.js";
@@ -59,7 +59,7 @@ export const buildFromFolderCommand: Command = imageSubcommand<Flags>({
       .option(
         "--platform <platform>",
         "platform of an image without a base image",
-        argument(parsePlatform),
+        toArgumentParser(parsePlatform),
       ),
   run: async ({ store, io }, [folder = "", name = ""], flags) => {
     const { from, at, entrypoint, cmd, env, label, expose, workdir, user, platform } = flags;

@@ -11,7 +11,7 @@ import {
 } from "@sagong/node/images";
 import { Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
-import { argument } from "../daemon/registry-flags.js";
+import { toArgumentParser } from "../daemon/registry-flags.js";
 import { readContainerRecord } from "../in-container/container-record.js";
 import { collectWhole } from "../objects/session/kubectl-flags.js";
 import { EXIT_OK, type Io } from "../terminal.js";
@@ -103,10 +103,10 @@ function folderName(context: string): string {
 }
 
 function tags(text: string, all: readonly string[]): readonly string[] {
-  argument(parseImageReference)(text);
+  toArgumentParser(parseImageReference)(text);
   return [...all, text];
 }
 
 function platform(text: string): string {
-  return platformText(argument(parsePlatform)(text));
+  return platformText(toArgumentParser(parsePlatform)(text));
 }

@@ -10,7 +10,7 @@ import {
   shortDigest,
 } from "@sagong/node/images";
 import { humanBytes } from "../kv/text/human-bytes.js";
-import { alignedTable } from "../objects/output/align-tabs.js";
+import { formatTable } from "../objects/output/align-tabs.js";
 import type { Command } from "../terminal.js";
 import { type ImageSession, imageSubcommand } from "./run-image-command.js";
 
@@ -46,7 +46,7 @@ export const listCommand: Command = imageSubcommand<Flags>({
       else rows.push(rowOf(image, opened, { bytes, nowMs: clock.wallMs() }));
     }
     if (json) return;
-    io.out(alignedTable([COLUMNS, ...rows]));
+    io.out(formatTable([COLUMNS, ...rows]));
   },
 });
 

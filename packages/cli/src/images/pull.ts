@@ -3,7 +3,7 @@ import { parsePlatform, type Platform, pullImage } from "@sagong/node/images";
 import {
   addAccessFlags,
   addMirrorFlag,
-  argument,
+  toArgumentParser,
   registryAccess,
   type RegistryFlags,
 } from "../daemon/registry-flags.js";
@@ -37,7 +37,7 @@ export const pullCommand: Command = imageSubcommand<Flags>({
       .option(
         "--platform <platform>",
         "platform, such as linux/arm64 (default: that of this machine)",
-        argument(parsePlatform),
+        toArgumentParser(parsePlatform),
       )
       .option("-q, --quiet", "print only digests"),
   run: async ({ store, clock, random, io }, names, { platform, quiet, ...flags }) => {

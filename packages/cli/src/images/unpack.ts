@@ -3,7 +3,7 @@
  * similar programs.
  */
 import { hostPlatform, parsePlatform, type Platform, unpackImage } from "@sagong/node/images";
-import { argument } from "../daemon/registry-flags.js";
+import { toArgumentParser } from "../daemon/registry-flags.js";
 import type { Command } from "../terminal.js";
 import { findImages, imageSubcommand } from "./run-image-command.js";
 
@@ -21,7 +21,7 @@ export const unpackCommand: Command = imageSubcommand<{
       .option(
         "--platform <platform>",
         "platform, such as linux/arm64, if the image has several",
-        argument(parsePlatform),
+        toArgumentParser(parsePlatform),
       )
       .option("--path <path>", "write only this absolute path of the image, and what is below it"),
   run: async ({ store, io }, [word = "", folder = ""], { platform = hostPlatform(), path }) => {

@@ -2,7 +2,7 @@
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readStream } from "@sagong/base/real";
-import { writtenYaml } from "@sagong/client/objects";
+import { formatReadableYaml } from "@sagong/client/objects";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
 import { buildCommand } from "../images/build.js";
@@ -119,7 +119,7 @@ function readAll({ stdin }: Io): Promise<Uint8Array> {
 function fileText({ objects, remarks }: ManifestFile): string {
   const lost = remarks.filter(({ isLoss }) => isLoss).map(({ path, text }) => `${path}: ${text}`);
   return objects
-    .map((object, at) => writtenYaml(object, at === 0 ? lost.join("\n") : ""))
+    .map((object, at) => formatReadableYaml(object, at === 0 ? lost.join("\n") : ""))
     .join("---\n");
 }
 

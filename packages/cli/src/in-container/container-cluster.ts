@@ -16,7 +16,7 @@ import {
   keepPresentFiles,
   type Progress,
   removeOwnFiles,
-  unexpectedEntries,
+  listUnexpectedEntries,
   writeEnvironmentFile,
 } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
@@ -87,7 +87,7 @@ export class ContainerCluster {
     const found = ContainerCluster.find(dataDir, context);
     if (found?.engine.name === engine) return found;
     if (found) throw refusal(`has a cluster in ${found.engine.name}`);
-    if (unexpectedEntries(dataDir).length > 0)
+    if (listUnexpectedEntries(dataDir).length > 0)
       throw refusal("is not empty, and has no cluster in a container");
     const project = basename(dirname(dataDir)).replaceAll(/\W+/g, "-");
     const name = `sagong-${project.slice(0, NAME_CHARACTERS_MAX)}-${randomBytes(4).toString("hex")}`;

@@ -3,7 +3,7 @@ import type { Progress } from "@sagong/orchestrator/parts";
 import { aborted } from "../aborted.js";
 import { isInstalled } from "../other-programs.js";
 import type { Io } from "../terminal.js";
-import { typedCommands } from "../typed-commands.js";
+import { rewriteCommandHints } from "../typed-commands.js";
 import type { ContainerChoice } from "./container-flags.js";
 import { ENGINES } from "./container-record.js";
 
@@ -28,7 +28,7 @@ export async function offerContainer(
     io.signal.throwIfAborted();
     return /^y(?:es)?$/i.test(answer ?? "") ? { engine, published: [] } : undefined;
   }
-  const command = typedCommands(`sagong dev --in ${engine ?? "docker"} --reset`, io.env);
+  const command = rewriteCommandHints(`sagong dev --in ${engine ?? "docker"} --reset`, io.env);
   const how = engine === undefined ? "install Docker or Podman, and run" : "run";
   progress.say(
     `${cannot} To begin again with an empty cluster in a container, which can, ${how}: ${command}`,

@@ -9,7 +9,7 @@ import {
   type ApplyTogetherOptions,
   type ManifestTarget,
   manifestTarget,
-  shownName,
+  formatObjectName,
 } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
 import { collectErrors } from "./choose-objects.js";
@@ -105,7 +105,8 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
   const done: FoundObject[] = [];
   const record = ({ resource, name }: ManifestTarget, { object, outcome }: Applied): void => {
     done.push({ resource, object });
-    if (!format) session.io.out(`${shownName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
+    if (!format)
+      session.io.out(`${formatObjectName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
   };
   // Secrets keep their values, as with kubectl: scripts pass this output on.
   const print = (found: readonly FoundObject[]): void => {

@@ -1,6 +1,11 @@
 /** `sagong create`: creates objects from manifests or from command line arguments. */
 import type { KubeObject } from "@sagong/api";
-import { keyIn, type ManifestTarget, manifestTarget, shownName } from "@sagong/client/objects";
+import {
+  keyIn,
+  type ManifestTarget,
+  manifestTarget,
+  formatObjectName,
+} from "@sagong/client/objects";
 import { createProgram, showCommands } from "../command-line.js";
 import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { collectErrors } from "./choose-objects.js";
@@ -187,7 +192,9 @@ async function create(
     const options = { format, isSingle: true, revealsSecrets: true };
     return printObjects(io, [{ resource, object: created }], options);
   }
-  io.out(`${shownName(resource, created.metadata.name ?? name)} created${dryRunSuffix(dryRun)}\n`);
+  io.out(
+    `${formatObjectName(resource, created.metadata.name ?? name)} created${dryRunSuffix(dryRun)}\n`,
+  );
 }
 
 function showHelp(io: Io): void {

@@ -4,8 +4,8 @@ import {
   type DryRun,
   followObject,
   keyIn,
-  shownKind,
-  shownName,
+  formatKind,
+  formatObjectName,
   withContext,
 } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
@@ -18,7 +18,7 @@ import {
 import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError, throwAll } from "./session/errors.js";
-import { goDurationMs, integer, option, switchOption } from "./session/kubectl-flags.js";
+import { goDurationMs, parseSignedInteger, option, switchOption } from "./session/kubectl-flags.js";
 import { objectCommand, type Session } from "./session/session.js";
 import { withTimeout } from "./session/with-timeout.js";
 
@@ -66,7 +66,7 @@ export const deleteCommand: Command = objectCommand<DeleteFlags>({
     option(
       "--grace-period <seconds>",
       "time in seconds that a pod gets to end; -1: as its spec says; 0 requires --force",
-      integer,
+      parseSignedInteger,
       -1,
     ),
     option(
@@ -181,13 +181,13 @@ class Delete {
     const { output, force } = this.#flags;
     const { io } = this.#session;
     if (output === "name") {
-      io.out(`${shownName(resource, name)}\n`);
+      io.out(`${formatObjectName(resource, name)}\n`);
       return;
     }
     const how = dryRunSuffix(this.#dryRun);
     const where = resource.namespaced ? ` from ${namespace ?? ""} namespace` : "";
     const what = force ? "force deleted" : "deleted";
-    io.out(`${shownKind(resource)} "${name}" ${what}${where}${how}\n`);
+    io.out(`${formatKind(resource)} "${name}" ${what}${where}${how}\n`);
   }
 
   async #awaitGone(

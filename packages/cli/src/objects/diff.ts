@@ -11,13 +11,13 @@ import {
   manifestTarget,
 } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
-import { changedSince } from "./diff/changed-since.js";
+import { diffSince } from "./diff/changed-since.js";
 import { compareTexts } from "./diff/compare-folders.js";
-import { comparedTexts } from "./diff/compared-texts.js";
+import { toComparableTexts } from "./diff/compared-texts.js";
 import { fileName } from "./diff/file-name.js";
 import { type FileFlags, readManifests, requireFiles } from "./manifests/read-manifests.js";
 import * as common from "./session/common-options.js";
-import { ExitCodeError, throwAll, unexpectedWords } from "./session/errors.js";
+import { ExitCodeError, throwAll, unexpectedArgumentsError } from "./session/errors.js";
 import { option, switchOption } from "./session/kubectl-flags.js";
 import { objectCommand, type Session } from "./session/session.js";
 
@@ -60,7 +60,7 @@ export const diffCommand: Command = objectCommand<DiffFlags>({
   ],
   check: (words, flags) => {
     if (flags.at === undefined) requireFiles(words, flags);
-    else if (words.length > 0 && flags.filename) throw unexpectedWords(words);
+    else if (words.length > 0 && flags.filename) throw unexpectedArgumentsError(words);
   },
   run,
 });
@@ -72,7 +72,7 @@ async function run(
 ): Promise<void> {
   const code = await (at === undefined
     ? diff(session, flags)
-    : changedSince(session, words, { at, ...flags }));
+    : diffSince(session, words, { at, ...flags }));
   if (code !== 0) throw new ExitCodeError(code, "");
 }
 
@@ -89,7 +89,7 @@ async function diff(session: Session, flags: DiffFlags): Promise<number> {
         live: await ifFound(session.calls.get(resource, keyIn(namespace, { resource, name }))),
         merged: (await dryApply(session, target, { flags, schema })).object,
       };
-      const { live, merged } = comparedTexts(states, flags.showManagedFields);
+      const { live, merged } = toComparableTexts(states, flags.showManagedFields);
       await write(fileName(target), { before: live, after: merged });
     }
   });

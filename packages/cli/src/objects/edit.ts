@@ -10,11 +10,16 @@ import {
   ObjectError,
   patchEdited,
   type ServerResource,
-  shownName,
+  formatObjectName,
 } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
 import { checkChoice, type ChoiceFlags, chooseObjects } from "./choose-objects.js";
-import { editableText, editedObjects, withComments, withoutComments } from "./edit/edited-text.js";
+import {
+  editableText,
+  parseEditedObjects,
+  withComments,
+  withoutComments,
+} from "./edit/edited-text.js";
 import { runEditor } from "./edit/run-editor.js";
 import * as common from "./session/common-options.js";
 import { CommandError, errorLine } from "./session/errors.js";
@@ -118,7 +123,7 @@ async function save(
   const failures: string[] = [];
   try {
     const found = new Map(edited.found.map((one) => [identityOf(one.object), one]));
-    for (const { object } of editedObjects(edited.text)) {
+    for (const { object } of parseEditedObjects(edited.text)) {
       const identity = identityOf(object);
       const before = found.get(identity);
       if (!before)
@@ -150,6 +155,6 @@ async function patch(
 ): Promise<void> {
   const { object: after, ...options } = edited;
   const changed = await patchEdited(session, { resource, before, after }, options);
-  const name = shownName(resource, before.metadata.name ?? "");
+  const name = formatObjectName(resource, before.metadata.name ?? "");
   session.io.out(`${name} ${changed ? "edited" : "skipped"}\n`);
 }

@@ -6,12 +6,12 @@ import {
   keyIn,
   type ListCall,
   type ServerResource,
-  shownKind,
+  formatKind,
   type Table,
 } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
 import { type FileFlags, readTargets } from "./manifests/read-manifests.js";
-import { alignedTable } from "./output/align-tabs.js";
+import { formatTable } from "./output/align-tabs.js";
 import { type ObjectFormat, type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { type FoundObject, printObjects } from "./output/print-objects.js";
 import { tableLines, type TableView } from "./output/print-table.js";
@@ -179,12 +179,12 @@ class Get {
     const rows = group.flatMap(({ tables }) => tables.flatMap((table) => table.rows));
     if (!first || rows.length === 0 || this.#format.kind !== "table") return "";
     const view = { ...this.#view(first.target, withKind), wide: this.#format.wide };
-    return alignedTable(tableLines(columns, this.#sort(rows), view));
+    return formatTable(tableLines(columns, this.#sort(rows), view));
   }
 
   #view({ resource }: Target, withKind: boolean): Omit<TableView, "wide"> {
     const { headers, allNamespaces, labelColumns = [], showLabels } = this.#flags;
-    const kind = withKind ? shownKind(resource) : undefined;
+    const kind = withKind ? formatKind(resource) : undefined;
     const withNamespace = allNamespaces && resource.namespaced;
     return { headers, withNamespace, kind, labelColumns, showLabels };
   }

@@ -1,9 +1,15 @@
 /** `sagong history`: lists the changes of an object, with time, author and changed fields. */
-import { historyOf, keyIn, shownName, type ToldChange, toldChanges } from "@sagong/client/objects";
+import {
+  historyOf,
+  keyIn,
+  formatObjectName,
+  type ToldChange,
+  describeChanges,
+} from "@sagong/client/objects";
 import { wholeNumber } from "../command-line.js";
 import type { Command } from "../terminal.js";
 import { changesText } from "./history/changes-text.js";
-import { namedObject } from "./history/named-object.js";
+import { parseNamedObject } from "./history/named-object.js";
 import { CommandError } from "./session/errors.js";
 import { option } from "./session/kubectl-flags.js";
 import { objectCommand, type Session } from "./session/session.js";
@@ -49,11 +55,13 @@ async function history(
   words: readonly string[],
   flags: HistoryFlags,
 ): Promise<void> {
-  const { resource, name } = namedObject(session, words, "history");
+  const { resource, name } = parseNamedObject(session, words, "history");
   const key = keyIn(session.namespace, { resource, name });
-  const told = toldChanges(await historyOf(session.calls, resource, key, { limit: flags.limit }));
+  const told = describeChanges(
+    await historyOf(session.calls, resource, key, { limit: flags.limit }),
+  );
   const isShown = ({ what, fields }: ToldChange): boolean =>
     flags.status || what !== "changed" || fields.length > 0;
   const text = changesText(told.filter(isShown), { hasStatus: flags.status });
-  session.io.out(text || `${shownName(resource, name)} has no recorded changes.\n`);
+  session.io.out(text || `${formatObjectName(resource, name)} has no recorded changes.\n`);
 }

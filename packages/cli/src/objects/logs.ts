@@ -18,7 +18,7 @@ import type { Command } from "../terminal.js";
 import { LogFollower } from "./logs/log-follower.js";
 import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
-import { goDurationMs, integer, option, switchOption } from "./session/kubectl-flags.js";
+import { goDurationMs, parseSignedInteger, option, switchOption } from "./session/kubectl-flags.js";
 import { podTarget } from "./session/resource-arguments.js";
 import { objectCommand, type Session } from "./session/session.js";
 
@@ -57,7 +57,7 @@ export const logsCommand: Command = objectCommand<LogFlags>({
   options: [
     common.container,
     option("-l, --selector <query>", "select pods by labels, such as app=web"),
-    option("--tail <lines>", "number of lines to show from the end; -1: all", integer),
+    option("--tail <lines>", "number of lines to show from the end; -1: all", parseSignedInteger),
     option(
       "--since <duration>",
       "show only lines that are not older than this, such as 5s, 2m or 3h; 0: all",
@@ -65,11 +65,16 @@ export const logsCommand: Command = objectCommand<LogFlags>({
       0,
     ),
     option("--since-time <time>", "show only lines since this time, in RFC 3339 format"),
-    option("--limit-bytes <n>", "maximum number of bytes to show; 0: no limit", integer, 0),
+    option(
+      "--limit-bytes <n>",
+      "maximum number of bytes to show; 0: no limit",
+      parseSignedInteger,
+      0,
+    ),
     option(
       "--max-log-requests <n>",
       "refuse to follow more logs than this (default: no limit)",
-      integer,
+      parseSignedInteger,
     ),
     switchOption(
       "-f, --follow",

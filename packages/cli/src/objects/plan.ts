@@ -8,7 +8,7 @@ import {
   keyIn,
   type ManifestTarget,
   manifestTarget,
-  shownName,
+  formatObjectName,
 } from "@sagong/client/objects";
 import {
   type Change,
@@ -138,7 +138,7 @@ async function planOne(
   }
   const changes = live ? changedFields(live, object) : [];
   return {
-    about: shownName(resource, name),
+    about: formatObjectName(resource, name),
     outcome: live ? (changes.length > 0 ? "configured" : "unchanged") : "created",
     changes,
     change: put(resource, object),

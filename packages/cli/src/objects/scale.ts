@@ -1,7 +1,7 @@
 /** `sagong scale`: changes the number of replicas. */
 import type { KubeObject } from "@sagong/api";
 import { isRecord } from "@sagong/base";
-import { followObject, keyIn, shownName } from "@sagong/client/objects";
+import { followObject, keyIn, formatObjectName } from "@sagong/client/objects";
 import { InvalidArgumentError } from "commander";
 import type { Command } from "../terminal.js";
 import {
@@ -16,7 +16,7 @@ import { printObjects } from "./output/print-objects.js";
 import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError } from "./session/errors.js";
-import { goDurationMs, integer, option } from "./session/kubectl-flags.js";
+import { goDurationMs, parseSignedInteger, option } from "./session/kubectl-flags.js";
 import { objectCommand, type Session } from "./session/session.js";
 import { withTimeout } from "./session/with-timeout.js";
 
@@ -44,7 +44,7 @@ export const scaleCommand: Command = objectCommand<ScaleFlags>({
     option(
       "--current-replicas <n>",
       "scale only if this is the current number of replicas; -1: always",
-      integer,
+      parseSignedInteger,
       -1,
     ),
     common.resourceVersion,
@@ -75,7 +75,7 @@ export const scaleCommand: Command = objectCommand<ScaleFlags>({
 });
 
 function replicaCount(text: string): number {
-  const count = integer(text);
+  const count = parseSignedInteger(text);
   if (count >= 0) return count;
   throw new InvalidArgumentError("Expected 0 or more.");
 }
@@ -89,7 +89,7 @@ async function scale(session: Session, chosen: ChosenObject, flags: ScaleFlags):
   await session.calls.get(resource, key);
   if (!resource.subresources.includes("scale")) {
     throw new CommandError(
-      `cannot scale ${shownName(resource, name)}: this type does not support scaling`,
+      `cannot scale ${formatObjectName(resource, name)}: this type does not support scaling`,
     );
   }
   const hasCondition = flags.currentReplicas >= 0 || flags.resourceVersion !== undefined;
@@ -116,7 +116,7 @@ async function scale(session: Session, chosen: ChosenObject, flags: ScaleFlags):
   const format = parseResultFormat(flags.output);
   if (format) {
     printObjects(session.io, [{ resource, object: scaled }], { format, isSingle: true });
-  } else session.io.out(`${shownName(resource, name)} scaled${dryRunSuffix(dryRun)}\n`);
+  } else session.io.out(`${formatObjectName(resource, name)} scaled${dryRunSuffix(dryRun)}\n`);
   if (flags.timeout > 0 && dryRun === "none") await awaitReplicas(session, chosen, flags);
 }
 
@@ -145,11 +145,12 @@ async function awaitReplicas(
   { resource, namespace, name }: ChosenObject,
   { replicas = 0, timeout }: ScaleFlags,
 ): Promise<void> {
-  const message = (): string => `timed out waiting for ${shownName(resource, name)} to be scaled`;
+  const message = (): string =>
+    `timed out waiting for ${formatObjectName(resource, name)} to be scaled`;
   await withTimeout(session, { ms: timeout, message }, async (signal) => {
     const key = { ...keyIn(namespace, { resource, name }), signal };
     for await (const object of followObject(session, resource, key)) {
-      if (!object) throw new CommandError(`${shownName(resource, name)} has been deleted`);
+      if (!object) throw new CommandError(`${formatObjectName(resource, name)} has been deleted`);
       const observed = numberAt(object, "status", "observedGeneration") ?? 0;
       const count = numberAt(object, "status", "replicas") ?? 0;
       if (observed >= (object.metadata.generation ?? 0) && count === replicas) return;

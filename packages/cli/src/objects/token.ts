@@ -20,7 +20,7 @@ import {
   joinCommand,
   KUBEADM_CONFIG,
   KUBELET_CONFIG,
-  liveServer,
+  chooseLiveServer,
   newBootstrapToken,
   readClusterInfo,
   readSettings,
@@ -28,7 +28,7 @@ import {
 } from "@sagong/orchestrator/joining";
 import { type CommandGroup, runCommandGroup } from "../command-group.js";
 import type { Command, Io } from "../terminal.js";
-import { alignedTable } from "./output/align-tabs.js";
+import { formatTable } from "./output/align-tabs.js";
 import { CommandError } from "./session/errors.js";
 import { goDurationMs, option, switchOption } from "./session/kubectl-flags.js";
 import { objectCommand, type Session } from "./session/session.js";
@@ -93,7 +93,7 @@ async function joinPlace({ calls }: Session): Promise<ClusterInfo> {
   }
   const slice = (await calls.get(ENDPOINT_SLICES, API_SERVERS)) as EndpointSlice; // The resource determines the type.
   // The published server address may belong to the machine that the new machine replaces.
-  return { ...info, server: liveServer({ ...info, loadBalancer }, serversOf(slice)) };
+  return { ...info, server: chooseLiveServer({ ...info, loadBalancer }, serversOf(slice)) };
 }
 
 const COLUMNS = ["TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"];
@@ -110,7 +110,7 @@ const listTokens: Command = objectCommand({
     });
     if (items.length === 0) return;
     const rows = items.map((secret) => rowOf(secret as Secret, clock.wallMs())); // The resource determines the type.
-    io.out(alignedTable([COLUMNS, ...rows]));
+    io.out(formatTable([COLUMNS, ...rows]));
   },
 });
 

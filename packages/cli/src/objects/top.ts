@@ -2,7 +2,7 @@
 import { isApiError } from "@sagong/api";
 import { isRecord } from "@sagong/base";
 import type { Command } from "../terminal.js";
-import { alignedTable, type Row } from "./output/align-tabs.js";
+import { formatTable, type Row } from "./output/align-tabs.js";
 import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { option, switchOption } from "./session/kubectl-flags.js";
@@ -57,7 +57,7 @@ export const topCommand: Command = objectCommand<TopFlags>({
       ? await pods(session, name, flags)
       : await nodes(session, name, flags);
     const lines = flags.headers ? rows : rows.slice(1);
-    if (rows.length > 1) return session.io.out(alignedTable(lines));
+    if (rows.length > 1) return session.io.out(formatTable(lines));
     const place = PODS.includes(type) && !flags.allNamespaces;
     session.io.err(`No resources found${place ? ` in ${session.namespace} namespace.` : ""}\n`);
   },

@@ -5,14 +5,14 @@ import {
   authorText,
   keyIn,
   planUndo,
-  shownName,
+  formatObjectName,
   undo,
   undoContents,
   type Undoing,
 } from "@sagong/client/objects";
 import { wholeNumber } from "../command-line.js";
 import type { Command } from "../terminal.js";
-import { namedObject } from "./history/named-object.js";
+import { parseNamedObject } from "./history/named-object.js";
 import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError } from "./session/errors.js";
@@ -65,11 +65,11 @@ export const undoCommand: Command = objectCommand<UndoFlags>({
 
 async function run(session: Session, words: readonly string[], flags: UndoFlags): Promise<void> {
   const { io } = session;
-  const { resource, name } = namedObject(session, words, "undo");
+  const { resource, name } = parseNamedObject(session, words, "undo");
   const key = keyIn(session.namespace, { resource, name });
   const plan = await planUndo(session, { resource, key }, flags);
   io.out(planText(plan));
-  const shown = shownName(resource, name);
+  const shown = formatObjectName(resource, name);
   if (!plan.isNew && plan.changes.length === 0) {
     io.out(`${shown} unchanged\n`);
     return;
@@ -85,7 +85,7 @@ async function restoreContents(session: Session, plan: Undoing, dryRun: boolean)
   const { objects, notes } = await undoContents(session, plan, { dryRun });
   let faults = 0;
   for await (const { resource, object, notes: own, fault } of objects) {
-    const shown = shownName(resource, object.metadata.name ?? "");
+    const shown = formatObjectName(resource, object.metadata.name ?? "");
     if (fault === undefined) io.out(`${shown} created${dryRun ? " (dry run)" : ""}\n`);
     else io.err(`${shown} was not created again: ${fault}\n`);
     if (fault !== undefined) faults++;

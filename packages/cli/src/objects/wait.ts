@@ -1,6 +1,6 @@
 /** `sagong wait`: waits until objects fulfil a condition, or until the cluster is ready. */
 import { isApiError } from "@sagong/api";
-import { followObject, keyIn, shownName } from "@sagong/client/objects";
+import { followObject, keyIn, formatObjectName } from "@sagong/client/objects";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { type Command, EXIT_OK, type Io } from "../terminal.js";
 import {
@@ -97,7 +97,7 @@ async function waitFor(
 ): Promise<void> {
   const { calls, io } = session;
   const key = keyIn(namespace, { resource, name });
-  const printMet = (): void => io.out(`${shownName(resource, name)} condition met\n`);
+  const printMet = (): void => io.out(`${formatObjectName(resource, name)} condition met\n`);
   try {
     const object = await calls.get(resource, key);
     if (isMet(condition, object)) return printMet();

@@ -4,7 +4,7 @@ import { ResourceMap, type ServerResource } from "@sagong/client/objects";
 import {
   type Answer,
   type AnsweringServer,
-  answeringServer,
+  startAnsweringServer,
 } from "@sagong/fixtures/answering-server";
 import { afterEach, describe, expect, it } from "vitest";
 import type { Io } from "../terminal.js";
@@ -43,13 +43,13 @@ interface Round {
 }
 
 /** The output of `get --watch`, up to `last`, if the server once no longer has the requested version. */
-async function watched(
+async function captureWatchOutput(
   output: string,
   last: string,
   rounds: readonly [Round, Round],
 ): Promise<string> {
   let lists = 0;
-  server = await answeringServer((path) => {
+  server = await startAnsweringServer((path) => {
     const isTable = output === "";
     if (path.includes("watch=true")) {
       if (!path.includes("resourceVersion=9")) return EXPIRED;
@@ -84,11 +84,11 @@ async function watched(
     out += text;
     if (out.includes(last)) stop.abort(new Error("seen"));
   };
-  await expect(watching(output, onOut, stop.signal)).rejects.toThrow("seen");
+  await expect(runWatch(output, onOut, stop.signal)).rejects.toThrow("seen");
   return out;
 }
 
-function watching(output: string, out: (text: string) => void, signal: AbortSignal): Promise<void> {
+function runWatch(output: string, out: (text: string) => void, signal: AbortSignal): Promise<void> {
   const io: Io = {
     out,
     err: () => {},
@@ -142,20 +142,20 @@ const ROUNDS = [
 
 describe("watchTarget()", () => {
   it("shows missed changes when its resource version has expired, then continues", async () => {
-    expect(await watched("", "new", ROUNDS)).toBe("NAME\na\nb\nb\nc\nnew\n");
+    expect(await captureWatchOutput("", "new", ROUNDS)).toBe("NAME\na\nb\nb\nc\nnew\n");
     server.close();
-    expect(await watched("name", "new", ROUNDS)).toBe(
+    expect(await captureWatchOutput("name", "new", ROUNDS)).toBe(
       ["a", "b", "b", "c", "new"].map((name) => `configmap/${name}\n`).join(""),
     );
   });
 
   it("fails on errors other than an expired resource version", async () => {
     const refusal = { kind: "Status", reason: "Forbidden", message: "no", code: 403 };
-    server = await answeringServer((path) =>
+    server = await startAnsweringServer((path) =>
       path.includes("watch=true")
         ? { code: 403, body: refusal }
         : { body: { kind: "ConfigMapList", metadata: { resourceVersion: "1" }, items: [] } },
     );
-    await expect(watching("name", () => {}, new AbortController().signal)).rejects.toThrow("no");
+    await expect(runWatch("name", () => {}, new AbortController().signal)).rejects.toThrow("no");
   });
 });

@@ -18,7 +18,7 @@ import {
 } from "@sagong/insight/fork";
 import type { Command } from "../terminal.js";
 import { parseResultFormat } from "./output/output-format.js";
-import { CommandError, unexpectedWords } from "./session/errors.js";
+import { CommandError, unexpectedArgumentsError } from "./session/errors.js";
 import { collect, collectWhole, option } from "./session/kubectl-flags.js";
 import { parseTargets } from "./session/resource-arguments.js";
 import {
@@ -71,7 +71,7 @@ export const whatIfCommand: Command = objectCommand<WhatIfFlags>({
     option("-o, --output <format>", "output format: json or yaml"),
   ],
   check: (words, flags) => {
-    if (words.length > 0) throw unexpectedWords(words, "sagong plan -f");
+    if (words.length > 0) throw unexpectedArgumentsError(words, "sagong plan -f");
     const { addNode: added, drain: drained, removeNode: removed, scale: scaled } = flags;
     added.forEach(parseNewNode);
     scaled.forEach(parseScale);

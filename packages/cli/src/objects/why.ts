@@ -7,7 +7,7 @@ import { renderTemplate } from "@sagong/api/json-path";
 import { addToGroup } from "@sagong/base";
 import { yamlText } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
-import { type Answer, together } from "@sagong/insight/why";
+import { type Answer, mergeSimilarAnswers } from "@sagong/insight/why";
 import * as common from "./session/common-options.js";
 import { ApiError, isApiError } from "@sagong/api";
 import type { Command } from "../terminal.js";
@@ -116,7 +116,7 @@ async function why(
   } finally {
     if (format.kind === "table") {
       const groups = [...troubles].flatMap(([namespace, found]) => {
-        const similar = together(isOverview ? withoutEffects(found) : found);
+        const similar = mergeSimilarAnswers(isOverview ? withoutEffects(found) : found);
         return isOverview || flags.allNamespaces ? inNamespace(similar, namespace) : similar;
       });
       io.out(groups.map((one) => explanationText(one, { nodes, env: io.env })).join("\n"));

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
-import { ClusterError, recordedMachine } from "@sagong/orchestrator/parts";
+import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
 import type { Io } from "../terminal.js";
 import { dataDirOf, SERVICE, STOP_SECONDS, writeUnit } from "./systemd-unit.js";
@@ -79,7 +79,7 @@ ${SERVICE} runs, and starts with this machine.
 
 /** Whether the folder belongs to a machine of `sagong init` or `sagong join`. */
 export function isMachineFolder(dataDir: string): boolean {
-  return recordedMachine(dataDir) !== undefined || existsSync(join(dataDir, "membership.json"));
+  return readMachineRecord(dataDir) !== undefined || existsSync(join(dataDir, "membership.json"));
 }
 
 /** The data folder of this machine's service. Undefined if there is none that Sagong has written. */

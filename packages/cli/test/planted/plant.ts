@@ -148,7 +148,7 @@ const FILES: Readonly<Record<string, string>> = {
 };
 
 /** Resolves with the store's revision between the first and the second release. */
-export async function plant(cluster: ObjectsCluster): Promise<string> {
+export async function plantHostileText(cluster: ObjectsCluster): Promise<string> {
   const { client, dir } = cluster;
   for (const [name, text] of Object.entries(FILES)) await writeFile(join(dir, name), text);
   const run = async (name: string, ...args: readonly string[]): Promise<void> => {

@@ -24,7 +24,7 @@ export interface Claim<T extends KubeObject> {
 }
 
 /** Objects that may matter to the owner: the ones that it owns, and the ones that have no owner. */
-export function claimable<T extends KubeObject>(
+export function filterClaimable<T extends KubeObject>(
   byController: { get(key: string): T[] },
   { metadata }: KubeObject,
 ): T[] {

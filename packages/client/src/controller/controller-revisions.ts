@@ -4,7 +4,7 @@
  * Pure.
  */
 import type { KubeObject, Stored } from "@sagong/api";
-import { compactJson, compareIntegers, equalTrees, sorted, successor } from "@sagong/api/codec";
+import { compactJson, compareIntegers, equalTrees, sortFields, successor } from "@sagong/api/codec";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector, ObjectMeta } from "@sagong/api/gen/meta-v1";
@@ -68,7 +68,7 @@ export function surplusRevisions(
  * would restart all pods.
  */
 export function dataOf(template: PodTemplateSpec | undefined): ControllerRevision["data"] {
-  return { spec: { template: sorted({ ...template, $patch: "replace" }) } };
+  return { spec: { template: sortFields({ ...template, $patch: "replace" }) } };
 }
 
 /** Hash for the name of a revision, the same as kube-controller-manager uses for stateful sets. */

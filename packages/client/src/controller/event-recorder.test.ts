@@ -22,7 +22,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-const about = (name: string): RecordedEvent["about"] => ({
+const podReference = (name: string): RecordedEvent["about"] => ({
   apiVersion: "v1",
   kind: "Pod",
   namespace: "default",
@@ -31,10 +31,10 @@ const about = (name: string): RecordedEvent["about"] => ({
 });
 
 function record(message: string, more: Partial<RecordedEvent> = {}): void {
-  recorder.record({ about: about("p"), type: "Normal", reason: "Test", message, ...more });
+  recorder.record({ about: podReference("p"), type: "Normal", reason: "Test", message, ...more });
 }
 
-async function written(): Promise<Event[]> {
+async function closeAndListEvents(): Promise<Event[]> {
   await recorder.close();
   return [...(await cluster.client.list(EVENTS, { namespace: "default" })).items];
 }
@@ -49,16 +49,16 @@ describe("EventRecorder", () => {
       record(message, { reason });
       if (i % 5 === 0) clock.advance(1);
     }
-    expect((await written()).map(({ message }) => message)).toEqual(
+    expect((await closeAndListEvents()).map(({ message }) => message)).toEqual(
       said.map(({ message }) => message),
     );
   });
 
   it("record() writes an Event with its source and involved object", async () => {
     record("hello");
-    expect(await written()).toMatchObject([
+    expect(await closeAndListEvents()).toMatchObject([
       {
-        involvedObject: about("p"),
+        involvedObject: podReference("p"),
         type: "Normal",
         reason: "Test",
         message: "hello",
@@ -77,7 +77,7 @@ describe("EventRecorder", () => {
     record("again");
     record("again");
     record("other");
-    const events = await written();
+    const events = await closeAndListEvents();
     expect(countsOf(events)).toEqual({ again: 3, other: 1 });
     expect(events.find(({ message }) => message === "again")).toMatchObject({
       firstTimestamp: "2026-01-01T00:00:00Z",
@@ -87,15 +87,15 @@ describe("EventRecorder", () => {
 
   it("record() keeps separate Events per object, type and reason", async () => {
     record("same");
-    record("same", { about: about("q") });
+    record("same", { about: podReference("q") });
     record("same", { type: "Warning" });
     record("same", { reason: "Other" });
-    expect((await written()).map(({ count }) => count)).toEqual([1, 1, 1, 1]);
+    expect((await closeAndListEvents()).map(({ count }) => count)).toEqual([1, 1, 1, 1]);
   });
 
   it("record() combines the tenth and later messages with the same reason", async () => {
     for (let i = 1; i <= 14; i++) record(`sentence ${i}`);
-    const events = await written();
+    const events = await closeAndListEvents();
     expect(events).toHaveLength(10);
     expect(events.find(({ count }) => count === 5)?.message).toBe(
       "(combined from similar events): sentence 14",
@@ -106,17 +106,17 @@ describe("EventRecorder", () => {
     for (let i = 1; i <= 10; i++) record(`sentence ${i}`);
     clock.advance(600_001);
     record("later");
-    expect(countsOf(await written())["later"]).toBe(1);
+    expect(countsOf(await closeAndListEvents())["later"]).toBe(1);
   });
 
   it("record() throttles an object to one write per five minutes after 25, and counts all", async () => {
     for (let i = 1; i <= 40; i++) record("noise");
-    record("calm", { about: about("q") });
-    expect(countsOf(await written())).toEqual({ noise: 25, calm: 1 });
+    record("calm", { about: podReference("q") });
+    expect(countsOf(await closeAndListEvents())).toEqual({ noise: 25, calm: 1 });
     clock.advance(300_000);
     record("noise");
     record("noise");
-    expect(countsOf(await written())["noise"]).toBe(41);
+    expect(countsOf(await closeAndListEvents())["noise"]).toBe(41);
   });
 
   it("record() writes an event with a rare reason while other reasons are throttled", async () => {
@@ -125,7 +125,7 @@ describe("EventRecorder", () => {
     for (let i = 0; i < 40; i++) record("probe failed", { type: "Warning", reason: "Unhealthy" });
     clock.advance(60_000);
     record("port 80 is taken", cause);
-    const told = (await written()).find(({ reason }) => reason === "PortConflict");
+    const told = (await closeAndListEvents()).find(({ reason }) => reason === "PortConflict");
     expect(told).toMatchObject({ count: 2, lastTimestamp: "2026-01-01T00:01:00Z" });
   });
 
@@ -137,12 +137,12 @@ describe("EventRecorder", () => {
       record("back-off", warning);
     };
     for (let i = 0; i < 30; i++) crash();
-    let before = countsOf(await written());
+    let before = countsOf(await closeAndListEvents());
     const renewed: string[][] = [];
     for (let i = 0; i < 4; i++) {
       clock.advance(300_000);
       crash();
-      const counts = countsOf(await written());
+      const counts = countsOf(await closeAndListEvents());
       renewed.push(Object.keys(counts).filter((message) => counts[message] !== before[message]));
       before = counts;
     }
@@ -153,7 +153,7 @@ describe("EventRecorder", () => {
   it("record() writes a new message for a throttled object", async () => {
     for (let i = 0; i < 30; i++) record("noise");
     record("stopping", { reason: "Killing" });
-    expect(countsOf(await written())["stopping"]).toBe(1);
+    expect(countsOf(await closeAndListEvents())["stopping"]).toBe(1);
   });
 
   it("record() uses a state's start as first timestamp, and starts a new Event if it recurs", async () => {
@@ -163,9 +163,9 @@ describe("EventRecorder", () => {
     const sinceMs = clock.wallMs() - 30_000;
     record("back-off", { sinceMs });
     record("back-off", { sinceMs });
-    expect(timesOf(await written())).toEqual([["2026-01-01T00:00:30Z", 2]]);
+    expect(timesOf(await closeAndListEvents())).toEqual([["2026-01-01T00:00:30Z", 2]]);
     record("back-off", { sinceMs: clock.wallMs() });
-    expect(timesOf(await written())).toEqual([
+    expect(timesOf(await closeAndListEvents())).toEqual([
       ["2026-01-01T00:00:30Z", 2],
       ["2026-01-01T00:01:00Z", 1],
     ]);
@@ -174,17 +174,17 @@ describe("EventRecorder", () => {
   it("record() logs no error if the namespace is terminating", async () => {
     await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
     await cluster.client.delete(NAMESPACES, { name: "going" });
-    record("Stopping container", { about: { ...about("p"), namespace: "going" } });
-    expect(await written()).toEqual([]);
+    record("Stopping container", { about: { ...podReference("p"), namespace: "going" } });
+    expect(await closeAndListEvents()).toEqual([]);
     expect(logged).toEqual([]);
   });
 
   it("record() recreates an expired Event", async () => {
     record("again");
-    const [first] = await written();
+    const [first] = await closeAndListEvents();
     if (!first) throw new Error("no event was written");
     await cluster.client.delete(EVENTS, keyOf(first));
     record("again");
-    expect(countsOf(await written())).toEqual({ again: 2 });
+    expect(countsOf(await closeAndListEvents())).toEqual({ again: 2 });
   });
 });

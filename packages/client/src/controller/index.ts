@@ -7,7 +7,7 @@ export {
   startComponentServer,
 } from "./component-server.js";
 export { type Controller, ControllerContext } from "./controller-context.js";
-export { applyClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
+export { applyClaim, filterClaimable, planClaim, selects } from "./controller-ref-manager.js";
 export { dataOf, templateOf } from "./controller-revisions.js";
 export { createMissing, deleteByUid } from "./create-and-delete.js";
 export { DelegatedAccess, type DelegatedAccessDependencies } from "./delegated-access.js";
@@ -40,7 +40,7 @@ export { PodControl, type PodOwners, type WantedPod } from "./pod-control.js";
 export { PublishedService } from "./published-service.js";
 export { RevisionHistory, type Revisions } from "./revision-history.js";
 export { runWithoutElection } from "./run-without-election.js";
-export { selectedPods } from "./selected-pods.js";
+export { selectPods } from "./selected-pods.js";
 export { type ResourcesChange, ServedResources } from "./served-resources.js";
 export {
   attachmentName,

@@ -42,7 +42,7 @@ function candidate(identity: string, { onStart }: CandidateOptions = {}): Candid
   const elector = new LeaderElector(
     { name: "test", identity },
     {
-      client: reaching(cluster.client, () => state.reach),
+      client: flakyClient(cluster.client, () => state.reach),
       clock,
       logger: silentLogger,
       onStart: async (signal) => {
@@ -60,7 +60,7 @@ function candidate(identity: string, { onStart }: CandidateOptions = {}): Candid
 }
 
 /** A client whose connection can fail or hang. */
-function reaching(client: ObjectClient, reach: () => Reach): ObjectClient {
+function flakyClient(client: ObjectClient, reach: () => Reach): ObjectClient {
   const through = async <T>(call: () => Promise<T>): Promise<T> => {
     if (reach() === "hangs") return new Promise(() => {}); // Like a peer whose cable was unplugged.
     if (reach() === "refuses") throw new Error("connection refused");

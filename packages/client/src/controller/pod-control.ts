@@ -24,7 +24,7 @@ import { isActive, isTerminating } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { Informer } from "../informer/informer.js";
 import type { ControllerContext } from "./controller-context.js";
-import { applyClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
+import { applyClaim, filterClaimable, planClaim, selects } from "./controller-ref-manager.js";
 import type { EventRecorder } from "./event-recorder.js";
 import { Expectations } from "./expectations.js";
 import { BY_CONTROLLER, BY_NAMESPACE } from "./informer-indexes.js";
@@ -103,7 +103,7 @@ export class PodControl<O extends KubeObject> {
   async claim(owner: Stored<O>): Promise<readonly Stored<Pod>[]> {
     if (this.#pendingWrites.waitMs(uidOf(owner)) === 0) await this.#resyncFromServer(owner);
     const { resource, selectorOf, isCandidate = isActive, finalizer } = this.#owned;
-    const candidates = claimable(this.#pods.index(BY_CONTROLLER), owner).filter((pod) =>
+    const candidates = filterClaimable(this.#pods.index(BY_CONTROLLER), owner).filter((pod) =>
       isCandidate(pod, owner),
     );
     const { client } = this.#context;

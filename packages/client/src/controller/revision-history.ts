@@ -12,7 +12,7 @@ import {
 } from "@sagong/api";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { ControllerContext } from "./controller-context.js";
-import { applyClaim, claimable, planClaim } from "./controller-ref-manager.js";
+import { applyClaim, filterClaimable, planClaim } from "./controller-ref-manager.js";
 import {
   dataOf,
   equalTemplates,
@@ -64,7 +64,7 @@ export class RevisionHistory<O extends Templated> {
   async sync(owner: Stored<O>): Promise<Revisions | undefined> {
     const { client } = this.#context;
     const { resource } = this.#owned;
-    const candidates = claimable(this.#written.index(BY_CONTROLLER), owner);
+    const candidates = filterClaimable(this.#written.index(BY_CONTROLLER), owner);
     const claim = planClaim(owner, owner.spec?.selector, candidates);
     const owned = await applyClaim({ client, resource, owner }, CONTROLLER_REVISIONS, claim);
     const plan = planRevision(owner, owned);

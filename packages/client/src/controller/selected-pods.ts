@@ -6,7 +6,7 @@ import { matchesLabels } from "@sagong/api/selectors";
 import type { Informer } from "../informer/informer.js";
 import { BY_LABEL, BY_NAMESPACE, labelKey } from "./informer-indexes.js";
 
-export function selectedPods(
+export function selectPods(
   informer: Informer<Pod>,
   namespace: string | undefined,
   selector: LabelSelector | undefined,

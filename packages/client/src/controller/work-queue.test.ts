@@ -11,7 +11,7 @@ function open(work: (key: string) => Promise<void>, workers?: number) {
 }
 
 /** Work that lasts until the test ends it. */
-function gated() {
+function createGatedWork() {
   const begun: string[] = [];
   const ends = new Map<string, () => void>();
   const work = (key: string): Promise<void> => {
@@ -45,7 +45,7 @@ describe("WorkQueue", () => {
   });
 
   it("add() requeues a key that is being processed", async () => {
-    const { begun, work, end } = gated();
+    const { begun, work, end } = createGatedWork();
     const { queue } = open(work);
     queue.add("a");
     await settle();
@@ -59,7 +59,7 @@ describe("WorkQueue", () => {
   });
 
   it("processes keys in arrival order, with at most one per worker", async () => {
-    const { begun, work, end } = gated();
+    const { begun, work, end } = createGatedWork();
     const { queue } = open(work, 2);
     for (const key of ["a", "b", "c", "d"]) queue.add(key);
     await settle();
@@ -131,7 +131,7 @@ describe("WorkQueue", () => {
   });
 
   it("close() waits for running work, and starts no more", async () => {
-    const { begun, work, end } = gated();
+    const { begun, work, end } = createGatedWork();
     const { clock, queue } = open(work, 1);
     for (const key of ["a", "b"]) queue.add(key);
     queue.addAfter("c", 10);

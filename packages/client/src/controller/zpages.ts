@@ -3,7 +3,7 @@
  * The default format is plain text. Programs can request a `Statusz` or `Flagz` of `config.k8s.io`
  * with `Accept: application/json;g=config.k8s.io;v=v1beta1;as=Statusz`.
  */
-import { type AcceptedType, acceptedTypes, ApiError } from "@sagong/api";
+import { type AcceptedType, parseAcceptHeader, ApiError } from "@sagong/api";
 import { KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
 import { type Clock, KUBERNETES_VERSION } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
@@ -136,7 +136,7 @@ interface Form {
 
 /** Selects the response format. As in Kubernetes, JSON is only served with an explicit version. */
 function formOf(accept: string | undefined, kind: string): Form {
-  for (const accepted of acceptedTypes(accept?.trim() || TEXT)) {
+  for (const accepted of parseAcceptHeader(accept?.trim() || TEXT)) {
     const media = MEDIA.find((one) => matches(accepted, one) && hasForm(accepted, one, kind));
     if (media !== undefined) return { media, version: accepted.parameters["v"] };
   }

@@ -53,7 +53,14 @@ import type {
   WriteOptions,
 } from "../object-client.js";
 import { fromJsonBytes, toJsonBytes } from "./json-bytes.js";
-import { given, keyed, named, objectOf, watchEventOf, writeFields } from "./object-messages.js";
+import {
+  omitUndefined,
+  toObjectName,
+  toResourceName,
+  objectOf,
+  watchEventOf,
+  writeFields,
+} from "./object-messages.js";
 import { apiErrorOf } from "./status-trailer.js";
 import { type Write, WriteBatches } from "./write-batches.js";
 
@@ -136,7 +143,10 @@ export class GrpcObjectClient implements ObjectClient {
     key: ObjectKey,
     options: RequestOptions = {},
   ): Promise<Stored<T>> {
-    const request = GetObjectRequest.create({ resource: named(resource), key: keyed(key) });
+    const request = GetObjectRequest.create({
+      resource: toResourceName(resource),
+      key: toObjectName(key),
+    });
     const call = (): Promise<ObjectResponse> =>
       this.#unary(ObjectService.methods.get, request, options);
     return objectOf((await this.#read(call, options)).object);
@@ -147,7 +157,10 @@ export class GrpcObjectClient implements ObjectClient {
     options: ListOptions = {},
   ): Promise<ObjectList<Stored<T>>> {
     const { signal: _signal, ...query } = options;
-    const request = ListObjectsRequest.create({ resource: named(resource), ...given(query) });
+    const request = ListObjectsRequest.create({
+      resource: toResourceName(resource),
+      ...omitUndefined(query),
+    });
     return this.#read(() => this.#list<T>(request, options), options);
   }
 
@@ -181,7 +194,10 @@ export class GrpcObjectClient implements ObjectClient {
   ): AsyncGenerator<WatchEvent<Stored<T>>> {
     const { signal, ...query } = options;
     if (signal?.aborted) return;
-    const request = WatchObjectsRequest.create({ resource: named(resource), ...given(query) });
+    const request = WatchObjectsRequest.create({
+      resource: toResourceName(resource),
+      ...omitUndefined(query),
+    });
     const { watch } = ObjectService.methods;
     let hasBegun = false;
     try {
@@ -210,7 +226,7 @@ export class GrpcObjectClient implements ObjectClient {
     options: CreateOptions = {},
   ): Promise<Stored<T>> {
     const request = CreateObjectRequest.create({
-      resource: named(resource),
+      resource: toResourceName(resource),
       object: toJsonBytes(object),
       isUnread: options.isUnread === true,
       ...writeFields(options),
@@ -226,7 +242,7 @@ export class GrpcObjectClient implements ObjectClient {
     options: UpdateOptions = {},
   ): Promise<Stored<T>> {
     const request = UpdateObjectRequest.create({
-      resource: named(resource),
+      resource: toResourceName(resource),
       object: toJsonBytes(object),
       subresource: options.subresource ?? "",
       ...writeFields(options),
@@ -241,8 +257,8 @@ export class GrpcObjectClient implements ObjectClient {
     options: PatchOptions,
   ): Promise<Stored<T>> {
     const request = PatchObjectRequest.create({
-      resource: named(resource),
-      key: keyed(key),
+      resource: toResourceName(resource),
+      key: toObjectName(key),
       kind: PATCH_KINDS[options.type],
       patch: toJsonBytes(patch ?? null),
       force: options.force ?? false,
@@ -258,8 +274,8 @@ export class GrpcObjectClient implements ObjectClient {
     options: DeleteOptions = {},
   ): Promise<void> {
     const request = DeleteObjectRequest.create({
-      resource: named(resource),
-      key: keyed(key),
+      resource: toResourceName(resource),
+      key: toObjectName(key),
       gracePeriodSeconds: options.gracePeriodSeconds,
       propagationPolicy: options.propagationPolicy ?? "",
       preconditionUid: options.preconditions?.uid ?? "",
@@ -277,8 +293,8 @@ export class GrpcObjectClient implements ObjectClient {
     options: WriteOptions = {},
   ): Promise<KubeObject> {
     const request = CreateSubresourceRequest.create({
-      resource: named(resource),
-      key: keyed(key),
+      resource: toResourceName(resource),
+      key: toObjectName(key),
       subresource,
       body: toJsonBytes(body),
       ...writeFields(options),

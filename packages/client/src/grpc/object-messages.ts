@@ -15,16 +15,22 @@ import {
 import type { WriteOptions } from "../object-client.js";
 import { fromJsonBytes } from "./json-bytes.js";
 
-export function named({ group, version, resource, kind, namespaced }: Resource): ResourceName {
+export function toResourceName({
+  group,
+  version,
+  resource,
+  kind,
+  namespaced,
+}: Resource): ResourceName {
   return ResourceName.create({ group, version, resource, kind, namespaced });
 }
 
-export function keyed({ namespace, name }: ObjectKey): ObjectName {
+export function toObjectName({ namespace, name }: ObjectKey): ObjectName {
   return ObjectName.create({ namespace: namespace ?? "", name });
 }
 
 /** Removes undefined fields, so that the message's defaults apply. */
-export function given<T extends object>(
+export function omitUndefined<T extends object>(
   query: T,
 ): { [Name in keyof T]?: Exclude<T[Name], undefined> } {
   const entries = Object.entries(query).filter(([, value]) => value !== undefined);

@@ -56,15 +56,15 @@ function object(name: string, version: number, uid: string = `uid-${name}`): Con
   return { metadata: { name, namespace: "default", uid, resourceVersion: String(version) } };
 }
 
-const added = (...args: Parameters<typeof object>): Step => ({
+const addedStep = (...args: Parameters<typeof object>): Step => ({
   type: "ADDED",
   object: object(...args),
 });
-const modified = (...args: Parameters<typeof object>): Step => ({
+const modifiedStep = (...args: Parameters<typeof object>): Step => ({
   type: "MODIFIED",
   object: object(...args),
 });
-const deleted = (...args: Parameters<typeof object>): Step => ({
+const deletedStep = (...args: Parameters<typeof object>): Step => ({
   type: "DELETED",
   object: object(...args),
 });
@@ -72,7 +72,7 @@ function bookmark(version: number, { isEnd = false } = {}): Step {
   const annotations = isEnd ? { [INITIAL_EVENTS_END]: "true" } : {};
   return { type: "BOOKMARK", object: { metadata: { resourceVersion: `${version}`, annotations } } };
 }
-const synced = (version: number): Step => bookmark(version, { isEnd: true });
+const syncBookmark = (version: number): Step => bookmark(version, { isEnd: true });
 
 function open(server: ScriptedWatches, told: string[] = []): Informer<ConfigMap> {
   const informer = new Informer(
@@ -96,10 +96,10 @@ describe("Informer", () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
-    server.next(added("a", 1), added("b", 2));
+    server.next(addedStep("a", 1), addedStep("b", 2));
     await settle();
     expect([told, informer.hasSynced, informer.list()]).toEqual([[], false, []]);
-    server.next(synced(5));
+    server.next(syncBookmark(5));
     await informer.synced();
     expect(told).toEqual(["a -→1", "b -→2"]);
     expect(informer.get("default/b")).toEqual(object("b", 2));
@@ -109,7 +109,12 @@ describe("Informer", () => {
   it("restarts an interrupted initial list, and discards the partial result", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
-    server.next(added("gone", 1), new Error("connection reset"), added("a", 2), synced(9));
+    server.next(
+      addedStep("gone", 1),
+      new Error("connection reset"),
+      addedStep("a", 2),
+      syncBookmark(9),
+    );
     await elapseUntil(clock, () => informer.hasSynced);
     expect(namesOf(informer)).toEqual(["a"]);
     expect(server.asked.map(({ sendInitialEvents }) => sendInitialEvents)).toEqual([true, true]);
@@ -123,7 +128,7 @@ describe("Informer", () => {
     const dependencies = { client: server.client, clock, logger };
     const informer = new Informer({ resource: CONFIG_MAPS }, dependencies).start();
     const forbidden = new Error("forbidden");
-    server.next(forbidden, forbidden, added("a", 1), synced(1));
+    server.next(forbidden, forbidden, addedStep("a", 1), syncBookmark(1));
     await elapseUntil(clock, () => informer.hasSynced);
     expect(warned).toEqual([{ resource: "configmaps", error: "forbidden" }]);
     server.next("end", forbidden);
@@ -135,7 +140,13 @@ describe("Informer", () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
-    server.next(added("a", 1), synced(1), added("b", 2), modified("a", 3), deleted("b", 4));
+    server.next(
+      addedStep("a", 1),
+      syncBookmark(1),
+      addedStep("b", 2),
+      modifiedStep("a", 3),
+      deletedStep("b", 4),
+    );
     await settle();
     expect(told).toEqual(["a -→1", "b -→2", "a 1→3", "b 2→-"]);
     expect(namesOf(informer)).toEqual(["a"]);
@@ -146,8 +157,8 @@ describe("Informer", () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
-    server.next(added("a", 1), synced(5), modified("a", 7), "end", bookmark(12));
-    server.next(new Error("connection reset"), modified("a", 15));
+    server.next(addedStep("a", 1), syncBookmark(5), modifiedStep("a", 7), "end", bookmark(12));
+    server.next(new Error("connection reset"), modifiedStep("a", 15));
     await elapse(clock, 5_000);
     expect(server.asked.map(({ resourceVersion }) => resourceVersion)).toEqual([
       undefined,
@@ -163,16 +174,16 @@ describe("Informer", () => {
     const told: string[] = [];
     const informer = open(server, told);
     server.next(
-      added("kept", 1),
-      added("gone", 2),
-      synced(3),
+      addedStep("kept", 1),
+      addedStep("gone", 2),
+      syncBookmark(3),
       "end",
       expired("too old resource version: 5 (9)"),
       "end",
     );
     await elapse(clock, 300);
     told.length = 0;
-    server.next(added("kept", 8), added("new", 9), synced(10));
+    server.next(addedStep("kept", 8), addedStep("new", 9), syncBookmark(10));
     await elapse(clock, 5_000);
     expect(server.asked.at(-1)?.sendInitialEvents).toBe(true);
     expect(told).toEqual(["gone 2→-", "kept 1→8", "new -→9"]);
@@ -184,12 +195,12 @@ describe("Informer", () => {
     const told: string[] = [];
     const informer = open(server, told);
     server.next(
-      added("a", 1, "first"),
-      synced(3),
+      addedStep("a", 1, "first"),
+      syncBookmark(3),
       "end",
       expired("too old resource version: 5 (9)"),
     );
-    server.next(added("a", 8, "second"), synced(10));
+    server.next(addedStep("a", 8, "second"), syncBookmark(10));
     await elapse(clock, 5_000);
     expect(told).toEqual(["a -→1", "a 1→-", "a -→8"]);
     await informer.close();
@@ -204,7 +215,7 @@ describe("Informer", () => {
       throw new Error("a bug of a handler");
     });
     informer.onChange(() => void called.push("second"));
-    server.next(added("a", 1), synced(1));
+    server.next(addedStep("a", 1), syncBookmark(1));
     await informer.synced();
     expect(called).toEqual(["first", "second"]);
     expect(server.asked).toHaveLength(1);
@@ -214,7 +225,7 @@ describe("Informer", () => {
   it("onChange() replays existing objects to a late handler", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
-    server.next(added("a", 1), added("b", 2), synced(2));
+    server.next(addedStep("a", 1), addedStep("b", 2), syncBookmark(2));
     await informer.synced();
     const told: string[] = [];
     informer.onChange((now, before) => void told.push(textOf(now, before)));
@@ -225,13 +236,13 @@ describe("Informer", () => {
   it("backs off up to 10 s on consecutive failures, and resets after an event", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
-    server.next(added("a", 1), synced(1));
+    server.next(addedStep("a", 1), syncBookmark(1));
     await informer.synced();
     server.next(...Array.from({ length: 9 }, () => new Error("connection refused")));
     const beganMs = clock.monotonicMs();
     await elapseUntil(clock, () => server.asked.length === 10, 120_000);
     expect(clock.monotonicMs() - beganMs).toBe(200 + 400 + 800 + 1600 + 3200 + 6400 + 3 * 10_000);
-    server.next(modified("a", 3), new Error("connection reset"));
+    server.next(modifiedStep("a", 3), new Error("connection reset"));
     await elapse(clock, 200);
     expect(server.asked).toHaveLength(11);
     await informer.close();
@@ -240,7 +251,7 @@ describe("Informer", () => {
   it("waitForVersion() restarts its watch, and resolves once a bookmark shows that it has caught up", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
-    server.next(added("a", 1), synced(3));
+    server.next(addedStep("a", 1), syncBookmark(3));
     await informer.synced();
     let isThere = false;
     const reached = informer.waitForVersion("9").then(() => (isThere = true));
@@ -260,12 +271,12 @@ describe("Informer", () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
-    server.next(added("a", 1), synced(3));
+    server.next(addedStep("a", 1), syncBookmark(3));
     await informer.synced();
     const reached = informer.waitForVersion("9");
     await elapse(clock, 1_000);
     expect(server.asked.at(-1)?.sendInitialEvents).toBe(true);
-    server.next(added("a", 1), added("b", 5), synced(7)); // Another store may count differently.
+    server.next(addedStep("a", 1), addedStep("b", 5), syncBookmark(7)); // Another store may count differently.
     await reached;
     expect(told).toEqual(["a -→1", "a 1→1", "b -→5"]);
     await informer.close();

@@ -2,7 +2,7 @@ import { CONFIG_MAPS, isApiError } from "@sagong/api";
 import {
   type Answer,
   type AnsweringServer,
-  answeringServer,
+  startAnsweringServer,
 } from "@sagong/fixtures/answering-server";
 import { afterEach, describe, expect, it } from "vitest";
 import { discover } from "./discovery.js";
@@ -13,7 +13,7 @@ afterEach(() => {
 });
 
 async function callsTo(answer: (path: string) => Answer | undefined): Promise<AnsweringServer> {
-  const server = await answeringServer(answer);
+  const server = await startAnsweringServer(answer);
   servers.push(server);
   return server;
 }

@@ -3,7 +3,7 @@
  * as for a single manifest. Requires Sagong's API server.
  */
 import { ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
-import { defined } from "@sagong/base";
+import { assertDefined } from "@sagong/base";
 import type { RestRequest } from "../rest/rest-connection.js";
 import {
   type Applied,
@@ -78,8 +78,9 @@ async function applyOnce(
   }
   if (requests.length === 0) return planned;
   const rankOf = ({ index }: Planned): number =>
-    SENT_FIRST.get(qualifiedResource(defined(targets[index], "a request has a target").resource)) ??
-    SENT_FIRST.size;
+    SENT_FIRST.get(
+      qualifiedResource(assertDefined(targets[index], "a request has a target").resource),
+    ) ?? SENT_FIRST.size;
   requests.sort((a, b) => rankOf(a) - rankOf(b));
   const { objects } = await send(session, requests, options.dryRun === "server");
   const written = new Map(requests.map(({ index }, at) => [index, objects[at]]));

@@ -3,7 +3,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { whyPodsStop } from "./check-pods-keep-running.js";
-import { deadline } from "./deadline.js";
+import { startDeadline } from "./deadline.js";
 import type { ObjectSession } from "./object-session.js";
 
 const clock = new VirtualClock();
@@ -58,7 +58,7 @@ async function look(
   const selector = resource === DEPLOYMENTS ? { matchLabels: { app: "web" } } : { app: "web" };
   const object = { metadata: { name: "web", namespace: "default" }, spec: { selector } };
   const awaited = { resource: { ...resource, verbs: [], shortNames: [] }, object };
-  const limit = deadline(clock, { ms: 4_000, signal });
+  const limit = startDeadline(clock, { ms: 4_000, signal });
   const why = await whyPodsStop(
     session,
     awaited as unknown as { resource: never; object: KubeObject },

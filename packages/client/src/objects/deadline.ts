@@ -8,7 +8,7 @@ export interface Deadline {
 }
 
 /** A deadline after `ms` milliseconds. 0 or less means no deadline. */
-export function deadline(
+export function startDeadline(
   clock: Clock,
   { ms, signal }: { readonly ms: number; readonly signal: AbortSignal },
 ): Deadline {

@@ -211,12 +211,12 @@ function findByName(
 }
 
 /** Name of an object in messages: `pod/web` or `deployment.apps/web`. */
-export function shownName(resource: ServerResource, name: string): string {
-  return `${shownKind(resource)}/${name}`;
+export function formatObjectName(resource: ServerResource, name: string): string {
+  return `${formatKind(resource)}/${name}`;
 }
 
 /** Name of a resource in messages: `pod` or `deployment.apps`. */
-export function shownKind(resource: ServerResource): string {
+export function formatKind(resource: ServerResource): string {
   const singular = resource.singular === "" ? resource.kind.toLowerCase() : resource.singular;
   return qualifiedResource({ group: resource.group, resource: singular });
 }

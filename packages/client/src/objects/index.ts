@@ -2,7 +2,7 @@
 export { ApiCalls, type ListCall, type RawEvent, type Table, type TableRow } from "./api-calls.js";
 export { type Applied, applyManifest, applyOnServer, type DryRun } from "./apply-manifest.js";
 export { applyTogether, type ApplyTogetherOptions } from "./apply-together.js";
-export { type Deadline, deadline, TimeoutError } from "./deadline.js";
+export { type Deadline, startDeadline, TimeoutError } from "./deadline.js";
 export { decodeManifest } from "./decode-manifest.js";
 export { defaultContainer } from "./default-container.js";
 export {
@@ -10,8 +10,8 @@ export {
   keyIn,
   ResourceMap,
   type ServerResource,
-  shownKind,
-  shownName,
+  formatKind,
+  formatObjectName,
 } from "./discovery.js";
 export { type ClientSize, execInPod } from "./exec-in-pod.js";
 export { followObject, followObjects } from "./follow-object.js";
@@ -22,12 +22,12 @@ export { findLogSources, type LogChoice, type LogSource } from "./log-sources.js
 export { type ManifestTarget, manifestTarget } from "./manifest-target.js";
 export { ObjectError, UnknownTypeError, withContext } from "./object-error.js";
 export { objectEvents } from "./object-events.js";
-export { authorText, deletionsOf, historyOf, toldChanges } from "./object-history.js";
+export { authorText, deletionsOf, historyOf, describeChanges } from "./object-history.js";
 export type { ObjectDeletion, ObjectHistory, ToldChange } from "./object-history-types.js";
 export { objectPods, podSelector } from "./object-pods.js";
 export type { ObjectSession } from "./object-session.js";
 export { type Manifest, parseManifests, readManifest } from "./parse-manifests.js";
-export { momentOf, pastSession } from "./past-session.js";
+export { momentOf, openPastSession } from "./past-session.js";
 export { type Edit, patchEdited } from "./patch-edited.js";
 export { podPort } from "./pod-port.js";
 export { documentValue, readDocuments } from "./read-documents.js";
@@ -43,4 +43,4 @@ export { restoreJob } from "./undo/restore-job.js";
 export { undoContents } from "./undo/undo-contents.js";
 export { planUndo, undo, type Undoing } from "./undo/undo-object.js";
 export { type AwaitedObject, waitUntilReady } from "./wait-until-ready.js";
-export { withoutManagedFields, writtenYaml, yamlText } from "./yaml-text.js";
+export { withoutManagedFields, formatReadableYaml, yamlText } from "./yaml-text.js";

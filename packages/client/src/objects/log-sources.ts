@@ -2,7 +2,7 @@
 import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { DEFAULT_CONTAINER, defaultContainer } from "./default-container.js";
-import { keyIn, type ServerResource, shownName } from "./discovery.js";
+import { keyIn, type ServerResource, formatObjectName } from "./discovery.js";
 import { ObjectError } from "./object-error.js";
 import { objectPods } from "./object-pods.js";
 import type { ObjectSession } from "./object-session.js";
@@ -48,13 +48,13 @@ async function findPods(session: ObjectSession, choice: LogChoice): Promise<read
   const pods = await objectPods(session, object);
   if (!pods) {
     throw new ObjectError(
-      `cannot get the logs from ${shownName(resource, name)}: it selects no pods`,
+      `cannot get the logs from ${formatObjectName(resource, name)}: it selects no pods`,
     );
   }
   if (choice.allPods) return pods;
   const [first] = pods;
   if (!first) {
-    throw new ObjectError(`${shownName(resource, name)} has no pods`);
+    throw new ObjectError(`${formatObjectName(resource, name)} has no pods`);
   }
   if (pods.length > 1) {
     note(`Found ${pods.length} pods, using pod/${first.metadata.name ?? ""}`);

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { toldChanges } from "./object-history.js";
+import { describeChanges } from "./object-history.js";
 
 interface Workload extends KubeObject {
   readonly spec: { readonly replicas: number };
@@ -13,9 +13,9 @@ function workload(replicas: number, manager: string, ready?: string): Workload {
   return { metadata: { name: "web", managedFields }, spec: { replicas }, status: { conditions } };
 }
 
-describe("toldChanges()", () => {
+describe("describeChanges()", () => {
   it("reports each change with its type and manager, and status changes separately", () => {
-    const told = toldChanges({
+    const told = describeChanges({
       changes: [
         { revision: 1, object: workload(1, "kubectl") },
         { revision: 2, object: workload(2, "helm") },
@@ -45,7 +45,7 @@ describe("toldChanges()", () => {
         metadata: { ...object.metadata, annotations: { [mark]: revision, a: "1" } },
       };
     };
-    const [told] = toldChanges({
+    const [told] = describeChanges({
       first: marked("1", 1),
       changes: [{ revision: 9, object: marked("2", 1) }],
     });
@@ -54,7 +54,7 @@ describe("toldChanges()", () => {
   });
 
   it("begins with the object as it was when history begins", () => {
-    const [told] = toldChanges({
+    const [told] = describeChanges({
       first: workload(1, "kubectl"),
       changes: [{ revision: 9, object: workload(3, "kubectl") }],
     });
@@ -70,7 +70,7 @@ describe("toldChanges()", () => {
     });
     const object = (fields: object): KubeObject =>
       ({ metadata: { name: "web", managedFields: [entry(fields)] } }) as KubeObject;
-    const told = toldChanges({
+    const told = describeChanges({
       changes: [
         { revision: 1, object: object({ "f:a": {}, "f:b": {} }) },
         { revision: 2, object: object({ "f:a": {} }) },

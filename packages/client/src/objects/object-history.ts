@@ -58,7 +58,7 @@ export async function deletionsOf(
   return found.deletions;
 }
 
-export function toldChanges({ first, changes }: ObjectHistory): readonly ToldChange[] {
+export function describeChanges({ first, changes }: ObjectHistory): readonly ToldChange[] {
   return changes.map((change, at) => {
     const before = at === 0 ? first : changes[at - 1]?.object;
     const { object: after } = change;

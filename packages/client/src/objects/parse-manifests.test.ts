@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ObjectError } from "./object-error.js";
 import { type Manifest, parseManifests } from "./parse-manifests.js";
 
-const parsed = (text: string): readonly Manifest[] =>
+const parseValidManifests = (text: string): readonly Manifest[] =>
   parseManifests(text, "web.yaml").filter((one): one is Manifest => !(one instanceof ObjectError));
 const faults = (text: string): readonly string[] =>
   parseManifests(text, "web.yaml")
@@ -13,13 +13,15 @@ const MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
 
 describe("parseManifests()", () => {
   it("reads documents and skips empty ones", () => {
-    const found = parsed(`---\n# nothing\n---\n${MAP}---\n${MAP.replace("a}", "b}")}...\n`);
+    const found = parseValidManifests(
+      `---\n# nothing\n---\n${MAP}---\n${MAP.replace("a}", "b}")}...\n`,
+    );
     expect(found.map(({ object }) => object.metadata.name)).toEqual(["a", "b"]);
     expect(parseManifests("", "x")).toEqual([]);
   });
 
   it("reads JSON, even with tabs", () => {
-    const [found] = parsed(
+    const [found] = parseValidManifests(
       '{\n\t"apiVersion": "v1",\n\t"kind": "ConfigMap",\n\t"metadata": {"name": "j"}\n}\n',
     );
     expect(found?.object.metadata.name).toBe("j");
@@ -27,7 +29,8 @@ describe("parseManifests()", () => {
 
   it("reads JSON objects one after the other, as kubectl does", () => {
     const json = (name: string) => `{"apiVersion":"v1","kind":"Pod","metadata":{"name":"${name}"}}`;
-    const names = (text: string) => parsed(text).map(({ object }) => object.metadata.name);
+    const names = (text: string) =>
+      parseValidManifests(text).map(({ object }) => object.metadata.name);
     expect(names(`${json("a}{")}\n${json("b")}${json("c")}\n`)).toEqual(["a}{", "b", "c"]);
     expect(names(`${json("a")}\n---\n${json("b")}`)).toEqual(["a", "b"]);
     expect(faults(`${json("a")}\n{"kind": "Pod"}`)).toEqual([
@@ -38,20 +41,19 @@ describe("parseManifests()", () => {
   it("reads files with Windows and classic Mac line endings, even concatenated", () => {
     const joined = `\uFEFF${MAP}\uFEFF---\n${MAP}---\n\uFEFF${MAP}`;
     for (const ends of ["\n", "\r\n", "\r"]) {
-      expect(parsed(joined.replaceAll("\n", ends))).toHaveLength(3);
+      expect(parseValidManifests(joined.replaceAll("\n", ends))).toHaveLength(3);
     }
   });
 
   it("flattens lists, including typed and nested lists", () => {
     const text = `apiVersion: v1\nkind: List\nitems:\n- ${MAP.replaceAll("\n", "\n  ")}\n- apiVersion: v1\n  kind: PodList\n  items: [{metadata: {name: p}}]\n`;
-    expect(parsed(text).map(({ kind, object }) => `${kind}/${object.metadata.name}`)).toEqual([
-      "ConfigMap/a",
-      "Pod/p",
-    ]);
+    expect(
+      parseValidManifests(text).map(({ kind, object }) => `${kind}/${object.metadata.name}`),
+    ).toEqual(["ConfigMap/a", "Pod/p"]);
   });
 
   it("reads YAML 1.1 scalars, except timestamps and base-60 numbers", () => {
-    const [found] = parsed(
+    const [found] = parseValidManifests(
       `${MAP}data: {mode: 0644, hex: 0x10, yes: on, time: 2026-01-01T00:00:00Z, port: 22:22, text: "0644"}\n`,
     );
     expect(found?.object).toMatchObject({
@@ -67,7 +69,7 @@ describe("parseManifests()", () => {
   });
 
   it("merges with <<", () => {
-    const [found] = parsed(`${MAP}x: &base {a: 1}\ndata:\n  <<: *base\n  b: 2\n`);
+    const [found] = parseValidManifests(`${MAP}x: &base {a: 1}\ndata:\n  <<: *base\n  b: 2\n`);
     expect(found?.object).toMatchObject({ data: { a: 1, b: 2 } });
   });
 
@@ -76,7 +78,7 @@ describe("parseManifests()", () => {
     expect(faults(`${MAP}---\n\tx: 1\n`)[0]).toMatch(
       /^cannot parse web.yaml: document 2, line 5, column 1: Tabs are not allowed/,
     );
-    expect(parsed(`${MAP}---\n\tx: 1\n`)).toHaveLength(1);
+    expect(parseValidManifests(`${MAP}---\n\tx: 1\n`)).toHaveLength(1);
   });
 
   it("rejects a duplicate key", () => {

@@ -18,7 +18,10 @@ export async function momentOf(calls: ApiCalls, when: string): Promise<PastMomen
   return (await ofSagong(calls.json({ method: "GET", path }))) as PastMoment; // The server's response format.
 }
 
-export async function pastSession<S extends ObjectSession>(session: S, when: string): Promise<S> {
+export async function openPastSession<S extends ObjectSession>(
+  session: S,
+  when: string,
+): Promise<S> {
   const { revision, time } = await momentOf(session.calls, when);
   const { clock } = session;
   const ms = Date.parse(time);

@@ -11,7 +11,7 @@ export interface PatchedManifest extends Pick<ManifestTarget, "name" | "source">
 }
 
 /** The error to show. Other errors than a refused patch stay as they are. */
-export function refusedPatch(error: unknown, manifest: PatchedManifest): unknown {
+export function explainRefusedPatch(error: unknown, manifest: PatchedManifest): unknown {
   const fault = patchFault(error, manifest);
   if (fault === undefined) return error;
   return new ApiError("Invalid", `error when patching "${manifest.source}": ${fault}`);

@@ -8,8 +8,8 @@ import {
 } from "@sagong/api";
 import { isRecord } from "@sagong/base";
 import { whyPodsStop } from "./check-pods-keep-running.js";
-import { type Deadline, deadline } from "./deadline.js";
-import { keyIn, type ServerResource, shownName } from "./discovery.js";
+import { type Deadline, startDeadline } from "./deadline.js";
+import { keyIn, type ServerResource, formatObjectName } from "./discovery.js";
 import { explainObject } from "./explain-object.js";
 import { followObject } from "./follow-object.js";
 import { ObjectError } from "./object-error.js";
@@ -31,7 +31,7 @@ export async function waitUntilReady(
   { resource, namespace, name }: AwaitedObject,
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
 ): Promise<KubeObject> {
-  const limit = deadline(session.clock, { ms: timeoutMs, signal });
+  const limit = startDeadline(session.clock, { ms: timeoutMs, signal });
   const key = keyIn(namespace, { resource, name });
   const sinceMs = session.clock.monotonicMs();
   try {
@@ -58,7 +58,7 @@ export async function waitUntilReady(
     const why = "why" in readiness ? readiness.why : "";
     const more = object ? await explainObject(session, resource, object) : [];
     throw new ObjectError(
-      [`${shownName(resource, name)} is not ready${after}: ${why}`, ...more].join("\n  "),
+      [`${formatObjectName(resource, name)} is not ready${after}: ${why}`, ...more].join("\n  "),
     );
   } finally {
     limit.cancel();

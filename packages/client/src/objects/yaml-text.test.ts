@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { withoutManagedFields, writtenYaml, yamlText } from "./yaml-text.js";
+import { withoutManagedFields, formatReadableYaml, yamlText } from "./yaml-text.js";
 
 describe("yamlText()", () => {
   it("orders fields, leaves lists unindented and quotes what would be misread", () => {
@@ -87,8 +87,8 @@ it("withoutManagedFields() strips them from an object and from the items of a li
   });
 });
 
-it("writtenYaml() keeps values and comments within their lines", () => {
+it("formatReadableYaml() keeps values and comments within their lines", () => {
   const text = "a\u2028kind: Other\rb\u0085";
   const escaped = String.raw`a\u2028kind: Other\rb\u0085`;
-  expect(writtenYaml({ a: text }, text)).toBe(`# ${escaped}\na: "${escaped}"\n`);
+  expect(formatReadableYaml({ a: text }, text)).toBe(`# ${escaped}\na: "${escaped}"\n`);
 });

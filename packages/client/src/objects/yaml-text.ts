@@ -3,17 +3,17 @@
  * Texts that would otherwise be read as another type get double quotes. Texts that cannot be
  * written plain for other reasons get single quotes. Pure.
  */
-import { sorted, withExactStrings } from "@sagong/api/codec";
+import { sortFields, withExactStrings } from "@sagong/api/codec";
 import { escapeLine, isRecord } from "@sagong/base";
 import { Document, isScalar, parse, Scalar, type ToStringOptions, visit } from "yaml";
 
 /** YAML with a final newline. */
 export function yamlText(value: unknown): string {
-  return documentOf(sorted(value)).toString({ ...STYLE, indentSeq: false });
+  return documentOf(sortFields(value)).toString({ ...STYLE, indentSeq: false });
 }
 
 /** YAML in the style of a person: fields in their given order, indented lists, and a comment at the top. */
-export function writtenYaml(value: unknown, comment: string): string {
+export function formatReadableYaml(value: unknown, comment: string): string {
   const document = documentOf(value);
   visit(document, {
     Seq: (_key, node) => {

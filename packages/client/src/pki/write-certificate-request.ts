@@ -9,14 +9,14 @@ import {
 } from "@oslojs/asn1";
 import {
   alternativeNames,
-  bits,
+  encodeBitString,
   encodeName,
   oid,
   pemText,
   sequence,
   type Subject,
   SUBJECT_ALTERNATIVES,
-  tagged,
+  encodeTagged,
 } from "@sagong/rpc/x509";
 import { EXTENSION_REQUEST } from "./certificate-request.js";
 
@@ -42,11 +42,11 @@ export function writeCertificateRequest(
     new ASN1Integer(VERSION_1),
     parseASN1NoLeftoverBytes(encodeName(subject)),
     parseASN1NoLeftoverBytes(publicKey),
-    tagged(0, addresses.length === 0 ? new Uint8Array() : encodeASN1(attribute)),
+    encodeTagged(0, addresses.length === 0 ? new Uint8Array() : encodeASN1(attribute)),
   );
   const signature = sign("sha256", encodeASN1(content), privateKey);
   return pemText(
     "CERTIFICATE REQUEST",
-    encodeASN1(sequence(content, ECDSA_WITH_SHA256, bits(signature))),
+    encodeASN1(sequence(content, ECDSA_WITH_SHA256, encodeBitString(signature))),
   );
 }

@@ -12,7 +12,7 @@ export function headerValues(header = ""): readonly string[] {
  * Decodes the key of an extra value, which is percent-encoded because header names are not
  * case-sensitive. Invalid encodings are returned unchanged.
  */
-export function decodedKey(key: string): string {
+export function decodeExtraKey(key: string): string {
   try {
     return decodeURIComponent(key);
   } catch (error) {

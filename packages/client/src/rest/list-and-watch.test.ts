@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { RestConnection } from "./rest-connection.js";
 import { RestObjectClient } from "./rest-object-client.js";
 
-const named = (name: string, resourceVersion: string): object => ({
+const objectNamed = (name: string, resourceVersion: string): object => ({
   metadata: { name, resourceVersion },
 });
 
@@ -34,11 +34,14 @@ it("watch() lists the objects in pages if the server refuses to send them", asyn
         code: 422,
       });
     }
-    if (query.get("watch")) return answer(200, { type: "MODIFIED", object: named("a", "8") });
+    if (query.get("watch")) return answer(200, { type: "MODIFIED", object: objectNamed("a", "8") });
     if (query.has("continue")) {
-      return answer(200, { metadata: { resourceVersion: "7" }, items: [named("b", "6")] });
+      return answer(200, { metadata: { resourceVersion: "7" }, items: [objectNamed("b", "6")] });
     }
-    answer(200, { metadata: { resourceVersion: "7", continue: "b" }, items: [named("a", "5")] });
+    answer(200, {
+      metadata: { resourceVersion: "7", continue: "b" },
+      items: [objectNamed("a", "5")],
+    });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.

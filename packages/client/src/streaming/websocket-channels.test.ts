@@ -13,7 +13,7 @@ afterEach(() => {
   }
 });
 
-async function connected(
+async function connectPair(
   encoding: ChannelOptions["encoding"],
 ): Promise<{ readonly client: WebSocket; readonly channels: readonly Duplex[] }> {
   const server = new WebSocketServer({ port: 0, host: "127.0.0.1" });
@@ -37,7 +37,7 @@ function textOf(channel: Duplex | undefined): () => string {
 
 describe("openChannels()", () => {
   it("routes messages by their first byte, and drops those for unknown channels", async () => {
-    const { client, channels } = await connected("binary");
+    const { client, channels } = await connectPair("binary");
     const texts = channels.map((channel) => textOf(channel));
     for (const message of ["\u0000a", "\u0002c", "\u0007x", "", "\u0000b"]) {
       client.send(Buffer.from(message));
@@ -48,7 +48,7 @@ describe("openChannels()", () => {
   });
 
   it("closes one channel on the client's request, and all with the connection", async () => {
-    const { client, channels } = await connected("binary");
+    const { client, channels } = await connectPair("binary");
     const ended = channels.map(() => vi.fn<() => void>());
     for (const [index, channel] of channels.entries())
       channel.resume().once("close", ended[index]!);
@@ -61,7 +61,7 @@ describe("openChannels()", () => {
   });
 
   it("supports base64 with a digit as the channel prefix", async () => {
-    const { client, channels } = await connected("base64");
+    const { client, channels } = await connectPair("base64");
     const text = textOf(channels[0]);
     client.send(`0${Buffer.from("höre").toString("base64")}`);
     await vi.waitFor(() => expect(text()).toBe("höre"));
@@ -72,7 +72,7 @@ describe("openChannels()", () => {
   });
 
   it("applies backpressure to a client whose messages are not read, and loses none", async () => {
-    const { client, channels } = await connected("binary");
+    const { client, channels } = await connectPair("binary");
     const part = Buffer.alloc(64 * 1024);
     for (let i = 0; i < 400; i++) client.send(part);
     await vi.waitFor(() => expect(channels[0]?.readableLength).toBeGreaterThan(200_000));

@@ -4,7 +4,7 @@
  */
 export interface RepeatedQuestion {
   /** Asks now, or again after the current answer. */
-  again(): void;
+  askAgain(): void;
   /** Stops further requests. The answer to the current request is still received. */
   stop(): void;
 }
@@ -26,7 +26,7 @@ export function repeatQuestion(ask: () => Promise<void>): RepeatedQuestion {
     isAsking = false;
   };
   return {
-    again,
+    askAgain: again,
     stop: () => {
       isStale = false;
     },

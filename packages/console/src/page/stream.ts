@@ -22,7 +22,7 @@ export interface OpenPart {
   /** Sets the request that is repeated after an interruption, without sending it now. */
   repeat(request: (id: number) => StreamRequest): void;
   /** Sends a request that is not repeated after an interruption. */
-  tell(request: (id: number) => StreamRequest): void;
+  sendOnce(request: (id: number) => StreamRequest): void;
   close(): void;
 }
 
@@ -51,7 +51,7 @@ export function openPart(request: (id: number) => StreamRequest, take: Part["tak
     repeat: (changed) => {
       part.request = changed(id);
     },
-    tell: (message) => send(message(id)),
+    sendOnce: (message) => send(message(id)),
     close: () => {
       parts.delete(id);
       send({ kind: "close", id });

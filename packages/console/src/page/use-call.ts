@@ -39,6 +39,6 @@ export function useCall<N extends CallName>(
       stop.abort();
     };
   }, [inputText]);
-  useEffect(() => question.current?.again(), [inputText, version]);
+  useEffect(() => question.current?.askAgain(), [inputText, version]);
   return state;
 }

@@ -6,7 +6,7 @@ import {
   keyIn,
   ObjectError,
   type ObjectSession,
-  pastSession,
+  openPastSession,
   type ServerResource,
   UnknownTypeError,
 } from "@sagong/client/objects";
@@ -95,7 +95,7 @@ export class ClusterAccess {
     if (revision === undefined) return this;
     const known = this.#past.get(revision);
     if (known) return known;
-    const session = await pastSession(this.session, String(revision));
+    const session = await openPastSession(this.session, String(revision));
     const past = new ClusterAccess(session, { ...this.#place, isPast: true });
     this.#past.set(revision, past);
     const [oldest] = this.#past;

@@ -10,13 +10,13 @@ const PODS = [
   { name: "Age", width: 5, isExtra: false },
 ];
 
-const shown = (totalPx: number) => fitColumns(PODS, totalPx).map(({ name }) => name);
+const visibleColumns = (totalPx: number) => fitColumns(PODS, totalPx).map(({ name }) => name);
 
 it("fitColumns() omits empty columns, and the less important ones if there is no room", () => {
-  expect(shown(1_200)).toEqual(["Name", "Ready", "Status", "Node", "Age"]);
-  expect(shown(400)).toEqual(["Name", "Ready", "Status"]);
-  expect(shown(300)).toEqual(["Name", "Status"]);
-  expect(shown(50)).toEqual(["Name"]);
+  expect(visibleColumns(1_200)).toEqual(["Name", "Ready", "Status", "Node", "Age"]);
+  expect(visibleColumns(400)).toEqual(["Name", "Ready", "Status"]);
+  expect(visibleColumns(300)).toEqual(["Name", "Status"]);
+  expect(visibleColumns(50)).toEqual(["Name"]);
   expect(fitColumns([], 100)).toEqual([]);
 });
 

@@ -16,7 +16,7 @@ import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1"
 import { SUBJECT_ACCESS_REVIEW } from "@sagong/api/kinds";
 import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
 import { planApproval } from "./plan.js";
-import { askedServer, type KnownPlaces, ownsAddresses } from "./serving-addresses.js";
+import { parseServingRequest, type KnownPlaces, ownsAddresses } from "./serving-addresses.js";
 
 export class CertificateApprovalController implements Controller {
   readonly name: string = "certificatesigningrequest-approving";
@@ -44,7 +44,7 @@ export class CertificateApprovalController implements Controller {
       if (await this.#isRequesterAllowed(request, subresource))
         return this.#approve(request, message);
     }
-    const asked = askedServer(request);
+    const asked = parseServingRequest(request);
     if (asked && ownsAddresses(asked, await this.#readKnownAddresses())) {
       await this.#approve(request, "Auto approving the serving certificate of a node's addresses.");
     }

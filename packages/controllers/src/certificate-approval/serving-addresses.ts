@@ -29,7 +29,10 @@ const USER = "system:node:";
  * The node and the addresses of a serving certificate request. Undefined if a person must decide,
  * because the author is not that node or the request also contains names.
  */
-export function askedServer({ spec, status }: CertificateSigningRequest): AskedServer | undefined {
+export function parseServingRequest({
+  spec,
+  status,
+}: CertificateSigningRequest): AskedServer | undefined {
   const isOpen = !status?.certificate && (status?.conditions ?? []).length === 0;
   if (!isOpen || spec.signerName !== KUBELET_SERVING_SIGNER) return undefined;
   const request = certificateRequestOf(spec);

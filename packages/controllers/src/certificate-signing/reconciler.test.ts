@@ -39,7 +39,10 @@ const CLIENT = ["client auth", "digital signature"];
 const SERVER = ["digital signature", "key encipherment", "server auth"];
 const KEY = { name: "x" };
 
-async function decided(type: "Approved" | "Denied", spec: Partial<CertificateSigningRequestSpec>) {
+async function waitForDecision(
+  type: "Approved" | "Denied",
+  spec: Partial<CertificateSigningRequestSpec>,
+) {
   await cluster.client.create(REQUESTS, {
     metadata: KEY,
     spec: { request: NODE_REQUEST, signerName: "", usages: CLIENT, ...spec },
@@ -56,7 +59,7 @@ const certificateOf = (text = ""): X509Certificate =>
 describe("CertificateSigningController", () => {
   it("signs an approved client certificate for the requested duration", async () => {
     const signerName = "kubernetes.io/kube-apiserver-client";
-    const status = await decided("Approved", { signerName, expirationSeconds: 3_600 });
+    const status = await waitForDecision("Approved", { signerName, expirationSeconds: 3_600 });
     const certificate = certificateOf(status?.certificate);
     expect(certificate.subject).toBe("O=system:nodes\nCN=system:node:node-9");
     expect(certificate.keyUsage).toEqual(["1.3.6.1.5.5.7.3.2"]);
@@ -68,7 +71,7 @@ describe("CertificateSigningController", () => {
 
   it("signs a kubelet serving certificate with its DNS names and addresses", async () => {
     const signerName = "kubernetes.io/kubelet-serving";
-    const status = await decided("Approved", {
+    const status = await waitForDecision("Approved", {
       signerName,
       request: SERVER_REQUEST,
       usages: SERVER,
@@ -109,7 +112,7 @@ describe("CertificateSigningController", () => {
     ["kubelet-serving", SERVER, MAIL_REQUEST, "Email subjectAltNames are not allowed"],
   ])("reports why it does not sign for %s with %j", async (signer, usages, request, message) => {
     const signerName = `kubernetes.io/${signer}`;
-    const status = await decided("Approved", { signerName, usages, request });
+    const status = await waitForDecision("Approved", { signerName, usages, request });
     expect(status?.certificate).toBeUndefined();
     expect(status?.conditions?.at(-1)).toMatchObject({
       type: "Failed",
@@ -120,9 +123,9 @@ describe("CertificateSigningController", () => {
 
   it("ignores denied requests and requests for other signers", async () => {
     const signerName = "kubernetes.io/kube-apiserver-client";
-    expect((await decided("Denied", { signerName }))?.certificate).toBeUndefined();
+    expect((await waitForDecision("Denied", { signerName }))?.certificate).toBeUndefined();
     await cluster.client.delete(REQUESTS, KEY);
-    const other = await decided("Approved", { signerName: "example.com/other" });
+    const other = await waitForDecision("Approved", { signerName: "example.com/other" });
     expect(other).toMatchObject({ conditions: [{ type: "Approved" }] });
     expect(other?.certificate).toBeUndefined();
   });
@@ -187,7 +190,7 @@ describe("CertificateApprovalController", () => {
 describe("CertificateCleaner", () => {
   it("keeps a signed request for an hour, and a pending one for a day", async () => {
     const signerName = "kubernetes.io/kube-apiserver-client";
-    await decided("Approved", { signerName });
+    await waitForDecision("Approved", { signerName });
     const spec = { request: NODE_REQUEST, signerName, usages: CLIENT };
     await cluster.client.create(REQUESTS, { metadata: { name: "waits" }, spec });
     const isThere = async (name: string) =>

@@ -5,7 +5,7 @@
  */
 import { CLUSTER_ROLES } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
-import { aggregatedRules } from "@sagong/api/types";
+import { aggregateRules } from "@sagong/api/types";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 
 export class ClusterRoleAggregationController implements Controller {
@@ -34,7 +34,7 @@ export class ClusterRoleAggregationController implements Controller {
 
   async #reconcile(name: string): Promise<void> {
     const role = this.#roles.get(name);
-    const rules = role && aggregatedRules(role, this.#roles.list());
+    const rules = role && aggregateRules(role, this.#roles.list());
     if (!rules || equalTrees(rules, role.rules ?? [])) return;
     const { uid, resourceVersion } = role.metadata;
     const patch = { metadata: { uid, resourceVersion }, rules };

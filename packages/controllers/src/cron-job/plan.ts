@@ -10,7 +10,7 @@ import type { ObjectReference } from "@sagong/api/gen/core-v1";
 import { type CronTimes, cronTimes, timeText, zonedTimeText } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
 import { controllerRef, referenceTo } from "@sagong/client/controller";
-import { finishedBy, isFinished } from "../job/conditions.js";
+import { finishedConditionOf, isFinished } from "../job/conditions.js";
 
 export interface CronJobObservation {
   readonly cronJob: Stored<CronJob>;
@@ -188,7 +188,7 @@ function surplusHistory({ spec }: CronJob, jobs: readonly Stored<Job>[]): readon
     ["Failed", spec?.failedJobsHistoryLimit],
   ] as const;
   return limits.flatMap(([type, limit = Number.POSITIVE_INFINITY]) => {
-    const ended = jobs.filter(({ status }) => finishedBy(status)?.type === type);
+    const ended = jobs.filter(({ status }) => finishedConditionOf(status)?.type === type);
     return ended.toSorted(byStart).slice(0, Math.max(0, ended.length - limit));
   });
 }
@@ -204,7 +204,7 @@ function notesOf({ active = [] }: CronJobStatus, jobs: readonly Job[]): CronJobN
   const notes: CronJobNote[] = [];
   for (const { uid, name } of active) {
     const job = known.get(uid);
-    const end = finishedBy(job?.status);
+    const end = finishedConditionOf(job?.status);
     const note = (reason: string, message: string) =>
       notes.push({ type: "Normal", reason, message });
     if (!job) note("MissingJob", `Active job went missing: ${name}`);

@@ -4,7 +4,7 @@ import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { JobController } from "../job/reconciler.js";
-import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { CronJobController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -31,9 +31,9 @@ function make(spec: Partial<CronJobSpec> = {}): Promise<CronJob> {
   });
 }
 
-const present = (): Promise<CronJob> => cluster.client.get(CRON_JOBS, KEY);
+const getCronJob = (): Promise<CronJob> => cluster.client.get(CRON_JOBS, KEY);
 const jobs = async (): Promise<readonly Job[]> => (await cluster.client.list(JOBS)).items;
-const made = async (): Promise<number> =>
+const countCreatedJobs = async (): Promise<number> =>
   (await cluster.events()).filter((one) => one.startsWith("SuccessfulCreate: Created job")).length;
 
 describe("CronJobController", () => {
@@ -43,14 +43,14 @@ describe("CronJobController", () => {
     await cluster.elapse(2.5 * MINUTE_MS);
     const names = (await jobs()).map(({ metadata }) => metadata.name);
     expect(names).toHaveLength(2);
-    const { status } = await present();
+    const { status } = await getCronJob();
     expect(status?.active?.map(({ name }) => name)).toEqual(names);
     expect(status?.lastScheduleTime).toBe("2026-01-01T00:02:00Z");
   });
 
   it("creates no duplicate job when its status update fails", async () => {
     let link: UnreliableClient | undefined;
-    await open((client) => (link = unreliable(client)));
+    await open((client) => (link = createUnreliableClient(client)));
     await make({ schedule: "1 0 * * *" });
     await cluster.elapse(10_000);
     link?.hold(JOBS);
@@ -58,8 +58,8 @@ describe("CronJobController", () => {
     await cluster.elapse(MINUTE_MS);
     link?.release();
     await cluster.elapse(MINUTE_MS);
-    expect([(await jobs()).length, await made()]).toEqual([1, 1]);
-    expect((await present()).status?.active).toHaveLength(1);
+    expect([(await jobs()).length, await countCreatedJobs()]).toEqual([1, 1]);
+    expect((await getCronJob()).status?.active).toHaveLength(1);
   });
 
   it("Replace: deletes the running job", async () => {
@@ -67,8 +67,8 @@ describe("CronJobController", () => {
     await make({ concurrencyPolicy: "Replace" });
     await cluster.elapse(2.5 * MINUTE_MS);
     expect((await jobs()).length).toBe(1);
-    expect(await made()).toBe(2);
-    expect((await present()).status?.active).toHaveLength(1);
+    expect(await countCreatedJobs()).toBe(2);
+    expect((await getCronJob()).status?.active).toHaveLength(1);
   });
 
   it("waits for the next scheduled time after the schedule changes", async () => {

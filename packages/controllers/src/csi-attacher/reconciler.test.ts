@@ -55,7 +55,7 @@ async function attach(): Promise<void> {
   await cluster.elapse(1_000);
 }
 const statusOf = async () => (await cluster.client.get(ATTACHMENTS, NAME)).status;
-const left = async () => (await cluster.client.list(ATTACHMENTS)).items;
+const listAttachments = async () => (await cluster.client.list(ATTACHMENTS)).items;
 
 it("attaches a volume, and detaches it even after node and volume are deleted", async () => {
   const { client } = cluster;
@@ -72,7 +72,7 @@ it("attaches a volume, and detaches it even after node and volume are deleted", 
   await client.delete(ATTACHMENTS, NAME);
   await cluster.elapse(1_000);
   expect(asked.slice(1)).toMatchObject([{ method: "ControllerUnpublishVolume", request: ids }]);
-  expect(await left()).toEqual([]);
+  expect(await listAttachments()).toEqual([]);
 });
 
 it("reports the driver's error, and retries after a delay", async () => {
@@ -89,7 +89,7 @@ it("reports the driver's error, and retries after a delay", async () => {
   expect(await statusOf()).toMatchObject({ detachError: { message: failure } });
   failure = "";
   await cluster.elapse(15_000);
-  expect(await left()).toEqual([]);
+  expect(await listAttachments()).toEqual([]);
 });
 
 it("does not call a driver whose volumes need no attachment", async () => {
@@ -98,5 +98,5 @@ it("does not call a driver whose volumes need no attachment", async () => {
   expect(await statusOf()).toEqual({ attached: true });
   await cluster.client.delete(ATTACHMENTS, NAME);
   await cluster.elapse(1_000);
-  expect([await left(), asked]).toEqual([[], []]);
+  expect([await listAttachments(), asked]).toEqual([[], []]);
 });

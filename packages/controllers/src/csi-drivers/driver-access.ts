@@ -8,7 +8,7 @@ import { ControllerService, type Entry } from "@sagong/api/gen/grpc/csi";
 import type { ControllerContext } from "@sagong/client/controller";
 import { StatusCode } from "@sagong/rpc";
 import {
-  comesAlone,
+  runsWithoutSidecars,
   DriverError,
   type DriverPlace,
   nodesWith,
@@ -42,7 +42,7 @@ export class DriverAccess {
   }
 
   isAsked(driver: string | undefined): boolean {
-    return driver !== undefined && comesAlone(this.#drivers.get(driver));
+    return driver !== undefined && runsWithoutSidecars(this.#drivers.get(driver));
   }
 
   node(name: string | undefined): Stored<Node> | undefined {

@@ -53,7 +53,7 @@ const OPEN: ReadonlySet<StatusCode> = new Set([
   StatusCode.aborted,
 ]);
 
-export function comesAlone(driver: CSIDriver | undefined): boolean {
+export function runsWithoutSidecars(driver: CSIDriver | undefined): boolean {
   return driver?.metadata.annotations?.[WITHOUT_SIDECARS] === "true";
 }
 

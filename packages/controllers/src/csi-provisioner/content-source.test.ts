@@ -12,7 +12,7 @@ const claim = (spec: PersistentVolumeClaim["spec"]): PersistentVolumeClaim => ({
 });
 
 /** An observation in which every object exists and matches. */
-const observed = (parts: Partial<ContentObservation>): ContentObservation => ({
+const observationWith = (parts: Partial<ContentObservation>): ContentObservation => ({
   claim: claim({ dataSource: OF_SNAPSHOT }),
   storageClass: { metadata: { name: "disks" }, provisioner: DRIVER },
   snapshot: {
@@ -61,10 +61,10 @@ describe("planContent()", () => {
       { kind: "other" },
     ],
   ])("a volume %s", (_, parts, expected) => {
-    expect(planContent(observed(parts))).toMatchObject(expected);
+    expect(planContent(observationWith(parts))).toMatchObject(expected);
   });
 
-  const { snapshot, content, sourceClaim } = observed({});
+  const { snapshot, content, sourceClaim } = observationWith({});
   it.each<[string, Partial<ContentObservation>]>([
     ['volumesnapshots.snapshot.storage.k8s.io "snap" not found', { snapshot: undefined }],
     [
@@ -98,7 +98,7 @@ describe("planContent()", () => {
       { claim: claim({ dataSource: OF_CLAIM }), sourceVolume: undefined },
     ],
   ])("a claim stays pending with the message: %s", (why, parts) => {
-    const plan = planContent(observed(parts));
+    const plan = planContent(observationWith(parts));
     expect(plan.kind === "wait" ? plan.why : plan.kind).toContain(why);
   });
 });

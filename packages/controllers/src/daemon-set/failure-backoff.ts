@@ -23,7 +23,7 @@ export class FailureBackoff {
   }
 
   /** Records that the failed pod is being replaced. */
-  replaced(key: string): void {
+  recordReplacement(key: string): void {
     const sinceMs = this.#clock.monotonicMs();
     for (const [old, last] of this.#failures) {
       if (sinceMs - last.sinceMs > 2 * POLICY.maxMs) this.#failures.delete(old);

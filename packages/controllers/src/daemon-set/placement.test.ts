@@ -1,7 +1,7 @@
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Node, PodSpec, Taint } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { daemonTemplate, pinnedTo, placementOf } from "./placement.js";
+import { daemonTemplate, pinToNode, placementOf } from "./placement.js";
 import { nodeNameOf } from "./placement.js";
 
 const CONTAINERS = [{ name: "c" }];
@@ -83,7 +83,7 @@ describe("daemonTemplate()", () => {
   });
 });
 
-describe("pinnedTo()", () => {
+describe("pinToNode()", () => {
   it("pins the pod to one node, and keeps the template's other affinities", () => {
     const preferredDuringSchedulingIgnoredDuringExecution = [
       { weight: 1, preference: { matchExpressions: [{ key: "a", operator: "Exists" }] } },
@@ -95,7 +95,7 @@ describe("pinnedTo()", () => {
         requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{}] },
       },
     };
-    const { spec } = pinnedTo({ spec: { containers: CONTAINERS, affinity } }, "n");
+    const { spec } = pinToNode({ spec: { containers: CONTAINERS, affinity } }, "n");
     expect(spec?.affinity).toEqual({
       podAntiAffinity: {},
       nodeAffinity: {

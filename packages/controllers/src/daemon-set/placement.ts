@@ -54,7 +54,7 @@ export function daemonTemplate({ metadata, spec }: DaemonSet, hash: string): Pod
  * Pins the template to a node. This replaces the template's required node affinity, which was
  * already checked when the node was selected.
  */
-export function pinnedTo(template: PodTemplateSpec, nodeName: string): PodTemplateSpec {
+export function pinToNode(template: PodTemplateSpec, nodeName: string): PodTemplateSpec {
   const { affinity, ...spec } = template.spec ?? { containers: [] };
   const names = { key: "metadata.name", operator: "In", values: [nodeName] };
   const nodeAffinity = {

@@ -4,7 +4,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { nodeNameOf } from "./placement.js";
 import { DaemonSetController } from "./reconciler.js";
 
@@ -17,7 +17,7 @@ const KEY = { namespace: "default", name: "agent" };
 async function open(nodes: readonly string[] = ["n1", "n2"]): Promise<void> {
   cluster = await openControllerCluster({
     controllers: (context, events) => [new DaemonSetController(context, events)],
-    through: (client: ObjectClient) => (link = unreliable(client)),
+    through: (client: ObjectClient) => (link = createUnreliableClient(client)),
     before: async (client) => {
       for (const name of nodes) await addNode(client, name);
     },
@@ -46,15 +46,15 @@ function daemonSet(image: string): DaemonSet {
 
 const make = (image = "i:1"): Promise<DaemonSet> =>
   cluster.client.create(DAEMON_SETS, daemonSet(image));
-const present = (): Promise<DaemonSet> => cluster.client.get(DAEMON_SETS, KEY);
+const getDaemonSet = (): Promise<DaemonSet> => cluster.client.get(DAEMON_SETS, KEY);
 const turnTo = (image: string): Promise<DaemonSet> => {
   const spec = { template: { spec: { containers: [{ name: "c", image }] } } };
   return cluster.client.patch(DAEMON_SETS, KEY, { spec }, { type: "strategic-merge" });
 };
-const lasting = async (): Promise<Pod[]> =>
+const listActivePods = async (): Promise<Pod[]> =>
   (await cluster.pods()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 const images = async (): Promise<(string | undefined)[]> =>
-  (await lasting()).map(({ spec }) => spec?.containers[0]?.image);
+  (await listActivePods()).map(({ spec }) => spec?.containers[0]?.image);
 const revisions = async (): Promise<readonly ControllerRevision[]> =>
   (await cluster.client.list(CONTROLLER_REVISIONS, { namespace: "default" })).items.toSorted(
     (a, b) => a.revision - b.revision,
@@ -64,13 +64,13 @@ const revisions = async (): Promise<readonly ControllerRevision[]> =>
 async function rollOut(image: string): Promise<void> {
   await cluster.until(async () => {
     await cluster.finish();
-    await cluster.ready();
-    const { status, metadata } = await present();
+    await cluster.markPodsReady();
+    const { status, metadata } = await getDaemonSet();
     const isSeen = status?.observedGeneration === metadata.generation;
     const all = await images();
     return isSeen && all.length === 2 && all.every((one) => one === image);
   });
-  await cluster.ready();
+  await cluster.markPodsReady();
 }
 
 async function fail(pod: Pod): Promise<void> {
@@ -87,9 +87,12 @@ describe("DaemonSetController", () => {
     expect(await cluster.pods()).toHaveLength(2);
     await addNode(cluster.client, "n3");
     await cluster.elapse(100);
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.elapse(100);
-    expect((await present()).status).toMatchObject({ desiredNumberScheduled: 3, numberReady: 3 });
+    expect((await getDaemonSet()).status).toMatchObject({
+      desiredNumberScheduled: 3,
+      numberReady: 3,
+    });
     const created = (await cluster.pods()).map(
       ({ metadata }) => `SuccessfulCreate: Created pod: ${metadata.name}`,
     );
@@ -124,7 +127,7 @@ describe("DaemonSetController", () => {
     for (let i = 0; i < 4; i++) {
       let fresh: Pod | undefined;
       await cluster.until(async () => {
-        fresh = (await lasting()).find(({ metadata }) => !seen.has(metadata.uid));
+        fresh = (await listActivePods()).find(({ metadata }) => !seen.has(metadata.uid));
         return fresh !== undefined;
       });
       seen.add(fresh?.metadata.uid);
@@ -147,8 +150,8 @@ describe("DaemonSetController", () => {
     });
     await make();
     await cluster.elapse(1_000);
-    expect((await lasting()).map(({ metadata }) => metadata.name)).toContain("guest");
-    expect(await lasting()).toHaveLength(2);
+    expect((await listActivePods()).map(({ metadata }) => metadata.name)).toContain("guest");
+    expect(await listActivePods()).toHaveLength(2);
   });
 
   it("picks another revision name after a name collision", async () => {
@@ -166,7 +169,7 @@ describe("DaemonSetController", () => {
     });
     await make("i:1");
     await cluster.elapse(100);
-    expect((await present()).status?.collisionCount).toBe(1);
+    expect((await getDaemonSet()).status?.collisionCount).toBe(1);
     expect(await revisions()).toHaveLength(2);
   });
 
@@ -176,11 +179,11 @@ describe("DaemonSetController", () => {
     link.loseAnswer("create", PODS);
     await make();
     await cluster.elapse(10_000);
-    expect(await lasting()).toHaveLength(1);
+    expect(await listActivePods()).toHaveLength(1);
     link.release();
     await cluster.elapse(100);
-    expect(await lasting()).toHaveLength(1);
-    expect((await present()).status?.currentNumberScheduled).toBe(1);
+    expect(await listActivePods()).toHaveLength(1);
+    expect((await getDaemonSet()).status?.currentNumberScheduled).toBe(1);
   });
 
   it("retries when the creation of a pod or revision is rejected", async () => {
@@ -189,7 +192,7 @@ describe("DaemonSetController", () => {
     link.refuse("create", PODS, new ApiError("Forbidden", "exceeded quota"));
     await make();
     await cluster.elapse(1_000);
-    expect(await lasting()).toHaveLength(1);
+    expect(await listActivePods()).toHaveLength(1);
     expect(await cluster.events()).toContain("FailedCreate: Error creating: exceeded quota");
   });
 });

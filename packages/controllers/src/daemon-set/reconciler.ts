@@ -17,7 +17,7 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import { FailureBackoff } from "./failure-backoff.js";
-import { daemonTemplate, HASH_LABEL, nodeNameOf, pinnedTo } from "./placement.js";
+import { daemonTemplate, HASH_LABEL, nodeNameOf, pinToNode } from "./placement.js";
 import { isFailed, planDaemonSet } from "./plan.js";
 import type { DaemonChange } from "./rolling-update.js";
 
@@ -98,7 +98,7 @@ export class DaemonSetController implements Controller {
     for (const pod of remove.filter(hasEnded)) {
       const [what, nodeName] = [keyText(keyOf(pod)), nodeNameOf(pod) ?? ""];
       if (isFailed(pod)) {
-        this.#backoff.replaced(backoffKey(daemonSet, nodeName));
+        this.#backoff.recordReplacement(backoffKey(daemonSet, nodeName));
         const message = `Found failed daemon pod ${what} on node ${nodeName}, will try to kill it`;
         this.#pods.recordEvent(daemonSet, "FailedDaemonPod", message);
       } else {
@@ -107,7 +107,7 @@ export class DaemonSetController implements Controller {
       }
     }
     const template = daemonTemplate(daemonSet, hash);
-    const wanted = create.map((nodeName) => ({ template: pinnedTo(template, nodeName) }));
+    const wanted = create.map((nodeName) => ({ template: pinToNode(template, nodeName) }));
     await this.#pods.change(daemonSet, { create: wanted, remove });
   }
 

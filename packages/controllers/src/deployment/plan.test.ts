@@ -81,13 +81,13 @@ function textOf(action: DeploymentAction): string {
 const conditionOf = (of: DeploymentPlan, type = "Progressing"): DeploymentCondition | undefined =>
   of.status.conditions?.find((one) => one.type === type);
 
-function progressing(reason: string, agoMs: number, status = "True"): DeploymentCondition {
+function progressingCondition(reason: string, agoMs: number, status = "True"): DeploymentCondition {
   const time = new Date(NOW - agoMs).toISOString();
   return { type: "Progressing", status, reason, lastUpdateTime: time, lastTransitionTime: time };
 }
 
 /** Status of a deployment that matches these replica sets. */
-function standing(condition: DeploymentCondition, updated: number, available = updated) {
+function deploymentStatus(condition: DeploymentCondition, updated: number, available = updated) {
   return {
     replicas: 2,
     updatedReplicas: updated,
@@ -223,7 +223,7 @@ describe("planDeployment() status", () => {
 
   it("times out after progressDeadlineSeconds without progress, and not before", () => {
     const at = (agoMs: number): DeploymentPlan => {
-      const status = standing(progressing("ReplicaSetUpdated", agoMs), 1, 2);
+      const status = deploymentStatus(progressingCondition("ReplicaSetUpdated", agoMs), 1, 2);
       return plan(deployment(2, {}, { status }), half);
     };
     expect(conditionOf(at(600_000))?.reason).toBe("ReplicaSetUpdated");
@@ -236,7 +236,7 @@ describe("planDeployment() status", () => {
   });
 
   it("resets the deadline whenever the rollout makes progress", () => {
-    const status = standing(progressing("ReplicaSetUpdated", 900_000), 0, 2);
+    const status = deploymentStatus(progressingCondition("ReplicaSetUpdated", 900_000), 0, 2);
     const moved = conditionOf(plan(deployment(2, {}, { status }), half));
     expect(moved).toMatchObject({
       reason: "ReplicaSetUpdated",
@@ -247,25 +247,33 @@ describe("planDeployment() status", () => {
   });
 
   it("marks a timed-out rollout as progressing when it makes progress again", () => {
-    const status = standing(progressing("ProgressDeadlineExceeded", 5_000, "False"), 0, 2);
+    const status = deploymentStatus(
+      progressingCondition("ProgressDeadlineExceeded", 5_000, "False"),
+      0,
+      2,
+    );
     expect(conditionOf(plan(deployment(2, {}, { status }), half))?.reason).toBe(
       "ReplicaSetUpdated",
     );
   });
 
   it("keeps a finished rollout complete when a pod becomes unavailable", () => {
-    const over = progressing("NewReplicaSetAvailable", 900_000);
+    const over = progressingCondition("NewReplicaSetAvailable", 900_000);
     const one = replicaSet(1, { size: 2 });
     const broken = { ...one, status: { ...one.status, replicas: 2, availableReplicas: 1 } };
     const wanted = deployment(1, { strategy: { rollingUpdate: { maxUnavailable: 0 } } });
-    const again = plan({ ...wanted, status: standing(over, 2) }, [broken]);
+    const again = plan({ ...wanted, status: deploymentStatus(over, 2) }, [broken]);
     expect(conditionOf(again)).toEqual(over);
     expect(conditionOf(again, "Available")?.reason).toBe("MinimumReplicasUnavailable");
     expect(again.status.unavailableReplicas).toBe(1);
   });
 
   it("has no deadline while it is paused, and a new one when it is resumed", () => {
-    const status = standing(progressing("DeploymentPaused", 900_000, "Unknown"), 1, 2);
+    const status = deploymentStatus(
+      progressingCondition("DeploymentPaused", 900_000, "Unknown"),
+      1,
+      2,
+    );
     const paused = plan(deployment(2, { paused: true }, { status }), half);
     expect([conditionOf(paused)?.reason, paused.wakeAtMs]).toEqual(["DeploymentPaused", undefined]);
     const resumed = plan(deployment(2, {}, { status }), half);

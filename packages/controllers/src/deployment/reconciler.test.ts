@@ -40,41 +40,42 @@ const template = (image: string) => ({
 const change = (spec: object): Promise<Deployment> =>
   cluster.client.patch(DEPLOYMENTS, KEY, { spec }, { type: "merge" });
 const roll = (image: string): Promise<Deployment> => change({ template: template(image) });
-const present = (): Promise<Deployment> => cluster.client.get(DEPLOYMENTS, KEY);
+const getDeployment = (): Promise<Deployment> => cluster.client.get(DEPLOYMENTS, KEY);
 const sets = async (): Promise<readonly ReplicaSet[]> =>
   (await cluster.client.list(REPLICA_SETS, { namespace: "default" })).items;
 
 const imageOf = ({ spec }: Pod): string => spec?.containers[0]?.image ?? "";
 const isGoing = ({ metadata }: Pod): boolean => metadata.deletionTimestamp !== undefined;
-const lasting = async (): Promise<Pod[]> => (await cluster.pods()).filter((pod) => !isGoing(pod));
+const listActivePods = async (): Promise<Pod[]> =>
+  (await cluster.pods()).filter((pod) => !isGoing(pod));
 const reasonOf = async (): Promise<string | undefined> =>
-  (await present()).status?.conditions?.find(({ type }) => type === "Progressing")?.reason;
+  (await getDeployment()).status?.conditions?.find(({ type }) => type === "Progressing")?.reason;
 
 /** Simulates the nodes until the rollout is complete. Returns the images at each step. */
 async function rollOut(): Promise<string[][]> {
   const steps: string[][] = [];
   for (;;) {
     await cluster.elapse(20);
-    const pods = await lasting();
+    const pods = await listActivePods();
     steps.push(pods.map(imageOf));
     expect(pods.length).toBeLessThanOrEqual(4);
     const running = pods.filter(({ status }) => status?.phase === "Running");
     expect(running.length).toBeGreaterThanOrEqual(3);
     if ((await reasonOf()) === "NewReplicaSetAvailable" && steps.length > 1) return steps;
     expect(steps.length).toBeLessThan(30);
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.finish();
   }
 }
 
 /** The deployment with the defaults that the server adds to the manifest. */
-const defaulted = (): Promise<Deployment> =>
+const deploymentWithDefaults = (): Promise<Deployment> =>
   cluster.client.create(DEPLOYMENTS, deployment(), { dryRun: true });
 
 async function start(spec: Partial<NonNullable<Deployment["spec"]>> = {}): Promise<void> {
   await cluster.client.create(DEPLOYMENTS, deployment(spec));
   await cluster.elapse(100);
-  await cluster.ready();
+  await cluster.markPodsReady();
   await cluster.elapse(100);
 }
 
@@ -83,7 +84,7 @@ describe("DeploymentController", () => {
     await start();
     expect((await cluster.pods()).map(imageOf)).toEqual(["v1", "v1", "v1"]);
     const [only] = await sets();
-    const { name, hash } = nameOf(await present());
+    const { name, hash } = nameOf(await getDeployment());
     expect(only?.metadata).toMatchObject({
       name,
       labels: { app: "web", "pod-template-hash": hash },
@@ -93,7 +94,7 @@ describe("DeploymentController", () => {
       },
     });
     expect(only?.spec?.selector.matchLabels).toEqual({ app: "web", "pod-template-hash": hash });
-    expect(await present()).toMatchObject({
+    expect(await getDeployment()).toMatchObject({
       metadata: { annotations: { "deployment.kubernetes.io/revision": "1" } },
       status: { replicas: 3, updatedReplicas: 3, availableReplicas: 3, observedGeneration: 1 },
     });
@@ -109,7 +110,7 @@ describe("DeploymentController", () => {
     const steps = await rollOut();
     expect(steps.length).toBeGreaterThan(3); // One pod at a time.
     expect(steps.at(-1)).toEqual(["v2", "v2", "v2"]);
-    expect((await present()).metadata.annotations).toMatchObject({
+    expect((await getDeployment()).metadata.annotations).toMatchObject({
       "deployment.kubernetes.io/revision": "2",
     });
     await roll("v1");
@@ -142,17 +143,17 @@ describe("DeploymentController", () => {
       await cluster.client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
     }
     await cluster.elapse(5_000);
-    expect(await lasting()).toEqual([]);
+    expect(await listActivePods()).toEqual([]);
     if (first) await cluster.client.delete(PODS, keyOf(first), { gracePeriodSeconds: 0 });
     await cluster.elapse(100);
-    expect((await lasting()).map(imageOf)).toEqual(["v2", "v2", "v2"]);
+    expect((await listActivePods()).map(imageOf)).toEqual(["v2", "v2", "v2"]);
   });
 
   it("scales while it is paused, but does not roll out a new template", async () => {
     await start();
     await change({ paused: true, template: template("v2"), replicas: 4 });
     await cluster.elapse(1_000);
-    expect((await lasting()).map(imageOf)).toEqual(["v1", "v1", "v1", "v1"]);
+    expect((await listActivePods()).map(imageOf)).toEqual(["v1", "v1", "v1", "v1"]);
     expect(await reasonOf()).toBe("DeploymentPaused");
     await change({ paused: false });
     await cluster.elapse(100);
@@ -164,7 +165,7 @@ describe("DeploymentController", () => {
     await roll("broken");
     await cluster.elapse(100);
     const count = async (image: string): Promise<number> =>
-      (await lasting()).filter((pod) => imageOf(pod) === image).length;
+      (await listActivePods()).filter((pod) => imageOf(pod) === image).length;
     expect([await count("v1"), await count("broken")]).toEqual([3, 2]);
     await change({ replicas: 8 });
     await cluster.elapse(100);
@@ -196,11 +197,11 @@ describe("DeploymentController", () => {
     const [only, ...others] = await sets();
     expect(others).toEqual([]);
     expect(only?.metadata.ownerReferences).toMatchObject([{ kind: "Deployment", name: "web" }]);
-    expect(await lasting()).toHaveLength(3);
+    expect(await listActivePods()).toHaveLength(3);
   });
 
   it("picks another replica set name after a name collision", async () => {
-    const { name } = nameOf(await defaulted());
+    const { name } = nameOf(await deploymentWithDefaults());
     await cluster.client.create(REPLICA_SETS, {
       metadata: { namespace: "default", name },
       spec: {
@@ -210,7 +211,9 @@ describe("DeploymentController", () => {
       },
     });
     await start();
-    expect(await present()).toMatchObject({ status: { collisionCount: 1, availableReplicas: 3 } });
+    expect(await getDeployment()).toMatchObject({
+      status: { collisionCount: 1, availableReplicas: 3 },
+    });
     const names = (await sets()).map(({ metadata }) => metadata.name);
     expect(names).toHaveLength(2);
     expect(names).toContain(name);

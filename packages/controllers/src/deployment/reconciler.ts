@@ -16,7 +16,7 @@ import {
   applyClaim,
   BY_CONTROLLER,
   BY_NAMESPACE,
-  claimable,
+  filterClaimable,
   type Controller,
   type ControllerContext,
   controllerOf,
@@ -119,7 +119,7 @@ export class DeploymentController implements Controller {
     const waitMs = this.#pendingWrites.waitMs(uid);
     if (waitMs !== undefined && waitMs > 0) return this.#queue.addAfter(key, waitMs);
     if (waitMs !== undefined) await this.#resyncFromServer(deployment);
-    const candidates = claimable(this.#written.index(BY_CONTROLLER), deployment);
+    const candidates = filterClaimable(this.#written.index(BY_CONTROLLER), deployment);
     const claim = planClaim(deployment, deployment.spec?.selector, candidates);
     const claimant = { client, resource: DEPLOYMENTS, owner: deployment };
     const owned = await applyClaim(claimant, REPLICA_SETS, claim);

@@ -59,7 +59,7 @@ export function isBehind({ metadata, status }: ReplicaSet): boolean {
   return (status?.observedGeneration ?? 0) < (metadata.generation ?? 0);
 }
 
-export function present(
+export function allReplicaSets(
   fresh: Stored<ReplicaSet> | undefined,
   old: readonly Stored<ReplicaSet>[],
 ): Stored<ReplicaSet>[] {

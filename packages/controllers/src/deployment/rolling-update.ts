@@ -17,7 +17,7 @@ import {
   isBehind,
   NO_CHANGE,
   podsOf,
-  present,
+  allReplicaSets,
   type ReplicaSets,
   resize,
   resolveFenceposts,
@@ -52,7 +52,7 @@ export function rolloutRolling(deployment: Deployment, { fresh, old }: ReplicaSe
   if (fresh && size > replicas) return growTo(fresh, replicas);
   const still = (replicaSet: ReplicaSet): number =>
     Math.max(sizeOf(replicaSet), podsOf(replicaSet));
-  const all = present(fresh, old);
+  const all = allReplicaSets(fresh, old);
   if (all.some(isBehind)) return fresh ? NO_CHANGE : growTo(fresh, 0);
   const room = Math.max(0, replicas + maxSurge - sum(all, still));
   const grown = Math.min(replicas, size + room);

@@ -242,7 +242,7 @@ class Rollout {
    * or deletes pods.
    */
   control(version: number): void {
-    this.tell(version);
+    this.writeStatus(version);
     const set = this.sets.get(version);
     if (!set) return;
     const surplus = set.ready + set.unready - sizeOf(set.object);
@@ -255,7 +255,7 @@ class Rollout {
   }
 
   /** Writes only the status, as if the creation of pods was refused. */
-  tell(version: number): void {
+  writeStatus(version: number): void {
     const set = this.sets.get(version);
     if (!set) return;
     const generation = set.object.metadata.generation ?? 0;
@@ -318,7 +318,7 @@ describe("rolloutRolling()", () => {
         const version = versions[which % versions.length] ?? 1;
         if (what === "plan") rollout.plan();
         else if (what === "control") rollout.control(version);
-        else if (what === "tell") rollout.tell(version);
+        else if (what === "tell") rollout.writeStatus(version);
         else if (what === "ready") rollout.becomeReady(version);
         else if (what === "back") rollout.version = version;
         else rollout.version = Math.max(...versions) + 1;

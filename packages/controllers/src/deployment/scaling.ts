@@ -9,7 +9,7 @@ import {
   isRecreate,
   NO_CHANGE,
   podsOf,
-  present,
+  allReplicaSets,
   type ReplicaSets,
   resize,
   resolveFenceposts,
@@ -34,7 +34,7 @@ export function sizeAnnotations(deployment: Deployment): Record<string, string> 
 
 /** Whether the deployment's size changed since its replica sets were sized. */
 export function isScalingEvent(deployment: Deployment, { fresh, old }: ReplicaSets): boolean {
-  return present(fresh, old).some((replicaSet) => {
+  return allReplicaSets(fresh, old).some((replicaSet) => {
     const desired = replicaSet.metadata.annotations?.[DESIRED_ANNOTATION];
     return sizeOf(replicaSet) > 0 && desired !== undefined && desired !== `${wantedOf(deployment)}`;
   });
@@ -48,7 +48,7 @@ export function scale(deployment: Deployment, replicaSets: ReplicaSets): Scaling
   const { fresh, old } = replicaSets;
   const scaling = sharesOf(deployment, replicaSets);
   const sizeAfter = (one: ReplicaSet): number => scaling.sizes.get(one) ?? sizeOf(one);
-  const all = present(fresh, old);
+  const all = allReplicaSets(fresh, old);
   if (!all.some((one) => sizeAfter(one) > sizeOf(one))) return scaling;
   // Pods that one replica set has yet to delete still count, so another one cannot grow by that
   // number yet.
@@ -58,7 +58,7 @@ export function scale(deployment: Deployment, replicaSets: ReplicaSets): Scaling
 
 function sharesOf(deployment: Deployment, { fresh, old }: ReplicaSets): Scaling {
   const wanted = wantedOf(deployment);
-  const active = present(fresh, old).filter((replicaSet) => sizeOf(replicaSet) > 0);
+  const active = allReplicaSets(fresh, old).filter((replicaSet) => sizeOf(replicaSet) > 0);
   const [only = fresh ?? old.toSorted(compareByAge).at(-1)] = active;
   if (active.length <= 1) return only ? resize([[only, wanted]]) : NO_CHANGE;
   if (fresh && isSaturated(fresh, wanted)) {

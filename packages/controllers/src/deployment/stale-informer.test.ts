@@ -3,7 +3,7 @@ import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ReplicaSetController } from "../replica-set/reconciler.js";
-import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { DeploymentController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -14,11 +14,11 @@ beforeEach(async () => {
       new DeploymentController(context, events),
       new ReplicaSetController(context, events),
     ],
-    through: (client) => (link = unreliable(client)),
+    through: (client) => (link = createUnreliableClient(client)),
   });
   await cluster.client.create(DEPLOYMENTS, deployment("v1"));
   await cluster.elapse(100);
-  await cluster.ready();
+  await cluster.markPodsReady();
   await cluster.elapse(100);
 });
 afterEach(async () => {
@@ -79,7 +79,7 @@ describe("DeploymentController with a lagging informer", () => {
     await roll("v2");
     link.release();
     for (let i = 0; i < 8; i++) {
-      await cluster.ready();
+      await cluster.markPodsReady();
       await cluster.elapse(1_000);
       await cluster.finish();
     }

@@ -35,7 +35,7 @@ async function open(): Promise<void> {
   const spec = { maxUnavailable: 1, selector: SELECTOR };
   await cluster.client.create(POD_DISRUPTION_BUDGETS, { metadata: KEY, spec });
   await cluster.until(async () => (await cluster.pods()).length === 4);
-  await cluster.ready();
+  await cluster.markPodsReady();
   await cluster.until(async () => (await status())?.disruptionsAllowed === 1);
 }
 
@@ -64,7 +64,7 @@ describe("DisruptionController", () => {
     await cluster.finish();
     await cluster.until(async () => (await cluster.pods()).length === 4);
     await expect(evict(second)).rejects.toMatchObject({ reason: "TooManyRequests" });
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.until(async () => (await status())?.disruptionsAllowed === 1);
     await evict(second);
   });

@@ -25,7 +25,7 @@ import {
   controllerOf,
   type EventRecorder,
   referenceTo,
-  selectedPods,
+  selectPods,
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
@@ -104,7 +104,7 @@ export class DisruptionController implements Controller {
     const budget = this.#budgets.get(key);
     if (!budget) return;
     const { namespace } = budget.metadata;
-    const pods = selectedPods(this.#pods, namespace, budget.spec?.selector);
+    const pods = selectPods(this.#pods, namespace, budget.spec?.selector);
     this.#queue.throttle(key, pods.length, US_A_POD);
     const nowMs = this.#context.clock.wallMs();
     const scaleOf = (owner: OwnerReference) => this.#scaleOf(owner, namespace);

@@ -3,7 +3,7 @@ import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { EndpointSliceController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -14,7 +14,7 @@ beforeEach(async () => {
       await client.create(NODES, { metadata: { name: "node-1" } });
     },
     through: (client) => {
-      server = unreliable(client);
+      server = createUnreliableClient(client);
       return server;
     },
     controllers: (context, events) => [new EndpointSliceController(context, events)],
@@ -46,7 +46,7 @@ describe("EndpointSliceController", () => {
   it("follows pods as they are created, relabelled and deleted", async () => {
     await cluster.client.create(SERVICES, service);
     for (const name of ["a", "b"]) await cluster.client.create(PODS, pod(name));
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.elapse(100);
     expect(await names()).toEqual(["a", "b"]);
     expect((await endpoints()).subsets?.[0]?.addresses).toHaveLength(2);
@@ -71,7 +71,7 @@ describe("EndpointSliceController", () => {
   it("recreates deleted slices and Endpoints, and reverts manual changes", async () => {
     await cluster.client.create(SERVICES, service);
     await cluster.client.create(PODS, pod("a"));
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.elapse(100);
     const [before] = await slices();
     if (!before) throw new Error("the slice is missing");
@@ -98,7 +98,7 @@ describe("EndpointSliceController", () => {
   it("sets the zone of each endpoint, even if the node is labelled later", async () => {
     await cluster.client.create(SERVICES, service);
     await cluster.client.create(PODS, pod("a"));
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.elapse(100);
     const zones = async () => (await slices())[0]?.endpoints.map(({ zone }) => zone);
     expect(await zones()).toEqual([undefined]);

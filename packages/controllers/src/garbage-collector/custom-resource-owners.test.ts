@@ -63,14 +63,17 @@ async function define(plural: string, kind: string): Promise<Resource> {
   return { group: "example.com", version: "v1", resource: plural, kind, namespaced: true };
 }
 
-function goes(resource: Resource, key: ObjectKey): Promise<void> {
+function waitUntilGone(resource: Resource, key: ObjectKey): Promise<void> {
   return vi.waitFor(async () => {
     const error: unknown = await cluster.client.get(resource, key).catch((one: unknown) => one);
     expect(isApiError(error, "NotFound")).toBe(true);
   });
 }
 
-const ownedBy = ({ metadata, kind }: KubeObject): KubeObject["metadata"]["ownerReferences"] => [
+const ownerReferencesTo = ({
+  metadata,
+  kind,
+}: KubeObject): KubeObject["metadata"]["ownerReferences"] => [
   {
     apiVersion: "example.com/v1",
     kind: kind ?? "",
@@ -85,13 +88,15 @@ it("a custom resource's dependents are deleted with it or with its definition", 
   for (const name of ["a", "b"]) {
     const key = { namespace: "default", name };
     const owner = await client.create(owners, { metadata: key });
-    await client.create(CONFIG_MAPS, { metadata: { ...key, ownerReferences: ownedBy(owner) } });
+    await client.create(CONFIG_MAPS, {
+      metadata: { ...key, ownerReferences: ownerReferencesTo(owner) },
+    });
   }
   await client.delete(owners, { namespace: "default", name: "a" });
-  await goes(CONFIG_MAPS, { namespace: "default", name: "a" });
+  await waitUntilGone(CONFIG_MAPS, { namespace: "default", name: "a" });
   await client.get(CONFIG_MAPS, { namespace: "default", name: "b" });
   await client.delete(CUSTOM_RESOURCE_DEFINITIONS, { name: "owners.example.com" });
-  await goes(CONFIG_MAPS, { namespace: "default", name: "b" });
+  await waitUntilGone(CONFIG_MAPS, { namespace: "default", name: "b" });
 });
 
 it("a custom resource is deleted with its owner or namespace, and quotas count it", async () => {
@@ -104,7 +109,7 @@ it("a custom resource is deleted with its owner or namespace, and quotas count i
   const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid }];
   await client.create(parts, { metadata: { namespace, name: "owned", ownerReferences } });
   await client.delete(CONFIG_MAPS, { namespace, name });
-  await goes(parts, { namespace, name: "owned" });
+  await waitUntilGone(parts, { namespace, name: "owned" });
   await client.create(RESOURCE_QUOTAS, {
     metadata: { namespace, name: "few" },
     spec: { hard: { "count/parts.example.com": "1" } },
@@ -118,6 +123,6 @@ it("a custom resource is deleted with its owner or namespace, and quotas count i
     "exceeded quota: few, requested: count/parts.example.com=1, used: count/parts.example.com=1",
   );
   await client.delete(NAMESPACES, { name: namespace });
-  await goes(parts, { namespace, name: "one" });
-  await goes(NAMESPACES, { name: namespace });
+  await waitUntilGone(parts, { namespace, name: "one" });
+  await waitUntilGone(NAMESPACES, { name: namespace });
 });

@@ -62,7 +62,7 @@ export function isInForeground({ metadata }: KubeObject): boolean {
 }
 
 /** Whether `dependent` must be deleted before the owner with this UID. */
-export function blocks({ metadata }: KubeObject, owner: string | undefined): boolean {
+export function blocksOwnerDeletion({ metadata }: KubeObject, owner: string | undefined): boolean {
   return (metadata.ownerReferences ?? []).some(
     ({ uid, blockOwnerDeletion }) => uid === owner && blockOwnerDeletion === true,
   );

@@ -17,12 +17,12 @@ beforeEach(async () => {
     controllers: async (context, events) => [
       new GarbageCollector(context, events, await context.client.resources()),
     ],
-    through: interposed,
+    through: interceptClient,
   });
 });
 afterEach(() => cluster.close());
 
-function interposed(client: ObjectClient): ObjectClient {
+function interceptClient(client: ObjectClient): ObjectClient {
   const methods = ["get", "list", "watch", "create", "update", "resources"] as const;
   const rest = Object.fromEntries(methods.map((name) => [name, client[name].bind(client)]));
   const patch: ObjectClient["patch"] = async (...call) => {

@@ -19,7 +19,7 @@ import {
 } from "@sagong/client/controller";
 import { type Known, OwnerGraph } from "./owner-graph.js";
 import {
-  blocks,
+  blocksOwnerDeletion,
   FOREGROUND,
   isInForeground,
   ORPHAN,
@@ -183,7 +183,7 @@ export class GarbageCollector implements Controller {
     const waiting = this.#graph.dependentsOf(uid);
     this.#queue.throttle(uid, waiting.length);
     for (const dependent of waiting) this.#queue.add(dependent.object.metadata.uid);
-    if (waiting.some((dependent) => blocks(dependent.object, uid))) return;
+    if (waiting.some((dependent) => blocksOwnerDeletion(dependent.object, uid))) return;
     await this.#dropFinalizer({ resource, object }, FOREGROUND);
   }
 

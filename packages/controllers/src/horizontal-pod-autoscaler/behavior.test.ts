@@ -3,11 +3,11 @@ import type {
   HPAScalingPolicy,
 } from "@sagong/api/gen/autoscaling-v2";
 import { describe, expect, it } from "vitest";
-import { allowedReplicas, type ScalingHistory } from "./behavior.js";
+import { limitReplicas, type ScalingHistory } from "./behavior.js";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 type Past = readonly (readonly [secondsAgo: number, replicas: number])[];
-const past = (entries: Past = []) =>
+const pastRecommendations = (entries: Past = []) =>
   entries.map(([seconds, replicas]) => ({ replicas, atMs: NOW - seconds * 1_000 }));
 
 interface Case {
@@ -19,10 +19,13 @@ interface Case {
 }
 
 function allow({ current, wanted, recommended, changes, behavior }: Case) {
-  const history: ScalingHistory = { recommended: past(recommended), changes: past(changes) };
+  const history: ScalingHistory = {
+    recommended: pastRecommendations(recommended),
+    changes: pastRecommendations(changes),
+  };
   const scaleTargetRef = { kind: "Deployment", name: "web" };
   const spec = { scaleTargetRef, minReplicas: 2, maxReplicas: 20, behavior };
-  const { replicas, findings } = allowedReplicas({ spec, history, current, wanted, nowMs: NOW });
+  const { replicas, findings } = limitReplicas({ spec, history, current, wanted, nowMs: NOW });
   return [replicas, ...findings.map(({ status, reason }) => `${reason}=${status}`)];
 }
 
@@ -44,7 +47,7 @@ const down = (policies: readonly HPAScalingPolicy[], selectPolicy = "Max") => ({
 const READY = "ReadyForNewScale=True";
 const FREE = "DesiredWithinRange=False";
 
-describe("allowedReplicas() without a behaviour", () => {
+describe("limitReplicas() without a behaviour", () => {
   it.each([
     ["uses the desired count", { current: 4, wanted: 6 }, [6, READY, FREE]],
     ["at most doubles", { current: 6, wanted: 15 }, [12, READY, "ScaleUpLimit=True"]],
@@ -66,7 +69,7 @@ describe("allowedReplicas() without a behaviour", () => {
   });
 });
 
-describe("allowedReplicas() with a behaviour", () => {
+describe("limitReplicas() with a behaviour", () => {
   const both = [pods(2), percent(100)];
   it.each([
     [

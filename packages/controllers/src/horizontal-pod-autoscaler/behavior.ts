@@ -63,7 +63,7 @@ function dropExpired(all: readonly Recommendation[], nowMs: number): readonly Re
   return all.filter(({ atMs }) => atMs > nowMs - LONGEST_MS);
 }
 
-export function allowedReplicas(wish: Wish): Allowed {
+export function limitReplicas(wish: Wish): Allowed {
   const steady = stabilize(wish);
   const { replicas, ...limit } = applyLimits({ ...wish, wanted: steady });
   const isLimited = replicas !== steady;

@@ -24,7 +24,7 @@ const target = { type: "AverageValue", averageValue: "5" };
 const PODS: MetricSpec = { type: "Pods", pods: { metric: { name: "hits" }, target } };
 
 /** Two pods. Each uses 80m of its 100m CPU, and 64Mi of memory. */
-function observed(
+function observationWith(
   metrics: readonly MetricSpec[],
   readings: readonly (ExternalReading | undefined)[] = [],
 ) {
@@ -55,8 +55,8 @@ function observed(
   };
 }
 
-const plan = (...given: Parameters<typeof observed>) =>
-  planByMetrics(observed(...given), openHistory(2, NOW));
+const plan = (...given: Parameters<typeof observationWith>) =>
+  planByMetrics(observationWith(...given), openHistory(2, NOW));
 
 describe("planByBounds()", () => {
   const at = (replicas: number) =>
@@ -146,7 +146,7 @@ describe("planByMetrics()", () => {
     [external({ type: "Value", value: "2" }), values(1_000, 2_000), 3, { value: "3" }],
     [PODS, values(20_000, 10_000), 6, { averageValue: "15" }],
   ])("scales by the metric %j", (metric, reading, replicas, current) => {
-    const found = proposalOf(metric, observed([metric], [reading]));
+    const found = proposalOf(metric, observationWith([metric], [reading]));
     expect(found).toMatchObject({ replicas });
     expect(JSON.stringify(found)).toContain(JSON.stringify(current));
   });

@@ -3,7 +3,7 @@
  * (pkg/controller/podautoscaler/horizontal.go). Pure.
  */
 import type { HorizontalPodAutoscalerSpec, MetricStatus } from "@sagong/api/gen/autoscaling-v2";
-import { allowedReplicas, type ScalingHistory, withRecommendation } from "./behavior.js";
+import { limitReplicas, type ScalingHistory, withRecommendation } from "./behavior.js";
 import type { Finding } from "./conditions.js";
 import {
   type MetricFailure,
@@ -80,7 +80,7 @@ export function planByMetrics(observation: Observation, history: ScalingHistory)
     return { ...plan, findings: [finding], failures: [...failures, summary] };
   }
   const { replicas: wanted, by } = highest;
-  const allowed = allowedReplicas({ spec, history, current, wanted, nowMs });
+  const allowed = limitReplicas({ spec, history, current, wanted, nowMs });
   const active = {
     type: "ScalingActive",
     status: "True",

@@ -5,7 +5,7 @@ import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/
 import { afterEach, describe, expect, it } from "vitest";
 import { DeploymentController } from "../deployment/reconciler.js";
 import { ReplicaSetController } from "../replica-set/reconciler.js";
-import { unreliable } from "../testing/unreliable-client.js";
+import { createUnreliableClient } from "../testing/unreliable-client.js";
 import { HorizontalPodAutoscalerController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -20,9 +20,9 @@ const KEY = { namespace: "default", name: "web" };
 const SELECTOR = { matchLabels: { app: "web" } };
 
 /** A client of the API server that also serves the metrics set by the test. */
-function measured(client: ObjectClient): ObjectClient {
+function clientWithMetrics(client: ObjectClient): ObjectClient {
   return {
-    ...unreliable(client),
+    ...createUnreliableClient(client),
     list: async (resource, options) => {
       if (resource.group !== "metrics.k8s.io") return client.list(resource, options);
       const happens = meanwhile;
@@ -43,7 +43,7 @@ function measured(client: ObjectClient): ObjectClient {
 async function open(replicas = 1): Promise<void> {
   usedMilli = undefined;
   cluster = await openControllerCluster({
-    through: measured,
+    through: clientWithMetrics,
     controllers: (context, events) => [
       new DeploymentController(context, events),
       new ReplicaSetController(context, events),
@@ -63,12 +63,12 @@ async function open(replicas = 1): Promise<void> {
     },
   });
   await cluster.until(async () => (await cluster.pods()).length === replicas);
-  await ready();
+  await markPodsReady();
 }
 
 /** Marks the pods as ready and sets their start time, as a node does. */
-async function ready(): Promise<void> {
-  await cluster.ready();
+async function markPodsReady(): Promise<void> {
+  await cluster.markPodsReady();
   const startTime = new Date(cluster.clock.wallMs()).toISOString();
   for (const { metadata, status } of await cluster.pods()) {
     if (status?.startTime !== undefined) continue;
@@ -107,9 +107,9 @@ describe("HorizontalPodAutoscalerController", () => {
       currentMetrics: [{ resource: { name: "cpu", current: { averageUtilization: 200 } } }],
       lastScaleTime: expect.any(String) as string,
     });
-    await ready();
+    await markPodsReady();
     await cluster.until(async () => (await replicas()) === 6);
-    await ready();
+    await markPodsReady();
     await cluster.elapse(60_000);
     expect(await reasons()).toEqual([
       "AbleToScale=True ReadyForNewScale",

@@ -26,7 +26,7 @@ import {
   type ControllerContext,
   type EventRecorder,
   referenceTo,
-  selectedPods,
+  selectPods,
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
@@ -162,7 +162,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     const readings = await Promise.all(
       (spec.metrics ?? []).map((metric) => this.#outside.read(metric, place)),
     );
-    const pods = selectedPods(this.#pods, namespace, selector);
+    const pods = selectPods(this.#pods, namespace, selector);
     return planByMetrics({ spec, namespace, replicas, pods, metrics, readings, nowMs }, history);
   }
 

@@ -6,11 +6,11 @@ import { DECIDED, FINISHED, type Outcome } from "./outcome.js";
 const SUSPENDED = "Suspended";
 
 export function isFinished({ status }: Job): boolean {
-  return finishedBy(status) !== undefined;
+  return finishedConditionOf(status) !== undefined;
 }
 
 /** The condition that marks a job as finished. */
-export function finishedBy({ conditions = [] }: JobStatus = {}): JobCondition | undefined {
+export function finishedConditionOf({ conditions = [] }: JobStatus = {}): JobCondition | undefined {
   const types: readonly string[] = Object.values(FINISHED);
   return conditions.find(({ type, status }) => status === "True" && types.includes(type));
 }

@@ -4,7 +4,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { TRACKING } from "./job-pod.js";
 import { JobController } from "./reconciler.js";
 
@@ -30,10 +30,10 @@ function job(spec: Partial<JobSpec> = {}): Job {
 }
 
 const make = (spec?: Partial<JobSpec>): Promise<Job> => cluster.client.create(JOBS, job(spec));
-const present = (): Promise<Job> => cluster.client.get(JOBS, KEY);
+const getJob = (): Promise<Job> => cluster.client.get(JOBS, KEY);
 const change = (spec: Partial<JobSpec>): Promise<Job> =>
   cluster.client.patch(JOBS, KEY, { spec }, { type: "merge" });
-const lasting = async (): Promise<Pod[]> =>
+const listActivePods = async (): Promise<Pod[]> =>
   (await cluster.pods()).filter(
     ({ metadata, status }) =>
       metadata.deletionTimestamp === undefined &&
@@ -42,7 +42,7 @@ const lasting = async (): Promise<Pod[]> =>
   );
 
 async function end(phase: "Succeeded" | "Failed", pods?: readonly Pod[]): Promise<void> {
-  for (const pod of pods ?? (await lasting())) {
+  for (const pod of pods ?? (await listActivePods())) {
     const options = { type: "merge", subresource: "status" } as const;
     await cluster.client.patch(PODS, keyOf(pod), { status: { phase } }, options);
   }
@@ -61,12 +61,12 @@ describe("JobController", () => {
     await cluster.elapse(0);
     const [pod] = await cluster.pods();
     expect(pod?.metadata).toMatchObject({ finalizers: [TRACKING], labels: { "job-name": "sum" } });
-    expect((await present()).status).toMatchObject({ active: 1, ready: 0, terminating: 0 });
-    await cluster.ready();
+    expect((await getJob()).status).toMatchObject({ active: 1, ready: 0, terminating: 0 });
+    await cluster.markPodsReady();
     await cluster.elapse(0);
-    expect((await present()).status).toMatchObject({ active: 1, ready: 1 });
+    expect((await getJob()).status).toMatchObject({ active: 1, ready: 1 });
     await end("Succeeded");
-    const done = await present();
+    const done = await getJob();
     expect(done.status).toMatchObject({ succeeded: 1, ready: 0, uncountedTerminatedPods: {} });
     expect(done.status?.active).toBeUndefined();
     expect(done.status?.completionTime).toBeDefined();
@@ -84,15 +84,15 @@ describe("JobController", () => {
     await cluster.elapse(0);
     await end("Failed");
     await cluster.elapse(8_000);
-    expect(await lasting()).toHaveLength(0);
+    expect(await listActivePods()).toHaveLength(0);
     await cluster.elapse(2_000);
-    expect(await lasting()).toHaveLength(1);
+    expect(await listActivePods()).toHaveLength(1);
     await end("Failed");
     await cluster.elapse(18_000);
-    expect(await lasting()).toHaveLength(0);
+    expect(await listActivePods()).toHaveLength(0);
     await cluster.elapse(2_000);
     await end("Failed");
-    const done = await present();
+    const done = await getJob();
     expect([done.status?.failed, conditionsOf(done)]).toEqual([3, EXCEEDED]);
     await cluster.elapse(600_000);
     expect(await cluster.pods()).toHaveLength(3);
@@ -117,9 +117,9 @@ describe("JobController", () => {
     });
     if (!first || !second) throw new Error("pods are missing");
     await end("Succeeded", [second]);
-    expect((await present()).status).toMatchObject({ completedIndexes: "1", succeeded: 1 });
+    expect((await getJob()).status).toMatchObject({ completedIndexes: "1", succeeded: 1 });
     await end("Succeeded");
-    const done = await present();
+    const done = await getJob();
     expect(done.status).toMatchObject({ completedIndexes: "0-2", succeeded: 3 });
     expect(conditionsOf(done)).toEqual(COMPLETE);
     expect(await cluster.pods()).toHaveLength(3);
@@ -134,14 +134,14 @@ describe("JobController", () => {
     if (!first || !second) throw new Error("pods are missing");
     await end("Succeeded", [second]);
     await end("Failed", [first]);
-    expect((await present()).status?.failed).toBeUndefined();
-    await cluster.until(async () => (await lasting()).length === 1);
-    const [next] = await lasting();
+    expect((await getJob()).status?.failed).toBeUndefined();
+    await cluster.until(async () => (await listActivePods()).length === 1);
+    const [next] = await listActivePods();
     expect(next?.metadata.annotations).toMatchObject({
       "batch.kubernetes.io/job-index-failure-count": "1",
     });
     await end("Failed");
-    const done = await present();
+    const done = await getJob();
     expect(done.status).toMatchObject({ completedIndexes: "1", failedIndexes: "0", failed: 2 });
     expect(conditionsOf(done)).toEqual([
       "FailureTarget=True FailedIndexes",
@@ -153,20 +153,20 @@ describe("JobController", () => {
     await open();
     await make({ parallelism: 2, completions: 2 });
     await cluster.elapse(0);
-    await cluster.ready();
-    const begun = (await present()).status?.startTime;
+    await cluster.markPodsReady();
+    const begun = (await getJob()).status?.startTime;
     await cluster.elapse(5_000);
     await change({ suspend: true });
     await cluster.elapse(0);
-    expect((await present()).status).toMatchObject({ ready: 0, terminating: 2 });
+    expect((await getJob()).status).toMatchObject({ ready: 0, terminating: 2 });
     await cluster.finish();
     await cluster.elapse(0);
-    const suspended = await present();
+    const suspended = await getJob();
     expect(conditionsOf(suspended)).toEqual(["Suspended=True JobSuspended"]);
     expect([suspended.status?.failed, suspended.status?.terminating]).toEqual([undefined, 0]);
     await change({ suspend: false });
     await cluster.elapse(0);
-    const resumed = await present();
+    const resumed = await getJob();
     expect(conditionsOf(resumed)).toEqual(["Suspended=False JobResumed"]);
     expect(resumed.status).toMatchObject({ active: 2 });
     expect(resumed.status?.startTime).not.toBe(begun);
@@ -179,14 +179,14 @@ describe("JobController", () => {
     await open();
     await make({ activeDeadlineSeconds: 30 });
     await cluster.elapse(0);
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.elapse(29_000);
-    expect(conditionsOf(await present())).toEqual([]);
+    expect(conditionsOf(await getJob())).toEqual([]);
     await cluster.elapse(1_000);
-    expect(conditionsOf(await present())).toEqual(["FailureTarget=True DeadlineExceeded"]);
+    expect(conditionsOf(await getJob())).toEqual(["FailureTarget=True DeadlineExceeded"]);
     await cluster.finish();
     await cluster.elapse(0);
-    const done = await present();
+    const done = await getJob();
     expect(conditionsOf(done)).toEqual([
       "FailureTarget=True DeadlineExceeded",
       "Failed=True DeadlineExceeded",
@@ -198,7 +198,7 @@ describe("JobController", () => {
     await open();
     await make({ managedBy: "example.com/queue" });
     await cluster.elapse(1_000);
-    expect([await cluster.pods(), (await present()).status]).toEqual([[], {}]);
+    expect([await cluster.pods(), (await getJob()).status]).toEqual([[], {}]);
   });
 
   it("removes the finalizers from the pods of a deleted job", async () => {
@@ -232,7 +232,7 @@ describe("JobController", () => {
       await client.patch(PODS, KEY, { status }, { type: "merge", subresource: "status" });
     });
     await cluster.elapse(0);
-    expect(conditionsOf(await present())).toEqual(COMPLETE);
+    expect(conditionsOf(await getJob())).toEqual(COMPLETE);
     expect(await cluster.pods()).toHaveLength(1);
   });
 
@@ -250,7 +250,8 @@ describe("JobController", () => {
 
   describe("with a lagging informer and lost responses", () => {
     let link: UnreliableClient;
-    const openUnreliable = (): Promise<void> => open((client) => (link = unreliable(client)));
+    const openUnreliable = (): Promise<void> =>
+      open((client) => (link = createUnreliableClient(client)));
 
     it("creates no duplicate pod", async () => {
       await openUnreliable();
@@ -258,10 +259,10 @@ describe("JobController", () => {
       link.loseAnswer("create", PODS);
       await make({ parallelism: 2, completions: 2 });
       await cluster.elapse(10_000);
-      expect(await lasting()).toHaveLength(1);
+      expect(await listActivePods()).toHaveLength(1);
       link.release();
       await cluster.elapse(100);
-      expect(await lasting()).toHaveLength(2);
+      expect(await listActivePods()).toHaveLength(2);
     });
 
     it.each([JOBS, PODS])(
@@ -276,7 +277,7 @@ describe("JobController", () => {
         link.onPatch = undefined;
         link.release();
         await cluster.elapse(100);
-        const done = await present();
+        const done = await getJob();
         expect([done.status?.succeeded, conditionsOf(done)]).toEqual([1, COMPLETE]);
         const told = (await cluster.events()).map((event) => event.split(":")[0]);
         expect(told).toEqual(["SuccessfulCreate", "Completed"]);
@@ -293,7 +294,7 @@ describe("JobController", () => {
       await cluster.elapse(2_000);
       link.release();
       await cluster.elapse(100);
-      expect(conditionsOf(await present())).toEqual(COMPLETE);
+      expect(conditionsOf(await getJob())).toEqual(COMPLETE);
     });
 
     it.each([
@@ -308,11 +309,11 @@ describe("JobController", () => {
         link.loseAnswer(verb, resource);
         await end("Succeeded");
         await cluster.elapse(2_000);
-        expect((await present()).status).toMatchObject({ succeeded: 1, active: 1 });
+        expect((await getJob()).status).toMatchObject({ succeeded: 1, active: 1 });
         link.refuse(verb, resource, new ApiError("Forbidden", "not today"));
         await end("Succeeded");
         await cluster.elapse(2_000);
-        const done = await present();
+        const done = await getJob();
         expect([done.status?.succeeded, conditionsOf(done)]).toEqual([2, COMPLETE]);
       },
     );

@@ -13,7 +13,7 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import type { Failures } from "./backoff.js";
-import { finishedBy, isFinished, suspensionOf } from "./conditions.js";
+import { finishedConditionOf, isFinished, suspensionOf } from "./conditions.js";
 import { isTracked, TRACKING } from "./job-pod.js";
 import { OrphanedPods } from "./orphaned-pods.js";
 import { type JobPlan, planJob } from "./plan.js";
@@ -150,7 +150,7 @@ export class JobController implements Controller {
       const reason = suspended.status === "True" ? "Suspended" : "Resumed";
       this.#events.record({ about, type: "Normal", reason, message: suspended.message ?? "" });
     }
-    const end = finishedBy(now.status);
+    const end = finishedConditionOf(now.status);
     if (!end || isFinished(before)) return;
     const { reason = "", message = "" } = end;
     this.#events.record(

@@ -32,7 +32,7 @@ export class AddressPool {
   }
 
   /** The lowest free address. Undefined if all are taken or the family has no range. */
-  free(family: IpFamily, isTaken: (ip: string) => boolean): string | undefined {
+  findFreeAddress(family: IpFamily, isTaken: (ip: string) => boolean): string | undefined {
     const range = this.#ranges.find(({ address }) => address.family === family);
     if (!range) return undefined;
     const last = lastHostOf(range);

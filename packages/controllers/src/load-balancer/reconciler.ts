@@ -103,7 +103,7 @@ export class LoadBalancerController implements Controller {
       return taken.has(wanted) ? `${wanted} belongs to another service` : [wanted];
     }
     const addresses = ipFamilies.flatMap(
-      (family) => this.#pool.free(family as IpFamily, (ip) => taken.has(ip)) ?? [], // There are no other families.
+      (family) => this.#pool.findFreeAddress(family as IpFamily, (ip) => taken.has(ip)) ?? [], // There are no other families.
     );
     return addresses.length > 0 ? addresses : `no address for ${ipFamilies.join(", ")} is free`;
   }

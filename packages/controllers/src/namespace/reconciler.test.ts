@@ -14,14 +14,14 @@ beforeEach(async () => {
   undiscovered = {};
   cluster = await openControllerCluster({
     controllers: (context) => [new NamespaceController(context)],
-    through: (client) => refusing(client),
+    through: (client) => clientWithFailingList(client),
   });
   await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
 });
 afterEach(() => cluster.close());
 
 /** A client that fails to list the resource in `failing`. */
-function refusing(client: ObjectClient): ObjectClient {
+function clientWithFailingList(client: ObjectClient): ObjectClient {
   const methods = ["get", "watch", "create", "update", "patch", "delete", "resources"] as const;
   const rest = Object.fromEntries(methods.map((name) => [name, client[name].bind(client)]));
   const list: ObjectClient["list"] = (resource, options) => {
@@ -45,13 +45,13 @@ async function bound(name: string): Promise<Pod> {
   return pod;
 }
 
-const present = async (): Promise<Namespace | undefined> => {
+const findNamespace = async (): Promise<Namespace | undefined> => {
   const { items } = await cluster.client.list(NAMESPACES);
   return items.find(({ metadata }) => metadata.name === "going");
 };
 
 async function conditions(): Promise<Record<string, string>> {
-  const all = (await present())?.status?.conditions ?? [];
+  const all = (await findNamespace())?.status?.conditions ?? [];
   return Object.fromEntries(
     all.filter(({ status }) => status === "True").map(({ type, message }) => [type, message ?? ""]),
   );
@@ -65,7 +65,7 @@ describe("NamespaceController", () => {
     }
     await cluster.client.delete(NAMESPACES, { name: "going" });
     await cluster.elapse(100);
-    expect(await present()).toBeUndefined();
+    expect(await findNamespace()).toBeUndefined();
     expect((await cluster.client.list(CONFIG_MAPS, IN)).items).toEqual([]);
   });
 
@@ -81,7 +81,7 @@ describe("NamespaceController", () => {
     });
     await cluster.client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
     await cluster.elapse(2_000);
-    expect(await present()).toBeUndefined();
+    expect(await findNamespace()).toBeUndefined();
   });
 
   it("waits for objects with finalizers, and lists the finalizers", async () => {
@@ -95,7 +95,7 @@ describe("NamespaceController", () => {
     const patch = { metadata: { finalizers: [] } };
     await cluster.client.patch(CONFIG_MAPS, keyOf(held), patch, { type: "merge" });
     await cluster.elapse(2_000);
-    expect(await present()).toBeUndefined();
+    expect(await findNamespace()).toBeUndefined();
   });
 
   it("skips a resource that cannot be listed, but does not finalize the namespace", async () => {
@@ -109,7 +109,7 @@ describe("NamespaceController", () => {
       "Failed to delete all resource types, 1 remaining: secrets: not now",
     );
     failing = undefined;
-    await cluster.until(async () => (await present()) === undefined, 20_000);
+    await cluster.until(async () => (await findNamespace()) === undefined, 20_000);
   });
 
   it("keeps a namespace while an API that may have objects in it is unavailable", async () => {
@@ -123,17 +123,17 @@ describe("NamespaceController", () => {
         "Discovery failed for some groups, 1 failing: unable to retrieve the complete list of server APIs: example.com/v1: not now",
     });
     undiscovered = {};
-    await cluster.until(async () => (await present()) === undefined, 20_000);
+    await cluster.until(async () => (await findNamespace()) === undefined, 20_000);
   });
 
   it("keeps the namespace finalizers of other controllers", async () => {
     const finalizers = ["kubernetes", "example.com/mine"];
-    const { metadata } = (await present()) ?? { metadata: { name: "going" } };
+    const { metadata } = (await findNamespace()) ?? { metadata: { name: "going" } };
     const held = { metadata, spec: { finalizers } };
     await cluster.client.update(NAMESPACES, held, { subresource: "finalize" });
     await cluster.client.delete(NAMESPACES, { name: "going" });
     await cluster.elapse(5_000);
-    expect((await present())?.spec?.finalizers).toEqual(["example.com/mine"]);
+    expect((await findNamespace())?.spec?.finalizers).toEqual(["example.com/mine"]);
   });
 
   it("ignores namespaces that are not being deleted", async () => {

@@ -21,7 +21,7 @@ function zoneOf(zone: string, ready: number, unready: number): NodeHealth[] {
  * Observes the same nodes for the given time, and returns how many of them may then lose their
  * pods.
  */
-function admittedAfter(durationMs: number, nodes: readonly NodeHealth[]): number {
+function countEvictableAfter(durationMs: number, nodes: readonly NodeHealth[]): number {
   const pace = new EvictionRateLimiter(EVICTION_RATE_DEFAULTS);
   for (let nowMs = 0; nowMs <= durationMs; nowMs += LOOK_MS) pace.observe(nodes, nowMs);
   return nodes.filter(({ uid }) => pace.isAdmitted(uid)).length;
@@ -29,30 +29,30 @@ function admittedAfter(durationMs: number, nodes: readonly NodeHealth[]): number
 
 describe("EvictionRateLimiter", () => {
   it("evicts nothing while all nodes are unreachable, however many and however long", () => {
-    expect(admittedAfter(3_600_000, zoneOf("a", 0, 1))).toBe(0);
-    expect(admittedAfter(3_600_000, [...zoneOf("a", 0, 100), ...zoneOf("b", 0, 3)])).toBe(0);
+    expect(countEvictableAfter(3_600_000, zoneOf("a", 0, 1))).toBe(0);
+    expect(countEvictableAfter(3_600_000, [...zoneOf("a", 0, 100), ...zoneOf("b", 0, 3)])).toBe(0);
   });
 
   it("evicts one node every 10 s while most nodes are ready", () => {
     const nodes = zoneOf("a", 60, 40);
-    expect(admittedAfter(5_000, nodes)).toBe(0);
-    expect(admittedAfter(10_000, nodes)).toBe(1);
-    expect(admittedAfter(100_000, nodes)).toBe(10);
+    expect(countEvictableAfter(5_000, nodes)).toBe(0);
+    expect(countEvictableAfter(10_000, nodes)).toBe(1);
+    expect(countEvictableAfter(100_000, nodes)).toBe(10);
   });
 
   it("stops in a small zone with 55 % unready nodes, and slows down in a large one", () => {
-    expect(admittedAfter(600_000, zoneOf("a", 9, 11))).toBe(0);
-    expect(admittedAfter(60_000, zoneOf("a", 10, 10))).toBe(6);
-    expect(admittedAfter(600_000, zoneOf("a", 20, 31))).toBe(6);
+    expect(countEvictableAfter(600_000, zoneOf("a", 9, 11))).toBe(0);
+    expect(countEvictableAfter(60_000, zoneOf("a", 10, 10))).toBe(6);
+    expect(countEvictableAfter(600_000, zoneOf("a", 20, 31))).toBe(6);
   });
 
   it("evicts from two unreachable nodes even if they are most of the zone", () => {
-    expect(admittedAfter(60_000, zoneOf("a", 1, 2))).toBe(2);
-    expect(admittedAfter(60_000, zoneOf("a", 1, 3))).toBe(0);
+    expect(countEvictableAfter(60_000, zoneOf("a", 1, 2))).toBe(2);
+    expect(countEvictableAfter(60_000, zoneOf("a", 1, 3))).toBe(0);
   });
 
   it("evicts from a fully unreachable zone while another zone is healthy", () => {
-    expect(admittedAfter(60_000, [...zoneOf("a", 0, 20), ...zoneOf("b", 1, 0)])).toBe(6);
+    expect(countEvictableAfter(60_000, [...zoneOf("a", 0, 20), ...zoneOf("b", 1, 0)])).toBe(6);
   });
 
   it("does not evict the first unreachable node before a wider outage is detected", () => {
@@ -93,7 +93,7 @@ describe("EvictionRateLimiter", () => {
     const [virtual, ...real] = zoneOf("a", 2, 0);
     if (!virtual) throw new Error("there are two nodes");
     const lost = real.map((node) => ({ ...node, isReady: false }));
-    expect(admittedAfter(60_000, [{ ...virtual, isExcluded: true }, ...lost])).toBe(0);
+    expect(countEvictableAfter(60_000, [{ ...virtual, isExcluded: true }, ...lost])).toBe(0);
   });
 
   it("supports rates of more than one node per check", () => {

@@ -6,17 +6,20 @@ import { describe, expect, it } from "vitest";
 import { NodeHeartbeats } from "./node-heartbeats.js";
 
 const node: Stored<Node> = asStored({ metadata: { name: "n", uid: "u" } });
-const renewedAt = (renewTime: string): Lease => ({ metadata: { name: "n" }, spec: { renewTime } });
+const leaseRenewedAt = (renewTime: string): Lease => ({
+  metadata: { name: "n" },
+  spec: { renewTime },
+});
 
 describe("NodeHeartbeats", () => {
   it("measures from the last observed lease or status change, not from its timestamp", () => {
     const heartbeats = new NodeHeartbeats(5_000);
-    expect(heartbeats.silentMs(node, renewedAt("1999"), 1_000)).toBe(0);
-    expect(heartbeats.silentMs(node, renewedAt("1999"), 41_000)).toBe(40_000);
-    expect(heartbeats.silentMs(node, renewedAt("1998"), 42_000)).toBe(0);
+    expect(heartbeats.silentMs(node, leaseRenewedAt("1999"), 1_000)).toBe(0);
+    expect(heartbeats.silentMs(node, leaseRenewedAt("1999"), 41_000)).toBe(40_000);
+    expect(heartbeats.silentMs(node, leaseRenewedAt("1998"), 42_000)).toBe(0);
     const conditions = [{ type: "Ready", status: "True", lastHeartbeatTime: "x" }];
     const reported = { ...node, status: { conditions } };
-    expect(heartbeats.silentMs(reported, renewedAt("1998"), 50_000)).toBe(0);
+    expect(heartbeats.silentMs(reported, leaseRenewedAt("1998"), 50_000)).toBe(0);
   });
 
   it("does not count a pause of the controller as missed heartbeats", () => {

@@ -73,13 +73,13 @@ async function runPod(
     metadata: { namespace: "default", name },
     spec: { nodeName, tolerations, containers: [{ name: "c", image: "i" }] },
   });
-  await cluster.ready([pod]);
+  await cluster.markPodsReady([pod]);
   return pod;
 }
 
-const present = (pod: Pod): Promise<Pod> => cluster.client.get(PODS, keyOf(pod));
+const getPod = (pod: Pod): Promise<Pod> => cluster.client.get(PODS, keyOf(pod));
 const isGoing = async (pod: Pod): Promise<boolean> =>
-  (await present(pod)).metadata.deletionTimestamp !== undefined;
+  (await getPod(pod)).metadata.deletionTimestamp !== undefined;
 
 const unreachableFor = (tolerationSeconds: number): Toleration[] => [
   {
@@ -105,8 +105,8 @@ describe("NodeLifecycleController", () => {
     expect([await taints("node-1"), await taints("node-2")]).toEqual([TAINTED.slice(0, 1), []]);
     await pass(10_000, "node-2");
     expect([await taints("node-1"), await taints("node-2")]).toEqual([TAINTED, []]);
-    expect([isReady(await present(lost)), isReady(await present(kept))]).toEqual([false, true]);
-    expect((await present(lost)).status?.phase).toBe("Running");
+    expect([isReady(await getPod(lost)), isReady(await getPod(kept))]).toEqual([false, true]);
+    expect((await getPod(lost)).status?.phase).toBe("Running");
     expect(await cluster.events()).toContain(
       "NodeNotReady: Node node-1 status is now: NodeNotReady",
     );
@@ -124,7 +124,7 @@ describe("NodeLifecycleController", () => {
     expect(await isGoing(patient)).toBe(false);
     await pass(60_000, "node-2");
     expect(await isGoing(patient)).toBe(true);
-    expect((await present(patient)).status?.conditions).toContainEqual(
+    expect((await getPod(patient)).status?.conditions).toContainEqual(
       expect.objectContaining({
         type: "DisruptionTarget",
         status: "True",

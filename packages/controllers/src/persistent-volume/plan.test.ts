@@ -41,7 +41,7 @@ const LATE: StorageClass = {
   volumeBindingMode: "WaitForFirstConsumer",
 };
 const late = { storageClassName: "late" };
-const observed = (parts: Partial<ClaimObservation>): ClaimObservation => ({
+const observationWith = (parts: Partial<ClaimObservation>): ClaimObservation => ({
   claim: claim(),
   volumes: [],
   storageClass: undefined,
@@ -111,7 +111,7 @@ describe("planClaim()", () => {
       "b",
     ],
   ])("binds a claim to %s", (_, parts, expected) => {
-    expect(planClaim(observed(parts))).toMatchObject({
+    expect(planClaim(observationWith(parts))).toMatchObject({
       kind: "bind",
       volume: { metadata: { name: expected } },
     });
@@ -151,16 +151,16 @@ describe("planClaim()", () => {
       { kind: "lost" },
     ],
   ])("does not bind a claim when %s", (_, parts, expected) => {
-    expect(planClaim(observed(parts))).toMatchObject(expected);
+    expect(planClaim(observationWith(parts))).toMatchObject(expected);
   });
 
   it("keeps a terminating claim while a pod uses it", () => {
     const deletionTimestamp = "2026-01-01T00:00:00Z";
     const finalizers = ["kubernetes.io/pvc-protection", "other"];
     const going = claim({}, { metadata: { name: "data", deletionTimestamp, finalizers } });
-    expect(planClaim(observed({ claim: going, isUsed: true })).kind).toBe("nothing");
+    expect(planClaim(observationWith({ claim: going, isUsed: true })).kind).toBe("nothing");
     const left = { kind: "release", finalizers: ["other"] };
-    expect(planClaim(observed({ claim: going }))).toEqual(left);
+    expect(planClaim(observationWith({ claim: going }))).toEqual(left);
   });
 });
 

@@ -20,7 +20,7 @@ async function runPod(name: string, nodeName: string, finalizers: string[] = [])
     metadata: { namespace: "default", name, finalizers },
     spec: { nodeName, containers: [{ name: "c", image: "i" }] },
   });
-  await cluster.ready([pod]);
+  await cluster.markPodsReady([pod]);
   return pod;
 }
 

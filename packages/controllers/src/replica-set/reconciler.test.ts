@@ -4,7 +4,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { ReplicaSetController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -46,16 +46,16 @@ function orphan(name: string, labels: Record<string, string> = { app: "web" }): 
 
 const make = (replicas: number): Promise<ReplicaSet> =>
   cluster.client.create(REPLICA_SETS, replicaSet(replicas));
-const present = (): Promise<ReplicaSet> => cluster.client.get(REPLICA_SETS, KEY);
+const getReplicaSet = (): Promise<ReplicaSet> => cluster.client.get(REPLICA_SETS, KEY);
 const scale = (replicas: number): Promise<ReplicaSet> =>
   cluster.client.patch(REPLICA_SETS, KEY, { spec: { replicas } }, { type: "merge" });
-const lasting = async (): Promise<Pod[]> =>
+const listActivePods = async (): Promise<Pod[]> =>
   (await cluster.pods()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 const ownersOf = ({ metadata }: Pod): (string | undefined)[] =>
   (metadata.ownerReferences ?? []).map(({ name }) => name);
 
 /** A client that calls `create` instead of creating pods directly. */
-function creating(
+function clientWithCreateHook(
   client: ObjectClient,
   create: (pod: Pod, go: () => Promise<Pod>) => Promise<Pod>,
 ): ObjectClient {
@@ -97,9 +97,9 @@ describe("ReplicaSetController", () => {
         { kind: "ReplicaSet", name: "web", controller: true, blockOwnerDeletion: true },
       ]);
     }
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.elapse(100);
-    expect((await present()).status).toMatchObject({ replicas: 3, readyReplicas: 3 });
+    expect((await getReplicaSet()).status).toMatchObject({ replicas: 3, readyReplicas: 3 });
     const created = pods.map(({ metadata }) => `SuccessfulCreate: Created pod: ${metadata.name}`);
     expect((await cluster.events()).toSorted()).toEqual(created.toSorted());
   });
@@ -117,7 +117,7 @@ describe("ReplicaSetController", () => {
       subresource: "status",
     });
     await cluster.elapse(100);
-    const active = (await lasting()).filter(({ status }) => status?.phase !== "Failed");
+    const active = (await listActivePods()).filter(({ status }) => status?.phase !== "Failed");
     expect(active).toHaveLength(2);
   });
 
@@ -126,22 +126,22 @@ describe("ReplicaSetController", () => {
     await make(4);
     await cluster.elapse(100);
     const ready = (await cluster.pods()).slice(1, 3);
-    await cluster.ready(ready);
+    await cluster.markPodsReady(ready);
     await scale(2);
     await cluster.elapse(100);
     const names = (pods: readonly Pod[]) => pods.map(({ metadata }) => metadata.name);
-    expect(names(await lasting())).toEqual(names(ready));
+    expect(names(await listActivePods())).toEqual(names(ready));
   });
 
   it("reports the number of terminating pods", async () => {
     await open();
     await make(3);
-    await cluster.until(async () => (await lasting()).length === 3);
-    await cluster.ready();
+    await cluster.until(async () => (await listActivePods()).length === 3);
+    await cluster.markPodsReady();
     await scale(1);
-    const terminating = async () => (await present()).status?.terminatingReplicas;
+    const terminating = async () => (await getReplicaSet()).status?.terminatingReplicas;
     await cluster.until(async () => (await terminating()) === 2);
-    expect((await present()).status?.replicas).toBe(1);
+    expect((await getReplicaSet()).status?.replicas).toBe(1);
     await cluster.finish();
     await cluster.until(async () => (await terminating()) === 0);
   });
@@ -157,10 +157,10 @@ describe("ReplicaSetController", () => {
       return instead(client, { patch });
     });
     await make(120);
-    await cluster.until(async () => (await present()).status?.replicas === 120);
+    await cluster.until(async () => (await getReplicaSet()).status?.replicas === 120);
     await cluster.elapse(10);
     counts.length = 0;
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.elapse(3);
     expect(counts.at(-1)).toBe(120);
     expect(counts.length).toBeLessThanOrEqual(2);
@@ -185,8 +185,8 @@ describe("ReplicaSetController", () => {
     await cluster.elapse(100);
     await cluster.client.create(PODS, orphan("late"));
     await cluster.elapse(100);
-    expect(await lasting()).toHaveLength(1);
-    expect((await present()).status?.replicas).toBe(1);
+    expect(await listActivePods()).toHaveLength(1);
+    expect((await getReplicaSet()).status?.replicas).toBe(1);
   });
 
   it("releases a pod that no longer matches, and creates a replacement", async () => {
@@ -220,7 +220,7 @@ describe("ReplicaSetController", () => {
     let asked = 0;
     let refusing = true;
     await open((client) =>
-      creating(client, (_pod, go) => {
+      clientWithCreateHook(client, (_pod, go) => {
         asked++;
         if (!refusing) return go();
         return Promise.reject(new ApiError("Forbidden", "exceeded quota"));
@@ -229,7 +229,7 @@ describe("ReplicaSetController", () => {
     await make(100);
     await cluster.elapse(0);
     expect(asked).toBeLessThanOrEqual(2); // The replica set's own status change triggers one more run.
-    expect((await present()).status?.conditions).toMatchObject([
+    expect((await getReplicaSet()).status?.conditions).toMatchObject([
       { type: "ReplicaFailure", status: "True", reason: "FailedCreate", message: "exceeded quota" },
     ]);
     await cluster.elapse(20);
@@ -237,14 +237,14 @@ describe("ReplicaSetController", () => {
     refusing = false;
     await cluster.until(async () => (await cluster.pods()).length === 100);
     await cluster.elapse(1_000);
-    expect((await present()).status?.conditions).toBeUndefined();
+    expect((await getReplicaSet()).status?.conditions).toBeUndefined();
     expect(await cluster.events()).toContain("FailedCreate: Error creating: exceeded quota");
   });
 
   it("creates no more pods until the informer has seen those it created", async () => {
     let asked = 0;
     await open((client) =>
-      creating(client, async (pod) => {
+      clientWithCreateHook(client, async (pod) => {
         asked++; // The response says "created", but the pod never appears.
         const { namespace } = pod.metadata;
         return { ...pod, metadata: { namespace, name: `ghost-${asked}`, uid: `ghost-${asked}` } };
@@ -263,7 +263,7 @@ describe("ReplicaSetController", () => {
   it("does not wait for a pod that was deleted before its create response arrived", async () => {
     let made = 0;
     await open((client) =>
-      creating(client, async (_pod, go) => {
+      clientWithCreateHook(client, async (_pod, go) => {
         const pod = await go();
         if (++made > 1) return pod;
         await client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
@@ -292,7 +292,8 @@ describe("ReplicaSetController", () => {
 
   describe("with lost responses and a lagging informer", () => {
     let link: UnreliableClient;
-    const openUnreliable = (): Promise<void> => open((client) => (link = unreliable(client)));
+    const openUnreliable = (): Promise<void> =>
+      open((client) => (link = createUnreliableClient(client)));
 
     it("creates no duplicate pod, and continues when the informer catches up", async () => {
       await openUnreliable();
@@ -300,10 +301,10 @@ describe("ReplicaSetController", () => {
       link.loseAnswer("create", PODS);
       await make(2);
       await cluster.elapse(10_000);
-      expect(await lasting()).toHaveLength(1);
+      expect(await listActivePods()).toHaveLength(1);
       link.release();
       await cluster.elapse(100);
-      expect(await lasting()).toHaveLength(2);
+      expect(await listActivePods()).toHaveLength(2);
     });
 
     it("does not delete a second pod when a delete response is lost", async () => {
@@ -314,16 +315,16 @@ describe("ReplicaSetController", () => {
       link.loseAnswer("delete", PODS);
       await scale(2);
       await cluster.elapse(10_000);
-      expect(await lasting()).toHaveLength(2);
+      expect(await listActivePods()).toHaveLength(2);
       link.release();
       await cluster.elapse(100);
-      expect((await present()).status?.replicas).toBe(2);
+      expect((await getReplicaSet()).status?.replicas).toBe(2);
     });
 
     it("retries after one second if the pod was not created", async () => {
       let tries = 0;
       await open((client) =>
-        creating(client, async (_pod, go) => {
+        clientWithCreateHook(client, async (_pod, go) => {
           if (++tries === 1) throw new ApiError("ServiceUnavailable", "the connection is gone");
           return go();
         }),
@@ -332,7 +333,7 @@ describe("ReplicaSetController", () => {
       await cluster.elapse(500);
       expect(tries).toBe(1);
       await cluster.elapse(1_000);
-      expect(await lasting()).toHaveLength(1);
+      expect(await listActivePods()).toHaveLength(1);
     });
   });
 });

@@ -28,7 +28,7 @@ it("a replication controller maintains, adopts and counts its pods", async () =>
     });
   await cluster.until(async () => (await owned()).length === 3);
   expect((await owned()).map(({ metadata }) => metadata.name)).toContain("orphan");
-  await cluster.ready(await owned());
+  await cluster.markPodsReady(await owned());
   const status = async () => (await cluster.client.get(REPLICATION_CONTROLLERS, KEY)).status;
   await cluster.until(async () => (await status())?.readyReplicas === 3);
   expect(await status()).toEqual({

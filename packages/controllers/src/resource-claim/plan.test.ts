@@ -4,7 +4,7 @@ import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { asStored } from "@sagong/api/testing";
 import { CLAIM_FINALIZER } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
-import { claimFromTemplate, lackingClaims, planClaim, POD_CLAIM_NAME } from "./plan.js";
+import { claimFromTemplate, findMissingClaims, planClaim, POD_CLAIM_NAME } from "./plan.js";
 
 const pod = (parts: Partial<Pod> = {}): Stored<Pod> =>
   asStored({
@@ -25,7 +25,7 @@ const made: ResourceClaim = {
 };
 const named = { ...made, metadata: { ...made.metadata, name: "web-gpu-x" } };
 
-describe("lackingClaims()", () => {
+describe("findMissingClaims()", () => {
   const written = { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "web-gpu-x" }] };
   it.each([
     ["a new pod needs a claim", pod(), [], ["gpu", undefined]],
@@ -33,7 +33,7 @@ describe("lackingClaims()", () => {
     ["a pod that has its claim needs none", pod({ status: written }), [named], undefined],
     ["a deleted claim is recreated", pod({ status: written }), [], ["gpu", undefined]],
   ])("%s", (_, given, owned, expected) => {
-    const [first] = lackingClaims(given, owned);
+    const [first] = findMissingClaims(given, owned);
     expect(first && [first.entry.name, first.made?.metadata.name]).toEqual(expected);
   });
 });

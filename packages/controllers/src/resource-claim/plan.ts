@@ -38,7 +38,7 @@ export interface LackingClaim {
  * The entries of a pod that need a claim from a template, or whose existing claim is missing in the
  * pod's status.
  */
-export function lackingClaims(
+export function findMissingClaims(
   pod: Pod,
   /** Existing claims that the pod owns. */
   owned: readonly ResourceClaim[],
@@ -94,7 +94,7 @@ export function claimStatuses(
 }
 
 /** The claim's status with the pod added to `reservedFor`. Undefined if no change is needed. */
-export function reservation(claim: ResourceClaim, pod: Pod): ResourceClaimStatus | undefined {
+export function reserveForPod(claim: ResourceClaim, pod: Pod): ResourceClaimStatus | undefined {
   // For a pod without a node the scheduler makes the reservation.
   if (!pod.spec?.nodeName || isBeingDeleted(pod) || isDoneWithClaims(pod)) return undefined;
   if (!claim.status?.allocation || isReservedFor(claim, pod) || !canBeReserved(claim))

@@ -31,9 +31,9 @@ import {
   claimFromTemplate,
   claimStatuses,
   type LackingClaim,
-  lackingClaims,
+  findMissingClaims,
   planClaim,
-  reservation,
+  reserveForPod,
 } from "./plan.js";
 
 const BY_OWNER: IndexDefinition<ResourceClaim> = {
@@ -105,7 +105,7 @@ export class ResourceClaimController implements Controller {
     if (!pod) return;
     const owned = this.#claims.index(BY_OWNER).get(pod.metadata.uid);
     const made: PodResourceClaimStatus[] = [];
-    for (const lacking of lackingClaims(pod, owned)) {
+    for (const lacking of findMissingClaims(pod, owned)) {
       const claim = await this.#claimFor(pod, lacking);
       if (claim) made.push({ name: lacking.entry.name, resourceClaimName: claim.metadata.name });
     }
@@ -117,7 +117,7 @@ export class ResourceClaimController implements Controller {
     }
     for (const claimKey of claimKeys(pod)) {
       const claim = this.#claims.get(claimKey);
-      const wanted = claim && reservation(claim, pod);
+      const wanted = claim && reserveForPod(claim, pod);
       if (claim && wanted)
         await writeStatus(client, CLAIMS, { object: claim, wanted, onlyThisVersion: true });
     }

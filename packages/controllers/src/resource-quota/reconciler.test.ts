@@ -18,7 +18,7 @@ async function open(spec: ResourceQuotaSpec): Promise<void> {
 }
 
 const quota = (): Promise<ResourceQuota> => cluster.client.get(RESOURCE_QUOTAS, KEY);
-const used = async () => (await quota()).status?.used;
+const getQuotaUsage = async () => (await quota()).status?.used;
 
 function run(name: string, cpu = "500m"): Promise<Pod> {
   const resources = { requests: { cpu } };
@@ -29,13 +29,16 @@ function run(name: string, cpu = "500m"): Promise<Pod> {
 describe("ResourceQuotaController", () => {
   it("reports the usage of a new quota, and follows changes of its limits", async () => {
     await open({ hard: { "count/configmaps": "5", "count/deployments.apps": "3" } });
-    expect(await used()).toEqual({ "count/configmaps": "0", "count/deployments.apps": "0" });
+    expect(await getQuotaUsage()).toEqual({
+      "count/configmaps": "0",
+      "count/deployments.apps": "0",
+    });
     const metadata = { namespace: "default", name: "a" };
     await cluster.client.create(CONFIG_MAPS, { metadata });
-    expect(await used()).toMatchObject({ "count/configmaps": "1" });
+    expect(await getQuotaUsage()).toMatchObject({ "count/configmaps": "1" });
     const hard = { "count/deployments.apps": null, configmaps: "7" };
     await cluster.client.patch(RESOURCE_QUOTAS, KEY, { spec: { hard } }, { type: "merge" });
-    await cluster.until(async () => (await used())?.["configmaps"] === "1");
+    await cluster.until(async () => (await getQuotaUsage())?.["configmaps"] === "1");
     expect((await quota()).status).toEqual({
       hard: { "count/configmaps": "5", configmaps: "7" },
       used: { "count/configmaps": "1", configmaps: "1" },
@@ -46,18 +49,18 @@ describe("ResourceQuotaController", () => {
     await open({ hard: { pods: "2", "requests.cpu": "1" } });
     await run("a");
     await run("b");
-    expect(await used()).toEqual({ pods: "2", "requests.cpu": "1" });
+    expect(await getQuotaUsage()).toEqual({ pods: "2", "requests.cpu": "1" });
     await expect(run("c")).rejects.toThrow(
       'pods "c" is forbidden: exceeded quota: team, requested: pods=1,requests.cpu=500m, used: pods=2,requests.cpu=1, limited: pods=2,requests.cpu=1',
     );
     const key = { namespace: "default", name: "a" };
     await cluster.client.delete(PODS, key, { gracePeriodSeconds: 0 });
-    await cluster.until(async () => (await used())?.["pods"] === "1");
+    await cluster.until(async () => (await getQuotaUsage())?.["pods"] === "1");
     await run("c");
     const ended = { status: { phase: "Succeeded" } };
     const how = { type: "merge", subresource: "status" } as const;
     await cluster.client.patch(PODS, { ...key, name: "b" }, ended, how);
-    await cluster.until(async () => (await used())?.["requests.cpu"] === "500m");
+    await cluster.until(async () => (await getQuotaUsage())?.["requests.cpu"] === "500m");
     await run("d");
   });
 });

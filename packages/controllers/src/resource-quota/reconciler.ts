@@ -17,7 +17,7 @@ import {
 } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
-import { counterOf, covers, type QuotaCounter } from "@sagong/api/quota";
+import { counterOf, quotaAppliesTo, type QuotaCounter } from "@sagong/api/quota";
 import type { ResourceList } from "@sagong/api/types";
 import {
   BY_NAMESPACE,
@@ -143,7 +143,7 @@ export class ResourceQuotaController implements Controller {
   }
 
   #usageOf(quota: ResourceQuota, counter: QuotaCounter, object: KubeObject): ResourceList {
-    if (!covers(quota, counter, object)) return {};
+    if (!quotaAppliesTo(quota, counter, object)) return {};
     return counter.usageOf(object, this.#context.clock.wallMs());
   }
 }

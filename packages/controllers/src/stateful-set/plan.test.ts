@@ -52,7 +52,7 @@ function changes({ create, remove }: StatefulSetPlan): readonly string[] {
 }
 
 const PARALLEL = { podManagementPolicy: "Parallel" };
-const rolling = (rollingUpdate: object) => ({
+const rollingUpdateSpec = (rollingUpdate: object) => ({
   updateStrategy: { type: "RollingUpdate", rollingUpdate },
 });
 const NEW = ["0 new ready", "1 new ready", "2 new ready"];
@@ -89,31 +89,36 @@ describe("planStatefulSet()", () => {
     ["waits while the updated pod is not ready", [...OLD.slice(0, 2), "2 new"], {}, []],
     ["does not replace a pod that an update broke", [...OLD.slice(0, 2), "2 bad"], {}, []],
     ["recreates a broken pod after it is deleted", OLD.slice(0, 2), {}, ["+2 new"]],
-    ["updates down to the partition", OLD, rolling({ partition: 2 }), ["-2"]],
+    ["updates down to the partition", OLD, rollingUpdateSpec({ partition: 2 }), ["-2"]],
     [
       "does not update pods below the partition",
       [...OLD.slice(0, 2), "2 new ready"],
-      rolling({ partition: 2 }),
+      rollingUpdateSpec({ partition: 2 }),
       [],
     ],
     [
       "recreates a pod below the partition with the old revision",
       ["0 old ready"],
-      rolling({ partition: 2 }),
+      rollingUpdateSpec({ partition: 2 }),
       ["+1 old"],
     ],
     ["does not update pods with OnDelete", OLD, { updateStrategy: { type: "OnDelete" } }, []],
-    ["updates several pods with maxUnavailable", OLD, rolling({ maxUnavailable: 2 }), ["-2", "-1"]],
+    [
+      "updates several pods with maxUnavailable",
+      OLD,
+      rollingUpdateSpec({ maxUnavailable: 2 }),
+      ["-2", "-1"],
+    ],
     [
       "counts unready pods against maxUnavailable",
       ["0 old ready", "1 old ready", "2 new"],
-      { ...PARALLEL, ...rolling({ maxUnavailable: 2 }) },
+      { ...PARALLEL, ...rollingUpdateSpec({ maxUnavailable: 2 }) },
       ["-1"],
     ],
     [
       "updates at least one pod if maxUnavailable rounds to zero",
       OLD,
-      rolling({ maxUnavailable: "10%" }),
+      rollingUpdateSpec({ maxUnavailable: "10%" }),
       ["-2"],
     ],
     [

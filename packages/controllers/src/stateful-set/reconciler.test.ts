@@ -12,7 +12,7 @@ import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
 import { StatefulSetController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -24,7 +24,7 @@ const KEY = { namespace: "default", name: "db" };
 async function open(): Promise<void> {
   cluster = await openControllerCluster({
     controllers: (context, events) => [new StatefulSetController(context, events)],
-    through: (client: ObjectClient) => (link = unreliable(client)),
+    through: (client: ObjectClient) => (link = createUnreliableClient(client)),
   });
 }
 
@@ -48,16 +48,16 @@ const CLAIMS: Partial<StatefulSetSpec> = {
   ],
 };
 
-const present = (): Promise<StatefulSet> => cluster.client.get(STATEFUL_SETS, KEY);
+const getStatefulSet = (): Promise<StatefulSet> => cluster.client.get(STATEFUL_SETS, KEY);
 const change = (spec: object): Promise<StatefulSet> =>
   cluster.client.patch(STATEFUL_SETS, KEY, { spec }, { type: "merge" });
 const claims = async (): Promise<readonly PersistentVolumeClaim[]> =>
   (await cluster.client.list(PERSISTENT_VOLUME_CLAIMS, { namespace: "default" })).items;
-const lasting = async (): Promise<Pod[]> =>
+const listActivePods = async (): Promise<Pod[]> =>
   (await cluster.pods()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 /** Pods that are not terminating, in the form `db-0 i:1`. */
-const shown = async (): Promise<readonly string[]> =>
-  (await lasting()).map((pod) => `${pod.metadata.name} ${pod.spec?.containers[0]?.image}`);
+const describeActivePods = async (): Promise<readonly string[]> =>
+  (await listActivePods()).map((pod) => `${pod.metadata.name} ${pod.spec?.containers[0]?.image}`);
 
 /** Simulates the nodes until exactly these pods exist and are ready. */
 async function become(expected: readonly string[]): Promise<void> {
@@ -65,11 +65,11 @@ async function become(expected: readonly string[]): Promise<void> {
   let found: typeof wanted | undefined;
   for (let step = 0; step < 50 && !isDeepStrictEqual(found, wanted); step++) {
     await cluster.finish();
-    await cluster.ready();
+    await cluster.markPodsReady();
     await cluster.elapse(100);
-    const { status, metadata } = await present();
+    const { status, metadata } = await getStatefulSet();
     const isSeen = status?.observedGeneration === metadata.generation;
-    found = { pods: await shown(), ready: status?.readyReplicas ?? 0, isSeen };
+    found = { pods: await describeActivePods(), ready: status?.readyReplicas ?? 0, isSeen };
   }
   expect(found).toEqual(wanted);
 }
@@ -79,21 +79,21 @@ describe("StatefulSetController", () => {
     await open();
     await make();
     await cluster.elapse(1_000);
-    expect(await shown()).toEqual(["db-0 i:1"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1"]);
     await become(["db-0 i:1", "db-1 i:1"]);
     await change({ template: template("i:2") });
     await cluster.elapse(100);
-    expect(await shown()).toEqual(["db-0 i:1"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1"]);
     await become(["db-0 i:2", "db-1 i:2"]);
     await cluster.until(async () => {
-      const { currentRevision, updateRevision } = (await present()).status ?? {};
+      const { currentRevision, updateRevision } = (await getStatefulSet()).status ?? {};
       return currentRevision === updateRevision;
     });
     const { items } = await cluster.client.list(CONTROLLER_REVISIONS, { namespace: "default" });
     const first = items.find(({ revision }) => revision === 1);
     await cluster.client.patch(STATEFUL_SETS, KEY, first?.data, { type: "strategic-merge" });
     await become(["db-0 i:1", "db-1 i:1"]);
-    expect((await present()).status?.updateRevision).toBe(first?.metadata.name);
+    expect((await getStatefulSet()).status?.updateRevision).toBe(first?.metadata.name);
   });
 
   it("blocks on a template that never becomes ready, until its pod is deleted", async () => {
@@ -105,13 +105,13 @@ describe("StatefulSetController", () => {
     await cluster.elapse(100);
     await cluster.finish();
     await cluster.elapse(1_000);
-    expect(await shown()).toEqual(["db-0 i:1", "db-1 bad"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1", "db-1 bad"]);
     await change({ template: template("i:1") });
     await cluster.elapse(600_000);
-    expect(await shown()).toEqual(["db-0 i:1", "db-1 bad"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1", "db-1 bad"]);
     await cluster.client.delete(PODS, { ...KEY, name: "db-1" }, { gracePeriodSeconds: 0 });
     await cluster.elapse(1_000);
-    expect(await shown()).toEqual(["db-0 i:1", "db-1 i:1"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1", "db-1 i:1"]);
   });
 
   it("creates a claim for each pod, and keeps it when the pod is deleted", async () => {
@@ -142,7 +142,7 @@ describe("StatefulSetController", () => {
     expect(await owners()).toEqual(["StatefulSet", "Pod"]);
     await change({ replicas: 2 });
     await cluster.elapse(5_000);
-    expect(await shown()).toEqual(["db-0 i:1"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1"]);
     const second = { ...KEY, name: "data-db-1" };
     await cluster.client.delete(PERSISTENT_VOLUME_CLAIMS, second);
     // Removes the finalizer, as the volume controller does when no pod uses the claim.
@@ -163,7 +163,7 @@ describe("StatefulSetController", () => {
     for (const one of items) await cluster.client.delete(CONTROLLER_REVISIONS, keyOf(one));
     await cluster.client.delete(PODS, { ...KEY, name: "db-1" }, { gracePeriodSeconds: 0 });
     await cluster.elapse(10_000);
-    expect(await shown()).toEqual(["db-0 i:1"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1"]);
     const left = await cluster.client.list(CONTROLLER_REVISIONS, { namespace: "default" });
     expect(left.items).toEqual([]);
   });
@@ -172,11 +172,11 @@ describe("StatefulSetController", () => {
     await open();
     await make();
     await become(["db-0 i:1", "db-1 i:1"]);
-    const before = (await lasting()).map(({ metadata }) => metadata.uid);
+    const before = (await listActivePods()).map(({ metadata }) => metadata.uid);
     await cluster.client.delete(STATEFUL_SETS, KEY);
     const revisions = await cluster.client.list(CONTROLLER_REVISIONS, { namespace: "default" });
     const patch = { metadata: { ownerReferences: null } };
-    for (const one of await lasting()) {
+    for (const one of await listActivePods()) {
       await cluster.client.patch(PODS, keyOf(one), patch, { type: "merge" });
     }
     for (const one of revisions.items) {
@@ -184,9 +184,9 @@ describe("StatefulSetController", () => {
     }
     await make();
     await cluster.elapse(100);
-    const after = await lasting();
+    const after = await listActivePods();
     expect(after.map(({ metadata }) => metadata.uid)).toEqual(before);
-    const uid = (await present()).metadata.uid;
+    const uid = (await getStatefulSet()).metadata.uid;
     expect(after.map(({ metadata }) => metadata.ownerReferences?.[0]?.uid)).toEqual([uid, uid]);
   });
 
@@ -199,7 +199,7 @@ describe("StatefulSetController", () => {
     link.loseAnswer("delete", PODS);
     await change({ template: template("i:2") });
     await cluster.elapse(10_000);
-    expect(await shown()).toEqual(["db-0 i:1", "db-1 i:1"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1", "db-1 i:1"]);
     link.release();
     await become(["db-0 i:2", "db-1 i:2", "db-2 i:2"]);
   });
@@ -210,7 +210,7 @@ describe("StatefulSetController", () => {
     link.refuse("create", PODS, new ApiError("Forbidden", "exceeded quota"));
     await make(CLAIMS);
     await cluster.elapse(1_000);
-    expect(await shown()).toEqual(["db-0 i:1"]);
+    expect(await describeActivePods()).toEqual(["db-0 i:1"]);
     expect(await cluster.events()).toEqual(
       expect.arrayContaining([
         "FailedCreate: Error creating claim data-db-0: no storage",

@@ -22,7 +22,7 @@ export interface UnreliableClient extends ObjectClient {
 
 type Verb = "create" | "patch" | "delete";
 
-export function unreliable(client: ObjectClient): UnreliableClient {
+export function createUnreliableClient(client: ObjectClient): UnreliableClient {
   const held = new Set<string>();
   const waiting = new Set<() => void>();
   const losing = new Set<string>();

@@ -29,7 +29,7 @@ async function makeEnded(name: string, ttlSecondsAfterFinished?: number): Promis
 }
 
 /** Names of the jobs that are not terminating. A deleted job remains until its pods are gone. */
-async function lasting(): Promise<(string | undefined)[]> {
+async function listActiveJobNames(): Promise<(string | undefined)[]> {
   const { items } = await cluster.client.list(JOBS);
   return items
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
@@ -43,11 +43,11 @@ describe("TtlAfterFinishedController", () => {
     await makeEnded("soon", 10);
     await makeEnded("later", 20);
     await cluster.elapse(9_000);
-    expect(await lasting()).toEqual(["kept", "later", "soon"]);
+    expect(await listActiveJobNames()).toEqual(["kept", "later", "soon"]);
     await cluster.elapse(1_000);
-    expect(await lasting()).toEqual(["kept", "later"]);
+    expect(await listActiveJobNames()).toEqual(["kept", "later"]);
     await cluster.elapse(10_000);
-    expect(await lasting()).toEqual(["kept"]);
+    expect(await listActiveJobNames()).toEqual(["kept"]);
   });
 
   it("honours a TTL that is set or changed after the job has finished", async () => {
@@ -58,8 +58,8 @@ describe("TtlAfterFinishedController", () => {
     const change = { metadata: { uid: metadata.uid }, spec: { ttlSecondsAfterFinished: 100 } };
     await cluster.client.patch(JOBS, key, change, { type: "merge" });
     await cluster.elapse(90_000);
-    expect(await lasting()).toEqual(["job"]);
+    expect(await listActiveJobNames()).toEqual(["job"]);
     await cluster.elapse(10_000);
-    expect(await lasting()).toEqual([]);
+    expect(await listActiveJobNames()).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@
 import { isApiError, JOBS, keyOf, keyText } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
-import { finishedBy } from "../job/conditions.js";
+import { finishedConditionOf } from "../job/conditions.js";
 
 export class TtlAfterFinishedController implements Controller {
   readonly name: string = "ttl-after-finished";
@@ -61,7 +61,7 @@ export class TtlAfterFinishedController implements Controller {
  */
 function expiryMs({ metadata, spec, status }: Job): number | undefined {
   const { ttlSecondsAfterFinished: seconds } = spec ?? {};
-  const endedAt = finishedBy(status)?.lastTransitionTime;
+  const endedAt = finishedConditionOf(status)?.lastTransitionTime;
   if (seconds === undefined || endedAt === undefined || metadata.deletionTimestamp !== undefined)
     return undefined;
   return Date.parse(endedAt) + seconds * 1_000;

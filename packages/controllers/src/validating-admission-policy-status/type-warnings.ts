@@ -4,7 +4,13 @@
  * plugin/policy/validating/typechecking.go). Pure, but slow to load, because it needs CEL.
  */
 import { apiVersionOf } from "@sagong/api";
-import { compile, composed, schemaTypes, structType, writeEnvironment } from "@sagong/api/cel";
+import {
+  compile,
+  compileVariables,
+  schemaTypes,
+  structType,
+  writeEnvironment,
+} from "@sagong/api/cel";
 import type {
   ExpressionWarning,
   ValidatingAdmissionPolicy,
@@ -23,7 +29,7 @@ export function typeWarnings(
   const environments = kinds.map((kind) => {
     const object = structType(schema.typeNameOf(kind) ?? "");
     const base = writeEnvironment({ hasParams, object, types });
-    return { kind, environment: composed(base, spec.variables ?? []).environment };
+    return { kind, environment: compileVariables(base, spec.variables ?? []).environment };
   });
   return (spec.validations ?? []).flatMap((validation, i) =>
     (["expression", "messageExpression"] as const).flatMap((field) => {

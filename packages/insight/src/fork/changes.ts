@@ -15,7 +15,7 @@ import {
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import { restoreJob } from "@sagong/client/objects";
-import { type Answer, nameOf, trouble } from "../why/answer.js";
+import { type Answer, nameOf, problemAnswer } from "../why/answer.js";
 import type { ClusterFork } from "./cluster-fork.js";
 import type { Change } from "./predict-change.js";
 import { whileElapsing } from "./virtual-time.js";
@@ -82,7 +82,10 @@ export function put(resource: Resource, object: KubeObject): Change {
       if (!isApiError(error)) throw error;
       const about = `${resource.kind.toLowerCase()}/${keyOf(object).name}`;
       return [
-        trouble(about, `cannot be simulated, so its effects are not predicted: ${error.message}`),
+        problemAnswer(
+          about,
+          `cannot be simulated, so its effects are not predicted: ${error.message}`,
+        ),
       ];
     }
   };
@@ -143,7 +146,7 @@ export function drain(name: string): Change {
       if (refused.length === 0) return [];
       if (refused.length >= before) return refused;
       before = refused.length;
-      await fork.rest();
+      await fork.runUntilStable();
     }
   };
 }
@@ -181,8 +184,12 @@ async function evict({ client }: ClusterFork, pod: Stored<Pod>): Promise<Answer 
     if (isApiError(error, "NotFound")) return undefined;
     if (!isApiError(error, "TooManyRequests")) throw error;
     const why = error.details?.causes?.[0]?.message ?? error.message;
-    return trouble(nameOf("pod", pod), `does not leave node/${pod.spec?.nodeName ?? ""}: ${why}`, {
-      help: ["one more replica, or a budget that lets one go"],
-    });
+    return problemAnswer(
+      nameOf("pod", pod),
+      `does not leave node/${pod.spec?.nodeName ?? ""}: ${why}`,
+      {
+        help: ["one more replica, or a budget that lets one go"],
+      },
+    );
   }
 }

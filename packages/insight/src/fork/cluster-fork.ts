@@ -165,7 +165,7 @@ export class ClusterFork {
   }
 
   /** Advances the time until nothing changes any more. */
-  async rest(): Promise<Rest> {
+  async runUntilStable(): Promise<Rest> {
     await this.#prepare?.(this.client);
     const startMs = this.clock.monotonicMs();
     for (;;) {

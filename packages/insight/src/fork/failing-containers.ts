@@ -5,7 +5,7 @@
 import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import { type Answer, nameOf, trouble } from "../why/answer.js";
+import { type Answer, nameOf, problemAnswer } from "../why/answer.js";
 
 interface Failure {
   /** Name of the pod, for example `pod/web-1`. */
@@ -46,7 +46,7 @@ export class FailingContainers {
   }
 
   /** The reason why a new pod would not start. Undefined if there is none. */
-  why(pod: Stored<Pod>): Answer | undefined {
+  explainFailure(pod: Stored<Pod>): Answer | undefined {
     for (const [i, container] of (pod.spec?.containers ?? []).entries()) {
       const known = this.#failures.find((one) =>
         one.kind === "pull"
@@ -58,7 +58,7 @@ export class FailingContainers {
       const what = isPull ? `its image ${container.image}` : `its container ${container.name}`;
       const text = `would not become ready: ${what} already fails in ${known.pod} (${known.reason})`;
       const field = `spec.containers[${i}]${isPull ? ".image" : ""}`;
-      return trouble(nameOf("pod", pod), text, {
+      return problemAnswer(nameOf("pod", pod), text, {
         field,
         help: [`sagong why ${known.pod} -n ${pod.metadata.namespace}`],
       });

@@ -14,8 +14,8 @@ import { type Answer, nameOf } from "../why/answer.js";
 import { explain } from "../why/explain.js";
 import { type Question, questionKey, type Reply } from "../why/facts.js";
 import { gatherFacts } from "../why/gather-facts.js";
-import { missingReferences } from "../why/pods/missing-references.js";
-import { together } from "../why/similar-answers.js";
+import { explainMissingReferences } from "../why/pods/missing-references.js";
+import { mergeSimilarAnswers } from "../why/similar-answers.js";
 import { creationFailure } from "../why/workloads/owned-pods.js";
 import type { ClusterFork } from "./cluster-fork.js";
 import { type ClusterCopy, COPIED } from "./copy-cluster.js";
@@ -55,7 +55,7 @@ export class ForkExplainer {
   async prepare(client: ObjectClient): Promise<void> {
     const pods = await podsToCome(client);
     await gatherFacts(
-      (facts) => pods.map((pod) => missingReferences(facts, pod)),
+      (facts) => pods.map((pod) => explainMissingReferences(facts, pod)),
       this.#asked((question) => this.#readOriginalCluster(question)),
     );
   }
@@ -63,10 +63,10 @@ export class ForkExplainer {
   /**
    * Missing objects that prevent a pod from starting. Only uses the data that `prepare` has read.
    */
-  missing(pod: Stored<Pod>): Promise<readonly Answer[]> {
+  explainMissingObjects(pod: Stored<Pod>): Promise<readonly Answer[]> {
     const read = async (question: Question): Promise<Reply> =>
       this.#live.get(questionKey(question)) ?? { kind: "refused", why: "it was not read" };
-    return gatherFacts((facts) => missingReferences(facts, pod), this.#asked(read));
+    return gatherFacts((facts) => explainMissingReferences(facts, pod), this.#asked(read));
   }
 
   /** Explains why pods could not be created, for example because of a quota or policy. */
@@ -90,7 +90,7 @@ export class ForkExplainer {
    * Explains the state of objects. Pods of one owner in the same state have the same reason, so
    * only one of them is checked.
    */
-  async why(resource: Resource, objects: readonly Stored[]): Promise<readonly Answer[]> {
+  async explain(resource: Resource, objects: readonly Stored[]): Promise<readonly Answer[]> {
     const ofCluster = (question: Question) => this.#readOriginalCluster(question);
     const asked = { ...this.#asked(ofCluster), replies: new Map<string, Reply>() };
     const answers: Answer[] = [];
@@ -100,7 +100,7 @@ export class ForkExplainer {
       const alike = others.map((one) => nameOf(resource.kind.toLowerCase(), one));
       if (!answer.isWell) answers.push(alike.length > 0 ? { ...answer, alike } : answer);
     }
-    return together(answers);
+    return mergeSimilarAnswers(answers);
   }
 
   #asked(outside: (question: Question) => Promise<Reply>) {

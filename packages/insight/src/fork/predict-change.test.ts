@@ -36,7 +36,7 @@ function deployment(replicas: number, { image = "none:1", cpu = "1", spec = {} }
   } as KubeObject;
 }
 
-function waitingFor(pod: KubeObject, reason: string): KubeObject {
+function withWaitingReason(pod: KubeObject, reason: string): KubeObject {
   const containerStatuses = [{ name: "main", ready: false, state: { waiting: { reason } } }];
   const status = { phase: "Running", conditions: [], containerStatuses };
   return { ...pod, status } as KubeObject;
@@ -70,7 +70,7 @@ async function clusterWith(
   const wallMs = Date.UTC(2026, 0, 1);
   const fork = await ClusterFork.open({ objects: empty, wallMs, canStart: async () => true });
   for (const [resource, object] of objects) await put(resource, object)(fork);
-  await fork.rest();
+  await fork.runUntilStable();
   const copied = await Promise.all(
     (await fork.client.resources()).map(async (resource) => ({
       resource,
@@ -83,7 +83,7 @@ async function clusterWith(
 }
 
 /** Simulates a server with slow responses. The copy itself contains no config maps. */
-function answeringLate(cluster: ClusterCopy): ClusterCopy["read"] {
+function createSlowReader(cluster: ClusterCopy): ClusterCopy["read"] {
   const maps = cluster.objects.find(({ resource }) => resource.resource === "configmaps");
   return async (question) => {
     await new Promise((resolve) => setTimeout(resolve, 30));
@@ -128,7 +128,7 @@ describe("predictChange()", () => {
       const cluster = await clusterWith([DEPLOYMENTS, deployment(1)]);
       const objects = cluster.objects.map(({ resource, items }) => ({
         resource,
-        items: resource.kind === "Pod" ? items.map((pod) => waitingFor(pod, reason)) : items,
+        items: resource.kind === "Pod" ? items.map((pod) => withWaitingReason(pod, reason)) : items,
       }));
       const changed = put(DEPLOYMENTS, deployment(1, change));
       const outcome = await outcomeOf({ ...cluster, objects }, changed);
@@ -213,7 +213,7 @@ describe("predictChange()", () => {
       [POD_DISRUPTION_BUDGETS, budget(1)],
     );
     const objects = cluster.objects.filter(({ resource }) => resource.resource !== "configmaps");
-    const late = { ...cluster, objects, read: answeringLate(cluster) };
+    const late = { ...cluster, objects, read: createSlowReader(cluster) };
     const { workloads, waiting, blocked, tookMs } = await outcomeOf(late, drain("a"));
     expect({ waiting, blocked }).toEqual({ waiting: [], blocked: [] });
     expect(workloads[0]?.ready).toMatchObject({ before: 4, after: 4 });

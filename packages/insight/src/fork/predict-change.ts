@@ -6,7 +6,7 @@ import { NODES, POD_DISRUPTION_BUDGETS, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { type Answer, nameOf } from "../why/answer.js";
-import { together } from "../why/similar-answers.js";
+import { mergeSimilarAnswers } from "../why/similar-answers.js";
 import { ClusterFork } from "./cluster-fork.js";
 import type { ClusterCopy } from "./copy-cluster.js";
 import { FailingContainers } from "./failing-containers.js";
@@ -61,12 +61,12 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
     prepare: (client) => explainer.prepare(client),
     canStart: async (pod) =>
       !failing.has(ownerOf(pod)) &&
-      !failures.why(pod) &&
-      (await explainer.missing(pod)).length === 0,
+      !failures.explainFailure(pod) &&
+      (await explainer.explainMissingObjects(pod)).length === 0,
   });
   asked.fork = fork;
   try {
-    await fork.rest();
+    await fork.runUntilStable();
     const workloadsBefore = await workloadsOf(fork.client);
     const nodesBefore = (await fork.client.list(NODES)).items;
     const strictBefore = new Set(await strictBudgets(fork));
@@ -74,7 +74,7 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
     fork.pods.onChange(log.add);
     const startMs = fork.clock.monotonicMs();
     const blocked = await change(fork);
-    const { isAtRest, changedMs } = await fork.rest();
+    const { isAtRest, changedMs } = await fork.runUntilStable();
     const nodes = await fork.client.list(NODES);
     const after = await workloadsOf(fork.client);
     const workloads = workloadOutcomes(log, { before: workloadsBefore, after });
@@ -86,7 +86,7 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
       return isNews && !isReady(pod) && !hasEnded(pod) && !isFailing;
     });
     const pending = waiting.map(([, pod]) => pod);
-    const known = pending.filter((pod) => pod.spec?.nodeName && failures.why(pod));
+    const known = pending.filter((pod) => pod.spec?.nodeName && failures.explainFailure(pod));
     const strict = (await strictBudgets(fork)).filter((name) => !strictBefore.has(name));
     return {
       blocked,
@@ -95,13 +95,13 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
         ...(await explainer.refusals(
           workloadsWithMissingPods({ before: workloadsBefore, after }, workloads),
         )),
-        ...together(known.flatMap((pod) => failures.why(pod) ?? [])),
-        ...(await explainer.why(
+        ...mergeSimilarAnswers(known.flatMap((pod) => failures.explainFailure(pod) ?? [])),
+        ...(await explainer.explain(
           PODS,
           pending.filter((pod) => !known.includes(pod)),
         )),
       ],
-      budgets: await explainer.why(
+      budgets: await explainer.explain(
         POD_DISRUPTION_BUDGETS,
         (await fork.client.list(POD_DISRUPTION_BUDGETS)).items.filter(({ metadata }) =>
           strict.includes(metadata.uid),

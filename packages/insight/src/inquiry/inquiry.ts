@@ -9,7 +9,7 @@ import {
   type ObjectSession,
   type ServerResource,
   splitLines,
-  toldChanges,
+  describeChanges,
 } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import type { Answer } from "../why/answer.js";
@@ -108,7 +108,7 @@ async function read(session: ObjectSession, question: Question): Promise<Reply> 
       return { kind: "room", room: await readNodeRoom(calls, question.node) };
     case "changes": {
       const { resource, key } = question;
-      const told = toldChanges(await historyOf(calls, resource, key, { limit: MAX_CHANGES }));
+      const told = describeChanges(await historyOf(calls, resource, key, { limit: MAX_CHANGES }));
       const changes = told.map((change) => {
         const { revision, time = "", what, fields } = change;
         return { revision, ms: Date.parse(time), author: authorText(change), what, fields };

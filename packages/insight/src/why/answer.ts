@@ -58,11 +58,11 @@ export function withNamespace(about: string, { metadata }: KubeObject): string {
   return metadata.namespace === undefined ? about : `${about} -n ${metadata.namespace}`;
 }
 
-export function well(about: string, text: string): Answer {
+export function healthyAnswer(about: string, text: string): Answer {
   return { about, isWell: true, text };
 }
 
-export function trouble(
+export function problemAnswer(
   about: string,
   text: string,
   more: Omit<Answer, "about" | "isWell" | "text"> = {},
@@ -71,7 +71,7 @@ export function trouble(
 }
 
 /** Formats a short list: `a, b and 3 more`. */
-export function listed(names: readonly string[], limit = 3): string {
+export function formatList(names: readonly string[], limit = 3): string {
   const shown = names.slice(0, limit);
   const more = names.length - shown.length;
   if (more > 0) return `${shown.join(", ")} and ${more} more`;

@@ -1,6 +1,6 @@
 import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, type KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { CRASHING, NODE, READY, object, pod, told } from "./testing/given-objects.js";
+import { CRASHING, NODE, READY, object, pod, sentencesOf } from "./testing/given-objects.js";
 import { whyOf } from "./testing/why-of.js";
 
 it("explains what an autoscaler is missing", () => {
@@ -36,7 +36,7 @@ describe("an autoscaler whose target has no metrics", () => {
 
   it("blames the pods, not the metrics server, if none of them is running", () => {
     const answer = ask(message, pod("web-1", "web"));
-    expect(told(answer)).toEqual([
+    expect(sentencesOf(answer)).toEqual([
       "horizontalpodautoscaler/web does not scale deployment/web: none of its pods runs, and only running pods have metrics",
       "pod/web-1 does not stay up: its container ended with exit code 1; restarted 2 times",
     ]);

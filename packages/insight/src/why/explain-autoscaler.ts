@@ -12,10 +12,10 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import { shellWord } from "@sagong/base";
-import { type Answer, nameOf, trouble, well, withNamespace } from "./answer.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer, withNamespace } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
-import { troubledPods } from "./workloads/owned-pods.js";
+import { explainPodProblems } from "./workloads/owned-pods.js";
 
 /** Messages that say that the metrics API works, but has no metrics of these pods. */
 const NO_METRICS = /no metrics returned from resource metrics API|did not receive metrics for/;
@@ -28,7 +28,7 @@ export function explainAutoscaler(facts: Facts, scaler: Stored<HorizontalPodAuto
   const { conditions = [], currentReplicas = 0, desiredReplicas = 0 } = status ?? {};
   const target = `${spec?.scaleTargetRef.kind.toLowerCase() ?? ""}/${spec?.scaleTargetRef.name ?? ""}`;
   if (conditions.length === 0) {
-    return trouble(about, "has not been processed by its controller yet", {
+    return problemAnswer(about, "has not been processed by its controller yet", {
       field: "status.conditions",
     });
   }
@@ -39,7 +39,7 @@ export function explainAutoscaler(facts: Facts, scaler: Stored<HorizontalPodAuto
     const idle = NO_METRICS.test(stopped.message ?? "") && explainIdle(facts, scaler, target);
     if (idle) return idle;
     const isScale = stopped.type === "AbleToScale";
-    return trouble(
+    return problemAnswer(
       about,
       `does not scale ${target}: ${stopped.message || stopped.reason || stopped.type}`,
       {
@@ -52,7 +52,7 @@ export function explainAutoscaler(facts: Facts, scaler: Stored<HorizontalPodAuto
     ({ type, status: is }) => type === "ScalingLimited" && is === "True",
   );
   if (limited?.reason === "TooManyReplicas") {
-    return trouble(
+    return problemAnswer(
       about,
       `would give ${target} more than ${currentReplicas} pods, but spec.maxReplicas prevents it`,
       {
@@ -61,7 +61,7 @@ export function explainAutoscaler(facts: Facts, scaler: Stored<HorizontalPodAuto
       },
     );
   }
-  return well(about, `keeps ${target} at ${desiredReplicas}`);
+  return healthyAnswer(about, `keeps ${target} at ${desiredReplicas}`);
 }
 
 /** Explains that no pod of the target runs. Undefined if one runs or the pods are unknown. */
@@ -77,12 +77,16 @@ function explainIdle(
   const pods = all.filter(({ metadata }) => matchesLabels(selector, metadata.labels));
   if (pods.some(runs)) return undefined;
   const none = pods.length === 0 ? "it has no pods" : "none of its pods runs";
-  return trouble(about, `does not scale ${target}: ${none}, and only running pods have metrics`, {
-    field: "spec.scaleTargetRef",
-    ...(pods.length === 0
-      ? { help: [`sagong why ${withNamespace(shellWord(target), scaler)}`] }
-      : { causes: troubledPods(facts, pods) }),
-  });
+  return problemAnswer(
+    about,
+    `does not scale ${target}: ${none}, and only running pods have metrics`,
+    {
+      field: "spec.scaleTargetRef",
+      ...(pods.length === 0
+        ? { help: [`sagong why ${withNamespace(shellWord(target), scaler)}`] }
+        : { causes: explainPodProblems(facts, pods) }),
+    },
+  );
 }
 
 function targetSelector(

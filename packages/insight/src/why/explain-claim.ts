@@ -14,7 +14,14 @@ import {
   waitsForConsumer,
 } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
-import { withNamespace, type Answer, listed, nameOf, trouble, well } from "./answer.js";
+import {
+  withNamespace,
+  type Answer,
+  formatList,
+  nameOf,
+  problemAnswer,
+  healthyAnswer,
+} from "./answer.js";
 import { explainDataSource } from "./explain-data-source.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
@@ -27,20 +34,21 @@ export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>)
   if (held) {
     const users = usersOf(facts, claim);
     if (users.length === 0) return held;
-    const text = `was deleted, and will be removed when ${listed(users)} ${users.length === 1 ? "has" : "have"} ended`;
-    return trouble(about, text, {
+    const text = `was deleted, and will be removed when ${formatList(users)} ${users.length === 1 ? "has" : "have"} ended`;
+    return problemAnswer(about, text, {
       field: "metadata.finalizers",
       help: deletedClaimHelp(facts, claim, users),
     });
   }
-  if (status?.phase === "Bound") return well(about, `is bound to volume ${spec?.volumeName ?? ""}`);
+  if (status?.phase === "Bound")
+    return healthyAnswer(about, `is bound to volume ${spec?.volumeName ?? ""}`);
   if (status?.phase === "Lost") {
     return missingVolume(claim, "has lost its volume");
   }
   const classes = facts.list(STORAGE_CLASSES);
   const volumes = facts.list(PERSISTENT_VOLUMES);
   if (!classes || !volumes)
-    return trouble(about, "has no volume yet", { field: "spec.volumeName" });
+    return problemAnswer(about, "has no volume yet", { field: "spec.volumeName" });
   return explainUnbound(facts, claim, { classes, volumes });
 }
 
@@ -48,7 +56,7 @@ function missingVolume(claim: Stored<PersistentVolumeClaim>, what: string): Answ
   const { volumeName = "" } = claim.spec ?? {};
   const about = nameOf("persistentvolumeclaim", claim);
   const text = `${what}: persistentvolume/${volumeName}, which it names, does not exist`;
-  return trouble(about, text, {
+  return problemAnswer(about, text, {
     field: "spec.volumeName",
     help: [
       `if its storage still exists: sagong undo persistentvolume/${shellWord(volumeName)}`,
@@ -93,36 +101,44 @@ function explainUnbound(
   const storageClass = storage.classes.find(({ metadata }) => metadata.name === className);
   const found = findVolume(claim, storage.volumes);
   if (found)
-    return trouble(about, `is being bound to persistentvolume/${found.metadata.name ?? ""}`);
+    return problemAnswer(about, `is being bound to persistentvolume/${found.metadata.name ?? ""}`);
   const { volumeName } = claim.spec ?? {};
   if (volumeName && !storage.volumes.some(({ metadata }) => metadata.name === volumeName))
     return missingVolume(claim, "has no volume");
   const names = storage.classes.map(({ metadata }) => metadata.name ?? "");
   if (className !== undefined && className !== "" && !storageClass) {
-    return trouble(about, `has no volume: storageclass/${className} does not exist`, {
+    return problemAnswer(about, `has no volume: storageclass/${className} does not exist`, {
       field,
       help: [
         names.length === 0
           ? `create storageclass/${className}, or a volume of that class`
-          : `use an existing class (${listed(names)}) in a new claim, or create storageclass/${className}`,
+          : `use an existing class (${formatList(names)}) in a new claim, or create storageclass/${className}`,
       ],
     });
   }
   if (!hasProvisioner(storageClass)) {
-    return trouble(about, "has no volume: no provisioner creates one, and no free volume matches", {
-      field: className ? field : "spec.resources.requests.storage",
-      help: [volumeWanted(claim)],
-    });
+    return problemAnswer(
+      about,
+      "has no volume: no provisioner creates one, and no free volume matches",
+      {
+        field: className ? field : "spec.resources.requests.storage",
+        help: [volumeWanted(claim)],
+      },
+    );
   }
   const lacking = explainDataSource(facts, claim, storageClass);
   if (lacking) return lacking;
   const users = usersOf(facts, claim);
   if (waitsForConsumer(storageClass) && users.length === 0) {
-    return well(about, "has no volume yet: it is created for the first pod that uses the claim");
+    return healthyAnswer(
+      about,
+      "has no volume yet: it is created for the first pod that uses the claim",
+    );
   }
-  if (waitsForConsumer(storageClass)) return well(about, `waits for the node of ${listed(users)}`);
+  if (waitsForConsumer(storageClass))
+    return healthyAnswer(about, `waits for the node of ${formatList(users)}`);
   const said = facts.events(claim).findLast(({ type }) => type === "Warning")?.message;
-  return trouble(about, `waits for its volume from ${storageClass.provisioner}`, {
+  return problemAnswer(about, `waits for its volume from ${storageClass.provisioner}`, {
     field: `storageclass/${className ?? ""} provisioner`,
     ...(said ? { evidence: [said] } : {}),
     help: [`check that the program for ${storageClass.provisioner} is running`],

@@ -7,7 +7,7 @@ import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { unitsOf } from "@sagong/api/meta";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
-import { type Answer, nameOf, trouble, withNamespace } from "./answer.js";
+import { type Answer, nameOf, problemAnswer, withNamespace } from "./answer.js";
 import { explainSnapshot } from "./explain-snapshot.js";
 import type { Facts } from "./facts.js";
 
@@ -27,7 +27,7 @@ export function explainDataSource(
     const help = [
       "a claim of a class whose provisioner is a storage driver (CSI) that supports data sources",
     ];
-    return trouble(about, text, { field: FIELD, help });
+    return problemAnswer(about, text, { field: FIELD, help });
   }
   if (kind === VOLUME_SNAPSHOTS.kind && apiGroup === VOLUME_SNAPSHOTS.group)
     return explainRestoring(facts, claim, name);
@@ -51,7 +51,7 @@ function explainRestoring(
   if (snapshot.metadata.deletionTimestamp !== undefined) return explainDeletedSource(about, source);
   if (readyToUse) return tooSmall(claim, source, restoreSize);
   const causes = [explainSnapshot(facts, snapshot)];
-  return trouble(about, `waits for its data source ${source}`, { field: FIELD, causes });
+  return problemAnswer(about, `waits for its data source ${source}`, { field: FIELD, causes });
 }
 
 function explainCopying(
@@ -68,7 +68,7 @@ function explainCopying(
   if (copied.metadata.deletionTimestamp !== undefined) return explainDeletedSource(about, source);
   if (copied.status?.phase === "Bound")
     return tooSmall(claim, source, copied.spec?.resources?.requests?.["storage"]);
-  return trouble(about, `waits for the volume of ${source}, which it copies`, {
+  return problemAnswer(about, `waits for the volume of ${source}, which it copies`, {
     field: FIELD,
     help: [`sagong why ${withNamespace(source, claim)}`],
   });
@@ -76,12 +76,12 @@ function explainCopying(
 
 function missing(about: string, source: string): Answer {
   const text = `has no volume: its data source ${source} does not exist`;
-  return trouble(about, text, { field: FIELD, help: [`create ${source}`] });
+  return problemAnswer(about, text, { field: FIELD, help: [`create ${source}`] });
 }
 
 function explainDeletedSource(about: string, source: string): Answer {
   const text = `has no volume: its data source ${source} was deleted`;
-  return trouble(about, text, { field: FIELD, help: ["name another one in a new claim"] });
+  return problemAnswer(about, text, { field: FIELD, help: ["name another one in a new claim"] });
 }
 
 function tooSmall(
@@ -92,7 +92,7 @@ function tooSmall(
   const wanted = claim.spec?.resources?.requests?.["storage"] ?? "0";
   if (unitsOf(wanted) >= unitsOf(least)) return undefined;
   const text = `has no volume: it requests ${wanted}, but its data source ${source} has ${least}`;
-  return trouble(nameOf("persistentvolumeclaim", claim), text, {
+  return problemAnswer(nameOf("persistentvolumeclaim", claim), text, {
     field: "spec.resources.requests.storage",
     help: [`a new claim of ${least} or more`],
   });

@@ -3,7 +3,7 @@ import { type KubeObject, PODS, REPLICA_SETS, type Resource } from "@sagong/api"
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { ageOf } from "@sagong/api/meta";
 import { shellWord } from "@sagong/base";
-import { withNamespace, type Answer, trouble } from "./answer.js";
+import { withNamespace, type Answer, problemAnswer } from "./answer.js";
 import type { Facts } from "./facts.js";
 
 interface Finalizer {
@@ -72,7 +72,7 @@ export function explainFinalizers(
       : `${name}, which the program that added it must remove`;
   });
   const foreign = finalizers.filter((name) => !KNOWN[name]);
-  return trouble(
+  return problemAnswer(
     about,
     `was deleted ${ageOf(deletionTimestamp, facts.nowMs)} ago, but is blocked by the finalizer ${waits.join(", and by ")}`,
     {
@@ -107,7 +107,7 @@ function dependents(facts: Facts, { metadata }: KubeObject): readonly Answer[] {
   const [first] = names;
   if (first === undefined) return [];
   return [
-    trouble(first, "belongs to it and still exists", {
+    problemAnswer(first, "belongs to it and still exists", {
       ...(names.length > 1 ? { alike: names.slice(1) } : {}),
       help: [`sagong why ${withNamespace(shellWord(first), { metadata })}`],
     }),

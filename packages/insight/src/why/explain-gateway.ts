@@ -5,8 +5,8 @@
 import { GATEWAY_CLASSES, GATEWAYS, type Stored } from "@sagong/api";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
-import { counted } from "@sagong/base";
-import { type Answer, nameOf, trouble, well } from "./answer.js";
+import { formatCount } from "@sagong/base";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 
@@ -20,7 +20,7 @@ export function explainGateway(facts: Facts, gateway: Stored<Gateway>): Answer {
   if (found === "absent") {
     const field = "spec.gatewayClassName";
     const help = [`use a class from kubectl get gatewayclasses, or create ${name}`];
-    return trouble(about, `names the class ${name}, which does not exist`, { field, help });
+    return problemAnswer(about, `names the class ${name}, which does not exist`, { field, help });
   }
   const listeners = status?.listeners ?? [];
   const errors = listeners.flatMap((listener) => {
@@ -34,7 +34,7 @@ export function explainGateway(facts: Facts, gateway: Stored<Gateway>): Answer {
   if (!isAccepted(status?.conditions))
     return explainNoReport(about, `the controller of its class ${name}`);
   const routes = listeners.reduce((sum, { attachedRoutes }) => sum + attachedRoutes, 0);
-  return well(about, `accepts requests for ${counted(routes, "route")}`);
+  return healthyAnswer(about, `accepts requests for ${formatCount(routes, "route")}`);
 }
 
 export function explainHttpRoute(facts: Facts, route: Stored<HTTPRoute>): Answer {
@@ -44,7 +44,7 @@ export function explainHttpRoute(facts: Facts, route: Stored<HTTPRoute>): Answer
   const { parentRefs = [] } = route.spec;
   if (parentRefs.length === 0) {
     const help = ["name a gateway in spec.parentRefs"];
-    return trouble(about, "names no gateway", { field: "spec.parentRefs", help });
+    return problemAnswer(about, "names no gateway", { field: "spec.parentRefs", help });
   }
   const missing = parentRefs.findIndex(
     ({ kind = GATEWAYS.kind, name, namespace = route.metadata.namespace }) =>
@@ -54,7 +54,10 @@ export function explainHttpRoute(facts: Facts, route: Stored<HTTPRoute>): Answer
   if (lost) {
     const field = `spec.parentRefs[${missing}]`;
     const help = ["use a gateway from kubectl get gateways -A"];
-    return trouble(about, `names gateway/${lost.name}, which does not exist`, { field, help });
+    return problemAnswer(about, `names gateway/${lost.name}, which does not exist`, {
+      field,
+      help,
+    });
   }
   const parents = route.status?.parents ?? [];
   const errors = parents.flatMap(({ parentRef, conditions }, i) => {
@@ -64,13 +67,13 @@ export function explainHttpRoute(facts: Facts, route: Stored<HTTPRoute>): Answer
   });
   if (errors.length > 0) return combineProblems(about, errors);
   if (parents.length === 0) return explainNoReport(about, "the controller of its gateway");
-  return well(about, `is used by ${counted(parents.length, "gateway")}`);
+  return healthyAnswer(about, `is used by ${formatCount(parents.length, "gateway")}`);
 }
 
 function combineProblems(about: string, errors: readonly Answer[]): Answer {
   const [first, ...others] = errors;
   if (first && others.length === 0) return first;
-  return trouble(about, `has ${counted(errors.length, "problem")}`, { causes: errors });
+  return problemAnswer(about, `has ${formatCount(errors.length, "problem")}`, { causes: errors });
 }
 
 function explainCondition(
@@ -81,7 +84,7 @@ function explainCondition(
 ): Answer {
   const { type, status, message, reason } = condition;
   const text = `${start} reports ${type}=${status}: ${message || reason}`.trim();
-  return trouble(about, text, { field: `${place}.conditions[type=${type}]` });
+  return problemAnswer(about, text, { field: `${place}.conditions[type=${type}]` });
 }
 
 /** The first condition with the status False. Unknown means that no controller has checked it. */
@@ -94,7 +97,7 @@ function isAccepted(conditions: readonly Condition[] = []): boolean {
 }
 
 function explainNoReport(about: string, who: string): Answer {
-  return trouble(about, `waits for ${who}, which has not reported on it yet`, {
+  return problemAnswer(about, `waits for ${who}, which has not reported on it yet`, {
     field: "status",
     help: [`check that ${who} is running`],
   });

@@ -9,15 +9,22 @@ import {
   allowsExternalBackends,
   CLASS_ANNOTATION,
   defaultIngressClassOf,
-  foreignSettings,
+  findForeignSettings,
   isOurIngress,
 } from "@sagong/api/kinds";
-import { counted, shellWord } from "@sagong/base";
-import { type Answer, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
+import { formatCount, shellWord } from "@sagong/base";
+import {
+  type Answer,
+  formatList,
+  nameOf,
+  problemAnswer,
+  healthyAnswer,
+  withNamespace,
+} from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainAnswers, explainUnready } from "./explain-service.js";
 import type { Facts } from "./facts.js";
-import { together } from "./similar-answers.js";
+import { mergeSimilarAnswers } from "./similar-answers.js";
 
 interface PlacedBackend {
   readonly backend: IngressBackend | undefined;
@@ -41,11 +48,16 @@ export function explainIngress(facts: Facts, ingress: Stored<Ingress>): Answer {
   const [first, ...others] = errors;
   if (!first) {
     const { notes: causes } = annotations;
-    const answer = well(about, `forwards ${counted(backends.length, "path")} to services`);
+    const answer = healthyAnswer(
+      about,
+      `forwards ${formatCount(backends.length, "path")} to services`,
+    );
     return causes.length === 0 ? answer : { ...answer, causes };
   }
   if (others.length === 0) return first;
-  return trouble(about, `has ${counted(errors.length, "problem")}`, { causes: together(errors) });
+  return problemAnswer(about, `has ${formatCount(errors.length, "problem")}`, {
+    causes: mergeSimilarAnswers(errors),
+  });
 }
 
 function backendsOf({ spec = {} }: Ingress): readonly PlacedBackend[] {
@@ -73,20 +85,20 @@ function classError(facts: Facts, ingress: Stored<Ingress>): readonly Answer[] {
   const known = classes.flatMap((one) => one.metadata.name ?? []);
   const help = [
     known.length > 0
-      ? `use an existing class: ${listed(known)}`
+      ? `use an existing class: ${formatList(known)}`
       : "an ingress controller, which creates a class (in Sagong: sagong ingress)",
   ];
   if (name === undefined)
-    return [trouble(about, "has no class, and there is no default class", { field, help })];
+    return [problemAnswer(about, "has no class, and there is no default class", { field, help })];
   const found = classes.find((one) => one.metadata.name === name);
   // Some controllers identify their ingresses by the annotation alone, without an IngressClass.
   const isTaken = (status?.loadBalancer?.ingress ?? []).length > 0;
   if (isTaken) return [];
   if (!found)
-    return [trouble(about, `names the class ${name}, which does not exist`, { field, help })];
+    return [problemAnswer(about, `names the class ${name}, which does not exist`, { field, help })];
   const controller = found.spec?.controller ?? "";
   return [
-    trouble(
+    problemAnswer(
       about,
       `has no address: ${controller}, the controller of its class ${name}, has not processed it`,
       {
@@ -107,12 +119,16 @@ function certificateErrors(facts: Facts, ingress: Stored<Ingress>): readonly Ans
     if (isWhole) return [];
     const error =
       secret === "absent" ? `does not exist in ${namespace}` : "has no tls.crt and tls.key";
-    const whose = hosts.length > 0 ? `the certificate of ${listed(hosts)}` : "its certificate";
+    const whose = hosts.length > 0 ? `the certificate of ${formatList(hosts)}` : "its certificate";
     return [
-      trouble(nameOf("ingress", ingress), `needs ${whose} from secret/${name}, which ${error}`, {
-        field: `spec.tls[${i}].secretName`,
-        help: [`kubectl create secret tls ${shellWord(name)} -n ${namespace} --cert=… --key=…`],
-      }),
+      problemAnswer(
+        nameOf("ingress", ingress),
+        `needs ${whose} from secret/${name}, which ${error}`,
+        {
+          field: `spec.tls[${i}].secretName`,
+          help: [`kubectl create secret tls ${shellWord(name)} -n ${namespace} --cert=… --key=…`],
+        },
+      ),
     ];
   });
 }
@@ -136,37 +152,39 @@ function backendError(
     );
     const help = [
       names.length > 0
-        ? `use a service in ${namespace}: ${listed(names)}; or create service/${name}`
+        ? `use a service in ${namespace}: ${formatList(names)}; or create service/${name}`
         : `create service/${name} in ${namespace}`,
     ];
     const text = `${leads}, which does not exist in ${namespace}`;
-    return [trouble(about, text, { field: `${field}.service.name`, help })];
+    return [problemAnswer(about, text, { field: `${field}.service.name`, help })];
   }
   if (isForbiddenBackend(facts, ingress, service)) {
     const text = `${leads}, whose type ExternalName is refused in a namespace that enforces Pod Security`;
     const help = ["use a service with pods, for example those of a proxy"];
-    return [trouble(about, text, { field: `${field}.service.name`, help })];
+    return [problemAnswer(about, text, { field: `${field}.service.name`, help })];
   }
   const ports = service.spec?.ports ?? [];
   const port = wanted.port?.name ?? wanted.port?.number;
   if (!ports.some((one) => one.port === port || one.name === port)) {
     const known = ports.map((one) => (one.name ? `${one.port} (${one.name})` : String(one.port)));
     return [
-      trouble(about, `${leads}, which has no port ${port ?? ""}`, {
+      problemAnswer(about, `${leads}, which has no port ${port ?? ""}`, {
         field: `${field}.service.port`,
-        help: [`use one of its ports: ${listed(known)}`],
+        help: [`use one of its ports: ${formatList(known)}`],
       }),
     ];
   }
   const behind = explainAnswers(facts, service);
   // A missing external address does not matter for an ingress.
   if (!behind.isWell && behind.field !== "status.loadBalancer.ingress") {
-    return [trouble(about, `${leads}, which has no pod that answers`, { field, causes: [behind] })];
+    return [
+      problemAnswer(about, `${leads}, which has no pod that answers`, { field, causes: [behind] }),
+    ];
   }
   const unready = explainUnready(facts, service);
   if (!unready) return [];
   const { text, causes = [] } = unready;
-  return [trouble(about, `${leads}, which ${text}`, { field, causes })];
+  return [problemAnswer(about, `${leads}, which ${text}`, { field, causes })];
 }
 
 interface AnnotationAnswers {
@@ -176,12 +194,12 @@ interface AnnotationAnswers {
 
 /** Explains what Sagong's ingress does with the annotations and back ends that it cannot serve. */
 function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationAnswers {
-  const { closedBy, ignored } = foreignSettings(ingress);
+  const { closedBy, ignored } = findForeignSettings(ingress);
   if (closedBy.length + ignored.length === 0 || !isServed(facts, ingress))
     return { errors: [], notes: [] };
   const about = nameOf("ingress", ingress);
   const errors = closedBy.map(({ key, why }) =>
-    trouble(about, `answers all requests with 403: its annotation ${key} ${why}`, {
+    problemAnswer(about, `answers all requests with 403: its annotation ${key} ${why}`, {
       field: `metadata.annotations[${key}]`,
       help: [
         "use the class of the ingress controller that the annotation was written for",
@@ -189,7 +207,7 @@ function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationA
       ],
     }),
   );
-  const note = well(about, `has annotations without effect: ${listed(ignored)}`);
+  const note = healthyAnswer(about, `has annotations without effect: ${formatList(ignored)}`);
   return { errors, notes: ignored.length === 0 ? [] : [note] };
 }
 

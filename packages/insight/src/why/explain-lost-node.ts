@@ -2,7 +2,7 @@
 import { LEASES, type Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration, removeNodeCommand } from "@sagong/api/meta";
-import { type Answer, nameOf, trouble } from "./answer.js";
+import { type Answer, nameOf, problemAnswer } from "./answer.js";
 import type { Facts } from "./facts.js";
 
 /** Namespace of the leases that kubelets renew every few seconds. */
@@ -25,7 +25,7 @@ export function explainLostNode(
       ? `over ${ageOf(reportedAt, facts.nowMs)}`
       : `${ageOf(renewed, facts.nowMs)}, since ${renewed.replace(/\.\d+Z$/, "Z")}`;
   const text = `is not ready: its kubelet has not reported its status for ${silence}${podsText(facts, node)}`;
-  return trouble(nameOf("node", node), text, {
+  return problemAnswer(nameOf("node", node), text, {
     field: "status.conditions[type=Ready]",
     help: [startHelp(node), `if the machine is gone for good: ${removeNodeCommand(node)}`],
   });

@@ -5,12 +5,12 @@
 import { qualifiedResource, type Resource, type Stored } from "@sagong/api";
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import { counted } from "@sagong/base";
-import { type Answer, nameOf, trouble, well } from "./answer.js";
+import { formatCount } from "@sagong/base";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 import { explainPod } from "./pods/explain-pod.js";
-import { together } from "./similar-answers.js";
+import { mergeSimilarAnswers } from "./similar-answers.js";
 
 /** Resources that never delay the deletion of a namespace. */
 const PASSING = ["events", "events.events.k8s.io", "endpoints"];
@@ -20,7 +20,7 @@ export function explainNamespace(facts: Facts, namespace: Stored<Namespace>): An
   const about = nameOf("namespace", namespace);
   const { metadata, status } = namespace;
   const { name, deletionTimestamp } = metadata;
-  if (deletionTimestamp === undefined) return well(about, "exists and accepts objects");
+  if (deletionTimestamp === undefined) return healthyAnswer(about, "exists and accepts objects");
   const left = facts.resources
     .filter((resource) => resource.namespaced && !PASSING.includes(qualifiedResource(resource)))
     .flatMap((resource) =>
@@ -30,7 +30,8 @@ export function explainNamespace(facts: Facts, namespace: Stored<Namespace>): An
     if (isPod(resource)) return explainPod(facts, object as Stored<Pod>); // The condition above checks the resource.
     const place = nameOf(resource.kind.toLowerCase(), object);
     return (
-      explainFinalizers(facts, { about: place, object }) ?? trouble(place, "is about to be deleted")
+      explainFinalizers(facts, { about: place, object }) ??
+      problemAnswer(place, "is about to be deleted")
     );
   });
   const age = ageOf(deletionTimestamp, facts.nowMs);
@@ -40,30 +41,34 @@ export function explainNamespace(facts: Facts, namespace: Stored<Namespace>): An
   const held = explainFinalizers(facts, { about, object: namespace });
   if (left.length === 0 && held) return held;
   if (failure) {
-    return trouble(
+    return problemAnswer(
       about,
       `was deleted ${age} ago, but some of its content cannot be found or deleted`,
       {
         field: `status.conditions[type=${failure.type}]`,
         ...(failure.message ? { evidence: [failure.message] } : {}),
-        causes: together(causes),
+        causes: mergeSimilarAnswers(causes),
         help: [
           "kubectl get apiservices: repair those that are not Available; delete one only if its program no longer exists",
         ],
       },
     );
   }
-  return trouble(about, `was deleted ${age} ago, but still has ${counted(left.length, "object")}`, {
-    field: "spec.finalizers",
-    causes: together(causes),
-    ...(left.length === 0
-      ? {
-          help: [
-            "check that the controller manager is running (in Sagong: sagong controller-manager)",
-          ],
-        }
-      : {}),
-  });
+  return problemAnswer(
+    about,
+    `was deleted ${age} ago, but still has ${formatCount(left.length, "object")}`,
+    {
+      field: "spec.finalizers",
+      causes: mergeSimilarAnswers(causes),
+      ...(left.length === 0
+        ? {
+            help: [
+              "check that the controller manager is running (in Sagong: sagong controller-manager)",
+            ],
+          }
+        : {}),
+    },
+  );
 }
 
 function isPod(resource: Resource): boolean {

@@ -3,7 +3,7 @@ import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { FIX_PREFIX, POD_CHECK_CONDITION } from "@sagong/api/types";
-import { type Answer, nameOf, trouble, well } from "./answer.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainLostNode, startHelp } from "./explain-lost-node.js";
 import { explainPressure } from "./explain-pressure.js";
@@ -17,7 +17,7 @@ export function explainNode(facts: Facts, node: Stored<Node>): Answer {
   const about = nameOf("node", node);
   const causes = [
     explainFinalizers(facts, { about, object: node }),
-    readiness(facts, node),
+    explainNodeReadiness(facts, node),
     ...(node.status?.conditions ?? []).map((one) => explainPressure(facts, node, one)),
     explainPodCheck(node),
     explainClock(facts, node),
@@ -25,19 +25,19 @@ export function explainNode(facts: Facts, node: Stored<Node>): Answer {
     ...foreignTaints(node),
   ].filter((one) => one !== undefined);
   const [first, ...others] = causes;
-  if (!first) return well(about, "is ready and accepts pods");
+  if (!first) return healthyAnswer(about, "is ready and accepts pods");
   return others.length === 0 ? first : { ...first, causes: [...(first.causes ?? []), ...others] };
 }
 
 /** Explains why a node is not ready. Undefined if it is ready. */
-export function readiness(facts: Facts, node: Stored<Node>): Answer | undefined {
+export function explainNodeReadiness(facts: Facts, node: Stored<Node>): Answer | undefined {
   const about = nameOf("node", node);
   const ready = node.status?.conditions?.find(({ type }) => type === "Ready");
   if (ready?.status === "True") return undefined;
   const field = "status.conditions[type=Ready]";
   if (!ready) {
     const help = ["start its kubelet (in Sagong: sagong node)"];
-    return trouble(about, "is not ready: its kubelet has never reported its status", {
+    return problemAnswer(about, "is not ready: its kubelet has never reported its status", {
       field,
       help,
     });
@@ -45,7 +45,7 @@ export function readiness(facts: Facts, node: Stored<Node>): Answer | undefined 
   if (ready.status === "Unknown") return explainLostNode(facts, node, ready.lastTransitionTime);
   const since = ageOf(ready.lastTransitionTime, facts.nowMs);
   const hasStopped = ready.message?.includes("shutting down") ?? false;
-  return trouble(
+  return problemAnswer(
     about,
     `is not ready for ${since}: ${ready.message || ready.reason || "no reason is given"}`,
     { field, ...(hasStopped ? { help: [startHelp(node)] } : {}) },
@@ -56,7 +56,7 @@ function explainCordon(node: Stored<Node>): Answer | undefined {
   if (node.spec?.unschedulable !== true) return undefined;
   const help = [uncordonHelp(node.metadata.name)];
   const text = "is cordoned: it keeps its pods and accepts no new ones";
-  return trouble(nameOf("node", node), text, { field: "spec.unschedulable", help });
+  return problemAnswer(nameOf("node", node), text, { field: "spec.unschedulable", help });
 }
 
 /** Taints that do not come from conditions or cordoning. Those are explained separately. */
@@ -64,10 +64,14 @@ function foreignTaints(node: Stored<Node>): readonly Answer[] {
   return (node.spec?.taints ?? []).flatMap((taint, i) => {
     const isCondition = taint.key.startsWith("node.kubernetes.io/");
     if (isCondition || taint.effect === "PreferNoSchedule") return [];
-    return trouble(nameOf("node", node), `accepts only pods that tolerate ${taintText(taint)}`, {
-      field: `spec.taints[${i}]`,
-      help: [taintHelp(taint, node.metadata.name, "a pod")],
-    });
+    return problemAnswer(
+      nameOf("node", node),
+      `accepts only pods that tolerate ${taintText(taint)}`,
+      {
+        field: `spec.taints[${i}]`,
+        help: [taintHelp(taint, node.metadata.name, "a pod")],
+      },
+    );
   });
 }
 
@@ -81,7 +85,7 @@ function explainClock({ nowMs }: Facts, node: Stored<Node>): Answer | undefined 
   const aheadMs = Date.parse(ready?.lastHeartbeatTime ?? "") - nowMs;
   if (Number.isNaN(aheadMs) || aheadMs < MIN_AHEAD_MS) return undefined;
   const text = `has a clock that is ${humanDuration(aheadMs)} ahead of this machine's`;
-  return trouble(nameOf("node", node), text, {
+  return problemAnswer(nameOf("node", node), text, {
     field: "status.conditions[type=Ready].lastHeartbeatTime",
     help: [
       "synchronize the clocks of both machines (NTP): each may refuse tokens and certificates that the other has issued",
@@ -95,7 +99,7 @@ function explainPodCheck(node: Stored<Node>): Answer | undefined {
   if (failed?.status !== "True") return undefined;
   const lines = (failed.message ?? "").split("\n");
   const fixes = lines.filter((line) => line.startsWith(FIX_PREFIX));
-  return trouble(nameOf("node", node), "has failed its pod check, so its pods may not work", {
+  return problemAnswer(nameOf("node", node), "has failed its pod check, so its pods may not work", {
     field: `status.conditions[type=${POD_CHECK_CONDITION}]`,
     evidence: lines.filter((line) => !fixes.includes(line)),
     help: [

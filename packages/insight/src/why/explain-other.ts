@@ -5,7 +5,7 @@
 import type { KubeObject, Resource, Stored } from "@sagong/api";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { isRecord } from "@sagong/base";
-import { type Answer, nameOf, trouble, well } from "./answer.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 
@@ -28,17 +28,21 @@ export function explainOther(
       (POSITIVE.includes(type) && status !== "True") ||
       (NEGATIVE.includes(type) && status === "True"),
   );
-  if (!bad && conditions.length > 0) return well(about, "reports that it is ready");
+  if (!bad && conditions.length > 0) return healthyAnswer(about, "reports that it is ready");
   const causes = owned();
   if (!bad) {
-    if (causes.length === 0) return well(about, "is there");
-    return trouble(about, "owns objects that do not work", { causes });
+    if (causes.length === 0) return healthyAnswer(about, "is there");
+    return problemAnswer(about, "owns objects that do not work", { causes });
   }
   const { type, status, message, reason } = bad;
-  return trouble(about, `reports ${type}=${status}: ${message || reason || "no reason is given"}`, {
-    field: `status.conditions[type=${type}]`,
-    ...(causes.length > 0 ? { causes } : {}),
-  });
+  return problemAnswer(
+    about,
+    `reports ${type}=${status}: ${message || reason || "no reason is given"}`,
+    {
+      field: `status.conditions[type=${type}]`,
+      ...(causes.length > 0 ? { causes } : {}),
+    },
+  );
 }
 
 function conditionsOf(object: KubeObject): readonly Condition[] {

@@ -37,14 +37,17 @@ const NODE: KubeObject = {
   status: { conditions: [{ type: "Ready", status: "True" }] },
 } as KubeObject;
 
-const told = ({ about, alike = [], text, causes = [] }: Answer): readonly string[] => [
+const sentencesOf = ({ about, alike = [], text, causes = [] }: Answer): readonly string[] => [
   [about, ...alike].join(" ") + ` ${text}`,
-  ...causes.flatMap(told),
+  ...causes.flatMap(sentencesOf),
 ];
-const why = (resource: Resource, ...objects: readonly KubeObject[]): readonly string[] =>
-  told(whyOf(resource, { objects: [...objects, ...NAMESPACES, NODE] }));
+const explainAsSentences = (
+  resource: Resource,
+  ...objects: readonly KubeObject[]
+): readonly string[] =>
+  sentencesOf(whyOf(resource, { objects: [...objects, ...NAMESPACES, NODE] }));
 
-const named = (name: string): { matchLabels: Record<string, string> } => ({
+const podSelector = (name: string): { matchLabels: Record<string, string> } => ({
   matchLabels: { pod: name },
 });
 const PODS_OF_ALL = [
@@ -56,10 +59,13 @@ const PODS_OF_ALL = [
 
 describe("explainPolicy()", () => {
   const clients = policy("x/clients", {
-    podSelector: named("a"),
+    podSelector: podSelector("a"),
     ingress: [
       {
-        from: [{ podSelector: named("b") }, { namespaceSelector: {}, podSelector: named("c") }],
+        from: [
+          { podSelector: podSelector("b") },
+          { namespaceSelector: {}, podSelector: podSelector("c") },
+        ],
         ports: [{ port: 80 }, { protocol: "UDP", port: "dns" }],
       },
       { from: [{ ipBlock: { cidr: "10.0.0.0/8", except: ["10.0.0.0/24"] } }] },
@@ -67,31 +73,35 @@ describe("explainPolicy()", () => {
   });
 
   it("reports the selected pods, the rules, and the access that all policies allow", () => {
-    expect(why(NETWORK_POLICIES, clients, ...PODS_OF_ALL)).toEqual([
+    expect(explainAsSentences(NETWORK_POLICIES, clients, ...PODS_OF_ALL)).toEqual([
       "networkpolicy/clients applies to pod/a; it lets in pods with pod=b of its namespace and pods with pod=c of all namespaces at TCP port 80 and the UDP port named dns, and 10.0.0.0/8 without 10.0.0.0/24",
       "pod/a is reached at TCP port 80 by pod/b and pod/c (2 of 3 other pods); at TCP port 443 by none of 3 other pods",
     ]);
-    const closed = policy("x/closed", { podSelector: named("b"), policyTypes: ["Egress"] });
-    expect(why(NETWORK_POLICIES, clients, closed, ...PODS_OF_ALL)[1]).toContain(
+    const closed = policy("x/closed", { podSelector: podSelector("b"), policyTypes: ["Egress"] });
+    expect(explainAsSentences(NETWORK_POLICIES, clients, closed, ...PODS_OF_ALL)[1]).toContain(
       "at TCP port 80 by pod/c (1 of 3 other pods)",
     );
   });
 
   it("groups similar pods", () => {
     const open = policy("x/open", { podSelector: {}, ingress: [{ ports: [{ port: 1 }] }] });
-    expect(why(NETWORK_POLICIES, open, ...PODS_OF_ALL.slice(1))).toEqual([
+    expect(explainAsSentences(NETWORK_POLICIES, open, ...PODS_OF_ALL.slice(1))).toEqual([
       "networkpolicy/open applies to pod/b and pod/c; it lets in everyone at TCP port 1",
       "pod/b pod/c is reached at TCP port 1 by all of 2 other pods",
     ]);
   });
 
   it("applies to no pod if none has the labels, or if pods share the node's network", () => {
-    const spec = { podSelector: named("z"), policyTypes: ["Egress"] };
-    expect(why(NETWORK_POLICIES, policy("x/nobody", spec), ...PODS_OF_ALL)).toEqual([
+    const spec = { podSelector: podSelector("z"), policyTypes: ["Egress"] };
+    expect(explainAsSentences(NETWORK_POLICIES, policy("x/nobody", spec), ...PODS_OF_ALL)).toEqual([
       "networkpolicy/nobody applies to no pod: no pod of its namespace has pod=z; it lets nothing out",
     ]);
     expect(
-      why(NETWORK_POLICIES, policy("x/all", { podSelector: {} }), pod("x/a", "127.64.0.2")),
+      explainAsSentences(
+        NETWORK_POLICIES,
+        policy("x/all", { podSelector: {} }),
+        pod("x/a", "127.64.0.2"),
+      ),
     ).toEqual([
       "networkpolicy/all applies to no pod: no pod that it selects has its own network (pod/a)",
     ]);
@@ -124,11 +134,11 @@ describe("explainPolicy()", () => {
       policyTypes: ["Egress"],
       egress: [{ ports: [{ port: 1, endPort: 9 }, { protocol: "SCTP" }] }],
     });
-    expect(why(PODS, a, b, ...others, clients, out)).toEqual([
+    expect(explainAsSentences(PODS, a, b, ...others, clients, out)).toEqual([
       "pod/a is ready",
       expect.stringMatching(/^networkpolicy\/clients applies to it, and lets in pods with/),
       "networkpolicy/out applies to it, and lets out to everyone at TCP ports 1 to 9 and all SCTP ports",
     ]);
-    expect(why(PODS, b, a, clients)).toEqual(["pod/b is ready"]);
+    expect(explainAsSentences(PODS, b, a, clients)).toEqual(["pod/b is ready"]);
   });
 });

@@ -15,7 +15,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import { matchesLabels, selectorText } from "@sagong/api/selectors";
 import { hasEnded } from "@sagong/api/types";
-import { counted, groupBy } from "@sagong/base";
+import { formatCount, groupBy } from "@sagong/base";
 import {
   evaluatePolicies,
   type Known,
@@ -25,7 +25,7 @@ import {
   sharesItsNodesNetwork,
   TrafficPlan,
 } from "@sagong/network/network-policy/plan";
-import { type Answer, listed, nameOf, trouble, well } from "./answer.js";
+import { type Answer, formatList, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 import { policyText, portText } from "./policy-text.js";
@@ -45,21 +45,21 @@ export function explainPolicy(facts: Facts, policy: Stored<NetworkPolicy>): Answ
   if (pods.length === 0) {
     const labels = selectorText(policy.spec?.podSelector ?? {});
     const none = `no pod of its namespace ${labels === "" ? "runs" : `has ${labels}`}`;
-    return trouble(about, `applies to no pod: ${none}; it ${says}`, { field });
+    return problemAnswer(about, `applies to no pod: ${none}; it ${says}`, { field });
   }
   const [held, free] = [true, false].map((isHeld) =>
     pods.filter((pod) => hasNodesNetwork(facts, pod) !== isHeld),
   ) as [Stored<Pod>[], Stored<Pod>[]]; // One list for each value.
   if (held.length === 0) {
     const text = `applies to no pod: no pod that it selects has its own network (${namesOf(free)})`;
-    return trouble(about, text, {
+    return problemAnswer(about, text, {
       field,
       help: ["nodes that give each pod its own network: --network=pods"],
     });
   }
   const others = free.length === 0 ? "" : ` (not ${namesOf(free)}: no own network)`;
   return {
-    ...well(about, `applies to ${namesOf(held)}${others}; it ${says}`),
+    ...healthyAnswer(about, `applies to ${namesOf(held)}${others}; it ${says}`),
     causes: reachOf(facts, { policy, held }),
   };
 }
@@ -71,7 +71,7 @@ export function policiesOf(facts: Facts, pod: Pod): readonly Answer[] {
   return (facts.list(NETWORK_POLICIES, pod.metadata.namespace) ?? [])
     .filter((policy) => selects(policy, pod))
     .map((policy) =>
-      well(
+      healthyAnswer(
         nameOf("networkpolicy", policy),
         `applies to it, and ${policyText(policyRules(policy))}`,
       ),
@@ -97,7 +97,7 @@ function hasNodesNetwork(facts: Facts, pod: Pod): boolean {
 }
 
 function namesOf(pods: readonly Stored<Pod>[]): string {
-  return listed(pods.map((pod) => nameOf("pod", pod)));
+  return formatList(pods.map((pod) => nameOf("pod", pod)));
 }
 
 /**
@@ -128,7 +128,7 @@ function reachOf(
       const reaching = senders.filter((from) => reaches(known, { from, to: pod, port }));
       return `at ${portText(port)} by ${reachersText(reaching, { senders, pod })}`;
     });
-    const answer = well(nameOf("pod", pod), `is reached ${reached.join("; ")}`);
+    const answer = healthyAnswer(nameOf("pod", pod), `is reached ${reached.join("; ")}`);
     return alike.length === 0
       ? answer
       : { ...answer, alike: alike.map((one) => nameOf("pod", one)) };
@@ -139,14 +139,14 @@ function reachersText(
   reaching: readonly Stored<Pod>[],
   { senders, pod }: { readonly senders: readonly Pod[]; readonly pod: Pod },
 ): string {
-  const others = counted(senders.length, "other pod");
+  const others = formatCount(senders.length, "other pod");
   if (reaching.length === 0) return `none of ${others}`;
   if (reaching.length === senders.length) return `all of ${others}`;
   const names = reaching.map((one) => {
     const { namespace } = one.metadata;
     return `${nameOf("pod", one)}${namespace === pod.metadata.namespace ? "" : ` of namespace/${namespace}`}`;
   });
-  return `${listed(names)} (${reaching.length} of ${others})`;
+  return `${formatList(names)} (${reaching.length} of ${others})`;
 }
 
 function knownOf(facts: Facts, pods: readonly Pod[]): Known {

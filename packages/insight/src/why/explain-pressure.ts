@@ -5,7 +5,7 @@
 import type { Stored } from "@sagong/api";
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import { type Answer, nameOf, trouble } from "./answer.js";
+import { type Answer, nameOf, problemAnswer } from "./answer.js";
 import type { Facts, NodeRoom, PodUse, RoomSignal } from "./facts.js";
 import { amountText } from "./placement/amount-text.js";
 
@@ -48,27 +48,30 @@ export function explainPressure(
   const about = nameOf("node", node);
   const field = `status.conditions[type=${type}]`;
   if (type === "NetworkUnavailable") {
-    return trouble(about, `has ${type}${message ? `: ${message}` : ""}`, { field });
+    return problemAnswer(about, `has ${type}${message ? `: ${message}` : ""}`, { field });
   }
   const pressure = PRESSURES[type];
   if (!pressure) return undefined;
-  const room = facts.room(node.metadata.name);
+  const room = facts.freeResourcesOf(node.metadata.name);
   const scarce = room && findScarcestSignal(room, pressure);
   if (!room || !scarce) {
     const text = `has too little ${pressure.noun}${message ? `: ${message}` : ""}`;
-    return trouble(about, text, { field, help: [pressure.help] });
+    return problemAnswer(about, text, { field, help: [pressure.help] });
   }
   const [signal, { available, capacity, threshold }] = scarce;
   const amount = (value: number): string => signalText(signal, value);
   const left = `${amount(available)} of ${amount(capacity)} ${LEFT[signal] ?? "free"}`;
   if (threshold !== undefined && available >= threshold) {
     const text = `had too little ${pressure.noun}, but has enough again: ${left}`;
-    return trouble(about, text, { field, help: ["wait: the condition ends some minutes later"] });
+    return problemAnswer(about, text, {
+      field,
+      help: ["wait: the condition ends some minutes later"],
+    });
   }
   const least = threshold === undefined ? "" : `; below ${amount(threshold)} it evicts pods`;
   const since =
     lastTransitionTime === undefined ? "" : ` for ${ageOf(lastTransitionTime, facts.nowMs)}`;
-  return trouble(about, `has too little ${pressure.noun}${since}: ${left}${least}`, {
+  return problemAnswer(about, `has too little ${pressure.noun}${since}: ${left}${least}`, {
     field,
     evidence: largestPods(room, pressure),
     help: [pressure.help],

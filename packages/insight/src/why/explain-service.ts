@@ -4,12 +4,19 @@ import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { selectorText } from "@sagong/api/selectors";
 import { hasEnded, isReady } from "@sagong/api/types";
-import { counted } from "@sagong/base";
-import { type Answer, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
+import { formatCount } from "@sagong/base";
+import {
+  type Answer,
+  formatList,
+  nameOf,
+  problemAnswer,
+  healthyAnswer,
+  withNamespace,
+} from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainTargetPorts } from "./explain-target-ports.js";
 import type { Facts } from "./facts.js";
-import { troubledPods } from "./workloads/owned-pods.js";
+import { explainPodProblems } from "./workloads/owned-pods.js";
 
 export function explainService(facts: Facts, service: Stored<Service>): Answer {
   const answer = explainAnswers(facts, service);
@@ -21,10 +28,10 @@ export function explainUnready(facts: Facts, service: Stored<Service>): Answer |
   const pods = matchedPods(facts, service).filter(isActivePod);
   const ready = pods.filter(isReady).length;
   if (ready === 0 || ready === pods.length) return undefined;
-  return trouble(
+  return problemAnswer(
     nameOf("service", service),
-    `has only ${ready} of ${counted(pods.length, "pod")} ready`,
-    { causes: troubledPods(facts, pods) },
+    `has only ${ready} of ${formatCount(pods.length, "pod")} ready`,
+    { causes: explainPodProblems(facts, pods) },
   );
 }
 
@@ -47,7 +54,7 @@ export function explainAnswers(facts: Facts, service: Stored<Service>): Answer {
   const held = explainFinalizers(facts, { about, object: service });
   if (held) return held;
   if (spec?.type === "ExternalName")
-    return well(about, `is an alias of ${spec.externalName ?? ""}`);
+    return healthyAnswer(about, `is an alias of ${spec.externalName ?? ""}`);
   const selector = Object.entries(spec?.selector ?? {});
   if (selector.length === 0) return explainByHand(facts, service);
   const matched = matchedPods(facts, service);
@@ -57,9 +64,9 @@ export function explainAnswers(facts: Facts, service: Stored<Service>): Answer {
   const staying = matched.filter(isActivePod);
   const ready = staying.filter(isReady);
   if (ready.length === 0) {
-    return trouble(about, `has ${counted(matched.length, "pod")}, but none is ready`, {
+    return problemAnswer(about, `has ${formatCount(matched.length, "pod")}, but none is ready`, {
       field: "spec.selector",
-      causes: troubledPods(facts, matched),
+      causes: explainPodProblems(facts, matched),
     });
   }
   return (
@@ -67,7 +74,7 @@ export function explainAnswers(facts: Facts, service: Stored<Service>): Answer {
     explainTargetPorts(facts, service, ready) ??
     explainOutside(about, service) ??
     explainProxy(facts, service) ??
-    well(about, `has ${ready.length} of ${counted(staying.length, "pod")} ready`)
+    healthyAnswer(about, `has ${ready.length} of ${formatCount(staying.length, "pod")} ready`)
   );
 }
 
@@ -80,7 +87,7 @@ function explainProxy(facts: Facts, service: Stored<Service>): Answer | undefine
   const command = /"([^"]+)", as root,/.exec(message)?.[1];
   const [port] = service.spec?.ports ?? [];
   const forward = `kubectl port-forward ${withNamespace(about, service)} 8080:${port?.port}`;
-  return trouble(about, "has ready pods, but one of its addresses does not work", {
+  return problemAnswer(about, "has ready pods, but one of its addresses does not work", {
     field: "spec.ports",
     evidence: [`${ageOf(last.lastTimestamp ?? last.eventTime, facts.nowMs)} ago: ${message}`],
     help: [
@@ -96,8 +103,8 @@ function explainByHand(facts: Facts, service: Stored<Service>): Answer {
     ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === service.metadata.name,
   );
   const count = slices.reduce((sum, { endpoints }) => sum + (endpoints?.length ?? 0), 0);
-  if (count > 0) return well(about, `has ${count} manually configured addresses`);
-  return trouble(about, "has neither a selector nor manually configured addresses", {
+  if (count > 0) return healthyAnswer(about, `has ${count} manually configured addresses`);
+  return problemAnswer(about, "has neither a selector nor manually configured addresses", {
     field: "spec.selector",
     help: ["a selector, or an EndpointSlice with the label kubernetes.io/service-name"],
   });
@@ -115,14 +122,16 @@ function explainSelector(about: string, selector: Wanted, pods: readonly Pod[]):
   );
   const field = missing ? `spec.selector.${missing[0]}` : "spec.selector";
   const none = `selects ${text}, but no pod has ${selector.length > 1 && !missing ? "all of that" : "that"}`;
-  if (!missing) return trouble(about, none, { field });
+  if (!missing) return problemAnswer(about, none, { field });
   const [key, value] = missing;
   const values = new Set(pods.flatMap(({ metadata }) => metadata.labels?.[key] ?? []));
   const near = [...values].toSorted((a, b) => commonStart(b, value) - commonStart(a, value));
-  return trouble(about, none, {
+  return problemAnswer(about, none, {
     field,
     help:
-      near.length === 0 ? [`pods with ${text}`] : [`there are pods with ${key}=${listed(near)}`],
+      near.length === 0
+        ? [`pods with ${text}`]
+        : [`there are pods with ${key}=${formatList(near)}`],
   });
 }
 
@@ -146,7 +155,7 @@ function explainPort(about: string, { spec }: Service, pods: readonly Pod[]): An
   const port = spec?.ports?.[index];
   if (!port) return undefined;
   const known = [...names].filter((name) => name !== undefined);
-  return trouble(
+  return problemAnswer(
     about,
     `sends port ${port.port} to the port ${port.targetPort ?? ""}, which no container of its pods defines`,
     {
@@ -154,7 +163,7 @@ function explainPort(about: string, { spec }: Service, pods: readonly Pod[]): An
       help: [
         known.length === 0
           ? "a number as targetPort, or a name in the containers' ports"
-          : `use an existing name: ${listed(known)}`,
+          : `use an existing name: ${formatList(known)}`,
       ],
     },
   );
@@ -163,7 +172,7 @@ function explainPort(about: string, { spec }: Service, pods: readonly Pod[]): An
 function explainOutside(about: string, { spec, status }: Service): Answer | undefined {
   if (spec?.type !== "LoadBalancer" || (status?.loadBalancer?.ingress ?? []).length > 0)
     return undefined;
-  return trouble(
+  return problemAnswer(
     about,
     "works within the cluster, but has no external address: no load balancer controller has processed it",
     {

@@ -13,7 +13,14 @@ import {
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type { VolumeSnapshot } from "@sagong/api/gen/snapshot-v1";
 import { contentNameOf, DEFAULT_CLASS } from "@sagong/api/types";
-import { type Answer, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
+import {
+  type Answer,
+  formatList,
+  nameOf,
+  problemAnswer,
+  healthyAnswer,
+  withNamespace,
+} from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 
@@ -24,7 +31,7 @@ export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>):
   if (held) return restoredBy(facts, snapshot) ?? held;
   if (status?.readyToUse) {
     const size = status.restoreSize === undefined ? "" : `, with ${status.restoreSize}`;
-    return well(about, `is ready${size}`);
+    return healthyAnswer(about, `is ready${size}`);
   }
   const { persistentVolumeClaimName, volumeSnapshotContentName } = spec.source;
   const isTaken = status?.boundVolumeSnapshotContentName !== undefined;
@@ -38,7 +45,7 @@ export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>):
   const content = facts.find(VOLUME_SNAPSHOT_CONTENTS, { name: contentName });
   if (content === "absent" && (isTaken || volumeSnapshotContentName !== undefined)) {
     const text = `is not ready: volumesnapshotcontent/${contentName} does not exist`;
-    return trouble(about, text, {
+    return problemAnswer(about, text, {
       field: isTaken
         ? "status.boundVolumeSnapshotContentName"
         : "spec.source.volumeSnapshotContentName",
@@ -46,9 +53,9 @@ export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>):
   }
   const said = status?.error?.message;
   const evidence = said === undefined ? {} : { evidence: [said] };
-  if (!content || content === "absent") return trouble(about, "is not ready yet", evidence);
+  if (!content || content === "absent") return problemAnswer(about, "is not ready yet", evidence);
   const { driver } = content.spec;
-  return trouble(about, `waits for ${driver} to take it`, {
+  return problemAnswer(about, `waits for ${driver} to take it`, {
     field: `volumesnapshotcontent/${contentName} status`,
     ...evidence,
     help: [`check that the program for ${driver} is running`],
@@ -65,8 +72,8 @@ function restoredBy(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer | un
   const names = claims.filter(isMadeOfIt).map((one) => nameOf("persistentvolumeclaim", one));
   const [first] = names;
   if (first === undefined) return undefined;
-  const text = `was deleted, and will be removed when ${listed(names)} ${names.length === 1 ? "has its volume" : "have their volumes"}`;
-  return trouble(nameOf("volumesnapshot", snapshot), text, {
+  const text = `was deleted, and will be removed when ${formatList(names)} ${names.length === 1 ? "has its volume" : "have their volumes"}`;
+  return problemAnswer(nameOf("volumesnapshot", snapshot), text, {
     field: "metadata.finalizers",
     help: [`sagong why ${withNamespace(first, snapshot)}`],
   });
@@ -85,10 +92,10 @@ function explainSource(
   const claim = facts.find(PERSISTENT_VOLUME_CLAIMS, { namespace, name });
   if (claim === "absent") {
     const text = `cannot be taken: ${source} does not exist`;
-    return trouble(about, text, { field, help: ["use an existing claim in a new snapshot"] });
+    return problemAnswer(about, text, { field, help: ["use an existing claim in a new snapshot"] });
   }
   if (claim && claim.status?.phase !== "Bound") {
-    return trouble(about, `waits until ${source} has a volume`, {
+    return problemAnswer(about, `waits until ${source} has a volume`, {
       field,
       // The claim itself is not explained here: it may wait for another snapshot, and such a chain
       // may have no end.
@@ -98,7 +105,7 @@ function explainSource(
   const volumeName = claim?.spec?.volumeName ?? "";
   const volume = claim && facts.get(PERSISTENT_VOLUMES, { name: volumeName });
   if (!volume || volume.spec?.csi) return undefined;
-  return trouble(
+  return problemAnswer(
     about,
     `cannot be taken: the volume of ${source} does not belong to a storage driver (CSI)`,
     {
@@ -117,8 +124,8 @@ function explainClass(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer | 
   const names = classes.map(({ metadata }) => metadata.name);
   if (wanted !== undefined) {
     const create = `create volumesnapshotclass/${wanted}`;
-    const other = `use an existing class (${listed(names)}) in a new snapshot, or ${create}`;
-    return trouble(about, `cannot be taken: volumesnapshotclass/${wanted} does not exist`, {
+    const other = `use an existing class (${formatList(names)}) in a new snapshot, or ${create}`;
+    return problemAnswer(about, `cannot be taken: volumesnapshotclass/${wanted} does not exist`, {
       field,
       help: [names.length === 0 ? create : other],
     });
@@ -126,13 +133,13 @@ function explainClass(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer | 
   const said = snapshot.status?.error?.message;
   // Without an error, the controller will soon set the default class.
   if (said === undefined) return undefined;
-  return trouble(about, "cannot be taken: it has no class, and there is no default class", {
+  return problemAnswer(about, "cannot be taken: it has no class, and there is no default class", {
     field,
     evidence: [said],
     help: [
       names.length === 0
         ? "create a volumesnapshotclass of the claim's storage driver"
-        : `name a class (${listed(names)}) in it, or give one the annotation ${DEFAULT_CLASS}: "true"`,
+        : `name a class (${formatList(names)}) in it, or give one the annotation ${DEFAULT_CLASS}: "true"`,
     ],
   });
 }

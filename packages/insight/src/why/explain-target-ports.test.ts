@@ -15,7 +15,7 @@ const POD: Pod = {
   status: { podIP: "10.0.0.7", conditions: [{ type: "Ready", status: "True" }] },
 };
 
-function why(port: object, listeners?: readonly Listener[]): readonly string[] {
+function explainTargetPort(port: object, listeners?: readonly Listener[]): readonly string[] {
   const service: Service = {
     apiVersion: "v1",
     kind: "Service",
@@ -43,7 +43,7 @@ const WELL = ["has 1 of 1 pod ready", ""];
 
 describe("explainTargetPorts()", () => {
   it("reports a target port without a listener, and the port that the pod listens on", () => {
-    expect(why({ targetPort: 8080 }, [tcp("::", 3000)])).toEqual([
+    expect(explainTargetPort({ targetPort: 8080 }, [tcp("::", 3000)])).toEqual([
       "sends port 80 to port 8080 of pod/web-1, where no program listens: it listens on 3000",
       "spec.ports[0].targetPort",
       "targetPort: 3000",
@@ -52,10 +52,10 @@ describe("explainTargetPorts()", () => {
   });
 
   it("reports a server that listens only on the pod's loopback address", () => {
-    expect(why({ targetPort: "http" }, [tcp("127.0.0.1", 8080)])[0]).toBe(
+    expect(explainTargetPort({ targetPort: "http" }, [tcp("127.0.0.1", 8080)])[0]).toBe(
       "sends port 80 to port 8080 of pod/web-1, where no program listens: it listens on 127.0.0.1:8080",
     );
-    expect(why({}, [])[0]).toBe(
+    expect(explainTargetPort({}, [])[0]).toBe(
       "sends port 80 to port 80 of pod/web-1, where no program listens: it listens on no port",
     );
   });
@@ -66,11 +66,13 @@ describe("explainTargetPorts()", () => {
     ["maybe", [tcp("0.0.0.0", 8080, { isPresumed: true })]],
     ["on unknown addresses", undefined],
   ])("finds no problem if the pod listens %s", (_, listeners) => {
-    expect(why({ targetPort: 8080 }, listeners)).toEqual(WELL);
+    expect(explainTargetPort({ targetPort: 8080 }, listeners)).toEqual(WELL);
   });
 
   it("does not confuse UDP and TCP ports, and ignores SCTP", () => {
-    expect(why({ protocol: "UDP" }, [tcp("::", 80)])[0]).toContain("where no program listens");
-    expect(why({ protocol: "SCTP" }, [])).toEqual(WELL);
+    expect(explainTargetPort({ protocol: "UDP" }, [tcp("::", 80)])[0]).toContain(
+      "where no program listens",
+    );
+    expect(explainTargetPort({ protocol: "SCTP" }, [])).toEqual(WELL);
   });
 });

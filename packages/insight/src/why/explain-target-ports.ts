@@ -3,7 +3,7 @@ import type { Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { portsOf } from "@sagong/api/types";
 import { hostAndPort } from "@sagong/base";
-import { type Answer, listed, nameOf, trouble } from "./answer.js";
+import { type Answer, formatList, nameOf, problemAnswer } from "./answer.js";
 import type { Facts, Listener } from "./facts.js";
 
 /** Maximum number of pods that are checked. The pods of a service are usually similar. */
@@ -49,8 +49,8 @@ function explainPod(
     const closed = distinct(own.filter((one) => !isReached(one)).map(placeText));
     const instead = [...reached, ...closed];
     const what =
-      instead.length === 0 ? "it listens on no port" : `it listens on ${listed(instead)}`;
-    return trouble(
+      instead.length === 0 ? "it listens on no port" : `it listens on ${formatList(instead)}`;
+    return problemAnswer(
       nameOf("service", service),
       `sends port ${port.port} to port ${target.port} of ${nameOf("pod", pod)}, where no program listens: ${what}`,
       {

@@ -19,13 +19,23 @@ import {
 } from "@sagong/api";
 import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { CRASHING, NODE, READY, object, ownedBy, pod, told } from "./testing/given-objects.js";
+import {
+  CRASHING,
+  NODE,
+  READY,
+  object,
+  ownerMetadata,
+  pod,
+  sentencesOf,
+} from "./testing/given-objects.js";
 import { whyOf } from "./testing/why-of.js";
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
-const why = (resource: Resource, ...objects: readonly KubeObject[]): readonly string[] =>
-  told(whyOf(resource, { objects, resources: [CONFIG_MAPS, PODS] }));
+const explainAsSentences = (
+  resource: Resource,
+  ...objects: readonly KubeObject[]
+): readonly string[] => sentencesOf(whyOf(resource, { objects, resources: [CONFIG_MAPS, PODS] }));
 
 describe("explain()", () => {
   it("follows a Deployment through its ReplicaSet to crashing pods, and groups them", () => {
@@ -36,11 +46,16 @@ describe("explain()", () => {
     const set = {
       apiVersion: "apps/v1",
       kind: "ReplicaSet",
-      metadata: { name: "web-1", namespace: "default", uid: "uid-of-web-1", ...ownedBy("web") },
+      metadata: {
+        name: "web-1",
+        namespace: "default",
+        uid: "uid-of-web-1",
+        ...ownerMetadata("web"),
+      },
       spec: { replicas: 2 },
     };
     expect(
-      why(
+      explainAsSentences(
         DEPLOYMENTS,
         deployment,
         set as KubeObject,
@@ -65,14 +80,14 @@ describe("explain()", () => {
       status: { replicas: 1, updatedReplicas: 1, availableReplicas: 1 },
     });
     const sets = ["new", "old"].map((name) =>
-      object(REPLICA_SETS, name, { metadata: ownedBy("web") }),
+      object(REPLICA_SETS, name, { metadata: ownerMetadata("web") }),
     );
     const old = pod("web-1", owner.before, READY);
     const gone = { deletionTimestamp: "2026-01-01T00:10:20Z", deletionGracePeriodSeconds: 30 };
     const ending = { ...old, metadata: { ...old.metadata, ...gone } };
-    expect(why(resource, workload, ...sets, pod("web-0", owner.now, READY), ending, NODE)).toEqual([
-      `${resource.kind.toLowerCase()}/web has its pod ready`,
-    ]);
+    expect(
+      explainAsSentences(resource, workload, ...sets, pod("web-0", owner.now, READY), ending, NODE),
+    ).toEqual([`${resource.kind.toLowerCase()}/web has its pod ready`]);
   });
 
   it("names the quota that prevents a ReplicaSet from creating pods", () => {
@@ -98,7 +113,7 @@ describe("explain()", () => {
 
   it("names the pod of a StatefulSet that blocks the next one", () => {
     const set = object(STATEFUL_SETS, "db", { spec: { replicas: 3 }, status: {} });
-    expect(why(STATEFUL_SETS, set, pod("db-0", "db"), NODE)[0]).toBe(
+    expect(explainAsSentences(STATEFUL_SETS, set, pod("db-0", "db"), NODE)[0]).toBe(
       "statefulset/db has 0 of 3 pods ready; 2 more wait for pod/db-0",
     );
   });
@@ -106,7 +121,9 @@ describe("explain()", () => {
   it("names the label because of which a DaemonSet matches no node", () => {
     const spec = { template: { spec: { containers: [], nodeSelector: { gpu: "yes" } } } };
     const status = { desiredNumberScheduled: 0 };
-    expect(why(DAEMON_SETS, object(DAEMON_SETS, "agent", { spec, status }), NODE)).toEqual([
+    expect(
+      explainAsSentences(DAEMON_SETS, object(DAEMON_SETS, "agent", { spec, status }), NODE),
+    ).toEqual([
       "daemonset/agent has no pods: no node matches its template",
       "node/a has no label gpu=yes",
     ]);
@@ -116,7 +133,12 @@ describe("explain()", () => {
     const status = { conditions: [{ type: "Failed", status: "True", message: "too often" }] };
     const failed = { ...CRASHING, phase: "Failed" };
     expect(
-      why(JOBS, object(JOBS, "import", { status }), pod("import-1", "import", failed), NODE),
+      explainAsSentences(
+        JOBS,
+        object(JOBS, "import", { status }),
+        pod("import-1", "import", failed),
+        NODE,
+      ),
     ).toEqual([
       "job/import has failed: too often",
       "pod/import-1 does not stay up: its container ended with exit code 1; restarted 2 times",
@@ -183,7 +205,7 @@ describe("explain()", () => {
     [{ schedule: "0 3 * * *" }, "waits for its time: the next job starts in 170m"],
     [{ schedule: "0 3 * * *", suspend: true }, "is suspended: it creates no jobs"],
   ])("says when the CronJob %j creates its next job", (spec, text) => {
-    expect(why(CRON_JOBS, object(CRON_JOBS, "nightly", { spec }))).toEqual([
+    expect(explainAsSentences(CRON_JOBS, object(CRON_JOBS, "nightly", { spec }))).toEqual([
       `cronjob/nightly ${text}`,
     ]);
   });
@@ -197,9 +219,9 @@ describe("explain()", () => {
     [{ selector: { app: "web" }, ports: [{ port: 80 }] }, "has 1 of 1 pod ready"],
     [{ ports: [] }, "has neither a selector nor manually configured addresses"],
   ])("explains why the Service %j has no working endpoints", (spec, text) => {
-    expect(why(SERVICES, object(SERVICES, "shop", { spec }), pod("x", "y", READY))).toEqual([
-      `service/shop ${text}`,
-    ]);
+    expect(
+      explainAsSentences(SERVICES, object(SERVICES, "shop", { spec }), pod("x", "y", READY)),
+    ).toEqual([`service/shop ${text}`]);
   });
 
   it("follows a partly ready Service to the cause", () => {
@@ -211,8 +233,10 @@ describe("explain()", () => {
     };
     const over = pod("over", "y", { phase: "Succeeded" });
     const others = [pod("a", "y", READY), leaving, over, NODE];
-    expect(why(SERVICES, service, ...others)).toEqual(["service/shop has 1 of 1 pod ready"]);
-    expect(why(SERVICES, service, pod("b", "y"), ...others)).toEqual([
+    expect(explainAsSentences(SERVICES, service, ...others)).toEqual([
+      "service/shop has 1 of 1 pod ready",
+    ]);
+    expect(explainAsSentences(SERVICES, service, pod("b", "y"), ...others)).toEqual([
       "service/shop has only 1 of 2 pods ready",
       "pod/b does not stay up: its container ended with exit code 1; restarted 2 times",
     ]);
@@ -240,7 +264,9 @@ describe("explain()", () => {
     const held = object(CONFIG_MAPS, "held", {
       metadata: { namespace: "old", finalizers: ["example.com/x"], ...gone },
     });
-    expect(why(NAMESPACES, object(NAMESPACES, "old", { metadata: gone }), held)).toEqual([
+    expect(
+      explainAsSentences(NAMESPACES, object(NAMESPACES, "old", { metadata: gone }), held),
+    ).toEqual([
       "namespace/old was deleted 5m ago, but still has 1 object",
       "configmap/held was deleted 5m ago, but is blocked by the finalizer example.com/x, which the program that added it must remove",
     ]);
@@ -251,7 +277,7 @@ describe("explain()", () => {
       spec: { minAvailable: 1, selector: { matchLabels: { app: "web" } } },
       status: { disruptionsAllowed: 0, currentHealthy: 1, desiredHealthy: 1, expectedPods: 1 },
     });
-    expect(why(POD_DISRUPTION_BUDGETS, budget)).toEqual([
+    expect(explainAsSentences(POD_DISRUPTION_BUDGETS, budget)).toEqual([
       "poddisruptionbudget/web allows no eviction: 1 of 1 healthy, 1 needed; a drain waits",
     ]);
   });
@@ -266,7 +292,7 @@ describe("explain()", () => {
     const user = podOf("web", {
       spec: { volumes: [{ name: "d", persistentVolumeClaim: { claimName: "disk" } }] },
     });
-    expect(why(PERSISTENT_VOLUME_CLAIMS, claim, object(PODS, "web", user))).toEqual([
+    expect(explainAsSentences(PERSISTENT_VOLUME_CLAIMS, claim, object(PODS, "web", user))).toEqual([
       "persistentvolumeclaim/disk was deleted, and will be removed when pod/web has ended",
     ]);
   });
@@ -362,7 +388,7 @@ describe("explain()", () => {
 
   it("reports a node's cordon and taint together", () => {
     const spec = { unschedulable: true, taints: [{ key: "x", effect: "NoSchedule" }] };
-    expect(why(NODES, { ...NODE, spec } as KubeObject)).toEqual([
+    expect(explainAsSentences(NODES, { ...NODE, spec } as KubeObject)).toEqual([
       "node/a is cordoned: it keeps its pods and accepts no new ones",
       "node/a accepts only pods that tolerate x:NoSchedule",
     ]);
@@ -379,7 +405,7 @@ describe("explain()", () => {
     const status = { conditions: [{ type: "Ready", status: "False", message: "0 pods answer" }] };
     const failed = { status: { phase: "Failed" } };
     const pods = [
-      object(PODS, "web", { metadata: ownedBy("docs"), ...failed }),
+      object(PODS, "web", { metadata: ownerMetadata("docs"), ...failed }),
       object(PODS, "other", failed),
     ];
     const answer = whyOf(site, { objects: [object(site, "docs", { status }), ...pods] });
@@ -396,7 +422,7 @@ describe("explain()", () => {
       kind: "Raft",
       namespaced: true,
     };
-    expect(why(raft, object(raft, "r", { status }))).toEqual([
+    expect(explainAsSentences(raft, object(raft, "r", { status }))).toEqual([
       "raft/r reports Ready=False: no quorum",
     ]);
   });

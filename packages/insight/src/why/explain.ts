@@ -41,7 +41,7 @@ import { explainService } from "./explain-service.js";
 import { explainSnapshot } from "./explain-snapshot.js";
 import type { Facts } from "./facts.js";
 import { explainPod } from "./pods/explain-pod.js";
-import { together } from "./similar-answers.js";
+import { mergeSimilarAnswers } from "./similar-answers.js";
 import { explainDaemonSet } from "./workloads/explain-daemon-set.js";
 import { explainCronJob, explainJob } from "./workloads/explain-job.js";
 import {
@@ -104,7 +104,7 @@ function ownedTroubles(
       .filter(isOwned)
       .map((object) => explain(facts, resource, object)),
   );
-  return together(answers.filter(({ isWell }) => !isWell));
+  return mergeSimilarAnswers(answers.filter(({ isWell }) => !isWell));
 }
 
 function rule<T extends KubeObject>(

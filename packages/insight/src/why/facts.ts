@@ -170,7 +170,7 @@ export class Facts {
   }
 
   /** Free resources of a node. Undefined if the node does not respond. */
-  room(node: string): NodeRoom | undefined {
+  freeResourcesOf(node: string): NodeRoom | undefined {
     const reply = this.#replyTo({ kind: "room", node });
     return reply?.kind === "room" ? reply.room : undefined;
   }

@@ -3,4 +3,4 @@ export { allHelp, type Answer } from "./answer.js";
 export { amountText } from "./placement/amount-text.js";
 export type { NodeFit } from "./placement/check-placement.js";
 export { portHolder } from "./pods/port-help.js";
-export { together } from "./similar-answers.js";
+export { mergeSimilarAnswers } from "./similar-answers.js";

@@ -11,7 +11,7 @@ import type {
   PortMatch,
   TrafficRule,
 } from "@sagong/network/network-policy/plan";
-import { listed } from "./answer.js";
+import { formatList } from "./answer.js";
 
 export function policyText({ subjects, ingress, egress }: PolicyRules): string {
   const rule = ({ peers, ports }: TrafficRule): string => {
@@ -49,5 +49,5 @@ export function portText(port: PortMatch): string {
 }
 
 function all(texts: readonly string[]): string {
-  return listed(texts, texts.length);
+  return formatList(texts, texts.length);
 }

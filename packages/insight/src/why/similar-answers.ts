@@ -3,7 +3,7 @@ import { groupBy } from "@sagong/base";
 import type { Answer } from "./answer.js";
 
 /** Merges answers that only differ in their object. Keeps the order of the first objects. */
-export function together(answers: readonly Answer[]): readonly Answer[] {
+export function mergeSimilarAnswers(answers: readonly Answer[]): readonly Answer[] {
   return [...groupBy(answers, withoutName).values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     if (others.length === 0) return first;

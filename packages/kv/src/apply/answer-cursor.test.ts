@@ -23,7 +23,7 @@ const DELETE_ALL: RequestOp = {
 
 describe("AnswerCursor", () => {
   it("returns each read's own view of a transaction, after later writes and a compaction", () => {
-    const fixture = filled();
+    const fixture = createFilledFixture();
     const reads = vi.spyOn(fixture.store, "bytesAt");
     const nested: RequestOp = {
       request: { kind: "requestTxn", value: TxnRequest.create({ success: [GET_ALL] }) },
@@ -45,14 +45,14 @@ describe("AnswerCursor", () => {
 
   it("is not needed for a transaction that reads a few single keys", () => {
     const get: RequestOp = { request: { kind: "requestRange", value: rangeRequest("k1") } };
-    const { responses } = filled().applier.keys.txn(
+    const { responses } = createFilledFixture().applier.keys.txn(
       TxnRequest.create({ success: [put("j"), get] }),
     );
     expect(responses.map(valuesIn)).toEqual([[], ["old"]]);
   });
 });
 
-function filled(): StateFixture {
+function createFilledFixture(): StateFixture {
   const fixture = new StateFixture();
   for (let i = 0; i < COUNT; i++) fixture.put(`k${i}`, "old");
   return fixture;

@@ -11,7 +11,7 @@ import { text } from "../testing/state-fixture.js";
 import { GuardedKeys } from "./guarded-keys.js";
 
 const guarded = new GuardedKeys("/registry/");
-const asked = (key: string, rangeEnd = "") => ({ key: text(key), rangeEnd: text(rangeEnd) });
+const keyRange = (key: string, rangeEnd = "") => ({ key: text(key), rangeEnd: text(rangeEnd) });
 const DENIED = "etcdserver: permission denied";
 
 describe("GuardedKeys.hiddenFrom()", () => {
@@ -26,7 +26,7 @@ describe("GuardedKeys.hiddenFrom()", () => {
     ["/registry-mirror/", "/registry-mirror0"],
     ["z", "a"],
   ])("does not affect a request for %j to %j", (key, rangeEnd) => {
-    expect(guarded.hiddenFrom(asked(key, rangeEnd))).toBeUndefined();
+    expect(guarded.hiddenFrom(keyRange(key, rangeEnd))).toBeUndefined();
   });
 
   it.each([
@@ -37,7 +37,7 @@ describe("GuardedKeys.hiddenFrom()", () => {
     ["/registry", "\0"],
   ])("hides guarded keys from a range that spans them, %j to %j", (key, rangeEnd) => {
     const range = { start: "/registry/", end: "/registry0" };
-    expect(guarded.hiddenFrom(asked(key, rangeEnd))).toEqual(range);
+    expect(guarded.hiddenFrom(keyRange(key, rangeEnd))).toEqual(range);
   });
 
   it.each([
@@ -48,8 +48,8 @@ describe("GuardedKeys.hiddenFrom()", () => {
     // Users type this range to get all objects. An empty answer would mislead them.
     ["/registry", "/registrz"],
   ])("rejects a range that targets guarded keys, %j to %j", (key, rangeEnd) => {
-    expect(() => guarded.hiddenFrom(asked(key, rangeEnd))).toThrow(DENIED);
-    expect(guarded.names(asked(key, rangeEnd))).toBe(true);
+    expect(() => guarded.hiddenFrom(keyRange(key, rangeEnd))).toThrow(DENIED);
+    expect(guarded.names(keyRange(key, rangeEnd))).toBe(true);
   });
 });
 
@@ -58,10 +58,13 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
     request: { kind: "requestPut", value: PutRequest.create({ key: text(key), lease }) },
   });
   const range = (key: string, rangeEnd = ""): RequestOp => ({
-    request: { kind: "requestRange", value: RangeRequest.create(asked(key, rangeEnd)) },
+    request: { kind: "requestRange", value: RangeRequest.create(keyRange(key, rangeEnd)) },
   });
   const remove = (key: string, rangeEnd = ""): RequestOp => ({
-    request: { kind: "requestDeleteRange", value: DeleteRangeRequest.create(asked(key, rangeEnd)) },
+    request: {
+      kind: "requestDeleteRange",
+      value: DeleteRangeRequest.create(keyRange(key, rangeEnd)),
+    },
   });
   const nested = (txn: Partial<TxnRequest>): RequestOp => ({
     request: { kind: "requestTxn", value: TxnRequest.create(txn) },
@@ -85,11 +88,11 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
       "a deletion in a nested transaction",
       { success: [nested({ success: [remove("/registry/")] })] },
     ],
-    ["a comparison", { compare: [Compare.create(asked("/registry/a"))] }],
-    ["a comparison of all keys", { compare: [Compare.create(asked("\0", "\0"))] }],
+    ["a comparison", { compare: [Compare.create(keyRange("/registry/a"))] }],
+    ["a comparison of all keys", { compare: [Compare.create(keyRange("\0", "\0"))] }],
     [
       "a nested comparison",
-      { success: [nested({ compare: [Compare.create(asked("/registry/a"))] })] },
+      { success: [nested({ compare: [Compare.create(keyRange("/registry/a"))] })] },
     ],
   ])("refuses %s", (_what, txn) => {
     expect(() => guarded.hiddenFromTxn(TxnRequest.create(txn))).toThrow(DENIED);

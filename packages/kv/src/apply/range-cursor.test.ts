@@ -17,7 +17,7 @@ function answerOf(state: ReadableState, request: RangeRequest, pool?: ChunkPool)
   return cursor.finish(HEADER);
 }
 
-function decoded(state: ReadableState, request: RangeRequest): RangeResponse {
+function decodeAnswer(state: ReadableState, request: RangeRequest): RangeResponse {
   return RangeResponse.decode(answerOf(state, request).toBytes());
 }
 
@@ -25,7 +25,7 @@ function decoded(state: ReadableState, request: RangeRequest): RangeResponse {
  * Returns a store whose keys have `valueBytes` bytes each and span several revisions. Some are
  * deleted.
  */
-function filled(keys: number, valueBytes: number): StateFixture {
+function createFilledFixture(keys: number, valueBytes: number): StateFixture {
   const fixture = new StateFixture();
   for (let i = 0; i < keys; i++) {
     fixture.put(`key ${(i * 7) % keys}`, "v".repeat(valueBytes));
@@ -92,7 +92,7 @@ describe("openRange()", () => {
             rangeEnd: text(rangeEnd),
           });
           const expected = { ...range(fixture.store, request), header: HEADER };
-          expect(decoded(fixture, request)).toEqual(expected);
+          expect(decodeAnswer(fixture, request)).toEqual(expected);
         },
       ),
       { numRuns: 1_000, seed: 1 },
@@ -100,7 +100,7 @@ describe("openRange()", () => {
   });
 
   it("reads no value for keys, counts, filters and sorting at the current revision", () => {
-    const fixture = filled(600, 100);
+    const fixture = createFilledFixture(600, 100);
     const reads = vi.spyOn(fixture.store, "bytesAt");
     for (const sortTarget of [
       SortTarget.KEY,
@@ -109,12 +109,14 @@ describe("openRange()", () => {
       SortTarget.MOD,
     ]) {
       const more = { ...ALL, sortTarget, sortOrder: SortOrder.DESCEND, minCreateRevision: 102 };
-      const { kvs } = decoded(fixture, rangeRequest("key", { ...more, keysOnly: true }));
+      const { kvs } = decodeAnswer(fixture, rangeRequest("key", { ...more, keysOnly: true }));
       expect(kvs).toHaveLength(500);
-      expect(decoded(fixture, rangeRequest("key", { ...more, countOnly: true })).count).toBe(600);
+      expect(decodeAnswer(fixture, rangeRequest("key", { ...more, countOnly: true })).count).toBe(
+        600,
+      );
     }
     expect(reads).not.toHaveBeenCalled();
-    decoded(
+    decodeAnswer(
       fixture,
       rangeRequest("key", {
         ...ALL,
@@ -130,7 +132,7 @@ describe("openRange()", () => {
     const fixture = new StateFixture();
     const sizes = [2_000, 20_000, 100_000];
     for (const size of sizes) fixture.put("k".repeat(size), "value");
-    const { kvs } = decoded(fixture, rangeRequest("k", { ...ALL, keysOnly: true }));
+    const { kvs } = decodeAnswer(fixture, rangeRequest("k", { ...ALL, keysOnly: true }));
     expect(kvs.map((kv) => kv.key.length)).toEqual(sizes);
   });
 
@@ -138,7 +140,7 @@ describe("openRange()", () => {
     const fixture = new StateFixture();
     fixture.grant(9n, 60);
     fixture.put("a", "value", { lease: 9n });
-    const [kv] = decoded(fixture, rangeRequest("a", { keysOnly: true })).kvs;
+    const [kv] = decodeAnswer(fixture, rangeRequest("a", { keysOnly: true })).kvs;
     expect(kv).toMatchObject({ lease: 9n, value: new Uint8Array(0), version: 1 });
   });
 
@@ -147,13 +149,13 @@ describe("openRange()", () => {
     const sizes = [0, 1, 1_000, 16_384, 100_000, 3, 70_000];
     for (const size of sizes)
       fixture.put(`size ${String(size).padStart(6, "0")}`, "x".repeat(size));
-    const kvs = decoded(fixture, rangeRequest("size", ALL)).kvs;
+    const kvs = decodeAnswer(fixture, rangeRequest("size", ALL)).kvs;
     expect(kvs.map(({ value }) => value.length)).toEqual(sizes.toSorted((a, b) => a - b));
   });
 
   it("reuses memory only after its response is sent", () => {
     const pool = new ChunkPool(new VirtualClock());
-    const fixture = filled(500, 1_000);
+    const fixture = createFilledFixture(500, 1_000);
     const answer = (): EncodedMessage => answerOf(fixture, rangeRequest("key", ALL), pool);
     const first = answer();
     const bytes = first.toBytes();
@@ -171,10 +173,10 @@ describe("openRange()", () => {
   });
 
   it("refuses revisions as range() does", () => {
-    const fixture = filled(5, 1);
+    const fixture = createFilledFixture(5, 1);
     fixture.compact(4);
     const at = (revision: number): unknown =>
-      decoded(fixture, rangeRequest("a", { ...ALL, revision }));
+      decodeAnswer(fixture, rangeRequest("a", { ...ALL, revision }));
     expect(() => at(3)).toThrow("mvcc: required revision has been compacted");
     expect(() => at(9)).toThrow("mvcc: required revision is a future revision");
     expect(at(4)).toMatchObject({ count: 3 });
@@ -189,7 +191,7 @@ describe("RangeCursor", () => {
     { sortTarget: SortTarget.CREATE, sortOrder: SortOrder.ASCEND, limit: 700, keysOnly: true },
     { sortTarget: SortTarget.VALUE, sortOrder: SortOrder.DESCEND, minModRevision: 500 },
   ])("reads one revision despite writes and deletes between its steps: %j", (more) => {
-    const fixture = filled(2_000, 10);
+    const fixture = createFilledFixture(2_000, 10);
     const request = rangeRequest("key", { ...ALL, ...more });
     const before = range(fixture.store, request);
     let i = 0;
@@ -203,7 +205,7 @@ describe("RangeCursor", () => {
   });
 
   it("blocks clean-up of the revision that it reads until it finishes", () => {
-    const fixture = filled(2_000, 10);
+    const fixture = createFilledFixture(2_000, 10);
     for (let i = 0; i < 2_000; i++) fixture.put(`key ${i}`, "later");
     const revision = 2_001;
     const request = rangeRequest("key", { ...ALL, revision });
@@ -222,14 +224,14 @@ describe("RangeCursor", () => {
   });
 
   it("continues after a snapshot is installed, unless its revision is compacted", () => {
-    const fixture = filled(2_000, 10);
+    const fixture = createFilledFixture(2_000, 10);
     const before = range(fixture.store, rangeRequest("key", ALL));
-    const twin = filled(2_000, 10);
+    const twin = createFilledFixture(2_000, 10);
     const response = run(fixture, rangeRequest("key", ALL), () =>
       fixture.store.replaceWith(twin.store),
     );
     expect(response.kvs).toEqual(before.kvs);
-    const ahead = filled(2_000, 10);
+    const ahead = createFilledFixture(2_000, 10);
     ahead.put("key", "ahead");
     ahead.compact(2_002);
     expect(() =>
@@ -239,7 +241,7 @@ describe("RangeCursor", () => {
   });
 
   it("close() releases the pinned revision", () => {
-    const fixture = filled(2_000, 10);
+    const fixture = createFilledFixture(2_000, 10);
     const cursor = openRange(fixture, rangeRequest("key", ALL));
     expect(cursor.step()).toBe(false);
     fixture.put("key", "later");
@@ -250,7 +252,7 @@ describe("RangeCursor", () => {
   });
 
   it("reads only the requested page of many keys, but counts all of them", () => {
-    const fixture = filled(3_000, 10);
+    const fixture = createFilledFixture(3_000, 10);
     const cursor = openRange(fixture, rangeRequest("key", { ...ALL, limit: 10 }));
     expect(cursor.step()).toBe(true);
     const response = RangeResponse.decode(cursor.finish(HEADER).toBytes());

@@ -32,7 +32,7 @@ function run(fixture: StateFixture, success: readonly RequestOp[]): readonly Res
 }
 
 /** Computes the expected answer for the keys that are not hidden by reading all keys. */
-function expected(fixture: StateFixture, request: RangeRequest): RangeResponse {
+function expectedAnswer(fixture: StateFixture, request: RangeRequest): RangeResponse {
   const { revision } = request;
   const asked = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
   const all = range(fixture.store, rangeRequest("\0", { rangeEnd: text("\0"), revision }));
@@ -81,7 +81,7 @@ describe("a Range around hidden keys", () => {
           key: text(fields.key),
           rangeEnd: text(fields.rangeEnd),
         });
-        const answer = expected(fixture, request);
+        const answer = expectedAnswer(fixture, request);
         expect(range(fixture.store, request, { hidden: HIDDEN })).toEqual(answer);
         expect(byCursor(fixture, request)).toEqual(answer);
         const read: RequestOp = { request: { kind: "requestRange", value: request } };

@@ -133,7 +133,7 @@ export class AuthStore {
   }
 
   /** Returns a store without users, to load a snapshot into. */
-  empty(): AuthStore {
+  createEmpty(): AuthStore {
     return new AuthStore(this.#backend);
   }
 

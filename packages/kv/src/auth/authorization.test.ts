@@ -94,7 +94,7 @@ const txn = (fields: Partial<TxnRequest>): Request => ({
   kind: "txn",
   value: TxnRequest.create(fields),
 });
-const nested = (fields: Partial<TxnRequest>): RequestOp => ({
+const nestedTxn = (fields: Partial<TxnRequest>): RequestOp => ({
   request: { kind: "requestTxn", value: TxnRequest.create(fields) },
 });
 const WRITE_OPEN = { type: PermissionType.WRITE, key: "open", end: "" };
@@ -125,12 +125,14 @@ describe("a log entry", () => {
     const users = withAlice([WRITE_OPEN, READ_OPEN]);
     const compare = [Compare.create({ key: text("secret") })];
     for (const inner of [{ success: [get("secret")] }, { failure: [get("secret")] }, { compare }]) {
-      expect(users.try("alice", txn({ failure: [nested(inner)] }))).toBe("permissionDenied");
-      expect(users.try("alice", txn({ success: [nested({ success: [nested(inner)] })] }))).toBe(
-        "permissionDenied",
-      );
+      expect(users.try("alice", txn({ failure: [nestedTxn(inner)] }))).toBe("permissionDenied");
+      expect(
+        users.try("alice", txn({ success: [nestedTxn({ success: [nestedTxn(inner)] })] })),
+      ).toBe("permissionDenied");
     }
-    expect(users.try("alice", txn({ success: [nested({ success: [get("open")] })] }))).toBe("ok");
+    expect(users.try("alice", txn({ success: [nestedTxn({ success: [get("open")] })] }))).toBe(
+      "ok",
+    );
   });
 
   it("CVE-2026-44283: checks prev_kv and lease permissions of a put in a transaction", () => {
@@ -145,7 +147,7 @@ describe("a log entry", () => {
       const op: RequestOp = { request: { kind: "requestPut", value } };
       expect(users.try("alice", { kind: "put", value })).toBe("permissionDenied");
       expect(users.try("alice", txn({ success: [op] }))).toBe("permissionDenied");
-      expect(users.try("alice", txn({ success: [nested({ failure: [op] })] }))).toBe(
+      expect(users.try("alice", txn({ success: [nestedTxn({ failure: [op] })] }))).toBe(
         "permissionDenied",
       );
     }

@@ -18,7 +18,7 @@ beforeEach(async () => {
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
 /** Wraps a folder and records the calls in `calls`. */
-function noted(files: DatabaseFiles): DatabaseFiles {
+function recordingFiles(files: DatabaseFiles): DatabaseFiles {
   const notedFile = (name: string, file: DatabaseFile): DatabaseFile => ({
     sizeBytes: file.sizeBytes,
     write: (parts, position) => {
@@ -53,7 +53,7 @@ function noted(files: DatabaseFiles): DatabaseFiles {
 }
 
 const open = (fileBytesMax = 1_000): Promise<BlockFiles> =>
-  BlockFiles.open(noted(nodeDatabaseFiles(dir)), fileBytesMax);
+  BlockFiles.open(recordingFiles(nodeDatabaseFiles(dir)), fileBytesMax);
 
 const block = (fill: number, length = 300): Uint8Array => new Uint8Array(length).fill(fill);
 

@@ -42,7 +42,7 @@ async function open(at = "store", blockFiles: BlockFileLimits = {}): Promise<Lev
 }
 
 /** Returns the content that would be found after a crash of the process at this moment. */
-async function crashed(limits: BlockFileLimits = {}): Promise<Map<string, string>> {
+async function contentAfterCrash(limits: BlockFileLimits = {}): Promise<Map<string, string>> {
   const at = `crashed ${opened.length}`;
   await cp(`${dir}/store`, `${dir}/${at}`, { recursive: true });
   const backend = await open(at, limits);
@@ -84,7 +84,7 @@ function commit(backend: LevelBackend, ...writes: [key: number | string, value?:
   backend.commit();
 }
 
-const written = (backend: LevelBackend): Promise<void> =>
+const waitUntilWritten = (backend: LevelBackend): Promise<void> =>
   vi.waitFor(() => expect(backend.backlogBytes).toBeLessThan(1_000), { interval: 5 });
 
 function blockFilesIn(at = "store"): { readonly name: string; readonly size: number }[] {
@@ -107,7 +107,7 @@ describe("LevelBackend with blocks", () => {
     // LevelDB returns a Buffer.
     expect(Buffer.compare(block(3, 7 * KIB), backend.get(blockKey(3, 0)) ?? list)).toBe(0);
     expect(Buffer.compare(list, backend.get(blockKey(4, 0, KIND_DEAD)) ?? block(0))).toBe(0);
-    const again = await reopened(backend);
+    const again = await reopen(backend);
     expect(again.get(blockKey(4, 0))).toEqual(block(4));
     expect([...(await contents(again)).keys()]).toEqual(["2", "3", "4"]);
   });
@@ -117,7 +117,7 @@ describe("LevelBackend with blocks", () => {
     commit(backend, ["mark", encodeUtf8("1")], [2, block(2, 1 * KIB)]);
     await vi.waitFor(() => expect(backend.backlogBytes).toBe(0));
     commit(backend, ["mark", encodeUtf8("2")], [3, block(3)]);
-    await written(backend);
+    await waitUntilWritten(backend);
     commit(backend, ["mark", encodeUtf8("3")], [4, block(4, 1 * KIB)]);
     commit(backend, ["mark", encodeUtf8("4")], [2], ["lease", encodeUtf8("x")]);
     await new Promise((resolve) => void realClock().schedule(150, () => resolve(undefined)));
@@ -127,10 +127,10 @@ describe("LevelBackend with blocks", () => {
     expect(backend.backlogBytes).toBeLessThan(2 * KIB);
     expect(blockFilesIn()).toEqual([{ name: "0000000000000001.blocks", size: 8 * KIB }]);
     const before = { mark: "1", "2": `2 × ${KIB}` };
-    expect(Object.fromEntries(await crashed())).toEqual(before);
+    expect(Object.fromEntries(await contentAfterCrash())).toEqual(before);
     await backend.flush();
     const after = { mark: "4", lease: "x", "3": `3 × ${8 * KIB}`, "4": `4 × ${KIB}` };
-    expect(Object.fromEntries(await crashed())).toEqual(after);
+    expect(Object.fromEntries(await contentAfterCrash())).toEqual(after);
     expect(backend.backlogBytes).toBe(0);
   });
 
@@ -138,10 +138,10 @@ describe("LevelBackend with blocks", () => {
     const backend = await open("store", { unsyncedBytesMax: 64 * KIB });
     for (let i = 0; i < 40; i++) {
       commit(backend, [10 + i, block(i)], ["mark", encodeUtf8(`${i}`)]);
-      await written(backend);
+      await waitUntilWritten(backend);
       if (i % 8 !== 7) continue;
       await vi.waitFor(() => expect(backend.backlogBytes).toBe(0), { interval: 5 });
-      expect((await crashed()).get("mark")).toBe(`${i}`);
+      expect((await contentAfterCrash()).get("mark")).toBe(`${i}`);
     }
   });
 
@@ -150,7 +150,7 @@ describe("LevelBackend with blocks", () => {
     commit(backend, [2, block(2)]);
     await backend.flush();
     commit(backend, [3, block(3)]);
-    await written(backend);
+    await waitUntilWritten(backend);
     await cp(`${dir}/store`, `${dir}/crashed`, { recursive: true });
     // One file has a block and unreferenced bytes after it. Nothing refers to the second file.
     await cp(`${dir}/store/0000000000000001.blocks`, `${dir}/crashed/0000000000000002.blocks`);
@@ -190,7 +190,7 @@ describe("LevelBackend with blocks", () => {
     commit(backend, [2], [3, block(33)], [5, block(5)]);
     await backend.flush();
     expect(blockFilesIn().map(({ size }) => size)).toEqual([16 * KIB]);
-    const again = await reopened(backend);
+    const again = await reopen(backend);
     expect([...(await contents(again))]).toEqual([
       ["3", `33 × ${8 * KIB}`],
       ["4", `4 × ${8 * KIB}`],
@@ -244,7 +244,7 @@ describe("LevelBackend with blocks", () => {
   });
 });
 
-async function reopened(backend: LevelBackend, limits?: BlockFileLimits): Promise<LevelBackend> {
+async function reopen(backend: LevelBackend, limits?: BlockFileLimits): Promise<LevelBackend> {
   await backend.close();
   return await open("store", limits);
 }
@@ -273,7 +273,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     for (let n = 0; n < 40; n++) {
       expect(backend.get(blockKey(n, 0))).toEqual(n % 10 === 0 ? block(n, 500) : undefined);
     }
-    expect([...(await crashed(SMALL)).keys()]).toEqual(["0", "10", "20", "30"]);
+    expect([...(await contentAfterCrash(SMALL)).keys()]).toEqual(["0", "10", "20", "30"]);
     expect(failures).toEqual([]);
   });
 
@@ -284,7 +284,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     commit(backend, [0], [4], [5], [6], [7]);
     await backend.reclaim();
     expect(blockFilesIn().map(({ name }) => Number.parseInt(name, 10))).toEqual([1, 3]);
-    expect([...(await contents(await reopened(backend, SMALL))).keys()]).toEqual(
+    expect([...(await contents(await reopen(backend, SMALL))).keys()]).toEqual(
       ["1", "2", "3", "8", "9"].concat(["10", "11"]),
     );
   });
@@ -305,9 +305,9 @@ describe("LevelBackend.reclaim() with blocks", () => {
     await reclaimed;
     await backend.flush();
     const expected = [0, 8, 16, 24, 32].map((n) => [`${n + 4}`, `${100 + n} × 700`]);
-    expect([...(await crashed(SMALL))]).toEqual(expected);
+    expect([...(await contentAfterCrash(SMALL))]).toEqual(expected);
     await backend.reclaim();
-    expect([...(await contents(await reopened(backend, SMALL)))]).toEqual(expected);
+    expect([...(await contents(await reopen(backend, SMALL)))]).toEqual(expected);
     expect(failures).toEqual([]);
   });
 
@@ -365,7 +365,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     await backend.reclaim();
     expect(blockFilesIn()).toHaveLength(1);
     commit(backend, ...many(200, 201));
-    const again = await reopened(backend, SMALL);
+    const again = await reopen(backend, SMALL);
     expect(blockFilesIn().map(({ size }) => size)).toEqual([2_000, 500]);
     expect([...(await contents(again)).keys()]).toEqual(["0", "10", "20", "30", "200"]);
   });
@@ -397,7 +397,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
         else if (kind === 17) await new Promise((resolve) => void setImmediate(resolve));
         else if (kind === 18 && below(4) === 0) {
           await Promise.all(underWay.splice(0));
-          backend = await reopened(backend, SMALL);
+          backend = await reopen(backend, SMALL);
           found.push([await contents(backend), new Map(model)]);
         } else if (below(4) === 0) {
           const snapshot = await backend.openSnapshot();
@@ -409,15 +409,15 @@ describe("LevelBackend.reclaim() with blocks", () => {
         expect(there && describeBlock(there)).toBe(model.get(`${n}`));
       };
       for (let i = 0; i < 600; i++) await step();
-      for (const [there, expected] of found) expect(sorted(there)).toEqual(sorted(expected));
+      for (const [there, expected] of found) expect(sortByKey(there)).toEqual(sortByKey(expected));
       await Promise.all(underWay);
       await backend.flush();
-      expect(sorted(await crashed(SMALL))).toEqual(sorted(model));
+      expect(sortByKey(await contentAfterCrash(SMALL))).toEqual(sortByKey(model));
       expect(failures).toEqual([]);
     },
   );
 });
 
-function sorted(all: Map<string, string>): [string, string][] {
+function sortByKey(all: Map<string, string>): [string, string][] {
   return [...all].toSorted(([a], [b]) => Number(a) - Number(b));
 }

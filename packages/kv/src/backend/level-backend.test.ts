@@ -231,7 +231,7 @@ describe("LevelBackend", () => {
 
   const broken: [string, () => AsyncIterable<Uint8Array>][] = [
     ["is truncated", () => firstOf(encodeSnapshot(batches(SNAPSHOT)))],
-    ["cannot be received", () => failing(encodeSnapshot(batches(SNAPSHOT)))],
+    ["cannot be received", () => breakAfterChunks(encodeSnapshot(batches(SNAPSHOT)))],
   ];
   it.each(broken)("keeps the old state if the snapshot %s", async (_why, chunks) => {
     const backend = await open();
@@ -341,7 +341,7 @@ async function* firstOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   for await (const chunk of chunks) yield chunk.subarray(0, chunk.length - 1);
 }
 
-async function* failing(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* breakAfterChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield* firstOf(chunks);
   throw new Error("the stream broke");
 }

@@ -61,11 +61,11 @@ export class MemoryBackend implements Backend {
   pairs(): readonly Pair[] {
     this.commit();
     this.write();
-    return this.written();
+    return this.durablePairs();
   }
 
   /** The content that a crash at this moment would leave. */
-  written(): readonly Pair[] {
+  durablePairs(): readonly Pair[] {
     return [...this.#disk]
       .toSorted(([a], [b]) => compareText(a, b))
       .map(([key, value]) => [fromBinaryString(key), value] as const);

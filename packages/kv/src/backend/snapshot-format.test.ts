@@ -5,13 +5,13 @@ import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.js";
 
 type Pair = readonly [Uint8Array, Uint8Array];
 
-async function* each<T>(items: Iterable<T>): AsyncGenerator<T> {
+async function* toAsyncIterable<T>(items: Iterable<T>): AsyncGenerator<T> {
   yield* items;
 }
 
 async function encode(batches: readonly (readonly Pair[])[]): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
-  for await (const chunk of encodeSnapshot(each(batches))) {
+  for await (const chunk of encodeSnapshot(toAsyncIterable(batches))) {
     expect(chunk.length).toBeLessThanOrEqual(64 * 1024 + 12);
     chunks.push(Uint8Array.from(chunk));
   }
@@ -20,7 +20,7 @@ async function encode(batches: readonly (readonly Pair[])[]): Promise<Buffer> {
 
 async function decode(chunks: Iterable<Uint8Array>): Promise<Pair[]> {
   const pairs: Pair[] = [];
-  for await (const batch of decodeSnapshot(each(chunks))) {
+  for await (const batch of decodeSnapshot(toAsyncIterable(chunks))) {
     for (const [key, value] of batch) pairs.push([Uint8Array.from(key), Uint8Array.from(value)]);
   }
   return pairs;

@@ -9,7 +9,7 @@
  */
 import type { Clock, Logger } from "@sagong/base";
 import { matchLogWithState } from "@sagong/raft";
-import { recordAlone, recordedIdentity } from "../cluster/data-dir.js";
+import { recordAlone, readRecordedIdentity } from "../cluster/data-dir.js";
 import { idText } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
@@ -27,7 +27,7 @@ export async function forceNewCluster(
   disk: MemberDisk,
   { config, clock, logger }: ForceOptions,
 ): Promise<void> {
-  const identity = await recordedIdentity(disk);
+  const identity = await readRecordedIdentity(disk);
   const self = identity?.members.find(({ id }) => id === identity.memberId);
   if (!identity || !self) {
     throw new DataDirError(

@@ -12,5 +12,5 @@ export { type SnapshotStatus, statusOf } from "./snapshot-status.js";
 // The configuration of the restored member, from the flags of the store
 export { loadStoreConfig } from "../config/load-store-config.js";
 // The data directory of a member that does not run
-export { recordedIdentity } from "../cluster/data-dir.js";
+export { readRecordedIdentity } from "../cluster/data-dir.js";
 export { nodeMemberDisk } from "../disk/node-member-disk.js";

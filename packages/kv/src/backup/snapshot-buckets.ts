@@ -16,7 +16,7 @@ import { Role, User } from "../gen/auth.js";
 import type { Member } from "../gen/rpc.js";
 import { LeaseRecord } from "../gen/store.js";
 import type { Lessor } from "../lease/lessor.js";
-import { revisionBytes, storedPair } from "../mvcc/etcd-key-bucket.js";
+import { revisionBytes, encodeBucketEntry } from "../mvcc/etcd-key-bucket.js";
 import { visitKept } from "../mvcc/kept-versions.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { KvStateMachine } from "../state/kv-state-machine.js";
@@ -99,7 +99,7 @@ async function* versionPairs(
 ): AsyncGenerator<readonly Pair[]> {
   let pairs: Pair[] = [];
   const steps = visitKept(store, range, (version) => {
-    pairs.push(storedPair(version));
+    pairs.push(encodeBucketEntry(version));
   });
   for (;;) {
     await machine.replacement;

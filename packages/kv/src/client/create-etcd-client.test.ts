@@ -31,14 +31,14 @@ function member(put: () => Promise<PutResponse>) {
 
 const unavailable = (message: string) => () =>
   Promise.reject(new RpcError(StatusCode.unavailable, message));
-const never = (): Promise<never> => new Promise(() => {});
-const answered = (): Promise<PutResponse> => Promise.resolve(PutResponse.create());
+const neverResolve = (): Promise<never> => new Promise(() => {});
+const answerPut = (): Promise<PutResponse> => Promise.resolve(PutResponse.create());
 
 describe("put() of a client with several members", () => {
   it("is retried on the next member if it certainly was not sent", async () => {
     const [first, second] = [
       member(unavailable("No connection established. Last error: connect ECONNREFUSED")),
-      member(answered),
+      member(answerPut),
     ];
     const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
     await client.put({ key: encodeUtf8("a") });
@@ -49,7 +49,7 @@ describe("put() of a client with several members", () => {
   it.each(["Connection dropped", "etcdserver: request timed out", "read ECONNRESET"])(
     "is not retried if the first member may have applied it (%s)",
     async (message) => {
-      const [first, second] = [member(unavailable(message)), member(answered)];
+      const [first, second] = [member(unavailable(message)), member(answerPut)];
       const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
       await expect(client.put({ key: encodeUtf8("a") })).rejects.toThrow(message);
       expect([first.counted.puts, second.counted.puts]).toEqual([1, 0]);
@@ -58,7 +58,7 @@ describe("put() of a client with several members", () => {
   );
 
   it("is not retried if the channel is closed while it is in flight", async () => {
-    const [first, second] = [member(never), member(answered)];
+    const [first, second] = [member(neverResolve), member(answerPut)];
     const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
     const put = client.put({ key: encodeUtf8("a") }).then(String, String);
     await vi.waitFor(() => expect(first.counted.puts).toBe(1));
@@ -81,7 +81,7 @@ describe("watch() of a client whose connection breaks", () => {
         for await (const { requestUnion } of requests) {
           if (requestUnion?.kind !== "createRequest") continue;
           starts.push(requestUnion.value.startRevision);
-          if (starts.length > 1) await never();
+          if (starts.length > 1) await neverResolve();
           for (const response of responses) yield WatchResponse.create(response);
           throw new RpcError(StatusCode.unavailable, "the connection broke");
         }
@@ -136,7 +136,7 @@ describe("watch() of a client whose connection breaks", () => {
 });
 
 it("a client switches from a hanging member to another for the next call", async () => {
-  const [first, second] = [member(never), member(answered)];
+  const [first, second] = [member(neverResolve), member(answerPut)];
   const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
   const put = () => client.put({ key: encodeUtf8("a") }, { timeoutMs: 50 });
   await expect(put()).rejects.toMatchObject({ code: StatusCode.deadlineExceeded });

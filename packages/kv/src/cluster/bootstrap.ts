@@ -102,7 +102,7 @@ export class Bootstrap implements Gate {
   }
 
   /** Called when another member asks the same questions. Only members without data do that. */
-  asked(memberId: bigint): void {
+  onAskedBy(memberId: bigint): void {
     const peer = this.#options.identity.members.find(({ id }) => id === memberId);
     // The peer's own answer takes precedence, because its question may have been delayed.
     if (!peer || this.#answers.get(peer.name)?.kind !== "silent") return;

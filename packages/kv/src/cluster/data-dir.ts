@@ -3,7 +3,7 @@
  * first start, compared at every later one, and updated when the cluster's members change. The disk
  * determines its location.
  */
-import { defined } from "@sagong/base";
+import { assertDefined } from "@sagong/base";
 import type { LogPoint } from "@sagong/raft";
 import type { StoreConfig } from "../config/store-config.js";
 import { DataDirError } from "../disk/data-dir-error.js";
@@ -40,7 +40,7 @@ export async function identityOf(
 }
 
 /** Returns the identity in the directory, regardless of the flags. Undefined if the member was never started. */
-export async function recordedIdentity(disk: MemberDisk): Promise<ClusterIdentity | undefined> {
+export async function readRecordedIdentity(disk: MemberDisk): Promise<ClusterIdentity | undefined> {
   const recorded = await readIdentity(disk);
   return recorded && toIdentity(recorded);
 }
@@ -50,7 +50,7 @@ export async function recordedIdentity(disk: MemberDisk): Promise<ClusterIdentit
  * missing data, so a rejoin point is dropped.
  */
 export async function recordAlone(disk: MemberDisk, self: MemberIdentity): Promise<void> {
-  const recorded = defined(await readIdentity(disk), "a member that is there has its record");
+  const recorded = assertDefined(await readIdentity(disk), "a member that is there has its record");
   const { version, clusterId, memberId } = recorded;
   const members = [toMemberRecord(self)];
   await write(disk, { version, clusterId, memberId, members, isSettled: true });
@@ -69,7 +69,7 @@ export async function recordMembers(
   disk: MemberDisk,
   members: readonly MemberIdentity[],
 ): Promise<void> {
-  const recorded = defined(await readIdentity(disk), "a member that runs has its record");
+  const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
   await write(disk, { ...recorded, members: members.map(toMemberRecord), isSettled: true });
 }
 
@@ -103,12 +103,12 @@ export async function claimDataDir(
  * belongs to the cluster.
  */
 export async function recordRefusal(disk: MemberDisk): Promise<void> {
-  const recorded = defined(await readIdentity(disk), "a member that runs has its record");
+  const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
   await write(disk, { ...recorded, isRefused: true });
 }
 
 /** Returns the member that was refused here before, if the starting member is another one. */
-export async function refusedBefore(
+export async function readRefusedIdentity(
   disk: MemberDisk,
   { memberId }: ClusterIdentity,
 ): Promise<ClusterIdentity | undefined> {
@@ -119,7 +119,7 @@ export async function refusedBefore(
 
 /** Resolves when `point` is on disk, so that every later start finds it (raft/core/rejoin-after-disk-loss.ts). */
 export async function recordRejoinPoint(disk: MemberDisk, rejoinPoint: LogPoint): Promise<void> {
-  const recorded = defined(await readIdentity(disk), "a member that runs has its record");
+  const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
   await write(disk, { ...recorded, rejoinPoint });
 }
 

@@ -7,7 +7,10 @@ import {
 
 const silent: BootstrapAnswer = { kind: "silent", why: "refused" };
 const fresh: BootstrapAnswer = { kind: "new" };
-const begun = (lastIndex: number, { term = 1, knowsMember = false } = {}): BootstrapAnswer => ({
+const begunAnswer = (
+  lastIndex: number,
+  { term = 1, knowsMember = false } = {},
+): BootstrapAnswer => ({
   kind: "begun",
   point: { term, lastTerm: lastIndex === 0 ? 0 : term, lastIndex },
   knowsMember,
@@ -26,7 +29,7 @@ function decide(answers: readonly BootstrapAnswer[], more: Partial<BootstrapQues
 describe("decideBootstrap()", () => {
   it("bootstraps a new cluster as soon as all members are up", () => {
     expect(decide([fresh, fresh])).toEqual({ kind: "begin", point: NOTHING });
-    expect(decide([fresh, begun(0, { term: 0 })])).toEqual({ kind: "begin", point: NOTHING });
+    expect(decide([fresh, begunAnswer(0, { term: 0 })])).toEqual({ kind: "begin", point: NOTHING });
   });
 
   it("bootstraps a new cluster with a majority after waiting for the others", () => {
@@ -40,23 +43,25 @@ describe("decideBootstrap()", () => {
 
   it("waits for every other member if the cluster has data", () => {
     const waits = { kind: "wait", for: "m3 (refused)" };
-    expect(decide([begun(7), silent], { hasWaited: true })).toEqual(waits);
-    expect(decide([begun(7), silent, begun(7), begun(7)], { hasWaited: true })).toEqual(waits);
+    expect(decide([begunAnswer(7), silent], { hasWaited: true })).toEqual(waits);
+    expect(
+      decide([begunAnswer(7), silent, begunAnswer(7), begunAnswer(7)], { hasWaited: true }),
+    ).toEqual(waits);
   });
 
   it("lets a late member join at the most advanced log position of its peers", () => {
-    expect(decide([begun(9, { term: 2 }), begun(8, { term: 3 })])).toEqual({
+    expect(decide([begunAnswer(9, { term: 2 }), begunAnswer(8, { term: 3 })])).toEqual({
       kind: "begin",
       point: { term: 3, lastTerm: 3, lastIndex: 8 },
     });
   });
 
   it("refuses a member that has participated before, even if other peers are silent", () => {
-    expect(decide([begun(7, { knowsMember: true }), silent])).toEqual({ kind: "refuse" });
+    expect(decide([begunAnswer(7, { knowsMember: true }), silent])).toEqual({ kind: "refuse" });
   });
 
   it("lets that member rejoin if the operator asks to refill it from its peers", () => {
-    const answers = [begun(7, { knowsMember: true }), begun(6)];
+    const answers = [begunAnswer(7, { knowsMember: true }), begunAnswer(6)];
     expect(decide(answers, { mayHaveBegun: true })).toEqual({
       kind: "begin",
       point: { term: 1, lastTerm: 1, lastIndex: 7 },
@@ -64,11 +69,11 @@ describe("decideBootstrap()", () => {
   });
 
   it("starts at once if the only other member has all committed entries", () => {
-    expect(decide([begun(7, { term: 3 })])).toEqual({
+    expect(decide([begunAnswer(7, { term: 3 })])).toEqual({
       kind: "begin",
       point: { term: 3, lastTerm: 0, lastIndex: 0 },
     });
-    expect(decide([begun(7, { knowsMember: true })])).toEqual({ kind: "refuse" });
+    expect(decide([begunAnswer(7, { knowsMember: true })])).toEqual({ kind: "refuse" });
   });
 
   it("leaves a cluster that has removed it, even if other peers are silent", () => {
@@ -76,7 +81,7 @@ describe("decideBootstrap()", () => {
   });
 
   it("waits if a majority has no data", () => {
-    const answers = [begun(7, { knowsMember: true }), fresh];
+    const answers = [begunAnswer(7, { knowsMember: true }), fresh];
     expect(decide(answers, { mayHaveBegun: true, hasWaited: true })).toEqual({
       kind: "wait",
       for: "the data of 1 more members: only 1 of 3 have theirs",

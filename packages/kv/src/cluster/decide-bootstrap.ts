@@ -21,7 +21,7 @@
  * This check cannot recognise one case: a majority has no data (some members were emptied, others
  * never started), and the members with data are silent. That looks like a new group.
  */
-import { furthest, type LogPoint, majorityOf } from "@sagong/raft";
+import { furthestLogPoint, type LogPoint, majorityOf } from "@sagong/raft";
 
 export type BootstrapAnswer =
   /** No answer, or an unusable one. `why` is for messages. */
@@ -67,7 +67,7 @@ export function decideBootstrap(question: BootstrapQuestion): BootstrapDecision 
     isKnown ||= answer.knowsMember;
   }
   const majority = majorityOf(answers.size + 1);
-  const point = furthest(points);
+  const point = furthestLogPoint(points);
   if (point.lastIndex === 0) {
     const isEnough = hasWaited && answers.size - silent.length + 1 >= majority;
     if (silent.length === 0 || isEnough) return { kind: "begin", point };

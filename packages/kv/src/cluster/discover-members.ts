@@ -14,7 +14,7 @@ import {
 import { checkStoreConfig, type StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
-import { recordedIdentity } from "./data-dir.js";
+import { readRecordedIdentity } from "./data-dir.js";
 
 export interface NameService {
   /** Rejects if there is no such record. */
@@ -61,7 +61,7 @@ async function withMatchedUrls(
   if (!self || mismatch === undefined) return config;
   const matched = { ...config, initialAdvertisePeerUrls: self.peerUrls };
   // Like etcd, checks this only at the first start, because DNS may be unavailable later.
-  if (await recordedIdentity(disk)) return matched;
+  if (await readRecordedIdentity(disk)) return matched;
   const [own, told] = await Promise.all([
     addressesOf(self.peerUrls, names),
     addressesOf(advertised, names),
@@ -79,7 +79,7 @@ async function discover(
   { domain, serviceName }: DiscoverySrv,
   { logger, disk = nodeMemberDisk(config.dataDir), names = SYSTEM_NAMES }: Surroundings,
 ): Promise<StoreConfig> {
-  const recorded = await recordedIdentity(disk);
+  const recorded = await readRecordedIdentity(disk);
   if (recorded) return { ...config, initialCluster: recorded.members };
   const suffix = serviceName === undefined ? "" : `-${serviceName}`;
   const own = await addressesOf(config.initialAdvertisePeerUrls, names);

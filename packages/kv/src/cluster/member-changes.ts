@@ -130,7 +130,7 @@ export class MemberChanges {
   }
 
   /** Called with the changes that were applied. */
-  applied(changes: readonly MemberChange[]): void {
+  onApplied(changes: readonly MemberChange[]): void {
     for (const { requestId } of changes) this.#waiting.get(requestId)?.();
   }
 

@@ -86,7 +86,7 @@ export class Membership {
   }
 
   /** Returns a membership without published attributes, to load a snapshot into. */
-  empty(): Membership {
+  createEmpty(): Membership {
     return new Membership(this.#identity, this.#backend);
   }
 

@@ -93,7 +93,7 @@ export function oneOf<Choice extends string>(choices: readonly Choice[]): FlagKi
 }
 
 /** A flag for an unsupported feature. It only accepts the value that disables the feature. */
-export function nothingBut(accepted: string, why: string): FlagKind<string> {
+export function unsupportedFlag(accepted: string, why: string): FlagKind<string> {
   return {
     parse: (text) => (text === accepted ? { ok: true, value: text } : { ok: false, error: why }),
   };

@@ -35,7 +35,7 @@ export interface MemberDisk {
   /** Removes the log. Call it only while the log is closed. The next log will be new. */
   removeLog(): Promise<void>;
   /** Rejects with `DataDirError` if the directory has been removed or emptied since it was opened. */
-  room(): Promise<DiskReserve>;
+  diskSpace(): Promise<DiskReserve>;
   /**
    * Saves a snapshot of a state that is about to be replaced, and returns the file's path. Rejects if
    * there is no room for it. Undefined for disks from which nobody could restore a file.

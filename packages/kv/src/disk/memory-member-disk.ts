@@ -17,6 +17,6 @@ export function memoryMemberDisk(): MemberDisk {
     hasLog: async () => false,
     openLog: async ({ initial }) => MemoryLogStorage.create(initial),
     removeLog: async () => {},
-    room: async () => ({ freeBytes: Infinity, totalBytes: Infinity }),
+    diskSpace: async () => ({ freeBytes: Infinity, totalBytes: Infinity }),
   };
 }

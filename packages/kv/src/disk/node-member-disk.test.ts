@@ -44,14 +44,14 @@ describe("nodeMemberDisk().prepare()", () => {
   );
 });
 
-describe("nodeMemberDisk().room()", () => {
+describe("nodeMemberDisk().diskSpace()", () => {
   beforeEach(async () => {
     await disk.prepare();
     await disk.writeIdentity("text");
   });
 
   it("returns the free disk space", async () => {
-    const { freeBytes, totalBytes } = await disk.room();
+    const { freeBytes, totalBytes } = await disk.diskSpace();
     expect(freeBytes).toBeGreaterThan(0);
     expect(totalBytes).toBeGreaterThanOrEqual(freeBytes);
   });
@@ -60,7 +60,7 @@ describe("nodeMemberDisk().room()", () => {
     "reports the folder as gone if /%s is missing",
     async (part) => {
       await rm(join(disk.root, part), { recursive: true });
-      await expect(disk.room()).rejects.toThrow(
+      await expect(disk.diskSpace()).rejects.toThrow(
         `the data directory ${disk.root} was removed or emptied under the running member`,
       );
     },

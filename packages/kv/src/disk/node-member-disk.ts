@@ -51,7 +51,7 @@ export function nodeMemberDisk(
     readIdentity: () => readText(identityFile),
     writeIdentity: (text) => writeDurably(identityFile, text),
     ...logIn(nodeLogFiles(logDir, { mayBlock })),
-    room: () => measureDiskSpace(root, [identityFile, storeDir, logDir]),
+    diskSpace: () => measureDiskSpace(root, [identityFile, storeDir, logDir]),
     saveReplaced: (state) => saveReplacedState(member, state),
   };
 }

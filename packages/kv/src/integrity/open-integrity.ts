@@ -27,7 +27,7 @@ import { compareMembers } from "./compare-members.js";
 import { HashChecks } from "./hash-checks.js";
 import { createPeerStateService } from "./peer-state-service.js";
 import { Repair } from "./repair.js";
-import { servedChecksums } from "./served-checksums.js";
+import { computeServedChecksums } from "./served-checksums.js";
 
 interface IntegritySurroundings {
   readonly config: Pick<StoreConfig, "corruptCheck" | "comparesAfterStart">;
@@ -56,7 +56,7 @@ export interface Integrity {
   readonly gate: Gate | undefined;
   start(): void;
   /** Called after each batch of entries. */
-  applied(): void;
+  onApplied(): void;
   close(): Promise<void>;
 }
 
@@ -80,7 +80,11 @@ export function openIntegrity(around: IntegritySurroundings): Integrity {
   const policy = config.corruptCheck ?? NO_CHECKS;
   const upToDate = (): Promise<void> => reads.wait();
   const servedAt = (comparisonId: number): Promise<ServedChecksums> =>
-    servedChecksums(comparisonId, { ...state, records: applier.served, defer: around.defer });
+    computeServedChecksums(comparisonId, {
+      ...state,
+      records: applier.served,
+      defer: around.defer,
+    });
   const members = { ...around, ...state, upToDate, servedAt, report };
   const checks = new HashChecks({
     ...around,
@@ -110,7 +114,7 @@ export function openIntegrity(around: IntegritySurroundings): Integrity {
       else if (gate) void checks.initial().then(() => gate.open());
       else if (config.comparesAfterStart && store.revision > 1) checks.afterStart();
     },
-    applied: () => repair.applied(),
+    onApplied: () => repair.onApplied(),
     close: async () => {
       gate?.refuse(new StoreError("stopped"));
       await checks.close();

@@ -53,12 +53,12 @@ export class Repair {
    */
   start(): void {
     const isFound = this.#options.refillable.isHeld;
-    this.applied();
+    this.onApplied();
     if (isFound) this.#begin();
   }
 
   /** Called after each batch of applied entries. */
-  applied(): void {
+  onApplied(): void {
     const { declarations, memberId, refillable } = this.#options;
     if (
       declarations.damaged.length === 0 ||

@@ -22,7 +22,7 @@ interface ServedParts {
 }
 
 /** Rejects if there is no record, or if a compaction overtakes the recorded revision. */
-export async function servedChecksums(
+export async function computeServedChecksums(
   comparisonId: number,
   { records, store, defer }: ServedParts,
 ): Promise<ServedChecksums> {

@@ -7,7 +7,7 @@ import type { PeerLeases } from "../lease/peer-lease-service.js";
 
 const settle = (): Promise<void> => new Promise((done) => setImmediate(done));
 
-function answering(errors: Error[], ttl: number): PeerLeases {
+function scriptedPeerLeases(errors: Error[], ttl: number): PeerLeases {
   return {
     renew: async ({ id }) => {
       const error = errors.shift();
@@ -23,8 +23,8 @@ function setup(options: { leaderId: bigint | undefined; own?: Error[]; peer?: Er
   const state = { leaderId: options.leaderId };
   const closing = new AbortController();
   const leases = new LeaderLeases({
-    own: answering(options.own ?? [], 11),
-    peer: (id) => (id === 2n ? answering(options.peer ?? [], 22) : undefined),
+    own: scriptedPeerLeases(options.own ?? [], 11),
+    peer: (id) => (id === 2n ? scriptedPeerLeases(options.peer ?? [], 22) : undefined),
     raft: {
       status: () => ({
         nodeId: 1n,

@@ -175,7 +175,7 @@ export class LeaseExpiry {
     if (this.#leadingTerm === undefined) return;
     const { lessor, clock } = this.#options;
     this.#queue.length = 0;
-    for (const id of lessor.expired(clock.monotonicMs(), REVOCATIONS_PER_CHECK)) {
+    for (const id of lessor.listExpired(clock.monotonicMs(), REVOCATIONS_PER_CHECK)) {
       if (!this.#pending.has(id)) this.#queue.push(id);
     }
     this.#revokeSome();

@@ -90,11 +90,11 @@ describe("Lessor", () => {
   it("tracks no expiry times on a follower", () => {
     const lessor = new Lessor();
     const lease = lessor.grant(1n, 5, 1_000);
-    expect(lessor.expired(1e12, 10)).toEqual([]);
+    expect(lessor.listExpired(1e12, 10)).toEqual([]);
     expect(lessor.remainingSeconds(lease, 1e12)).toBe(5);
     lessor.promote(0, 0);
     lessor.demote();
-    expect(lessor.expired(1e12, 10)).toEqual([]);
+    expect(lessor.listExpired(1e12, 10)).toEqual([]);
   });
 
   it("expires a lease on the leader when its TTL has passed, and not before", () => {
@@ -102,12 +102,12 @@ describe("Lessor", () => {
     lessor.grant(1n, 5, 0);
     lessor.promote(10_000, 2_000);
     lessor.grant(2n, 3, 10_000);
-    expect(lessor.expired(12_999, 10)).toEqual([]);
-    expect(lessor.expired(13_000, 10)).toEqual([2n]);
-    expect(lessor.expired(17_000, 10)).toEqual([2n, 1n]);
-    expect(lessor.expired(17_000, 1)).toEqual([2n]);
+    expect(lessor.listExpired(12_999, 10)).toEqual([]);
+    expect(lessor.listExpired(13_000, 10)).toEqual([2n]);
+    expect(lessor.listExpired(17_000, 10)).toEqual([2n, 1n]);
+    expect(lessor.listExpired(17_000, 1)).toEqual([2n]);
     expect(lessor.renew(2n, 17_000)).toBe(3);
-    expect(lessor.expired(19_999, 10)).toEqual([1n]);
+    expect(lessor.listExpired(19_999, 10)).toEqual([1n]);
     expect(lessor.renew(9n, 0)).toBeUndefined();
   });
 

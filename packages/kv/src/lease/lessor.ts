@@ -139,7 +139,7 @@ export class Lessor {
    * Returns at most `limit` expired leases, sorted by expiry. Returns an empty list if this member
    * is not the leader.
    */
-  expired(nowMs: number, limit: number): bigint[] {
+  listExpired(nowMs: number, limit: number): bigint[] {
     if (!this.#isLeader) return [];
     return [...this.#leases.values()]
       .filter(({ expiresMs }) => expiresMs <= nowMs)

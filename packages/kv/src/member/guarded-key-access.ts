@@ -20,14 +20,14 @@ export class GuardedKeyAccess {
 
   /** Returns the substitute for compactions, or undefined if the caller may compact the store. */
   compactionOf(caller: Caller | undefined): PlainCompaction | undefined {
-    return this.closedTo(caller) && this.#compaction;
+    return this.keysForbiddenTo(caller) && this.#compaction;
   }
 
   /**
    * Returns the keys that the caller may not access, or undefined if all are accessible. An
    * undefined caller is the member itself.
    */
-  closedTo(caller: Caller | undefined): GuardedKeys | undefined {
+  keysForbiddenTo(caller: Caller | undefined): GuardedKeys | undefined {
     if (caller === undefined || caller.isInProcess === true) return undefined;
     return caller.peerIdentity === undefined ? this.#keys : undefined;
   }

@@ -54,7 +54,7 @@ interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
   readonly applier: Pick<Applier, "keys">;
   readonly log: ClientProposer;
   readonly reads: LinearizableReads;
-  readonly compaction: Pick<BackgroundLoop, "idle">;
+  readonly compaction: Pick<BackgroundLoop, "waitUntilIdle">;
   /** Memory for the answers to large ranges. */
   readonly chunks: ChunkPool;
   readonly access: Access;
@@ -199,7 +199,7 @@ export class KvRequests implements KvApi {
       return { header: this.#parts.header() };
     }
     const response = await log.propose("compact", request, caller);
-    if (request.physical) await compaction.idle();
+    if (request.physical) await compaction.waitUntilIdle();
     return response;
   }
 
@@ -247,7 +247,7 @@ export class KvRequests implements KvApi {
   }
 
   #guardedKeysFor(caller: Caller | undefined): GuardedKeys | undefined {
-    return this.#parts.guard?.closedTo(caller);
+    return this.#parts.guard?.keysForbiddenTo(caller);
   }
 
   #linearizably<T>(read: () => T | Promise<T>): Deferred<T> {

@@ -132,6 +132,6 @@ export class LeaseRequests implements LeaseApi {
   }
 
   #guardedKeysFor(caller: Caller | undefined): GuardedKeys | undefined {
-    return this.#parts.guard?.closedTo(caller);
+    return this.#parts.guard?.keysForbiddenTo(caller);
   }
 }

@@ -191,7 +191,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
       // Alarms stop the writes of all clients, including those with access to guarded keys. Only a
       // request that disarms an alarm that is not raised has no effect, so it is always allowed.
       const isChange = action === AlarmAction.ACTIVATE || this.alarms().length > 0;
-      if (isChange && guard?.closedTo(caller)) throw new StoreError("permissionDenied");
+      if (isChange && guard?.keysForbiddenTo(caller)) throw new StoreError("permissionDenied");
       return await log.propose("alarm", request, caller);
     }
     await this.#parts.reads.wait();
@@ -256,7 +256,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
 
   #hashKv(revision: number, caller: Caller | undefined): HashSteps {
     const { store, guard } = this.#parts;
-    return store.hashKv(revision, guard?.closedTo(caller)?.range);
+    return store.hashKv(revision, guard?.keysForbiddenTo(caller)?.range);
   }
 
   #hashAnswer({ hash, revision, compactRevision }: HashResult): HashKVResponse {

@@ -89,7 +89,7 @@ export async function startMember(
       openParts({
         ...around,
         onMembers: () => follow.membersChanged(),
-        room: () => surroundings.disk.room(),
+        room: () => surroundings.disk.diskSpace(),
         random: seededRandom(randomSeed),
       }),
       { ...around, bootstrap },
@@ -156,7 +156,7 @@ function withBootstrapGate(
   const witness = createBootstrapService(identity, {
     isNew: (asking) => {
       if (!bootstrap || bootstrap.isOpen) return false;
-      bootstrap.asked(asking);
+      bootstrap.onAskedBy(asking);
       return true;
     },
     handleRejoin: (id) => raft.handleRejoin(id),

@@ -11,7 +11,7 @@ export interface Background {
   readonly compaction: BackgroundLoop;
   readonly catchUp: BackgroundLoop;
   /** Called after each batch of entries. */
-  applied(): void;
+  onApplied(): void;
   close(): void;
 }
 
@@ -55,7 +55,7 @@ export function openBackground(context: MemberContext): Background {
   return {
     compaction,
     catchUp,
-    applied: () => {
+    onApplied: () => {
       if (watchable.hasUnsynced) catchUp.wake();
       if (store.wantsCleanUp) compaction.wake();
     },

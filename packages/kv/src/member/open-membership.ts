@@ -11,7 +11,7 @@ import type { MemberContext } from "./surroundings.js";
 export interface MembershipPart {
   readonly changes: MemberChanges;
   /** Called when the log has changed the cluster's members. */
-  applied(changes: readonly MemberChange[]): void;
+  onApplied(changes: readonly MemberChange[]): void;
   /** Publishes this member's client URLs as soon as there is a leader. Call it only once. */
   publish(clientUrls: readonly string[]): void;
   /** Stops membership changes. `published` resolves after `signal` was aborted. */
@@ -48,8 +48,8 @@ export function openMembership(
   let published = Promise.resolve();
   return {
     changes,
-    applied: (made) => {
-      changes.applied(made);
+    onApplied: (made) => {
+      changes.onApplied(made);
       onMembers();
     },
     publish: (clientUrls) => {

@@ -132,12 +132,12 @@ function observeApply(
       }
     },
     onRequest: metrics.onApplied,
-    onMembers: (changes) => membership.applied(changes),
+    onMembers: (changes) => membership.onApplied(changes),
     onApplied: (index) => {
-      upkeep.applied();
-      integrity.applied();
+      upkeep.onApplied();
+      integrity.onApplied();
       consensus.applied.advanceTo(index);
-      background.applied();
+      background.onApplied();
     },
   });
 }

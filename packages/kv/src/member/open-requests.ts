@@ -45,7 +45,7 @@ export function openRequests(
     log: consensus.log,
     quota: upkeep.quota,
     authenticator: access.authenticator,
-    isPlain: (caller) => parts.guard?.closedTo(caller) !== undefined,
+    isPlain: (caller) => parts.guard?.keysForbiddenTo(caller) !== undefined,
   });
   const shared = { ...config, ...state, ...parts, log, reads, clock, defer, random, metrics };
   return {

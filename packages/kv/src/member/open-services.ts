@@ -71,7 +71,8 @@ export function openServices(context: MemberContext, parts: ServedParts): Servic
   const { startup } = parts.consensus;
   const edge = edgeOf(context, parts);
   const isClosedTo =
-    guard && ((call: Parameters<GuardedKeyAccess["closedTo"]>[0]) => !!guard.closedTo(call));
+    guard &&
+    ((call: Parameters<GuardedKeyAccess["keysForbiddenTo"]>[0]) => !!guard.keysForbiddenTo(call));
   const addGuard = (service: ServiceImplementation): ServiceImplementation =>
     intercept(guardMethods(service, { ...parts, startup, isClosedTo }), { ...edge, clientUse });
   const basic = [
@@ -135,7 +136,7 @@ function watchService(
     random,
     progressNotifyIntervalMs: config.watchProgressNotifyIntervalMs,
     fragmentBytes: config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
-    closedTo: (call) => guard?.closedTo(call),
+    closedTo: (call) => guard?.keysForbiddenTo(call),
     oldestRevisionOf: (call) => guard?.compactionOf(call)?.revision ?? 0,
     plainWatchBytesMax: upkeep.quota.heap.limitBytes * PLAIN_WATCH_SHARE,
     access,

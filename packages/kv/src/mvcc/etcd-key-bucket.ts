@@ -35,7 +35,7 @@ export function readRevision(bytes: Uint8Array): StoredRevision | undefined {
 }
 
 /** Returns key and value for the bucket. The value of a deletion contains only the deleted key. */
-export function storedPair({
+export function encodeBucketEntry({
   revision,
   bytes,
   head,

@@ -124,8 +124,8 @@ describe("KeyTree", () => {
         expect(seen).toEqual(expected);
         expect(tree.size).toBe(expected.length);
         const live = expected.filter((name) => histories.get(name)?.isDeleted === false);
-        expect(tree.liveBefore(undefined)).toBe(live.length);
-        expect(tree.liveBefore(bound)).toBe(live.filter((name) => name < bound).length);
+        expect(tree.countLiveBefore(undefined)).toBe(live.length);
+        expect(tree.countLiveBefore(bound)).toBe(live.filter((name) => name < bound).length);
       }),
     );
   });
@@ -136,17 +136,17 @@ describe("KeyTree", () => {
     );
     const tree = new KeyTree();
     tree.fill(histories);
-    expect(tree.liveBefore("010000")).toBe(10_000);
+    expect(tree.countLiveBefore("010000")).toBe(10_000);
     const extra = histories.map(({ key: name }) => historyOf(`${name}+`));
     for (const history of extra) tree.add(history);
-    expect(tree.liveBefore("010000")).toBe(20_000);
+    expect(tree.countLiveBefore("010000")).toBe(20_000);
     for (const history of histories) tree.remove(history);
     const seen: KeyHistory[] = [];
     tree.forEachFrom("", (history) => seen.push(history) < 0);
     expect(seen).toEqual(extra);
     for (const history of extra) tree.remove(history);
     expect(tree.size).toBe(0);
-    expect(tree.liveBefore(undefined)).toBe(0);
+    expect(tree.countLiveBefore(undefined)).toBe(0);
   });
 });
 

@@ -167,7 +167,7 @@ export class KeyIndex {
   /** Returns the number of existing keys in a range. */
   countLive({ start, end }: KeyRange): number {
     if (end !== undefined && end <= start) return 0;
-    return this.#tree.liveBefore(end) - this.#tree.liveBefore(start);
+    return this.#tree.countLiveBefore(end) - this.#tree.countLiveBefore(start);
   }
 
   /** Visits the keys in order. `visit` returns true to stop. It must not add or remove keys. */

@@ -92,7 +92,7 @@ export class KeyTree {
   }
 
   /** Returns the number of existing keys below `end`, or of all keys if it is undefined. */
-  liveBefore(end: string | undefined): number {
+  countLiveBefore(end: string | undefined): number {
     if (end === undefined) return this.#root.live;
     let count = 0;
     let node = this.#root;

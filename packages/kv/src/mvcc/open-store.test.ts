@@ -138,7 +138,7 @@ describe("StoreLoader", () => {
     expect(() => fixture.cleanUp()).toThrow("EIO");
     // Earlier commits still reach the disk. Then the member ends.
     backend.write();
-    expect(pairsAt(open(backend.written()).store, 7)).toEqual([
+    expect(pairsAt(open(backend.durablePairs()).store, 7)).toEqual([
       "a=1@2",
       "b=latest@7",
       "c=1@5",
@@ -238,12 +238,12 @@ describe("a legacy database with one pair per version", () => {
     for (let done = false; !done;) {
       done = store.compactStep(1);
       backend.commit();
-      const again = open(backend.written()).store;
+      const again = open(backend.durablePairs()).store;
       expect(hashOf(again)).toBe(hash);
       expect(pairsAt(again, 8)).toEqual(before[0]);
     }
     // A single pair of the old layout may remain between blocks.
-    const left = backend.written().filter(([key]) => key[0] === SPACE_REVISION);
+    const left = backend.durablePairs().filter(([key]) => key[0] === SPACE_REVISION);
     expect(left.length).toBeLessThan(2);
     expect(pairsAt(store, 10)).toEqual(before[1]);
   });
@@ -300,14 +300,14 @@ describe("a crash", () => {
         fixture.backend.write();
         for (const one of steps) {
           if (one === "write") fixture.backend.write();
-          else if (one === "restart") fixture = reopened(fixture.backend.written());
+          else if (one === "restart") fixture = reopened(fixture.backend.durablePairs());
           else if ("put" in one) fixture.put(one.put, "v".repeat(one.bytes));
           else if ("remove" in one) fixture.delete(one.remove, one.end);
           else if ("compact" in one) fixture.compact(fixture.store.revision - one.compact);
           else if ("cleanUp" in one) fixture.store.compactStep(one.cleanUp);
           mark(fixture);
           states.set(fixture.store.revision, pairsAt(fixture.store, 0));
-          const { store } = reopened(fixture.backend.written());
+          const { store } = reopened(fixture.backend.durablePairs());
           for (let r = Math.max(1, store.compactRevision); r <= store.revision; r++) {
             expect(pairsAt(store, r)).toEqual(states.get(r));
           }
@@ -315,7 +315,7 @@ describe("a crash", () => {
           // is written.
           if (one !== "write") continue;
           fixture.backend.write();
-          const twin = reopened(fixture.backend.written());
+          const twin = reopened(fixture.backend.durablePairs());
           expect(twin.hash()).toBe(fixture.hash());
         }
       }),
@@ -345,7 +345,7 @@ describe("RevisionRuns", () => {
         for (const revision of came) runs.add(revision);
         const missing: number[] = [];
         for (let r = from; r <= to; r++) if (!came.includes(r)) missing.push(r);
-        expect(runs.missing(from, to)).toBe(missing.at(-1));
+        expect(runs.findHighestMissing(from, to)).toBe(missing.at(-1));
         expect(runs.last).toBe(Math.max(0, ...came));
       }),
     );

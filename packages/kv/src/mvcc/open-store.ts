@@ -133,7 +133,7 @@ export class StoreLoader {
       throw new DamagedDatabaseError(`it holds revision ${last}, expected none after ${revision}`);
     }
     const first = Math.max(compactRevision + 1, FIRST_REVISION);
-    const missing = this.#revisions.missing(first, revision);
+    const missing = this.#revisions.findHighestMissing(first, revision);
     if (missing !== undefined) {
       throw new DamagedDatabaseError(
         `revision ${missing} is missing, expected all from ${first} to ${revision}`,

@@ -17,7 +17,7 @@ export class RevisionRuns {
   }
 
   /** Returns the highest missing revision from `from` to `to`, or undefined if none is missing. */
-  missing(from: number, to: number): number | undefined {
+  findHighestMissing(from: number, to: number): number | undefined {
     const runs: [number, number][] = [];
     for (let i = 0; i < this.#runs.length; i += 2) {
       // The list consists of pairs.

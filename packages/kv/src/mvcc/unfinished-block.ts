@@ -193,8 +193,8 @@ export class UnfinishedBlock implements VersionSource {
     setU32(bytes, at + 4, trailerChecksum(bytes, this.#length, this.first));
     this.#arena.close(bytes);
     return this.#hasCopies
-      ? VersionBlock.copied(bytes, this.first)
-      : VersionBlock.written(bytes, this.first);
+      ? VersionBlock.fromCopied(bytes, this.first)
+      : VersionBlock.fromWritten(bytes, this.first);
   }
 
   #endAt(position: number): number {

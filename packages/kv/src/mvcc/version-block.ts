@@ -53,7 +53,7 @@ export class VersionBlock implements VersionSource {
   }
 
   /** Creates a block from versions that were written by this process and have never been stored. */
-  static written(bytes: Uint8Array, first: Revision): VersionBlock {
+  static fromWritten(bytes: Uint8Array, first: Revision): VersionBlock {
     return new VersionBlock(bytes, first, true);
   }
 
@@ -61,7 +61,7 @@ export class VersionBlock implements VersionSource {
    * Creates a block from versions that were copied with their checksums from other blocks. They may
    * not have been verified.
    */
-  static copied(bytes: Uint8Array, first: Revision): VersionBlock {
+  static fromCopied(bytes: Uint8Array, first: Revision): VersionBlock {
     return new VersionBlock(bytes, first, false);
   }
 

@@ -8,7 +8,7 @@
  *   history has the same hash.
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import { storedPair } from "./etcd-key-bucket.js";
+import { encodeBucketEntry } from "./etcd-key-bucket.js";
 import type { KeptRange, KeptVersion } from "./kept-versions.js";
 import type { KeyIndex } from "./key-index.js";
 import { revisionKey } from "./revision.js";
@@ -55,7 +55,7 @@ export class EtcdHash implements VersionHash {
     this.#hasKeys ||= isLive && !this.#isPutAgain(version);
     const isHashed = !isCompacted || isLive;
     if (!isHashed && this.#hasKeys) return;
-    const [key, value] = storedPair(version);
+    const [key, value] = encodeBucketEntry(version);
     if (isHashed) this.#hash = crc32c(value, crc32c(key, this.#hash));
     if (!this.#hasKeys) this.#hashOfAll = crc32c(value, crc32c(key, this.#hashOfAll));
   }

@@ -24,11 +24,11 @@ function setUp(heldBytesMax?: number): { backend: MemoryBackend; log: VersionLog
 
 /** Returns the written blocks and the written lists of dead versions. */
 function writtenPairs(backend: MemoryBackend): (readonly [Uint8Array, Uint8Array])[] {
-  return backend.written().filter(([key]) => key[0] === SPACE_BLOCK);
+  return backend.durablePairs().filter(([key]) => key[0] === SPACE_BLOCK);
 }
 
 /** Returns the main revisions of the versions in each written block. */
-function written(backend: MemoryBackend): number[][] {
+function writtenRevisions(backend: MemoryBackend): number[][] {
   return writtenPairs(backend)
     .filter(([key]) => key.at(-1) === 1)
     .map(([key, bytes]) => {
@@ -78,7 +78,7 @@ describe("VersionLog", () => {
     log.bytesAt(2, 0); // The first block was used, so eviction moves on to other blocks.
     backend.write();
     const mains = Array.from({ length: 200 }, (_, i) => i + 2);
-    expect(written(backend).flat()).toEqual(mains);
+    expect(writtenRevisions(backend).flat()).toEqual(mains);
     expect(mains.map((main) => mainOf(log.bytesAt(main, 0)))).toEqual(mains);
   });
 
@@ -88,9 +88,9 @@ describe("VersionLog", () => {
       log.append(version(main, 300), 0);
       backend.commit();
     }
-    expect(written(backend)).toEqual([]);
+    expect(writtenRevisions(backend)).toEqual([]);
     backend.write();
-    const blocks = written(backend);
+    const blocks = writtenRevisions(backend);
     expect(blocks.flat()).toEqual(Array.from({ length: 200 }, (_, i) => i + 2));
     expect(blocks.length).toBeGreaterThan(3);
     expect(blocks.length).toBeLessThan(6);
@@ -118,11 +118,11 @@ describe("VersionLog", () => {
     // This transaction is not committed yet, and is larger than the block.
     for (let sub = 0; sub < 4; sub++) log.append(version(6, 9_000, `key ${sub}`), sub);
     backend.write();
-    expect(written(backend)).toEqual([[2, 3, 4, 5]]);
+    expect(writtenRevisions(backend)).toEqual([[2, 3, 4, 5]]);
     expect(mainOf(log.bytesAt(6, 3))).toBe(6);
     backend.commit();
     backend.write();
-    expect(written(backend).flat()).toEqual([2, 3, 4, 5, 6, 6, 6, 6]);
+    expect(writtenRevisions(backend).flat()).toEqual([2, 3, 4, 5, 6, 6, 6, 6]);
   });
 
   it("stores values of any size exactly once", () => {
@@ -203,13 +203,13 @@ describe("BlockCleaner", () => {
 
   it("drops dead blocks, rewrites mostly dead ones, and lists dead versions for the rest", () => {
     const { backend, log, cleaner } = filled(30);
-    const [first = [], second = [], third = []] = written(backend);
+    const [first = [], second = [], third = []] = writtenRevisions(backend);
     for (const main of first) cleaner.markDead(main, 0);
     for (const main of second.slice(2)) cleaner.markDead(main, 0);
     cleaner.markDead(third[4] ?? 0, 0);
     sweep(cleaner, backend);
     expect(cleaner.dyingCount).toBe(0);
-    expect(written(backend)).toEqual([second.slice(0, 2), third]);
+    expect(writtenRevisions(backend)).toEqual([second.slice(0, 2), third]);
     expect(writtenPairs(backend)).toHaveLength(3);
     expect(log.directory.at(1).dead).toBe(1);
     for (const main of [...second.slice(0, 2), third[0] ?? 0]) {
@@ -218,7 +218,7 @@ describe("BlockCleaner", () => {
     // More versions die. The list of dead versions grows, and is removed together with its block.
     for (const main of [third[3] ?? 0, ...third.slice(5)]) cleaner.markDead(main, 0);
     sweep(cleaner, backend);
-    expect(written(backend).flat()).toEqual([...second.slice(0, 2), ...third.slice(0, 3)]);
+    expect(writtenRevisions(backend).flat()).toEqual([...second.slice(0, 2), ...third.slice(0, 3)]);
     expect(writtenPairs(backend).filter(([key]) => key.at(-1) === 0)).toEqual([]);
   });
 
@@ -233,7 +233,7 @@ describe("BlockCleaner", () => {
     expect(mainOf(log.bytesAt(2, 0))).toBe(2); // The block is now cached, including its damage.
     for (let main = 4; main < 12; main++) cleaner.markDead(main, 0);
     sweep(cleaner, backend);
-    expect(written(backend)).toEqual([[2, 3]]);
+    expect(writtenRevisions(backend)).toEqual([[2, 3]]);
     expect(mainOf(log.bytesAt(2, 0))).toBe(2);
     expect(() => log.bytesAt(3, 0)).toThrow(/revision 3\.0 has checksum \w+, expected \w+/);
   });
@@ -250,7 +250,7 @@ describe("BlockCleaner", () => {
       sweep(cleaner, backend);
       sweeps++;
     }
-    const blocks = written(backend);
+    const blocks = writtenRevisions(backend);
     expect(blocks.flat()).toEqual(Array.from({ length: 1_000 }, (_, i) => i + 2));
     expect(blocks.length).toBeLessThan(1_000 / 40 + 80);
     expect(sweeps).toBeLessThan(17);

@@ -171,20 +171,20 @@ export class VersionLog implements LateWriter {
   bytesAt(main: number, sub: number): Uint8Array {
     const source = this.#sourceAt(main, sub);
     const position = source.find(main, sub);
-    if (position < 0) throw missing({ main, sub });
+    if (position < 0) throw missingValueError({ main, sub });
     return source.at(position);
   }
 
   placeOf(main: number, sub: number): VersionPlace {
     const source = this.#sourceAt(main, sub);
     const position = source.find(main, sub);
-    if (position < 0) throw missing({ main, sub });
+    if (position < 0) throw missingValueError({ main, sub });
     return { source, position };
   }
 
   #sourceAt(main: number, sub: number): VersionSource {
     const index = this.directory.find(main, sub);
-    if (index < 0) throw missing({ main, sub });
+    if (index < 0) throw missingValueError({ main, sub });
     return this.sourceOf(this.directory.at(index));
   }
 
@@ -205,7 +205,7 @@ export class VersionLog implements LateWriter {
   read({ first, isPair }: BlockEntry): VersionSource {
     const { main, sub } = first;
     const bytes = this.#backend.get(isPair ? revisionKey(main, sub) : blockKey(main, sub));
-    if (bytes === undefined) throw missing(first);
+    if (bytes === undefined) throw missingValueError(first);
     return isPair ? new LoneVersion(bytes, first) : VersionBlock.read(bytes, first);
   }
 
@@ -374,6 +374,6 @@ export function newEntry(first: Revision, held: VersionSource): BlockEntry {
   };
 }
 
-export function missing({ main, sub }: Revision): DamagedDatabaseError {
+export function missingValueError({ main, sub }: Revision): DamagedDatabaseError {
   return new DamagedDatabaseError(`the value of revision ${main}.${sub} is missing`);
 }

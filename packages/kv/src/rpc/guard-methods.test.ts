@@ -42,7 +42,7 @@ function answer(
 }
 
 /** Returns the methods that answer under this guard, as `Service/method`. */
-function answering(guard: Partial<MethodGuard>): string[] {
+function findAnsweringMethods(guard: Partial<MethodGuard>): string[] {
   return SERVICES.flatMap((descriptor) =>
     Object.keys(descriptor.methods)
       .filter((name) => answer(descriptor, name, guard) === "ok")
@@ -58,7 +58,7 @@ describe("guardMethods()", () => {
   });
 
   it("lets unprivileged callers use only methods that enforce guarded keys", () => {
-    expect(answering({ isClosedTo: () => true })).toEqual([
+    expect(findAnsweringMethods({ isClosedTo: () => true })).toEqual([
       "KV/range",
       "KV/put",
       "KV/deleteRange",
@@ -93,7 +93,10 @@ describe("guardMethods()", () => {
 
   it("a learner serves status, snapshots and serializable ranges", () => {
     const isLearner = (): boolean => true;
-    expect(answering({ isLearner })).toEqual(["Maintenance/status", "Maintenance/snapshot"]);
+    expect(findAnsweringMethods({ isLearner })).toEqual([
+      "Maintenance/status",
+      "Maintenance/snapshot",
+    ]);
     const input = RangeRequest.create({ serializable: true });
     expect(answer(KvService, "range", { isLearner, input })).toBe("ok");
     expect(answer(KvService, "range", { isLearner })).toBe("notSupportedForLearner");
@@ -101,7 +104,7 @@ describe("guardMethods()", () => {
 
   it("a member with damaged data serves the member list, alarms and status", () => {
     const isDamaged = (): boolean => true;
-    expect(answering({ isDamaged })).toEqual([
+    expect(findAnsweringMethods({ isDamaged })).toEqual([
       "Cluster/memberList",
       "Maintenance/alarm",
       "Maintenance/status",

@@ -27,7 +27,7 @@ function blockOf(revision: number, keys: readonly string[]): EventBlock {
 const watch = (id: number) => ({ id, idField: watchIdField(id) });
 
 /** Encodes the same response with the generated codec. */
-function expected(block: EventBlock, fields: Partial<WatchResponse>): Uint8Array {
+function encodeWithGeneratedCodec(block: EventBlock, fields: Partial<WatchResponse>): Uint8Array {
   const events = block.changes.map(({ event }) => event);
   return WatchResponse.encode(
     WatchResponse.create({ header: header(block.revision), events, ...fields }),
@@ -40,7 +40,7 @@ describe("WatchResponses", () => {
     for (const block of [blockOf(7, ["a"]), blockOf(9, ["a", "b"])]) {
       for (const watchId of [0, 1, 127, 128, 100_000, 2 ** 40, Number.MAX_SAFE_INTEGER, -2, 0]) {
         const bytes = responses.of(block, watch(watchId)).toBytes();
-        expect(bytes).toEqual(expected(block, { watchId }));
+        expect(bytes).toEqual(encodeWithGeneratedCodec(block, { watchId }));
       }
     }
   });
@@ -63,6 +63,6 @@ describe("WatchResponses", () => {
     expect(parts.map(({ fragment }) => fragment)).toEqual([true, true, false]);
     expect(parts.every(({ watchId }) => watchId === 4)).toBe(true);
     const [whole] = responses.fragmentsOf(block, { watch: watch(4), bytesMax: 1_000 });
-    expect(whole?.toBytes()).toEqual(expected(block, { watchId: 4 }));
+    expect(whole?.toBytes()).toEqual(encodeWithGeneratedCodec(block, { watchId: 4 }));
   });
 });

@@ -29,7 +29,7 @@ describe("BackgroundLoop", () => {
     loop.wake();
     for (let i = 0; i < 5; i++) turn();
     expect(steps()).toBe(3);
-    await loop.idle();
+    await loop.waitUntilIdle();
   });
 
   it("pauses when asked to, and a wake ends the pause", () => {
@@ -51,7 +51,7 @@ describe("BackgroundLoop", () => {
     const { loop, turn } = setup(["more", "idle"]);
     loop.wake();
     let done = false;
-    const idle = loop.idle().then(() => (done = true));
+    const idle = loop.waitUntilIdle().then(() => (done = true));
     turn();
     await Promise.resolve();
     expect(done).toBe(false);
@@ -67,6 +67,6 @@ describe("BackgroundLoop", () => {
     turn();
     expect(steps()).toBe(1);
     expect(errors).toEqual([new Error("broken")]);
-    await loop.idle();
+    await loop.waitUntilIdle();
   });
 });

@@ -41,7 +41,7 @@ export class BackgroundLoop {
   }
 
   /** Resolves when there is no work left. */
-  idle(): Promise<void> {
+  waitUntilIdle(): Promise<void> {
     if (this.#closed || (!this.#deferred && !this.#timer)) return Promise.resolve();
     return new Promise((resolve) => this.#idle.push(resolve));
   }

@@ -216,8 +216,8 @@ export class KvStateMachine implements StateMachine {
     const next = {
       store: new MvccStore(medium, store.log.heldBytesMax, store.index.hashSeed),
       lessor: new Lessor(),
-      auth: auth.empty(),
-      membership: membership.empty(),
+      auth: auth.createEmpty(),
+      membership: membership.createEmpty(),
     };
     const ends = { resolve: (): void => {}, reject: (_error: unknown): void => {} };
     try {

@@ -10,7 +10,7 @@ import { AuthStore } from "../auth/auth-store.js";
 import { SimpleTokens } from "../auth/simple-tokens.js";
 import { BackendError } from "../backend/backend-error.js";
 import type { StateMedium } from "../backend/state-medium.js";
-import { claimDataDir, refusedBefore } from "../cluster/data-dir.js";
+import { claimDataDir, readRefusedIdentity } from "../cluster/data-dir.js";
 import type { ClusterIdentity } from "../cluster/identity.js";
 import { Membership } from "../cluster/membership.js";
 import { DataDirError } from "../disk/data-dir-error.js";
@@ -122,7 +122,7 @@ async function open(
         onFsync,
         ...(segmentBytes === undefined ? {} : { segmentBytes }),
       });
-    const refused = await refusedBefore(disk, identity);
+    const refused = await readRefusedIdentity(disk, identity);
     if (refused && (await disk.hasLog())) await removeEmptyLog(disk, await openLogOf(refused));
     const isEmpty = machine.appliedIndex === 0 && !(await disk.hasLog());
     const rejoinPoint = await claimDataDir(disk, { identity, isEmpty });

@@ -14,10 +14,10 @@ function compactions(
   const plan = compactionPlan(policy, { nowMs: 0, revision: 1 });
   const found: { minute: number; revision: number }[] = [];
   for (let nowMs = plan.intervalMs; nowMs <= forMs; nowMs += plan.intervalMs) {
-    const revision = plan.due({ nowMs, revision: revisionAt(nowMs) });
+    const revision = plan.dueRevision({ nowMs, revision: revisionAt(nowMs) });
     if (revision === undefined) continue;
     found.push({ minute: nowMs / MINUTE_MS, revision });
-    plan.compacted(revision, nowMs + 1);
+    plan.onCompacted(revision, nowMs + 1);
   }
   return found;
 }
@@ -39,7 +39,7 @@ describe("compactionPlan()", () => {
 
   it("retries a failed compaction after a tenth of the period", () => {
     const plan = compactionPlan({ mode: "periodic", periodMs: 1_000 }, { nowMs: 0, revision: 5 });
-    const dueAt = (nowMs: number) => plan.due({ nowMs, revision: 9 });
+    const dueAt = (nowMs: number) => plan.dueRevision({ nowMs, revision: 9 });
     for (let nowMs = 100; nowMs < 1_000; nowMs += 100) expect(dueAt(nowMs)).toBeUndefined();
     expect([dueAt(1_000), dueAt(1_100), dueAt(1_200)]).toEqual([5, 5, 9]);
   });

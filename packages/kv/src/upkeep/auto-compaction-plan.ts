@@ -15,9 +15,9 @@ import type { AutoCompaction } from "../config/parse-auto-compaction.js";
 export interface CompactionPlan {
   readonly intervalMs: number;
   /** Returns the revision to compact, or undefined if there is nothing to do. */
-  due(now: Moment): number | undefined;
+  dueRevision(now: Moment): number | undefined;
   /** Called when a revision was compacted, by the plan or by a client. */
-  compacted(revision: number, nowMs: number): void;
+  onCompacted(revision: number, nowMs: number): void;
 }
 
 export interface Moment {
@@ -52,7 +52,7 @@ class PeriodicPlan implements CompactionPlan {
     this.#lastMs = nowMs;
   }
 
-  due({ nowMs, revision }: Moment): number | undefined {
+  dueRevision({ nowMs, revision }: Moment): number | undefined {
     const [oldest] = this.#notes;
     this.#notes.push(revision);
     if (this.#notes.length > this.#notesMax) this.#notes.shift();
@@ -63,7 +63,7 @@ class PeriodicPlan implements CompactionPlan {
     return oldest;
   }
 
-  compacted(_revision: number, nowMs: number): void {
+  onCompacted(_revision: number, nowMs: number): void {
     this.#lastMs = nowMs;
   }
 }
@@ -77,12 +77,12 @@ class RevisionPlan implements CompactionPlan {
     this.#kept = kept;
   }
 
-  due({ revision }: Moment): number | undefined {
+  dueRevision({ revision }: Moment): number | undefined {
     const oldest = revision - this.#kept;
     return oldest > 0 && oldest !== this.#last ? oldest : undefined;
   }
 
-  compacted(revision: number): void {
+  onCompacted(revision: number): void {
     this.#last = revision;
   }
 }

@@ -50,7 +50,7 @@ export class AutoCompactor {
   /** Never rejects. */
   async #compactIfDue(): Promise<void> {
     const { isLeader, compact, clock, logger, policy, compactRevision } = this.#options;
-    const revision = this.#plan.due(this.#now);
+    const revision = this.#plan.dueRevision(this.#now);
     if (revision === undefined || !isLeader()) return;
     try {
       // Skipped if nothing was written since the last compaction, or if another client has
@@ -66,6 +66,6 @@ export class AutoCompactor {
         });
       }
     }
-    this.#plan.compacted(revision, clock.monotonicMs());
+    this.#plan.onCompacted(revision, clock.monotonicMs());
   }
 }

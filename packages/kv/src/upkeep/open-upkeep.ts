@@ -41,7 +41,7 @@ export interface Upkeep {
   /** Whether this member refuses writes that the others accept, because its disk is full. */
   isFullAlone(): boolean;
   /** Called after each batch of entries. */
-  applied(): void;
+  onApplied(): void;
   close(): void;
 }
 
@@ -80,7 +80,7 @@ export function openUpkeep(around: UpkeepSurroundings): Upkeep {
     },
     change: (request) => log.proposeOwn("alarm", request),
   });
-  alarm.applied(); // Handles the alarms from before this start.
+  alarm.onApplied(); // Handles the alarms from before this start.
   const compactor =
     config.autoCompaction &&
     new AutoCompactor({
@@ -96,8 +96,8 @@ export function openUpkeep(around: UpkeepSurroundings): Upkeep {
     quota,
     service: createSpaceService(quota),
     isFullAlone: () => alarm.isFullAlone,
-    applied: () => {
-      alarm.applied();
+    onApplied: () => {
+      alarm.onApplied();
       quota.checkHeap();
     },
     close: () => {

@@ -25,11 +25,11 @@ it("SpaceAlarmPublisher leaves rejecting writes to the log during a CORRUPT alar
     clock: new VirtualClock(),
     logger: silentLogger,
   });
-  alarm.applied();
+  alarm.onApplied();
   declarations.alarms = [full, damaged];
-  alarm.applied();
+  alarm.onApplied();
   declarations.alarms = [full];
-  alarm.applied();
+  alarm.onApplied();
   expect(isShut).toEqual([true, false, true]);
 });
 

@@ -56,7 +56,7 @@ export class SpaceAlarmPublisher {
   }
 
   /** Called after each applied batch. If no alarm has changed, this costs only one comparison. */
-  applied(): void {
+  onApplied(): void {
     const { alarms } = this.#options.declarations;
     if (alarms === this.#seen) return;
     this.#seen = alarms;

@@ -23,7 +23,7 @@ const changeOf = (key: string): Change => ({
 });
 
 /** Returns the watchers that the changes affect, and the keys that each one gets. */
-function found(index: WatchIndex, keys: readonly string[]): Map<Watcher, readonly string[]> {
+function findWatchers(index: WatchIndex, keys: readonly string[]): Map<Watcher, readonly string[]> {
   for (const key of keys) index.collect(changeOf(key));
   const all = new Map<Watcher, readonly string[]>();
   for (const group of index.takeFound()) {
@@ -72,12 +72,12 @@ describe("WatchIndex", () => {
             const own = keys.filter((asked) => contains(watcher.range, asked));
             if (own.length > 0) wanted.set(watcher, own);
           }
-          const seen = found(index, keys);
+          const seen = findWatchers(index, keys);
           expect(seen.size).toBe(wanted.size);
           for (const [watcher, own] of wanted) expect(seen.get(watcher)).toEqual(own);
           for (const watcher of watchers) index.remove(watcher);
           expect(index.size).toBe(0);
-          expect(found(index, keys).size).toBe(0);
+          expect(findWatchers(index, keys).size).toBe(0);
         },
       ),
       { numRuns: 200 },

@@ -9,7 +9,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { type Clock, hostAndPort, type Logger, sleep } from "@sagong/base";
-import { deadline } from "@sagong/client/objects";
+import { startDeadline } from "@sagong/client/objects";
 import { isServerReady } from "./server-health.js";
 
 export interface ApiBalancerOptions {
@@ -134,7 +134,7 @@ export class ApiBalancer {
   async #connect({ url }: Backend): Promise<Socket | undefined> {
     const { hostname, port } = new URL(url);
     const { signal } = this.#closing;
-    const limit = deadline(this.#dependencies.clock, { ms: CONNECT_MS, signal });
+    const limit = startDeadline(this.#dependencies.clock, { ms: CONNECT_MS, signal });
     const host = hostname.replace(/^\[|\]$/g, "");
     const socket = connect({ host, port: Number(port || 443), allowHalfOpen: true, noDelay: true });
     try {

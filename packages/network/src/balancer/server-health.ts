@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import type { Clock } from "@sagong/base";
-import { deadline } from "@sagong/client/objects";
+import { startDeadline } from "@sagong/client/objects";
 
 const ANSWER_MS = 2_000;
 
@@ -19,7 +19,7 @@ export async function isServerReady(
   url: string,
   { clock, signal, ...tls }: HealthCheckOptions,
 ): Promise<boolean> {
-  const limit = deadline(clock, { ms: ANSWER_MS, signal });
+  const limit = startDeadline(clock, { ms: ANSWER_MS, signal });
   const asked = request(`${url}/readyz`, { ...tls, agent: false, signal: limit.signal });
   asked.end();
   try {

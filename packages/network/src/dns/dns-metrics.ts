@@ -108,7 +108,7 @@ export class DnsMetrics {
     return this.#clock.monotonicMs();
   }
 
-  answered({ query, bytes, response, plugin, beganMs }: AnsweredQuery): void {
+  recordAnswer({ query, bytes, response, plugin, beganMs }: AnsweredQuery): void {
     const { protocol: proto, questions, edns } = query;
     const asked: string = questions[0]?.type ?? "";
     const type = TYPES.has(asked) ? asked : "other";

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { pipeline } from "node:stream/promises";
 import type { SocketAddress } from "@sagong/api/meta";
 import { errorText, hasCode, hostAndPort, type Logger, TaskGroup } from "@sagong/base";
-import { framed, MessageFrames } from "./message-frames.js";
+import { addLengthPrefix, MessageFrames } from "./message-frames.js";
 import type { Protocol } from "./query.js";
 
 /** Answers a message. Resolves with undefined if no response must be sent. */
@@ -100,7 +100,7 @@ export class DnsListener {
       for (const message of frames.take(chunk)) {
         const answer = await this.#answer(message, "tcp");
         if (answer === undefined) return;
-        yield framed(answer);
+        yield addLengthPrefix(answer);
       }
     }
   }

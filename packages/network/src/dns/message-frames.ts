@@ -25,7 +25,7 @@ export class MessageFrames {
   }
 }
 
-export function framed(message: Buffer): Buffer {
+export function addLengthPrefix(message: Buffer): Buffer {
   const length = Buffer.alloc(LENGTH_BYTES);
   length.writeUInt16BE(message.length);
   return Buffer.concat([length, message]);

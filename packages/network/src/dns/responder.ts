@@ -24,7 +24,7 @@ export interface ResponderParts {
   readonly forwarder: Forwarder | undefined;
   readonly random: Random;
   readonly logger: Logger;
-  readonly metrics?: Pick<DnsMetrics, "answered" | "nowMs"> | undefined;
+  readonly metrics?: Pick<DnsMetrics, "recordAnswer" | "nowMs"> | undefined;
 }
 
 /** Maximum length of a chain of aliases. */
@@ -49,7 +49,7 @@ export class Responder {
       ? withId(reply, query.id)
       : writeReply(query, reply, { recurses: forwarder !== undefined });
     const plugin = isForwarded ? "forward" : "kubernetes";
-    metrics?.answered({ query, bytes: message.length, response, plugin, beganMs });
+    metrics?.recordAnswer({ query, bytes: message.length, response, plugin, beganMs });
     return response;
   }
 

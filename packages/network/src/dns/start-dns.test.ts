@@ -9,7 +9,7 @@ import { hostAndPort, seededRandom, silentLogger, VirtualClock } from "@sagong/b
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { decode, encode, type Packet, TRUNCATED_RESPONSE } from "dns-packet";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { framed, MessageFrames } from "./message-frames.js";
+import { addLengthPrefix, MessageFrames } from "./message-frames.js";
 import { type DnsOptions, type RunningDns, startDns } from "./start-dns.js";
 
 const LOOPBACK = { host: "127.0.0.1", port: 0 };
@@ -116,7 +116,7 @@ async function serveTcpElsewhere(answer: (query: Packet) => Packet): Promise<Soc
       for (const message of frames.take(chunk)) {
         const { id, questions } = decode(message);
         const reply = { type: "response" as const, id, questions, ...answer({ questions }) };
-        socket.write(framed(encode(reply)));
+        socket.write(addLengthPrefix(encode(reply)));
       }
     });
   });
@@ -215,7 +215,7 @@ describe("startDns()", () => {
     const { address } = await serve();
     const socket = connect(address);
     const queries = [0, 1].map((id) =>
-      framed(
+      addLengthPrefix(
         encode({ id, questions: [{ type: "A", name: `db-${id}.db.default.svc.cluster.local` }] }),
       ),
     );

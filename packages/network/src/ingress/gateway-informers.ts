@@ -24,7 +24,12 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import { usesPatterns } from "./routes/convert-http-route.js";
-import { condition, gatewayStatus, merged, routeStatus } from "./routes/gateway-conditions.js";
+import {
+  condition,
+  gatewayStatus,
+  mergeConditions,
+  routeStatus,
+} from "./routes/gateway-conditions.js";
 import { type GatewayPlan, planGateways } from "./routes/gateway-routes.js";
 import { loadPatternCompiler, type PatternCompiler } from "./routes/regular-expression.js";
 
@@ -170,7 +175,7 @@ export class GatewayInformers {
   async #writeClass(object: Stored<GatewayClass> | undefined): Promise<void> {
     if (object?.spec.controllerName !== CONTROLLER_NAME) return;
     const context = { nowText: this.#context.nowText(), generation: object.metadata.generation };
-    const conditions = merged(object.status?.conditions, context, [
+    const conditions = mergeConditions(object.status?.conditions, context, [
       condition("Accepted", undefined),
     ]);
     await writeStatus(this.#context.client, GATEWAY_CLASSES, {

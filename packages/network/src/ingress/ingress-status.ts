@@ -8,7 +8,7 @@ import {
   CONTROLLER_NAME,
   DEFAULT_CLASS_ANNOTATION,
   defaultIngressClassOf,
-  foreignSettings,
+  findForeignSettings,
   isOurIngress,
 } from "@sagong/api/kinds";
 import { ipFamilyOf } from "@sagong/api/meta";
@@ -89,7 +89,7 @@ export class IngressStatus implements Controller {
   }
 
   #warn(key: string, ingress: Ingress): void {
-    const { closedBy, ignored } = foreignSettings(ingress);
+    const { closedBy, ignored } = findForeignSettings(ingress);
     const warnings = closedBy.map(({ key: annotation, why }) => ({
       reason: "IngressClosed",
       message: `All requests get 403: the annotation ${annotation} ${why}`,

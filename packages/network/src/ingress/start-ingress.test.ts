@@ -11,7 +11,7 @@ beforeEach(async () => {
 afterEach(() => cluster.close());
 
 /** A server that responds with its name and the request. */
-const naming = (name: string) =>
+const startNamedServer = (name: string) =>
   createServer((request, response) => {
     response.setHeader("x-server", name);
     response.end(JSON.stringify({ url: request.url, headers: request.headers }));
@@ -19,7 +19,7 @@ const naming = (name: string) =>
 
 describe("startIngress()", () => {
   it("routes a host to its service, and adds forwarding headers", async () => {
-    const port = await cluster.listen(naming("a"));
+    const port = await cluster.listen(startNamedServer("a"));
     await cluster.serve("web", [port]);
     expect((await cluster.get("http://web.localhost/")).status).toBe(404);
     await cluster.route("web", ruleTo("web", { host: "web.localhost" }));
@@ -55,7 +55,7 @@ describe("startIngress()", () => {
   });
 
   it("routes a gateway's requests, and updates the status of gateway and routes", async () => {
-    await cluster.serve("web", [await cluster.listen(naming("a"))]);
+    await cluster.serve("web", [await cluster.listen(startNamedServer("a"))]);
     const { client } = cluster;
     const metadata = { namespace: "default", name: "edge" };
     await client.create(GATEWAYS, {

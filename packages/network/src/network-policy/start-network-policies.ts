@@ -138,7 +138,7 @@ export async function startNetworkPolicies(
     close: async () => {
       closing.abort(new Error("closed"));
       await queue.close();
-      await mutex.idle();
+      await mutex.waitUntilIdle();
       await nftables.close();
       await context.close();
     },

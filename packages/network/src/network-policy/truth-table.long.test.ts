@@ -347,12 +347,12 @@ describe.skipIf(!canMakeNetworks())(
     it("keep an open connection when a new policy would deny it", async () => {
       const probe = { from: "x/b", to: "x/a", family: "IPv4", protocol: "TCP", port: 80 } as const;
       const ownPort = 19_000;
-      network.say(probe, ownPort, "before");
+      network.sendFromPort(probe, ownPort, "before");
       expect((await network.heard(ownPort)).text).toBe("before");
       const policies = { "x/deny": { podSelector: anyone } };
       await setPolicies(policies);
       expect(await network.probe([probe])).toEqual([undefined]);
-      network.say(probe, ownPort, "after");
+      network.sendFromPort(probe, ownPort, "after");
       expect((await network.heard(ownPort)).text).toBe("after");
       await setPolicies({});
     });

@@ -152,8 +152,8 @@ export class ProxyLoop {
 
   #wake(service?: string): void {
     if (service !== undefined) this.#waiting.add(service);
-    this.#parts.metrics.queued();
-    this.#parts.health.pending();
+    this.#parts.metrics.recordQueued();
+    this.#parts.health.recordPending();
     if (!this.#isBusy) this.#schedule(GATHER_MS);
   }
 
@@ -183,12 +183,12 @@ export class ProxyLoop {
         this.#refused.set(key, message);
         this.#reportRefused(key, message);
       }
-      metrics.synced(sinceMs, triggersMs);
+      metrics.recordSync(sinceMs, triggersMs);
       this.#backoff.reset();
       this.#isBusy = false;
       this.#resolveSynced();
       if (this.#waiting.size > 0) this.#schedule(GATHER_MS);
-      else health.updated();
+      else health.recordUpdate();
     } catch (error) {
       metrics.failed();
       logger.warn("service rules could not be changed: retrying", { error: errorText(error) });

@@ -77,7 +77,7 @@ export class ProxyMetrics {
     );
   }
 
-  queued(): void {
+  recordQueued(): void {
     this.#queued.set(this.#clock.wallMs() / 1_000);
   }
 
@@ -86,7 +86,7 @@ export class ProxyMetrics {
   }
 
   /** Records an update. `triggersMs`: times of the changes that led to it. */
-  synced(sinceMs: number, triggersMs: readonly number[]): void {
+  recordSync(sinceMs: number, triggersMs: readonly number[]): void {
     const nowMs = this.#clock.wallMs();
     this.#duration.observe((this.#clock.monotonicMs() - sinceMs) / 1_000);
     this.#synced.set(nowMs / 1_000);

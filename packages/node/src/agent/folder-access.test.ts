@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { closedFolder, letOthersPass, makeOpenFolder } from "./folder-access.js";
+import { findInaccessibleFolder, letOthersPass, makeOpenFolder } from "./folder-access.js";
 
 let dir: string;
 beforeEach(() => {
@@ -13,14 +13,14 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 const modeOf = (path: string): string => (statSync(path).mode & 0o777).toString(8);
 
 describe("parent folders of a pod's folder", () => {
-  it("closedFolder() returns the outermost folder that other users cannot enter", () => {
+  it("findInaccessibleFolder() returns the outermost folder that other users cannot enter", () => {
     makeOpenFolder(join(dir, "a/b"));
     chmodSync(join(dir, "a"), 0o700);
-    expect(closedFolder(join(dir, "a/b"))).toBe(dir);
+    expect(findInaccessibleFolder(join(dir, "a/b"))).toBe(dir);
     letOthersPass(dir);
     expect(modeOf(dir)).toBe("711");
-    expect(closedFolder(join(dir, "a/b"))).toBe(join(dir, "a"));
+    expect(findInaccessibleFolder(join(dir, "a/b"))).toBe(join(dir, "a"));
     letOthersPass(join(dir, "a"));
-    expect(closedFolder(join(dir, "a/b"))).toBeUndefined();
+    expect(findInaccessibleFolder(join(dir, "a/b"))).toBeUndefined();
   });
 });

@@ -26,8 +26,8 @@ export function letOthersPass(folder: string): void {
 }
 
 /** Returns the first folder on the path, starting from the root, that other users cannot enter. */
-export function closedFolder(path: string): string | undefined {
+export function findInaccessibleFolder(path: string): string | undefined {
   const above = dirname(path);
-  const closed = above === path ? undefined : closedFolder(above);
+  const closed = above === path ? undefined : findInaccessibleFolder(above);
   return closed ?? ((statSync(path).mode & 0o001) === 0 ? path : undefined);
 }

@@ -69,7 +69,7 @@ export function nodeResources(facts: NodeFacts): Readonly<Record<string, string>
  * resources in the node's capacity; this makes them allocatable. Null removes a resource that is no
  * longer advertised.
  */
-export function advertisedChanges({
+export function diffExtendedResources({
   capacity = {},
   allocatable = {},
 }: NonNullable<Node["status"]>): Readonly<Record<string, string | null>> {
@@ -79,7 +79,7 @@ export function advertisedChanges({
 }
 
 /** Returns the resources of device plug-ins that differ from the node's status. */
-export function pluggedChanges(
+export function diffPluginResources(
   { capacity = {}, allocatable = {} }: NonNullable<Node["status"]>,
   plugged: PluggedResources,
 ): PluggedResources {

@@ -14,7 +14,7 @@ import { objectSchema, withRules } from "./field-schema.js";
 import {
   type AnyVersion,
   type Conversion,
-  converter,
+  createConverter,
   type OlderVersion,
 } from "./older-versions.js";
 import type { ObjectOf, Rule, Shape } from "./shape.js";
@@ -132,7 +132,7 @@ export function kind<
     versions: Array.from(older, ([one, { spec }]) => {
       return servedVersion(one, versionSchema({ ...options, spec, rules: [] }), {});
     }),
-    convert: converter(older),
+    convert: createConverter(older),
   };
   return {
     ...names,

@@ -29,7 +29,7 @@ export interface AnyVersion {
   readonly down: (spec: never) => unknown;
 }
 
-export function converter(older: ReadonlyMap<string, AnyVersion>): Conversion["convert"] {
+export function createConverter(older: ReadonlyMap<string, AnyVersion>): Conversion["convert"] {
   const named = (apiVersion: string | undefined): AnyVersion | undefined =>
     older.get(apiVersion?.split("/")[1] ?? "");
   return (object: KubeObject & { readonly spec?: unknown }, apiVersion) => {

@@ -11,12 +11,12 @@ const sites = controller(Site, {
   async reconcile() {},
 });
 
-const named = (objects: readonly KubeObject[]): readonly string[] =>
+const describeObjects = (objects: readonly KubeObject[]): readonly string[] =>
   objects.map(({ kind: type, metadata }) => `${type} ${metadata.namespace ?? ""}/${metadata.name}`);
 
 it("manifests() grants what the controllers declare, and nothing else", () => {
   const objects = manifests([sites]);
-  expect(named(objects)).toEqual([
+  expect(describeObjects(objects)).toEqual([
     "CustomResourceDefinition /sites.example.com",
     "Namespace /site-operator",
     "ServiceAccount site-operator/site-operator",

@@ -36,7 +36,7 @@ export function stateOf(objects: readonly DecidedObject[]): ClusterState {
  * Paths at which `state` differs from two reference runs. Ignores values that differ between those
  * two runs, such as passwords.
  */
-export function differences(
+export function findStateDifferences(
   state: ClusterState,
   [one, other]: readonly [ClusterState, ClusterState],
 ): readonly string[] {

@@ -14,7 +14,7 @@ import { changedFields, fieldChangeText } from "@sagong/api/patch";
 import { errorText, randomBelow } from "@sagong/base";
 import { elapse } from "@sagong/insight/fork";
 import type { Controller } from "../controller/controller.js";
-import { type ClusterState, differences, isGenerated, stateOf } from "./cluster-state.js";
+import { type ClusterState, findStateDifferences, isGenerated, stateOf } from "./cluster-state.js";
 import type { Write } from "./faulty-client.js";
 import { SimulatedWorld } from "./simulated-world.js";
 
@@ -100,7 +100,7 @@ async function run(make: () => readonly Controller[], plan: Run): Promise<Cluste
     await runUntilStable(world, fail);
     checkWrites(world.writes, plan, fail);
     const state = await world.state();
-    const [difference] = plan.expected ? differences(state, plan.expected) : [];
+    const [difference] = plan.expected ? findStateDifferences(state, plan.expected) : [];
     if (difference !== undefined)
       fail(`The result is not the same as without faults: ${difference}`);
     await runUserCheck(plan, { world, fail });
@@ -174,10 +174,10 @@ async function applyDuringFaults(world: SimulatedWorld, { objects, changes }: Ru
 
 async function runUntilStable(world: SimulatedWorld, fail: Fail): Promise<void> {
   const before = world.writes.length;
-  let { isAtRest } = await world.fork.rest();
+  let { isAtRest } = await world.fork.runUntilStable();
   if (world.failures.length > 0) {
     await elapse(world.fork.clock, MAX_RETRY_MS);
-    ({ isAtRest } = await world.fork.rest());
+    ({ isAtRest } = await world.fork.runUntilStable());
   }
   const [failure] = world.failures;
   if (failure !== undefined) fail(`The operator still fails although everything works: ${failure}`);

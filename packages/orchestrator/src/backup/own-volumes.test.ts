@@ -51,7 +51,7 @@ function fill(volume: PersistentVolume, content: string): void {
 }
 
 type Write = readonly [key: string, value: Uint8Array];
-const written = (volume: PersistentVolume): Write => {
+const toVolumeWrite = (volume: PersistentVolume): Write => {
   const key = `${ROOT}${volume.metadata.name}`;
   return [key, codec.encode(key, volume)];
 };
@@ -78,7 +78,10 @@ function contentsOf(writes: readonly Write[]): StoreContents {
 }
 
 /** The last volumes in the restored store, by name. */
-function restored(volumes: OwnVolumes, writes: readonly Write[]): Map<string, PersistentVolume> {
+function restoreVolumes(
+  volumes: OwnVolumes,
+  writes: readonly Write[],
+): Map<string, PersistentVolume> {
   const found = new Map<string, PersistentVolume>();
   for (const { version } of volumes.of(contentsOf(writes)).versions()) {
     if (version.value.length === 0) continue;
@@ -92,7 +95,7 @@ it("a copy of a cluster gets its own empty folders, and says where the files are
   const [data, logs] = [volumeOf("data"), volumeOf("logs", "node-2")];
   fill(data, "original");
   const volumes = open("second");
-  const found = restored(volumes, [written(data), written(logs)]);
+  const found = restoreVolumes(volumes, [toVolumeWrite(data), toVolumeWrite(logs)]);
   const path = join(nodeFolder("second"), "volumes", "pvc-data");
   expect(found.get("pvc-data")).toEqual({ ...data, spec: { ...data.spec, local: { path } } });
   expect(found.get("pvc-logs")?.spec?.local?.path).toBe(
@@ -111,7 +114,7 @@ it("a cluster that is restored into the folder with its volumes keeps their file
   const data = volumeOf("data");
   fill(data, "kept");
   const volumes = open("first");
-  expect(restored(volumes, [written(data)]).get("pvc-data")).toEqual(data);
+  expect(restoreVolumes(volumes, [toVolumeWrite(data)]).get("pvc-data")).toEqual(data);
   expect(await volumes.makeMissing()).toEqual([]);
   expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("kept");
 });
@@ -121,7 +124,7 @@ it("a volume keeps its path if the restore reaches the cluster's folder through 
   mkdirSync(join(dir, "first"));
   symlinkSync(join(dir, "first"), join(dir, "link"));
   const volumes = open("link");
-  expect(restored(volumes, [written(data)]).get("pvc-data")).toEqual(data);
+  expect(restoreVolumes(volumes, [toVolumeWrite(data)]).get("pvc-data")).toEqual(data);
   await volumes.makeMissing();
   expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
 });
@@ -129,7 +132,7 @@ it("a volume keeps its path if the restore reaches the cluster's folder through 
 it("a lost folder is recreated empty, and no copy source is suggested", async () => {
   const data = volumeOf("data");
   const volumes = open("first");
-  restored(volumes, [written(data)]);
+  restoreVolumes(volumes, [toVolumeWrite(data)]);
   expect(await volumes.makeMissing()).toEqual([
     "These claims begin empty, because a backup contains no files of volumes: default/data.",
   ]);
@@ -146,7 +149,7 @@ it("volumes of users and of other machines stay as they are", async () => {
   ];
   for (const volume of others) {
     const volumes = open("second");
-    const [found] = restored(volumes, [written(volume)]).values();
+    const [found] = restoreVolumes(volumes, [toVolumeWrite(volume)]).values();
     expect(found).toEqual(volume);
     expect(await volumes.makeMissing()).toEqual([]);
   }
@@ -154,9 +157,9 @@ it("volumes of users and of other machines stay as they are", async () => {
 });
 
 it("a volume that was deleted before the backup gets no folder", async () => {
-  const write = written(volumeOf("data"));
+  const write = toVolumeWrite(volumeOf("data"));
   const volumes = open("second");
-  restored(volumes, [write, [write[0], new Uint8Array()]]);
+  restoreVolumes(volumes, [write, [write[0], new Uint8Array()]]);
   expect(await volumes.makeMissing()).toEqual([]);
 });
 

@@ -43,7 +43,8 @@ function start(command?: string): void {
     },
   );
 }
-const kept = (): string[] => (existsSync(join(dir, "kept")) ? readdirSync(join(dir, "kept")) : []);
+const listKeptBackups = (): string[] =>
+  existsSync(join(dir, "kept")) ? readdirSync(join(dir, "kept")) : [];
 const metrics = (): string => readFileSync(join(dir, "metrics.prom"), "utf8");
 /** Files are written outside of the virtual time. */
 async function until(condition: () => void): Promise<void> {
@@ -58,11 +59,11 @@ it("startBackups() backs up immediately and at each interval, and keeps the newe
   start();
   for (const hour of ["00", "01", "02"]) {
     if (hour !== "00") await elapse(clock, HOUR_MS);
-    await until(() => expect(kept()).toContain(`a-20260101T${hour}0000Z.tar`));
+    await until(() => expect(listKeptBackups()).toContain(`a-20260101T${hour}0000Z.tar`));
     const seconds = clock.wallMs() / 1_000;
     await until(() => expect(metrics()).toContain(`_last_timestamp_seconds ${seconds}\n`));
   }
-  expect(kept()).toEqual(["a-20260101T010000Z.tar", "a-20260101T020000Z.tar"]);
+  expect(listKeptBackups()).toEqual(["a-20260101T010000Z.tar", "a-20260101T020000Z.tar"]);
   expect(said).toEqual([]);
   await end();
   start(); // The next backup is due in an hour.

@@ -2,7 +2,7 @@
 import { CONFIG_MAPS, ifFound, NODES } from "@sagong/api";
 import { removeNodeCommand } from "@sagong/api/meta";
 import type { ObjectClient } from "@sagong/client";
-import { deadline } from "@sagong/client/objects";
+import { startDeadline } from "@sagong/client/objects";
 import { type BootstrapToken, parseBootstrapToken } from "@sagong/client/pki";
 import { type Kubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import type { WaitDependencies } from "../step-dependencies.js";
@@ -16,7 +16,7 @@ import {
 } from "./cluster-settings.js";
 import { discoverCluster } from "./discover-cluster.js";
 import { JoinError } from "./join-error.js";
-import { ownAddress } from "./own-address.js";
+import { findOwnAddress } from "./own-address.js";
 
 const ANSWER_MS = 5_000;
 
@@ -54,7 +54,7 @@ export async function withBootstrapToken<T>(
   const client = new RestObjectClient(connection);
   try {
     const settings = await fetchSettings(endpoint, { client, signal });
-    const address = options.address ?? (await ownAddress(info.server, dependencies));
+    const address = options.address ?? (await findOwnAddress(info.server, dependencies));
     await checkName({ nodeName, address, endpoint }, { client, signal });
     return await work({ info, settings, address, connection, client });
   } finally {
@@ -73,7 +73,7 @@ async function serverAt(
   { clock, signal }: WaitDependencies,
 ): Promise<string> {
   const server = `https://${endpoint}`;
-  const limit = deadline(clock, { ms: ANSWER_MS, signal });
+  const limit = startDeadline(clock, { ms: ANSWER_MS, signal });
   const connection = new RestConnection(connectionTo({ ...info, server }));
   try {
     await connection.json({ method: "GET", path: "/version", signal: limit.signal });

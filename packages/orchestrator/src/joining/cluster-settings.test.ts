@@ -8,16 +8,16 @@ const SETTINGS: ClusterSettings = {
   clusterDns: ["10.96.0.10"],
   loadBalancerIps: "198.18.0.0/24",
 };
-function written(settings: ClusterSettings, endpoint: string): ClusterSettings {
+function roundTripSettings(settings: ClusterSettings, endpoint: string): ClusterSettings {
   const [kubeadm, kubelet] = writeSettings(settings, endpoint);
   return readSettings(kubeadm ?? { metadata: {} }, kubelet ?? { metadata: {} });
 }
 
 it("readSettings() round-trips, and distinguishes a load balancer from a machine", () => {
-  expect(written(SETTINGS, "10.0.0.1:6443")).toEqual(SETTINGS);
+  expect(roundTripSettings(SETTINGS, "10.0.0.1:6443")).toEqual(SETTINGS);
   const named = { ...SETTINGS, certSans: ["api.example.com", "fd00::9"] };
-  expect(written(named, "10.0.0.1:6443")).toEqual(named);
+  expect(roundTripSettings(named, "10.0.0.1:6443")).toEqual(named);
   for (const loadBalancer of ["api.example.com:443", "[fd00::9]:6443"]) {
-    expect(written(named, loadBalancer)).toEqual({ ...named, loadBalancer });
+    expect(roundTripSettings(named, loadBalancer)).toEqual({ ...named, loadBalancer });
   }
 });

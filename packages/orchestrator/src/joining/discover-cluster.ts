@@ -8,7 +8,7 @@ import { request as httpsRequest } from "node:https";
 import { CONFIG_MAPS } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { type Clock, delay, errorText, hasCode } from "@sagong/base";
-import { deadline } from "@sagong/client/objects";
+import { startDeadline } from "@sagong/client/objects";
 import type { BootstrapToken } from "@sagong/client/pki";
 import { resourcePath } from "@sagong/client/rest";
 import type { WaitDependencies } from "../step-dependencies.js";
@@ -76,7 +76,7 @@ async function fetchInfo(
   endpoint: string,
   { clock, signal }: WaitDependencies,
 ): Promise<ConfigMap> {
-  const limit = deadline(clock, { ms: ANSWER_MS, signal });
+  const limit = startDeadline(clock, { ms: ANSWER_MS, signal });
   const url = `https://${endpoint}${resourcePath(CONFIG_MAPS, CLUSTER_INFO)}`;
   // The server's CA is not known yet. Therefore the content is verified by its signature.
   const request = httpsRequest(url, {

@@ -4,11 +4,11 @@ export { HOST_NETWORK, KUBEADM_CONFIG, KUBELET_CONFIG, readSettings } from "./cl
 export { joinCluster, type JoinedNode } from "./join-cluster.js";
 export { findControlPlane } from "./join-control-plane.js";
 export { serversFileOf } from "./joined-cluster.js";
-export { liveServer } from "./live-server.js";
+export { chooseLiveServer } from "./live-server.js";
 export { joinCommand, newBootstrapToken, tokenSecret } from "./new-token.js";
 export {
   keepCertificates,
   nodeAccess,
   nodeCertificateSerials,
-  servingCertificate,
+  readServingCertificate,
 } from "./node-certificates.js";

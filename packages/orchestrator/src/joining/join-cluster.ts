@@ -20,7 +20,7 @@ import {
   serversFileOf,
   writeJoinedCluster,
 } from "./joined-cluster.js";
-import { ownAddress } from "./own-address.js";
+import { findOwnAddress } from "./own-address.js";
 import { requestCertificate } from "./request-certificate.js";
 
 export interface JoinOptions {
@@ -86,7 +86,7 @@ async function resume(
   let { address } = known;
   try {
     const found = await findRenewedCa({ endpoint, ca }, dependencies);
-    address = wanted ?? (await ownAddress(found.server, dependencies));
+    address = wanted ?? (await findOwnAddress(found.server, dependencies));
     writeAccess(dataDir, nodeName, { ...found, pair: { cert, key } });
   } catch (error) {
     if (!(error instanceof UnreachableError)) throw error;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { liveServer } from "./live-server.js";
+import { chooseLiveServer } from "./live-server.js";
 
 const LIVE = ["https://10.0.0.2:6443", "https://[fd00::3]:6443"];
 
@@ -13,10 +13,10 @@ it.each([
     { server: "https://10.0.0.9:443", loadBalancer: "10.0.0.9:443" },
     "https://10.0.0.9:443",
   ],
-])("liveServer() %s", (_, { server = "", ...others }, expected) => {
-  expect(liveServer({ server, ...others }, LIVE)).toBe(expected);
+])("chooseLiveServer() %s", (_, { server = "", ...others }, expected) => {
+  expect(chooseLiveServer({ server, ...others }, LIVE)).toBe(expected);
 });
 
-it("liveServer() keeps the published machine if no server is known", () => {
-  expect(liveServer({ server: "https://10.0.0.1:6443" }, [])).toBe("https://10.0.0.1:6443");
+it("chooseLiveServer() keeps the published machine if no server is known", () => {
+  expect(chooseLiveServer({ server: "https://10.0.0.1:6443" }, [])).toBe("https://10.0.0.1:6443");
 });

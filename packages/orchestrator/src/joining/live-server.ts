@@ -15,7 +15,7 @@ import { publishCluster } from "./publish-cluster.js";
  * Returns the published server. If that is a machine that is not in `live`, returns a server from
  * `live`.
  */
-export function liveServer(
+export function chooseLiveServer(
   {
     server,
     loadBalancer,
@@ -44,7 +44,7 @@ export async function publishLiveServer(
   const live = serversOf(await client.get(ENDPOINT_SLICES, API_SERVERS)).filter(
     (url) => hostOf(url) !== removed,
   );
-  const server = liveServer({ ...info, loadBalancer }, live);
+  const server = chooseLiveServer({ ...info, loadBalancer }, live);
   if (server !== info.server) await publishCluster({ ...info, server }, settings, client);
 }
 

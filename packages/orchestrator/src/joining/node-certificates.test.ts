@@ -5,17 +5,17 @@ import { VirtualClock } from "@sagong/base";
 import { openPki } from "@sagong/client/pki";
 import { expect, it, onTestFinished } from "vitest";
 import { writeServingPair } from "./joined-cluster.js";
-import { servingCertificate } from "./node-certificates.js";
+import { readServingCertificate } from "./node-certificates.js";
 
-it("servingCertificate() ignores a pair with an empty file, so that it is requested again", async () => {
+it("readServingCertificate() ignores a pair with an empty file, so that it is requested again", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-serving-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const place = { address: "127.0.0.1", clock: new VirtualClock() };
   const { apiServer: pair } = await openPki(dir, place);
   writeServingPair(dir, pair);
-  expect(servingCertificate(dir, place)).toEqual(pair);
+  expect(readServingCertificate(dir, place)).toEqual(pair);
   for (const damage of [{ key: "" }, { cert: "" }]) {
     writeServingPair(dir, { ...pair, ...damage });
-    expect(servingCertificate(dir, place)).toBeUndefined();
+    expect(readServingCertificate(dir, place)).toBeUndefined();
   }
 });

@@ -25,7 +25,7 @@ export interface CertificateDependencies {
 const POLL_MS = 100;
 
 /** The serving certificate of an earlier start. Undefined if it is damaged, expired or for another address. */
-export function servingCertificate(
+export function readServingCertificate(
   dataDir: string,
   { address, clock }: { readonly address: string; readonly clock: Clock },
 ): KeyPair | undefined {
@@ -84,7 +84,7 @@ export function keepCertificates(
     agent.renewCertificate({ ca, ...pair });
     return pair.cert;
   };
-  const own = servingCertificate(dataDir, { address, clock });
+  const own = readServingCertificate(dataDir, { address, clock });
   const kept = [
     renewCertificate(
       { name: "client", cert: config.certData, renew: renewClient },

@@ -5,19 +5,19 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { errorText } from "@sagong/base";
-import { deadline } from "@sagong/client/objects";
+import { startDeadline } from "@sagong/client/objects";
 import type { WaitDependencies } from "../step-dependencies.js";
 import { UnreachableError } from "./join-error.js";
 
 const CONNECT_MS = 5_000;
 
 /** `server` is a URL: https://host:port. Rejects with `UnreachableError`. */
-export async function ownAddress(
+export async function findOwnAddress(
   server: string,
   { clock, signal }: WaitDependencies,
 ): Promise<string> {
   const { hostname, port } = new URL(server);
-  const limit = deadline(clock, { ms: CONNECT_MS, signal });
+  const limit = startDeadline(clock, { ms: CONNECT_MS, signal });
   const socket = connect({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 443) });
   try {
     await once(socket, "connect", { signal: limit.signal });

@@ -3,9 +3,9 @@
  * members, another network, or another kind of control plane. A member that lost its data needs
  * `--refill-members`.
  */
-import { counted } from "@sagong/base";
+import { formatCount } from "@sagong/base";
 import type { ClusterRecord } from "./cluster-record.js";
-import { describeLoss, lostMembers, restoreIdentities } from "./lost-members.js";
+import { describeLoss, findMembersWithoutData, restoreIdentities } from "./lost-members.js";
 import type { MachineRecord } from "./machine-record.js";
 import { legacyNetwork, type NetworkKind } from "./network.js";
 import { ClusterError, type ClusterOptions } from "./options.js";
@@ -33,11 +33,11 @@ export function checkClusterRecord(record: ClusterRecord, options: DataDirClaim)
   }
   if (record.members !== members) {
     throw new ClusterError(
-      `Cannot start ${counted(members, "store member")} on ${dataDir}: it contains a cluster with --members ${record.members}; ` +
+      `Cannot start ${formatCount(members, "store member")} on ${dataDir}: it contains a cluster with --members ${record.members}; ` +
         `use --members ${record.members}, choose another --data-dir, or delete the folder to create a new cluster`,
     );
   }
-  const lost = lostMembers(dataDir);
+  const lost = findMembersWithoutData(dataDir);
   if (lost.length === 0) return;
   if (refillMembers && lost.length < members / 2) return restoreIdentities(dataDir, lost);
   throw new ClusterError(`Cannot start the cluster: ${describeLoss(options, lost)}`);

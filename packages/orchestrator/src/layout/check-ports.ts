@@ -9,7 +9,7 @@ import { ClusterError } from "./options.js";
 
 /** Rejects with `ClusterError` naming every port that is in use. */
 export async function checkPorts(layout: ClusterLayout): Promise<void> {
-  const taken = await takenPorts(layout);
+  const taken = await findTakenPorts(layout);
   if (taken.length === 0) return;
   const list = taken.map(({ port, part }) => `${port} (for ${part})`).join(", ");
   const isLocal = layout.machine === undefined;
@@ -20,7 +20,7 @@ export async function checkPorts(layout: ClusterLayout): Promise<void> {
 }
 
 /** The ports that the cluster needs and another program uses. */
-export async function takenPorts(layout: ClusterLayout): Promise<readonly PortUse[]> {
+export async function findTakenPorts(layout: ClusterLayout): Promise<readonly PortUse[]> {
   const ports = portsOf(layout).filter(({ port }) => port !== 0); // Port 0: the system chooses a free one.
   // A component listens at one of these addresses or at both.
   const hosts = [...new Set([HOST, addressOnMachine(layout)])];

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { claimDataDir } from "./claim-data-dir.js";
-import { recordedNetwork, recordedNodes } from "./cluster-record.js";
+import { recordedNetwork, readNodeCount } from "./cluster-record.js";
 import { recordRun } from "./cluster-record.js";
 import { podNetwork } from "./network.js";
 
@@ -123,13 +123,13 @@ describe("claimDataDir()", () => {
 
   it("remembers the last number of nodes, if the record has one", () => {
     writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1,"hasRun":true}\n');
-    expect(recordedNodes(dataDir)).toBeUndefined();
+    expect(readNodeCount(dataDir)).toBeUndefined();
     recordRun(dataDir, 2);
-    expect(recordedNodes(dataDir)).toBe(2);
+    expect(readNodeCount(dataDir)).toBe(2);
     recordRun(dataDir, 0);
-    expect(recordedNodes(dataDir)).toBe(0);
+    expect(readNodeCount(dataDir)).toBe(0);
     writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1,"nodes":-1}\n');
-    expect(() => recordedNodes(dataDir)).toThrow("is not a valid cluster record of this version");
+    expect(() => readNodeCount(dataDir)).toThrow("is not a valid cluster record of this version");
   });
 
   it("rejects a folder with unrelated files", async () => {

@@ -11,7 +11,7 @@ import { checkClusterRecord, type DataDirClaim } from "./check-cluster-record.js
 import { readRecord, writeRecord } from "./cluster-record.js";
 import { hostNetwork, type NetworkKind, type NetworkRecord, podNetwork } from "./network.js";
 import { ClusterError } from "./options.js";
-import { unexpectedEntries } from "./own-files.js";
+import { listUnexpectedEntries } from "./own-files.js";
 
 /** Excludes the folder, which contains private keys, from a surrounding Git repository. */
 const IGNORE = ".gitignore";
@@ -36,7 +36,7 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
       if (record.hasRun === false && !record.machine)
         writeRecord(dataDir, { ...record, network: newNetwork(options, record.network?.kind) });
     } else {
-      const others = unexpectedEntries(dataDir).filter((name) => !name.startsWith(LOCK));
+      const others = listUnexpectedEntries(dataDir).filter((name) => !name.startsWith(LOCK));
       if (others.length > 0) {
         throw new ClusterError(
           `Cannot use data directory ${dataDir}: it contains ${others.slice(0, 3).join(", ")} but no Sagong cluster; choose an empty folder with --data-dir`,

@@ -90,12 +90,12 @@ export function recordedMembers(dataDir: string): number | undefined {
  * The machine's entry in the folder's record. Undefined if the folder has no cluster, or one on a
  * single machine.
  */
-export function recordedMachine(dataDir: string): MachineRecord | undefined {
+export function readMachineRecord(dataDir: string): MachineRecord | undefined {
   return readRecord(dataDir)?.machine;
 }
 
 /** Number of nodes at the last start; undefined if the cluster never ran or the record is older than this field. */
-export function recordedNodes(dataDir: string): number | undefined {
+export function readNodeCount(dataDir: string): number | undefined {
   return readRecord(dataDir)?.nodes;
 }
 

@@ -9,7 +9,7 @@ import {
   lockDataDir,
   markReady,
   markStopping,
-  stoppingProcess,
+  findStoppingProcess,
   waitForRelease,
 } from "./data-dir-lock.js";
 
@@ -32,7 +32,7 @@ describe("lockDataDir()", () => {
 
   it("takes over the lock of a process that is gone", () => {
     writeFileSync(`${dataDir}/lock`, '{"pid":999999999,"startTime":"1","isStopping":true}');
-    expect(stoppingProcess(dataDir)).toBeUndefined();
+    expect(findStoppingProcess(dataDir)).toBeUndefined();
     lockDataDir(dataDir)();
   });
 
@@ -56,13 +56,13 @@ describe("lockDataDir()", () => {
 
   it("reports that the lock's holder is stopping", () => {
     const release = lockDataDir(dataDir);
-    expect(stoppingProcess(dataDir)).toBeUndefined();
+    expect(findStoppingProcess(dataDir)).toBeUndefined();
     expect(isInUse(dataDir)).toBe(true);
     markStopping(dataDir);
-    expect(stoppingProcess(dataDir)).toBe(process.pid);
+    expect(findStoppingProcess(dataDir)).toBe(process.pid);
     expect(() => lockDataDir(dataDir)).toThrow("is stopping the cluster on it; wait until");
     release();
-    expect(stoppingProcess(dataDir)).toBeUndefined();
+    expect(findStoppingProcess(dataDir)).toBeUndefined();
     expect(isInUse(dataDir)).toBe(false);
   });
 });

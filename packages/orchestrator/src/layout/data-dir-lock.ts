@@ -97,7 +97,7 @@ export function isInUse(dataDir: string): boolean {
  * The process that is about to release the folder. Undefined if the folder is free or its process
  * keeps running.
  */
-export function stoppingProcess(dataDir: string): number | undefined {
+export function findStoppingProcess(dataDir: string): number | undefined {
   const holder = clusterProcess(dataDir);
   return holder?.isStopping ? holder.pid : undefined;
 }
@@ -108,7 +108,7 @@ export async function waitForRelease(
   { clock, signal }: WaitDependencies,
 ): Promise<void> {
   const untilMs = clock.monotonicMs() + LEAVE_LIMIT_MS;
-  while (stoppingProcess(dataDir) !== undefined && clock.monotonicMs() < untilMs)
+  while (findStoppingProcess(dataDir) !== undefined && clock.monotonicMs() < untilMs)
     await delay(clock, POLL_MS, signal);
 }
 

@@ -28,7 +28,7 @@ export function hasRun(dataDir: string): boolean {
 }
 
 /** Names of the members without data; empty if the cluster has not run yet. */
-export function lostMembers(dataDir: string): readonly string[] {
+export function findMembersWithoutData(dataDir: string): readonly string[] {
   if (!hasRun(dataDir)) return [];
   return namesOf(dataDir).filter(
     (name) => !existsSync(join(dataDir, name, LOG)) || !existsSync(identityOf(dataDir, name)),
@@ -80,12 +80,14 @@ function hasLogs(dataDir: string): boolean {
 /** The reason why a component of a running cluster must not restart on the remaining data; undefined if it may. */
 export function lossOf(place: ClusterFolder, part: string): string | undefined {
   if (isLost(place)) return `the data in ${place.dataDir} was removed`;
-  return lostMembers(place.dataDir).includes(part) ? describeLoss(place, [part]) : undefined;
+  return findMembersWithoutData(place.dataDir).includes(part)
+    ? describeLoss(place, [part])
+    : undefined;
 }
 
 /** Whether the whole folder, or the data of a majority, was removed while the cluster was running. */
 export function isLost({ dataDir, members }: ClusterFolder): boolean {
-  return !existsSync(recordPath(dataDir)) || lostMembers(dataDir).length > members / 2;
+  return !existsSync(recordPath(dataDir)) || findMembersWithoutData(dataDir).length > members / 2;
 }
 
 /** A sentence that says which data is lost and what the user can do. */

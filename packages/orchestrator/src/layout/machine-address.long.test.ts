@@ -1,12 +1,12 @@
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
-import { unroutedRanges } from "./machine-address.js";
+import { findUnroutedRanges } from "./machine-address.js";
 
-describe.skipIf(!canMakeNetworks())("unroutedRanges()", () => {
+describe.skipIf(!canMakeNetworks())("findUnroutedRanges()", () => {
   it("returns the ranges to which the machine has no route, for each IP family", async () => {
     const ranges = ["10.96.0.0/16", "fd00:96::/112", "fd00:198::/112"];
     const network = await NetworkNamespace.open();
-    const unrouted = (): readonly string[] => unroutedRanges(ranges, network.entrance);
+    const unrouted = (): readonly string[] => findUnroutedRanges(ranges, network.entrance);
     try {
       expect(unrouted()).toEqual(ranges);
       await network.run("ip", "route", "add", "10.96.0.0/16", "dev", "lo");

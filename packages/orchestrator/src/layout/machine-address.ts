@@ -64,7 +64,7 @@ export function defaultAddress(): string | undefined {
  * kernel refuses before the packet filter can redirect a connection to a pod. `entrance` is a
  * command prefix that enters another network namespace.
  */
-export function unroutedRanges(
+export function findUnroutedRanges(
   ranges: readonly string[],
   entrance: readonly string[] = [],
 ): readonly string[] {

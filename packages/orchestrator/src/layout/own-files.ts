@@ -50,7 +50,7 @@ function names(pattern: string): RegExp {
 }
 
 /** Returns the names in a data folder that Sagong made. */
-export function ownEntries(dataDir: string, kind: FolderKind): readonly string[] {
+export function listOwnEntries(dataDir: string, kind: FolderKind): readonly string[] {
   const listed = readForeignList(dataDir);
   const all = readdirSync(dataDir);
   const isOwn = (name: string): boolean =>
@@ -72,7 +72,7 @@ export function ownEntries(dataDir: string, kind: FolderKind): readonly string[]
  * entries.
  */
 export function removeOwnFiles(dataDir: string, kind: FolderKind): readonly string[] {
-  const own = ownEntries(dataDir, kind);
+  const own = listOwnEntries(dataDir, kind);
   const kept = readdirSync(dataDir).filter((name) => !own.includes(name));
   // The record is deleted last, so that an interrupted deletion can be repeated.
   const isLast = (name: string): boolean => RECORDS.test(name) || name === FOREIGN_LIST;
@@ -99,7 +99,7 @@ export function keepPresentFiles(dataDir: string): void {
 }
 
 /** Returns the entries that prevent a new cluster from using the folder. */
-export function unexpectedEntries(dataDir: string): readonly string[] {
+export function listUnexpectedEntries(dataDir: string): readonly string[] {
   const expected = new Set([".gitignore", FOREIGN_LIST, ...readForeignList(dataDir)]);
   return existsSync(dataDir) ? readdirSync(dataDir).filter((name) => !expected.has(name)) : [];
 }
@@ -107,7 +107,7 @@ export function unexpectedEntries(dataDir: string): readonly string[] {
 /** Creates a folder of `sagong dev` if it is missing. Returns false if it is the user's. */
 export function claimDevFolder(dataDir: string, name: string): boolean {
   const folder = join(dataDir, name);
-  if (existsSync(folder) && !ownEntries(dataDir, "cluster").includes(name)) return false;
+  if (existsSync(folder) && !listOwnEntries(dataDir, "cluster").includes(name)) return false;
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, MARK), "");
   return true;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { privilegedPortCommand } from "./privileged-ports.js";
 
-const asked = (first: string, rights: string) =>
+const commandFor = (first: string, rights: string) =>
   privilegedPortCommand((path) => (path.startsWith("/proc/sys/") ? first : `CapEff:\t${rights}\n`));
 
 it.each([
@@ -12,5 +12,5 @@ it.each([
   ["another operating system", "", "", false],
 ])("privilegedPortCommand() of %s", (_, first, rights, isNeeded) => {
   const command = "sysctl -w net.ipv4.ip_unprivileged_port_start=80";
-  expect(asked(first, rights)).toBe(isNeeded ? command : undefined);
+  expect(commandFor(first, rights)).toBe(isNeeded ? command : undefined);
 });

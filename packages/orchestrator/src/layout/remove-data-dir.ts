@@ -6,7 +6,12 @@ import { readRecord } from "./cluster-record.js";
 import { isInUse } from "./data-dir-lock.js";
 import { nodeFolder } from "./layout.js";
 import { ClusterError } from "./options.js";
-import { keepPresentFiles, ownEntries, removeOwnFiles, unexpectedEntries } from "./own-files.js";
+import {
+  keepPresentFiles,
+  listOwnEntries,
+  removeOwnFiles,
+  listUnexpectedEntries,
+} from "./own-files.js";
 
 /**
  * Deletes the data of a cluster on one machine, which must not run. Files that Sagong did not make
@@ -18,7 +23,7 @@ export function removeDataDir(dataDir: string): void {
   const refuse = (why: string): ClusterError =>
     new ClusterError(`Cannot delete ${dataDir}: ${why}`);
   const record = readRecord(dataDir);
-  if (!record && unexpectedEntries(dataDir).length === 0) return;
+  if (!record && listUnexpectedEntries(dataDir).length === 0) return;
   if (!record) throw refuse("it contains no Sagong cluster");
   if (record.machine) {
     throw refuse(
@@ -27,7 +32,9 @@ export function removeDataDir(dataDir: string): void {
   }
   if (isInUse(dataDir)) throw refuse("its cluster is running; stop it first with `sagong stop`");
   const root = realpathSync(dataDir);
-  const [mounted] = ownEntries(root, "cluster").flatMap((name) => mountsBelow(join(root, name)));
+  const [mounted] = listOwnEntries(root, "cluster").flatMap((name) =>
+    mountsBelow(join(root, name)),
+  );
   // Deleting would also delete the files of the other file system.
   if (mounted !== undefined) {
     throw refuse(

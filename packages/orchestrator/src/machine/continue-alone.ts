@@ -7,14 +7,14 @@ import {
   forceNewCluster,
   loadStoreConfig,
   nodeMemberDisk,
-  recordedIdentity,
+  readRecordedIdentity,
 } from "@sagong/kv/backup";
 import { CLIENT_PORT } from "../layout/ports.js";
 import { readRecord, recordMachine } from "../layout/cluster-record.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { ClusterError } from "../layout/options.js";
 import { storeArgs } from "../layout/component-commands.js";
-import { answeringMembers } from "./control-plane-admin.js";
+import { findReachableMembers } from "./control-plane-admin.js";
 
 /** The machine's store must not run. Rejects with `ClusterError` while another machine answers. */
 export async function continueAlone(
@@ -28,7 +28,7 @@ export async function continueAlone(
   const loaded = loadStoreConfig(member ? storeArgs(layout, member) : [], {});
   if (loaded.kind !== "config") throw new Error("the flags of a machine's member are valid");
   const disk = nodeMemberDisk(loaded.config.dataDir);
-  const identity = await recordedIdentity(disk);
+  const identity = await readRecordedIdentity(disk);
   if (!identity || machine.standing !== "member") {
     throw new ClusterError(
       `Cannot continue alone in ${dataDir}: the machine has not received the cluster's data; use a machine that has, or restore a backup with \`sagong init --restore-from\``,
@@ -39,7 +39,10 @@ export async function continueAlone(
     ...other,
     clientUrls: other.peerUrls.map((url) => `https://${new URL(url).hostname}:${CLIENT_PORT}`),
   }));
-  const answering = await answeringMembers(reachable, { storePkiDir: layout.storePkiDir, clock });
+  const answering = await findReachableMembers(reachable, {
+    storePkiDir: layout.storePkiDir,
+    clock,
+  });
   if (answering.length > 0) {
     const names = answering.map(({ name }) => name).join(", ");
     throw new ClusterError(

@@ -5,7 +5,7 @@ import { type Clock, delay } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { Member, StatusResponse, EtcdClient } from "@sagong/kv/client";
 import { readServers } from "@sagong/network/balancer";
-import { recordedMachine, recordedNetwork } from "../layout/cluster-record.js";
+import { readMachineRecord, recordedNetwork } from "../layout/cluster-record.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { ClusterError } from "../layout/options.js";
@@ -39,7 +39,7 @@ export function openControlPlaneAdmin(
   dataDir: string,
   { clock }: { readonly clock: Clock },
 ): ControlPlaneAdmin {
-  const machine = recordedMachine(dataDir);
+  const machine = readMachineRecord(dataDir);
   const network = recordedNetwork(dataDir);
   if (!machine || !network || !existsSync(join(dataDir, "kubeconfig"))) {
     throw new ClusterError(
@@ -75,7 +75,7 @@ export function storeEndpoints({
 }
 
 /** The members that do not answer or have no leader. */
-export async function silentMembers(
+export async function findUnhealthyMembers(
   members: readonly Member[],
   access: StoreAccess,
 ): Promise<readonly Member[]> {
@@ -84,7 +84,7 @@ export async function silentMembers(
 }
 
 /** The members that answer, whether they have a leader or not. */
-export async function answeringMembers<T extends Pick<Member, "clientUrls">>(
+export async function findReachableMembers<T extends Pick<Member, "clientUrls">>(
   members: readonly T[],
   access: StoreAccess,
 ): Promise<readonly T[]> {

@@ -6,7 +6,7 @@ import { NODES, PODS } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
 import type { StepDependencies } from "../step-dependencies.js";
 import { deletePod } from "./drain-node.js";
-import { leftClaims } from "./left-claims.js";
+import { describeStrandedClaims } from "./left-claims.js";
 import { CONTROL_PLANE_LABEL } from "./machine-messages.js";
 import { forgetMachine } from "./remove-machine.js";
 
@@ -27,7 +27,7 @@ export async function forgetMachines(
     lost.add(name);
     say(`${name} is no longer part of the cluster; it can join again with an empty folder`);
   }
-  const left = await leftClaims(lost, client);
+  const left = await describeStrandedClaims(lost, client);
   if (left !== undefined) say(left);
   // Delete the pods only after all lost nodes are deleted. These nodes still count as ready, so new
   // pods would be placed on them.

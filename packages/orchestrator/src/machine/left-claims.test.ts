@@ -3,7 +3,7 @@ import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import { leftClaims } from "./left-claims.js";
+import { describeStrandedClaims } from "./left-claims.js";
 
 const volumeOn = (node: string): PersistentVolume => ({
   metadata: { name: `data-on-${node}` },
@@ -22,13 +22,13 @@ const volumeOn = (node: string): PersistentVolume => ({
   },
 });
 
-it("leftClaims() names the claims with files on the machines", async () => {
+it("describeStrandedClaims() names the claims with files on the machines", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
   const { client } = cluster;
   for (const node of ["a", "b", "c"]) await client.create(PERSISTENT_VOLUMES, volumeOn(node));
-  expect(await leftClaims(new Set(["b", "c"]), client)).toMatch(
+  expect(await describeStrandedClaims(new Set(["b", "c"]), client)).toMatch(
     /^The files of these claims stay on b, c, .*: shop\/data-b, shop\/data-c\./,
   );
-  expect(await leftClaims(new Set(["d"]), client)).toBeUndefined();
+  expect(await describeStrandedClaims(new Set(["d"]), client)).toBeUndefined();
   await cluster.close();
 });

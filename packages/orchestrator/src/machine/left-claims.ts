@@ -7,7 +7,7 @@ import type { ObjectClient } from "@sagong/client";
 const NAMES_MAX = 10;
 
 /** A sentence for the user. Undefined if no claim has its files on one of the machines. */
-export async function leftClaims(
+export async function describeStrandedClaims(
   machines: ReadonlySet<string>,
   client: ObjectClient,
 ): Promise<string | undefined> {

@@ -31,7 +31,7 @@ export function noteOf(node: Node | undefined, note: Note): string | undefined {
   return node?.metadata.annotations?.[NOTES[note]];
 }
 
-export function notes(changed: Readonly<Partial<Record<Note, string>>>): object {
+export function annotationsPatch(changed: Readonly<Partial<Record<Note, string>>>): object {
   const annotations = Object.fromEntries(
     Object.entries(changed).map(([note, text]) => [NOTES[note as Note], text]), // The keys of `changed` are notes.
   );

@@ -13,7 +13,7 @@ import {
   type Note,
   noteOf,
   NOTES,
-  notes,
+  annotationsPatch,
   REMOVED_MACHINES,
   REVOKED_CERTIFICATES,
   wasRemoved,
@@ -199,7 +199,7 @@ export class MachineTasks {
     signal?: AbortSignal,
   ): Promise<void> {
     const options = { type: "merge", signal } as const;
-    await this.#dependencies.client.patch(NODES, { name }, notes(changed), options);
+    await this.#dependencies.client.patch(NODES, { name }, annotationsPatch(changed), options);
   }
 }
 

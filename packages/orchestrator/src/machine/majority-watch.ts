@@ -3,7 +3,7 @@ import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import { ClusterService, type Member, MemberListRequest } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.js";
 import { connectStoreAdmin } from "../layout/store-administrator.js";
-import { answeringMembers } from "./control-plane-admin.js";
+import { findReachableMembers } from "./control-plane-admin.js";
 
 export interface MajorityWatchDependencies {
   readonly clock: Clock;
@@ -32,7 +32,7 @@ export function watchMajority(
     const request = MemberListRequest.create({ linearizable: false });
     const { members } = await store.call(ClusterService.methods.memberList, request, { signal });
     const others = members.filter(({ name }) => name !== machine);
-    const answering = await answeringMembers(others, { storePkiDir, clock });
+    const answering = await findReachableMembers(others, { storePkiDir, clock });
     const missing = others.filter((member) => !answering.includes(member));
     const command = hasRun ? "join" : "init";
     return missing.length === 0 ? undefined : majorityText(members, { missing, command });

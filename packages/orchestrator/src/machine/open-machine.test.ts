@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { recordedMachine, recordMachine } from "../layout/cluster-record.js";
+import { readMachineRecord, recordMachine } from "../layout/cluster-record.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { joinServerOf } from "../layout/machine-layout.js";
 import type { MachineSettings } from "../layout/machine-record.js";
@@ -46,7 +46,7 @@ describe.skipIf(address === undefined)("openMachine()", () => {
 
   it("changes the address only on request, and announces it until the store accepts it", async () => {
     await layoutWith({});
-    const machine = recordedMachine(dataDir);
+    const machine = readMachineRecord(dataDir);
     if (!machine) throw new Error("the machine is recorded");
     const [old, oldUrl] = ["192.0.2.1", "a=https://192.0.2.1:2380"];
     recordMachine(dataDir, { machine: { ...machine, address: old, initialCluster: oldUrl } });

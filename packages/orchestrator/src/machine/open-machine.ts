@@ -14,8 +14,8 @@ import { makeStoreCertificates, type SharedKeys, writeSharedKeys } from "@sagong
 import type { FoundControlPlane } from "../joining/join-control-plane.js";
 import { checkPorts } from "../layout/check-ports.js";
 import { claimDataDir } from "../layout/claim-data-dir.js";
-import { recordedMachine, recordedNetwork, recordMachine } from "../layout/cluster-record.js";
-import { isInUse, stoppingProcess } from "../layout/data-dir-lock.js";
+import { readMachineRecord, recordedNetwork, recordMachine } from "../layout/cluster-record.js";
+import { isInUse, findStoppingProcess } from "../layout/data-dir-lock.js";
 import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
 import { availableAddresses, hasAddress, machineAddress } from "../layout/machine-address.js";
 import { machineLayout, peerUrlOf } from "../layout/machine-layout.js";
@@ -63,12 +63,12 @@ export async function openMachine(
   { dataDir, hostname, forceNewCluster = false, ...wanted }: FirstMachineOptions,
   dependencies: StepDependencies,
 ): Promise<OpenedMachine> {
-  const known = recordedMachine(dataDir);
+  const known = readMachineRecord(dataDir);
   const { name = known?.name ?? hostname } = wanted;
   const machine = known
     ? knownMachine(known, { name, address: wanted.address })
     : firstMachine(name, machineAddress(wanted.address));
-  const release = await claim(dataDir, machine);
+  const release = await claimMachineDataDir(dataDir, machine);
   try {
     recordMachine(dataDir, { machine: { ...machine, ...settingsOf(wanted) } });
     if (forceNewCluster) {
@@ -102,7 +102,7 @@ export async function joinMachine(
   };
   const { podIps = "", serviceIps, loadBalancerIps = podNetwork(0).loadBalancerIps } = settings;
   const network: NetworkRecord = { kind: "pods", podIps, serviceIps, loadBalancerIps };
-  const release = await claim(dataDir, joining);
+  const release = await claimMachineDataDir(dataDir, joining);
   try {
     const { storePkiDir } = await prepareMachine(
       dataDir,
@@ -147,8 +147,8 @@ export async function prepareMachine(
  * API server on. Returns false if the machine does not run.
  */
 export function storeArgsOfRunning(dataDir: string, apiServerArgs: readonly string[]): boolean {
-  const machine = recordedMachine(dataDir);
-  if (!machine || !isInUse(dataDir) || stoppingProcess(dataDir) !== undefined) return false;
+  const machine = readMachineRecord(dataDir);
+  if (!machine || !isInUse(dataDir) || findStoppingProcess(dataDir) !== undefined) return false;
   recordMachine(dataDir, { machine: { ...machine, apiServerArgs } });
   return true;
 }
@@ -215,7 +215,7 @@ function knownMachine(
   };
 }
 
-export function claim(dataDir: string, machine: MachineRecord): Promise<() => void> {
+export function claimMachineDataDir(dataDir: string, machine: MachineRecord): Promise<() => void> {
   return claimDataDir({ dataDir, members: 1, networkKind: "pods", machine });
 }
 
@@ -224,7 +224,7 @@ function readOpenedMachine(
   release: () => void,
   dependencies: StepDependencies,
 ): OpenedMachine {
-  const machine = recordedMachine(dataDir);
+  const machine = readMachineRecord(dataDir);
   const network = recordedNetwork(dataDir);
   if (machine?.standing === "restoring") {
     throw new ClusterError(

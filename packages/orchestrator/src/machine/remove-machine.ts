@@ -17,16 +17,16 @@ import { ClusterError } from "../layout/options.js";
 import type { StepDependencies } from "../step-dependencies.js";
 import {
   type ControlPlaneAdmin,
-  silentMembers,
+  findUnhealthyMembers,
   SLOW_MOMENT_MS,
   waitUntil,
 } from "./control-plane-admin.js";
 import { drainNode } from "./drain-node.js";
-import { leftClaims } from "./left-claims.js";
+import { describeStrandedClaims } from "./left-claims.js";
 import {
   certificatesOf,
   noteOf,
-  notes,
+  annotationsPatch,
   REMOVED_MACHINES,
   REVOKED_CERTIFICATES,
 } from "./machine-messages.js";
@@ -74,7 +74,7 @@ export async function removeMachine(
   await forgetMachine({ name, node }, { client, say });
   const address = node?.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
   await publishLiveServer(client, { removed: address });
-  const left = await leftClaims(new Set([name]), client);
+  const left = await describeStrandedClaims(new Set([name]), client);
   if (left !== undefined) say(left);
 }
 
@@ -113,7 +113,7 @@ async function checkMajority(
   }
   let silent: readonly Member[] = [];
   const hasMajority = async (): Promise<boolean> => {
-    silent = await silentMembers(others, operator);
+    silent = await findUnhealthyMembers(others, operator);
     return others.length - silent.length > others.length / 2;
   };
   if (await waitUntil(hasMajority, SLOW_MOMENT_MS, operator)) return;
@@ -131,7 +131,7 @@ async function askToLeave(
   const { name = "" } = node.metadata;
   if (noteOf(node, "machine") === undefined || !isReady(node)) return;
   const leave = randomUUID();
-  await client.patch(NODES, { name }, notes({ leave }), { type: "merge" });
+  await client.patch(NODES, { name }, annotationsPatch({ leave }), { type: "merge" });
   const hasLeft = async (): Promise<boolean> =>
     noteOf(await ifFound(client.get(NODES, { name })), "left") === leave;
   if (await waitUntil(hasLeft, LEAVE_MS, around)) return;

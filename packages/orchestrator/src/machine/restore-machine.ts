@@ -7,13 +7,13 @@
  * An interrupted restore can be repeated.
  */
 import { readArchive } from "../backup/backup-archive.js";
-import { recordedMachine, recordMachine } from "../layout/cluster-record.js";
+import { readMachineRecord, recordMachine } from "../layout/cluster-record.js";
 import { machineAddress } from "../layout/machine-address.js";
 import type { MachineRecord } from "../layout/machine-record.js";
 import { ClusterError } from "../layout/options.js";
 import type { StepDependencies } from "../step-dependencies.js";
 import {
-  claim,
+  claimMachineDataDir,
   firstMachine,
   type FirstMachineOptions,
   type OpenedMachine,
@@ -31,7 +31,7 @@ export async function restoreMachine(
   const { record, keys } = await readArchive(path);
   const { network, machine: old } = record;
   if (!network || !old) throw new ClusterError(`Cannot restore ${path}: it names no machine`);
-  const known = recordedMachine(dataDir);
+  const known = readMachineRecord(dataDir);
   if (known && known.standing !== "restoring") {
     throw new ClusterError(
       `Cannot restore ${path} into ${dataDir}: it contains machine ${known.name} of a control plane, expected an empty folder; move it away, or choose another --data-dir`,
@@ -43,7 +43,7 @@ export async function restoreMachine(
     ...settingsOf(wanted),
     standing: "restoring",
   };
-  const release = await claim(dataDir, machine);
+  const release = await claimMachineDataDir(dataDir, machine);
   try {
     const layout = await prepareMachine(dataDir, { machine, network, keys }, dependencies.clock);
     const { restoreStore } = await import("./restore-store.js"); // Only needed here.

@@ -10,7 +10,7 @@ import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong
 import { ApiBalancer, followServers, readServers } from "@sagong/network/balancer";
 import { saveBackup } from "../backup/save-backup.js";
 import { startBackups } from "../backup/scheduled-backups.js";
-import { recordedMachine, recordMachine } from "../layout/cluster-record.js";
+import { readMachineRecord, recordMachine } from "../layout/cluster-record.js";
 import { type ClusterLayout, HOST } from "../layout/layout.js";
 import { ownServerOf } from "../layout/machine-layout.js";
 import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
@@ -74,7 +74,7 @@ async function backUp(
   { dataDir, machine = "", metricsFile }: ClusterLayout,
   { clock, env, progress }: Pick<ClusterDependencies, "clock" | "env" | "progress">,
 ): Promise<() => Promise<void>> {
-  const schedule = recordedMachine(dataDir)?.backups;
+  const schedule = readMachineRecord(dataDir)?.backups;
   if (!schedule || metricsFile === undefined) return () => Promise.resolve();
   // Loaded now, because an upgrade replaces the program's files while this process runs.
   await import("@sagong/kv/backup");
@@ -108,7 +108,7 @@ async function removeOthers(
   } finally {
     await client.close();
   }
-  const machine = recordedMachine(layout.dataDir);
+  const machine = readMachineRecord(layout.dataDir);
   if (machine) recordMachine(layout.dataDir, { machine: { ...machine, isAlone: undefined } });
 }
 

@@ -11,11 +11,11 @@ import { ClusterError } from "../layout/options.js";
 import type { StepDependencies } from "../step-dependencies.js";
 import {
   type ControlPlaneAdmin,
-  silentMembers,
+  findUnhealthyMembers,
   SLOW_MOMENT_MS,
   waitUntil,
 } from "./control-plane-admin.js";
-import { CONTROL_PLANE_LABEL, noteOf, notes } from "./machine-messages.js";
+import { CONTROL_PLANE_LABEL, noteOf, annotationsPatch } from "./machine-messages.js";
 
 /**
  * A restart has failed if the machine reports nothing for this long. The restart itself may take
@@ -86,7 +86,7 @@ async function obstacleOf(
   const unready = machines.filter((name) => !isNodeReady(name));
   if (unready.length > 0) return `${unready.join(", ")} not ready (kubectl get nodes)`;
   const { members } = await store.memberList();
-  const silent = await silentMembers(members, around);
+  const silent = await findUnhealthyMembers(members, around);
   if (silent.length === 0) return undefined;
   return `the store members ${silent.map(({ name }) => name).join(", ")} do not answer`;
 }
@@ -98,7 +98,7 @@ async function restart(
 ): Promise<void> {
   const { clock } = dependencies;
   const id = randomUUID();
-  await client.patch(NODES, { name }, notes({ restart: id }), { type: "merge" });
+  await client.patch(NODES, { name }, annotationsPatch({ restart: id }), { type: "merge" });
   let news: { readonly text: string | undefined; readonly atMs: number } = {
     text: undefined,
     atMs: clock.monotonicMs(),

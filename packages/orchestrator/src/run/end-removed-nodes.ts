@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, counted, seededRandom, silentLogger } from "@sagong/base";
+import { type Clock, formatCount, seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
 import type { ClusterLayout } from "../layout/layout.js";
 import { POD_SHUTDOWN_MS } from "../layout/component-commands.js";
@@ -29,6 +29,6 @@ export async function endRemovedNodes(
   for (const name of removed) {
     const dataDir = join(layout.dataDir, name);
     const count = await endOrphanedPods({ dataDir, graceMsMax: POD_SHUTDOWN_MS }, around);
-    if (count > 0) progress.say(`Ended ${counted(count, "pod")} of ${name}, which was removed`);
+    if (count > 0) progress.say(`Ended ${formatCount(count, "pod")} of ${name}, which was removed`);
   }
 }

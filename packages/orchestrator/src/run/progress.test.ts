@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { Progress } from "./progress.js";
 
-async function saidBy(signal: AbortSignal): Promise<string> {
+async function captureOutputOn(signal: AbortSignal): Promise<string> {
   let said = "";
   const err = (text: string): void => {
     said += text;
@@ -14,6 +14,6 @@ async function saidBy(signal: AbortSignal): Promise<string> {
 }
 
 it("a step that Ctrl-C interrupts is shown as stopped, any other as failed", async () => {
-  expect(await saidBy(new AbortController().signal)).toBe("Store … failed\n");
-  expect(await saidBy(AbortSignal.abort())).toBe("Store … stopped\n");
+  expect(await captureOutputOn(new AbortController().signal)).toBe("Store … failed\n");
+  expect(await captureOutputOn(AbortSignal.abort())).toBe("Store … stopped\n");
 });

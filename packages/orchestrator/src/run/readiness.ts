@@ -61,7 +61,7 @@ export async function storeReady(
  * Resolves when the API server has created the objects that every cluster has. The components'
  * first writes would fail before that.
  */
-export async function bootstrapped(
+export async function waitForBootstrap(
   api: Pick<RunningApiServer, "bootstrapped">,
   dependencies: WaitDependencies,
 ): Promise<void> {

@@ -4,7 +4,7 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { counted, seededRandom } from "@sagong/base";
+import { formatCount, seededRandom } from "@sagong/base";
 import { randomSeed, streamLogger } from "@sagong/base/real";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import type { NodeAgent } from "@sagong/node";
@@ -29,7 +29,7 @@ import {
 } from "./in-process-components.js";
 import { LogFile } from "./log-file.js";
 import { publishJoinInfo } from "./publish-join-info.js";
-import { bootstrapped, hasLeader, nodesReady, storeReady } from "./readiness.js";
+import { waitForBootstrap, hasLeader, nodesReady, storeReady } from "./readiness.js";
 import { renewClusterCertificates } from "./renew-cluster-certificates.js";
 import type { ClusterDependencies, RunningCluster } from "./running-cluster.js";
 import { startMembers } from "./start-members.js";
@@ -81,7 +81,7 @@ export async function runSingle(
       signal.throwIfAborted();
     }
     const members = layout.members.length;
-    const store = await progress.step(`Store (${counted(members, "member")})`, () =>
+    const store = await progress.step(`Store (${formatCount(members, "member")})`, () =>
       startMembers(layout, { ...dependencies, ...around }),
     );
     parts.push(store);
@@ -98,7 +98,7 @@ export async function runSingle(
         options: dependencies.apiServer,
       });
       parts.push(server);
-      await bootstrapped(server, { clock, signal });
+      await waitForBootstrap(server, { clock, signal });
       return server;
     });
     const client = api.inProcessClient();

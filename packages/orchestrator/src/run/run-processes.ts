@@ -1,9 +1,9 @@
 /** Runs a local cluster whose components are processes. */
 import { availableParallelism } from "node:os";
-import { counted, errorText } from "@sagong/base";
+import { formatCount, errorText } from "@sagong/base";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import { checkPorts, takenIngressPorts } from "../layout/check-ports.js";
-import { recordedMachine, recordRun } from "../layout/cluster-record.js";
+import { readMachineRecord, recordRun } from "../layout/cluster-record.js";
 import { type Part, partsOf, processesOf, stopOrder } from "../layout/component-commands.js";
 import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
 import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
@@ -95,7 +95,7 @@ export async function runProcesses(
       order.get(step)?.forEach((part) => supervisor.start(part));
     await adoptFolder(layout, { clock, progress, signal });
     start("begin");
-    await progress.step(`Store (${counted(members, "member")})`, async () => {
+    await progress.step(`Store (${formatCount(members, "member")})`, async () => {
       await storeAnswers(layout, { clock, signal });
       start("store-answers");
       await storeReady(layout, { clock, signal });
@@ -107,7 +107,7 @@ export async function runProcesses(
     start("api-server-ready");
     namespace?.localhost.watchObjects();
     const nodes = layout.nodes.length;
-    await progress.step(`Controllers, scheduler, ${counted(nodes, "node")}`, () =>
+    await progress.step(`Controllers, scheduler, ${formatCount(nodes, "node")}`, () =>
       Promise.all([
         nodesReady(layout, { clock, signal, client }).then(() =>
           agentsListen(layout, { clock, signal }),
@@ -141,7 +141,7 @@ async function openNamespace(
 
 /** The arguments of a component. The flags of a machine's API server may have changed since its start. */
 function currentArgs(layout: ClusterLayout, { name, args }: Part): readonly string[] {
-  const apiServerArgs = recordedMachine(layout.dataDir)?.apiServerArgs;
+  const apiServerArgs = readMachineRecord(layout.dataDir)?.apiServerArgs;
   if (name !== "apiserver" || apiServerArgs === undefined) return args;
   const current = partsOf({ ...layout, apiServerArgs }).find((part) => part.name === name);
   return current?.args ?? args;

@@ -28,7 +28,7 @@ const REFUSALS = {
 } as const;
 export type Refusal = keyof typeof REFUSALS;
 
-export function refusedError(refusal: Refusal): ProposalRefusedError {
+export function toRefusalError(refusal: Refusal): ProposalRefusedError {
   return new ProposalRefusedError(refusal, REFUSALS[refusal]);
 }
 
@@ -120,7 +120,7 @@ export class Leadership {
   proposeChange(change: MemberChange, context: Uint8Array): void {
     const { log, term, configuration } = this.#member;
     const refusal = this.refusalOf(context.length);
-    if (refusal !== undefined) throw refusedError(refusal);
+    if (refusal !== undefined) throw toRefusalError(refusal);
     const isSettled = log.termAt(log.committed) === term;
     if (!isSettled || log.hasChangeIn(log.applied, log.lastIndex)) {
       throw new ProposalRefusedError(

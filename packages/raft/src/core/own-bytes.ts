@@ -6,7 +6,7 @@ const PINNED_FACTOR = 2;
  * a large array, such as a socket's buffer or a file, is copied. Otherwise the view would keep the
  * large array in memory for as long as the log has the entry.
  */
-export function ownBytes(bytes: Uint8Array): Uint8Array {
+export function toOwnedBytes(bytes: Uint8Array): Uint8Array {
   if (bytes.buffer.byteLength > PINNED_FACTOR * bytes.length) return new Uint8Array(bytes);
   if (bytes.constructor === Uint8Array) return bytes;
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -3,7 +3,7 @@ import { Progress } from "./progress.js";
 
 const LIMITS = { messages: 4, bytes: 1_000 };
 
-function probing(match: number): Progress {
+function probingProgress(match: number): Progress {
   const progress = new Progress(1, LIMITS);
   progress.becomeReplicate();
   progress.maybeUpdate(match);
@@ -21,7 +21,7 @@ describe("Progress", () => {
   });
 
   it("lowers the match index and resends if a follower has lost acknowledged entries", () => {
-    const progress = probing(7);
+    const progress = probingProgress(7);
     progress.onSent(9, 0);
     expect(progress.maybeDecrease(7, 2)).toBe(true);
     expect([progress.match, progress.next]).toEqual([2, 3]);
@@ -29,7 +29,7 @@ describe("Progress", () => {
   });
 
   it("does not treat a reply to an older probe as lost entries", () => {
-    const progress = probing(7);
+    const progress = probingProgress(7);
     progress.onSent(9, 0);
     expect(progress.maybeDecrease(5, 2)).toBe(false);
     expect([progress.match, progress.next]).toEqual([7, 8]);

@@ -11,7 +11,7 @@
  * The core itself never looks into an entry. An entry without data has no proposals (Raft §8).
  */
 import { uninitializedBytes } from "@sagong/base";
-import { ownBytes } from "./own-bytes.js";
+import { toOwnedBytes } from "./own-bytes.js";
 import type { Entry } from "./types.js";
 
 const TAG = 0x0a;
@@ -96,7 +96,7 @@ export class ProposalQueue {
     if (countProposals(batch) === 0) return;
     if (batch.length > JOINED_BYTES_MAX) {
       this.#close();
-      this.#push(ownBytes(batch));
+      this.#push(toOwnedBytes(batch));
       return;
     }
     this.#reserve(batch.length);

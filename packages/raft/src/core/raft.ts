@@ -30,11 +30,11 @@ import {
 import { ElectionTimer } from "./election-timer.js";
 import { ProposalRefusedError, ReadIndexRefusedError } from "./errors.js";
 import type { LeaderReads } from "./leader-reads.js";
-import { Leadership, type Refusal, refusedError } from "./leadership.js";
+import { Leadership, type Refusal, toRefusalError } from "./leadership.js";
 import type { RaftLog } from "./log.js";
 import type { Heartbeat, Message, Vote, VoteResponse } from "./message.js";
 import { isOfLeader } from "./message.js";
-import { furthest, isBehind } from "./rejoin-after-disk-loss.js";
+import { furthestLogPoint, isBehind } from "./rejoin-after-disk-loss.js";
 import type { Replication } from "./replication.js";
 import type { ResignReason } from "./resignation.js";
 import type { Entry, LogIndex, LogPoint, NodeId, SnapshotMetadata, Term } from "./types.js";
@@ -115,7 +115,7 @@ export class Raft {
     this.replication.restart(id);
     const { term, log } = this;
     const own = { term, lastTerm: log.lastTerm, lastIndex: log.lastIndex };
-    return this.#rejoinPoint ? furthest([own, this.#rejoinPoint]) : own;
+    return this.#rejoinPoint ? furthestLogPoint([own, this.#rejoinPoint]) : own;
   }
 
   /** Whether the log has not yet reached the rejoin point (J3 in rejoin-after-disk-loss.ts). */
@@ -161,7 +161,7 @@ export class Raft {
   /** Appends one entry per item of `data`; a follower sends them to its leader. */
   propose(data: readonly Uint8Array[]): void {
     const refusal = this.refusalOf(bytesOf(data));
-    if (refusal !== undefined) throw refusedError(refusal);
+    if (refusal !== undefined) throw toRefusalError(refusal);
     if (this.role === "leader") {
       this.#leadership.propose(data);
     } else if (this.#proposalTarget !== undefined) {

@@ -36,7 +36,7 @@ export function isBehind(
 }
 
 /** The maximum of the points: the highest term, and the furthest end of a log. */
-export function furthest(points: readonly LogPoint[]): LogPoint {
+export function furthestLogPoint(points: readonly LogPoint[]): LogPoint {
   let { term, lastTerm, lastIndex }: LogPoint = { term: 0, lastTerm: 0, lastIndex: 0 };
   for (const point of points) {
     term = Math.max(term, point.term);

@@ -21,7 +21,7 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 /** Opens a file for direct writes. Some block sizes are refused by the disk. */
 async function openDirect(blockBytes = BLOCK_BYTES): Promise<DirectLogFile> {
   const cached = await CachedLogFile.open(path, constants.O_CREAT);
-  const direct = await DirectLogFile.over(cached, path, { blockBytes });
+  const direct = await DirectLogFile.reopenDirect(cached, path, { blockBytes });
   assert(direct, "the file cannot be written past the cache");
   return direct;
 }

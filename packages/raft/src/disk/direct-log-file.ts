@@ -37,7 +37,7 @@ export class DirectLogFile implements LogFile {
    * Opens the same file as `cached` for direct writes. Closing the result closes `cached`, too.
    * Undefined if the system does not support direct writes.
    */
-  static async over(
+  static async reopenDirect(
     cached: CachedLogFile,
     path: string,
     { blockBytes, mayBlock }: DirectLogFileOptions = {},

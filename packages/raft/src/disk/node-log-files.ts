@@ -36,7 +36,7 @@ async function openLogFile(
 ): Promise<LogFile> {
   const cached = await CachedLogFile.open(path, how);
   try {
-    return (await DirectLogFile.over(cached, path, options)) ?? cached;
+    return (await DirectLogFile.reopenDirect(cached, path, options)) ?? cached;
   } catch (error) {
     await cached.close();
     throw error;

@@ -127,7 +127,7 @@ async function startAlone(more: Parameters<typeof start>[1] = {}): Promise<Fixtu
 }
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const forwarded = (...texts: string[]): Message => ({
+const forwardedProposal = (...texts: string[]): Message => ({
   kind: "propose",
   from: 2n,
   to: 1n,
@@ -140,9 +140,9 @@ describe("a leader", () => {
   it("batches local and forwarded proposals of one event loop turn into one entry", async () => {
     const { node, machine, receive } = await startAlone();
     node.propose(bytes("a"));
-    receive(forwarded("b", "c"));
+    receive(forwardedProposal("b", "c"));
     node.propose(bytes("d"));
-    receive(forwarded("e"));
+    receive(forwardedProposal("e"));
     await vi.waitFor(() => expect(machine.texts).toEqual(["a", "b", "c", "d", "e"]));
     expect(machine.appliedIndex).toBe(2);
     await node.close();
@@ -154,8 +154,8 @@ describe("a leader", () => {
     const fixture = await startAlone({ logger: { ...silentLogger, warn } });
     const fatal: unknown[] = [];
     fixture.node.onFatal((error) => fatal.push(error));
-    fixture.receive({ ...forwarded(), data: [Uint8Array.of(1, 2, 3)] } as Message); // The message is still a proposal.
-    fixture.receive(forwarded("after"));
+    fixture.receive({ ...forwardedProposal(), data: [Uint8Array.of(1, 2, 3)] } as Message); // The message is still a proposal.
+    fixture.receive(forwardedProposal("after"));
     await vi.waitFor(() => expect(fixture.machine.texts).toEqual(["after"]));
     expect(warnings).toEqual(["a peer forwarded data that is not a batch of proposals"]);
     expect(fatal).toEqual([]);
@@ -229,21 +229,21 @@ describe("a follower", () => {
   it("forwards a misdirected proposal once, to the next leader", async () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
     const proposed = (): Message[] => peers.sent.filter(({ kind }) => kind === "propose");
-    receive({ ...forwarded("late"), from: 3n });
+    receive({ ...forwardedProposal("late"), from: 3n });
     receive({ ...heartbeat, from: 3n, term: 2 });
     await vi.waitFor(() => expect(proposed()).toHaveLength(1));
-    expect(proposed()).toEqual([{ ...forwarded("late"), from: 1n, to: 3n, term: 2 }]);
+    expect(proposed()).toEqual([{ ...forwardedProposal("late"), from: 1n, to: 3n, term: 2 }]);
     receive({ ...heartbeat, term: 3 });
     await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
     node.propose(bytes("next"));
     await vi.waitFor(() => expect(proposed()).toHaveLength(2));
-    expect(proposed()[1]).toEqual({ ...forwarded("next"), from: 1n, to: 2n, term: 3 });
+    expect(proposed()[1]).toEqual({ ...forwardedProposal("next"), from: 1n, to: 2n, term: 3 });
     await node.close();
   });
 
   it("drops proposals after five seconds without a leader", async () => {
     const { node, peers, clock, receive } = await start([1n, 2n, 3n]);
-    receive(forwarded("given up"));
+    receive(forwardedProposal("given up"));
     clock.advance(6_000);
     receive({ ...heartbeat, term: 1_000 });
     await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));

@@ -57,7 +57,7 @@ describe("LogDisk", () => {
     void disk.write({});
     let isDone = false;
     const waits = Promise.all([
-      disk.idle(),
+      disk.waitUntilIdle(),
       disk.exclusively(async () => {
         isDone = true;
       }),

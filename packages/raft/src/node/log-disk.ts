@@ -48,7 +48,7 @@ export class LogDisk {
     this.#release();
   }
 
-  async idle(): Promise<void> {
+  async waitUntilIdle(): Promise<void> {
     while (this.#isBusy && !this.#isStopped) await this.#waitForChange();
   }
 

@@ -139,6 +139,6 @@ export class SnapshotTraffic {
     if (!host.raw.needsSnapshot(metadata)) throw new Error("the log has caught up in the meantime");
     host.guard(() => host.applies.applyAll());
     this.#isInstalling = true;
-    await host.disk.idle();
+    await host.disk.waitUntilIdle();
   }
 }

@@ -123,12 +123,12 @@ async function stopMember(i: number): Promise<void> {
   await member?.node.close();
 }
 
-const running = (): Member[] => members.filter((member) => member !== undefined);
+const runningMembers = (): Member[] => members.filter((member) => member !== undefined);
 
 function leader(): Promise<Member> {
   return vi.waitFor(
     () => {
-      const found = running().find(({ node }) => node.status().role === "leader");
+      const found = runningMembers().find(({ node }) => node.status().role === "leader");
       expect(found).toBeDefined();
       return found as Member; // Checked in the line above.
     },
@@ -139,7 +139,7 @@ function leader(): Promise<Member> {
 const everywhere = (text: string): Promise<void> =>
   vi.waitFor(
     () => {
-      for (const { machine } of running()) expect(machine.texts.at(-1)).toBe(text);
+      for (const { machine } of runningMembers()) expect(machine.texts.at(-1)).toBe(text);
     },
     { timeout: 20_000, interval: 10 },
   );
@@ -166,14 +166,14 @@ afterEach(async () => {
 describe("startRaftNode() over sockets", () => {
   it("replicates proposals from every member in the same order", async () => {
     await leader();
-    for (const member of running()) {
+    for (const member of runningMembers()) {
       await vi.waitFor(() => expect(member.node.status().leaderId).toBeDefined());
       propose(member, `from ${member.id}`);
     }
     await vi.waitFor(() => {
-      for (const { machine } of running()) expect(machine.texts).toHaveLength(3);
+      for (const { machine } of runningMembers()) expect(machine.texts).toHaveLength(3);
     });
-    const [first, ...others] = running().map(({ machine }) => machine.texts);
+    const [first, ...others] = runningMembers().map(({ machine }) => machine.texts);
     for (const other of others) expect(other).toEqual(first);
   });
 
@@ -182,7 +182,7 @@ describe("startRaftNode() over sockets", () => {
     propose(first, "x");
     await everywhere("x");
     const { commitIndex } = first.node.status();
-    for (const { node } of running()) {
+    for (const { node } of runningMembers()) {
       expect(await node.readIndex()).toBeGreaterThanOrEqual(commitIndex);
     }
   });
@@ -248,7 +248,7 @@ describe("startRaftNode() over sockets", () => {
     await vi.waitFor(async () => {
       const current = await leader();
       if (current.id !== target) await current.node.transferLeadership(target);
-      for (const { node } of running()) expect(node.status().leaderId).toBe(target);
+      for (const { node } of runningMembers()) expect(node.status().leaderId).toBe(target);
     });
   });
 

@@ -1,5 +1,5 @@
 /** Converts between the core's types and the generated messages of proto/sagong/raft.proto. */
-import { ownBytes } from "../core/own-bytes.js";
+import { toOwnedBytes } from "../core/own-bytes.js";
 import type { ConfState, Entry, HardState, SnapshotMetadata } from "../core/types.js";
 import {
   HardState as HardStateMessage,
@@ -22,10 +22,10 @@ export function entryFromMessage(message: LogEntry): Entry {
     throw new RangeError(`entry ${message.index} has the unknown type ${message.type}`);
   }
   return {
-    index: counter(message.index, "entry index"),
-    term: counter(message.term, "entry term"),
+    index: checkTermOrIndex(message.index, "entry index"),
+    term: checkTermOrIndex(message.term, "entry term"),
     kind: message.type === LogEntryType.CONF_CHANGE ? "conf-change" : "normal",
-    data: ownBytes(message.data),
+    data: toOwnedBytes(message.data),
   };
 }
 
@@ -35,9 +35,9 @@ export function hardStateToMessage({ term, vote, commit }: HardState): HardState
 
 export function hardStateFromMessage(message: HardStateMessage): HardState {
   return {
-    term: counter(message.term, "term"),
+    term: checkTermOrIndex(message.term, "term"),
     vote: message.vote === 0n ? undefined : message.vote,
-    commit: counter(message.commit, "commit index"),
+    commit: checkTermOrIndex(message.commit, "commit index"),
   };
 }
 
@@ -48,8 +48,8 @@ export function snapshotToMessage({ index, term, confState }: SnapshotMetadata):
 
 export function snapshotFromMessage(message: SnapshotMessage): SnapshotMetadata {
   return {
-    index: counter(message.index, "snapshot index"),
-    term: counter(message.term, "snapshot term"),
+    index: checkTermOrIndex(message.index, "snapshot index"),
+    term: checkTermOrIndex(message.term, "snapshot term"),
     confState: confStateOf(message),
   };
 }
@@ -59,7 +59,7 @@ function confStateOf({ voters, learners }: SnapshotMessage): ConfState {
 }
 
 /** Checks a term or an index on entry, so that all numbers inside are exact. */
-export function counter(value: number, what: string): number {
+export function checkTermOrIndex(value: number, what: string): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
   throw new RangeError(`${what} ${value} is not a whole number below 2^53`);
 }

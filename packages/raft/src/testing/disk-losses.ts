@@ -2,7 +2,7 @@
  * Members of a simulated group that lose their whole disk and rejoin, as in
  * core/rejoin-after-disk-loss.ts.
  */
-import { furthest } from "../core/rejoin-after-disk-loss.js";
+import { furthestLogPoint } from "../core/rejoin-after-disk-loss.js";
 import type { LogPoint } from "../core/types.js";
 import { pick } from "./pick.js";
 import type { SimulatedGroup, SimulatedMember } from "./simulated-member.js";
@@ -34,7 +34,7 @@ export function mayStart({ random, members }: SimulatedGroup, member: SimulatedM
     if (point) answers.set(asked.id, point);
   }
   if (others.some(({ id }) => !answers.has(id))) return false;
-  member.rejoinPoint = furthest([...answers.values()]);
+  member.rejoinPoint = furthestLogPoint([...answers.values()]);
   member.answers = undefined;
   return true;
 }

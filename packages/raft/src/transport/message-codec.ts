@@ -7,7 +7,7 @@ import { unreachable } from "@sagong/base";
 import { EncodedMessage } from "@sagong/rpc";
 import type { Message } from "../core/message.js";
 import { type LogEntry, MessageBatch, PeerMessage, PeerMessageKind } from "../gen/raft.js";
-import { counter, entryFromMessage, entryToMessage } from "../storage/record-codec.js";
+import { checkTermOrIndex, entryFromMessage, entryToMessage } from "../storage/record-codec.js";
 import { hasLarge, isLarge, pushEntry, pushField } from "../storage/record-parts.js";
 
 type Kinds = typeof PeerMessageKind;
@@ -183,11 +183,11 @@ function kindOf({ kind }: Message): number {
 /** Throws `RangeError` if a counter is not exact or the kind is unknown. */
 export function messageFromWire(wire: PeerMessage): Message {
   const { from, to } = wire;
-  const term = counter(wire.term, "term");
-  const index = counter(wire.index, "index");
-  const logTerm = counter(wire.logTerm, "log term");
-  const commit = counter(wire.commit, "commit index");
-  const context = counter(wire.context, "context");
+  const term = checkTermOrIndex(wire.term, "term");
+  const index = checkTermOrIndex(wire.index, "index");
+  const logTerm = checkTermOrIndex(wire.logTerm, "log term");
+  const commit = checkTermOrIndex(wire.commit, "commit index");
+  const context = checkTermOrIndex(wire.context, "context");
   switch (
     wire.kind as Kinds[keyof Kinds] // Any other value reaches the default case.
   ) {
@@ -205,8 +205,8 @@ export function messageFromWire(wire: PeerMessage): Message {
       };
     }
     case PeerMessageKind.APPEND_RESPONSE: {
-      const hintIndex = counter(wire.hintIndex, "hint index");
-      const hintTerm = counter(wire.hintTerm, "hint term");
+      const hintIndex = checkTermOrIndex(wire.hintIndex, "hint index");
+      const hintTerm = checkTermOrIndex(wire.hintTerm, "hint term");
       const { rejected } = wire;
       return { kind: "append-response", from, to, term, index, rejected, hintIndex, hintTerm };
     }
@@ -225,7 +225,7 @@ export function messageFromWire(wire: PeerMessage): Message {
     case PeerMessageKind.PRE_VOTE: {
       const kind = wire.kind === PeerMessageKind.VOTE ? "vote" : "pre-vote";
       const { transfer } = wire;
-      const commitTerm = counter(wire.hintTerm, "hint term");
+      const commitTerm = checkTermOrIndex(wire.hintTerm, "hint term");
       const log = { lastIndex: index, lastTerm: logTerm, commit, commitTerm };
       return { kind, from, to, term, transfer, ...log };
     }

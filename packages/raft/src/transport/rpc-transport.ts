@@ -27,7 +27,11 @@ import {
   type SnapshotResult,
 } from "../gen/raft.js";
 import { ENTRY_FORMAT } from "../storage/entry-format.js";
-import { counter, snapshotFromMessage, snapshotToMessage } from "../storage/record-codec.js";
+import {
+  checkTermOrIndex,
+  snapshotFromMessage,
+  snapshotToMessage,
+} from "../storage/record-codec.js";
 import { IncomingSnapshots } from "./incoming-snapshots.js";
 import { messageFromWire } from "./message-codec.js";
 import { sendSnapshot, type SnapshotCall } from "./outgoing-snapshot.js";
@@ -383,7 +387,7 @@ function checkFormat(format: number): void {
 }
 
 function envelopeOf(header: SnapshotHeader): { from: NodeId; to: NodeId; term: number } {
-  return { from: header.from, to: header.to, term: counter(header.term, "term") };
+  return { from: header.from, to: header.to, term: checkTermOrIndex(header.term, "term") };
 }
 
 /**

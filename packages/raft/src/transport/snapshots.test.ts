@@ -192,7 +192,7 @@ describe("a snapshot transfer between two members", () => {
     let goOn: () => void = () => {};
     const first = sender.sendSnapshot(
       snapshot(
-        halting((go) => (goOn = go)),
+        haltingSnapshot((go) => (goOn = go)),
         1,
       ),
       never,
@@ -212,7 +212,7 @@ describe("a snapshot transfer between two members", () => {
     install = recordTo(ends);
     await start(clock);
     let goOn: () => void = () => {};
-    const sent = sender.sendSnapshot(snapshot(halting((go) => (goOn = go))), never);
+    const sent = sender.sendSnapshot(snapshot(haltingSnapshot((go) => (goOn = go))), never);
     const refused = sent.catch(String);
     await vi.waitFor(() => expect(ends).toEqual(["1 begins"]));
     clock.advance(30_000);
@@ -223,7 +223,7 @@ describe("a snapshot transfer between two members", () => {
 });
 
 /** A snapshot that halts after its first chunk. `onHalt` receives the function that resumes it. */
-async function* halting(onHalt: (goOn: () => void) => void): AsyncGenerator<Uint8Array> {
+async function* haltingSnapshot(onHalt: (goOn: () => void) => void): AsyncGenerator<Uint8Array> {
   yield new Uint8Array(1);
   await new Promise<void>((resolve) => onHalt(resolve));
   yield new Uint8Array(1);

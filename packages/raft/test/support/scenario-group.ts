@@ -39,7 +39,7 @@ import { describeEntry, describeMessage } from "../../src/core/describe.js";
 import { type MemberChange, readChange } from "../../src/core/configuration-change.js";
 import type { Message } from "../../src/core/message.js";
 import type { RaftConfig } from "../../src/core/raft-config.js";
-import { furthest } from "../../src/core/rejoin-after-disk-loss.js";
+import { furthestLogPoint } from "../../src/core/rejoin-after-disk-loss.js";
 import type { Entry, NodeId } from "../../src/core/types.js";
 import { isMessageText, parseMessage } from "./message-text.js";
 import { ScenarioMember, type StoredState } from "./scenario-member.js";
@@ -127,7 +127,7 @@ export class ScenarioGroup {
       start: () => member.start(),
       rejoin: () => {
         const others = [...this.#members.values()].filter((other) => other !== member);
-        member.rejoin(furthest(others.map(({ node }) => node.raft.handleRejoin(nodeId))));
+        member.rejoin(furthestLogPoint(others.map(({ node }) => node.raft.handleRejoin(nodeId))));
       },
       transfer: () => raft.transferLeadership(peer),
       unreachable: () => raft.reportUnreachable(peer),

@@ -64,7 +64,7 @@ export class GroupFacts {
   }
 
   checkProposed(leader: RaftView, entry: Entry): Violation | undefined {
-    return this.#changeFault(leader.id, this.#options.changes?.proposed(entry, leader));
+    return this.#changeFault(leader.id, this.#options.changes?.onProposed(entry, leader));
   }
 
   #changeFault(id: NodeId, text: string | undefined): Violation | undefined {
@@ -208,7 +208,7 @@ export class GroupFacts {
       const violation = this.#checkComplete(view, committed);
       if (violation) return violation;
     }
-    return this.#changeFault(id, this.#options.changes?.committed(entry));
+    return this.#changeFault(id, this.#options.changes?.onCommitted(entry));
   }
 
   /** Checks that the snapshot ends with the entry that was committed at its index. */

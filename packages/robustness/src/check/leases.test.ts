@@ -78,7 +78,7 @@ const EVENTS: ReadonlyMap<number, readonly WatchEvent[]> = new Map([
   [3, [{ kind: "delete", key: "a", modRevision: 3 }]],
 ]);
 
-function broken(
+function findViolations(
   leases: readonly LeaseRecord[],
   operations: readonly Operation[],
   {
@@ -99,27 +99,27 @@ describe("checkLeases() on leases that end early", () => {
   const seenGoneAt = (ms: number): Operation => read(ms - 1, 3);
 
   it("lets a lease end after its TTL, and not before", () => {
-    expect(broken([lease("7")], [ATTACHED, seenGoneAt(1_001)])).toEqual([]);
-    expect(broken([lease("7")], [ATTACHED, seenGoneAt(999)])).toEqual(["lease-not-early"]);
+    expect(findViolations([lease("7")], [ATTACHED, seenGoneAt(1_001)])).toEqual([]);
+    expect(findViolations([lease("7")], [ATTACHED, seenGoneAt(999)])).toEqual(["lease-not-early"]);
   });
 
   it("counts from the last renewal acknowledged before the lease was seen to be gone", () => {
     const renewed = [lease("7", { renewals: [renewal(600, 650)] })];
-    expect(broken(renewed, [ATTACHED, seenGoneAt(1_500)])).toEqual(["lease-not-early"]);
-    expect(broken(renewed, [ATTACHED, seenGoneAt(1_601)])).toEqual([]);
+    expect(findViolations(renewed, [ATTACHED, seenGoneAt(1_500)])).toEqual(["lease-not-early"]);
+    expect(findViolations(renewed, [ATTACHED, seenGoneAt(1_601)])).toEqual([]);
     const unanswered = [lease("7", { renewals: [renewal(600, undefined)] })];
-    expect(broken(unanswered, [ATTACHED, seenGoneAt(1_500)])).toEqual([]);
+    expect(findViolations(unanswered, [ATTACHED, seenGoneAt(1_500)])).toEqual([]);
   });
 
   it("allows for clocks that run fast", () => {
     const bounds = { ...BOUNDS, driftShare: 0.1 };
-    expect(broken([lease("7")], [ATTACHED, seenGoneAt(901)], { bounds })).toEqual([]);
-    expect(broken([lease("7")], [ATTACHED, seenGoneAt(899)], { bounds })).toHaveLength(1);
+    expect(findViolations([lease("7")], [ATTACHED, seenGoneAt(901)], { bounds })).toEqual([]);
+    expect(findViolations([lease("7")], [ATTACHED, seenGoneAt(899)], { bounds })).toHaveLength(1);
   });
 
   it("accepts an early end if the owner revoked the lease or a client may have deleted keys", () => {
     const revoked = [lease("7", { revoke: { calledMs: 100, answeredMs: 150 } })];
-    expect(broken(revoked, [ATTACHED, seenGoneAt(200)])).toEqual([]);
+    expect(findViolations(revoked, [ATTACHED, seenGoneAt(200)])).toEqual([]);
     const deletion = operation(
       "other",
       [50, undefined],
@@ -128,7 +128,7 @@ describe("checkLeases() on leases that end early", () => {
         { kind: "unknown", error: "lost" },
       ],
     );
-    expect(broken([lease("7")], [ATTACHED, deletion, seenGoneAt(200)])).toEqual([]);
+    expect(findViolations([lease("7")], [ATTACHED, deletion, seenGoneAt(200)])).toEqual([]);
     const acknowledged = operation(
       "other",
       [50, 60],
@@ -137,15 +137,15 @@ describe("checkLeases() on leases that end early", () => {
         { kind: "delete", revision: 3, deleted: 1, prevKvs: [] },
       ],
     );
-    expect(broken([lease("7")], [ATTACHED, acknowledged, seenGoneAt(200)])).toEqual([]);
+    expect(findViolations([lease("7")], [ATTACHED, acknowledged, seenGoneAt(200)])).toEqual([]);
   });
 
   it("detects a renewal that reports the lease as gone too early", () => {
     const events = new Map();
     const early = lease("7", { renewals: [renewal(500, 550), renewal(900, 910, 0)] });
-    expect(broken([early], [], { events })).toEqual(["lease-not-early"]);
+    expect(findViolations([early], [], { events })).toEqual(["lease-not-early"]);
     const late = lease("7", { renewals: [renewal(500, 550), renewal(1_490, 1_510, 0)] });
-    expect(broken([late], [], { events })).toEqual([]);
+    expect(findViolations([late], [], { events })).toEqual([]);
   });
 
   it("detects a put that is rejected although its lease is alive", () => {
@@ -155,16 +155,16 @@ describe("checkLeases() on leases that end early", () => {
       [put("a", "2", "7"), { kind: "refused", error: "etcdserver: requested lease not found" }],
     );
     const events = new Map();
-    expect(broken([lease("7")], [refused], { events })).toEqual(["lease-not-early"]);
+    expect(findViolations([lease("7")], [refused], { events })).toEqual(["lease-not-early"]);
     const later = { ...refused, calledMs: 1_000, returnedMs: 1_001 };
-    expect(broken([lease("7")], [later], { events })).toEqual([]);
+    expect(findViolations([lease("7")], [later], { events })).toEqual([]);
   });
 });
 
 describe("checkLeases() on keys that outlive their lease", () => {
   const events = new Map([[2, [PUT_EVENT]]]);
   const at = (ms: number, leases: readonly LeaseRecord[], bounds = BOUNDS): readonly string[] =>
-    broken(leases, [ATTACHED, read(ms, 2)], { events, bounds });
+    findViolations(leases, [ATTACHED, read(ms, 2)], { events, bounds });
 
   it("detects a key that still exists after its TTL plus the allowed delay", () => {
     expect(at(1_510, [lease("7")])).toEqual([]);
@@ -198,14 +198,14 @@ describe("checkLeases() on keys that outlive their lease", () => {
     const kv = { key: "a", value: "2", createRevision: 2, modRevision: 3, version: 2 };
     const detached = new Map([...events, [3, [{ kind: "put", kv }]]] as const);
     const operations = [ATTACHED, again, read(9_000, 3)];
-    expect(broken([lease("7")], operations, { events: detached })).toEqual([]);
+    expect(findViolations([lease("7")], operations, { events: detached })).toEqual([]);
   });
 
   it("ignores serializable reads, because they may be stale", () => {
     const { request, ...rest } = read(9_000, 2);
     if (request.kind !== "range") throw new Error("a read is a range");
     const old = { ...rest, request: { ...request, serializable: true } };
-    expect(broken([lease("7")], [ATTACHED, old], { events })).toEqual([]);
+    expect(findViolations([lease("7")], [ATTACHED, old], { events })).toEqual([]);
   });
 });
 
@@ -215,20 +215,20 @@ describe("checkLeases() on leases that are gone", () => {
     const late = { ...ATTACHED, calledMs: 160, returnedMs: 170 };
     const events = new Map([[2, [PUT_EVENT]]]);
     const gone = lease("7", { revoke });
-    expect(broken([gone], [late], { events })).toContain("lease-stays-gone");
+    expect(findViolations([gone], [late], { events })).toContain("lease-stays-gone");
     const none = new Map();
     const renewed = lease("7", { revoke, renewals: [renewal(160, 170)] });
-    expect(broken([renewed], [], { events: none })).toEqual(["lease-stays-gone"]);
+    expect(findViolations([renewed], [], { events: none })).toEqual(["lease-stays-gone"]);
     const said = lease("7", { renewals: [renewal(1_100, 1_110, 0), renewal(1_200, 1_210)] });
-    expect(broken([said], [], { events: none })).toEqual(["lease-stays-gone"]);
+    expect(findViolations([said], [], { events: none })).toEqual(["lease-stays-gone"]);
     const during = lease("7", { revoke, renewals: [renewal(140, 170)] });
-    expect(broken([during], [], { events: none })).toEqual([]);
+    expect(findViolations([during], [], { events: none })).toEqual([]);
   });
 });
 
 describe("checkLeases() on TimeToLive responses and lease lists", () => {
   const answering = (...lookups: NonNullable<LeaseRecord["lookups"]>): readonly string[] =>
-    broken([lease("7", { lookups })], [], { events: new Map() });
+    findViolations([lease("7", { lookups })], [], { events: new Map() });
   const at = (calledMs: number) => ({ calledMs, answeredMs: calledMs + 10 });
 
   it("finds a lease that disappears early or reappears", () => {

@@ -61,7 +61,7 @@ export function checkLeases(
  * The time until which the lease certainly lives, as far as its owner knows at `ms`. -Infinity if
  * nothing was promised yet.
  */
-export function promisedUntil(
+export function guaranteedAliveUntil(
   { grantCalledMs, grantedMs, ttlMs, renewals }: LeaseRecord,
   ms: number,
   { driftShare }: Pick<LeaseBounds, "driftShare">,
@@ -104,7 +104,7 @@ function checkDeletions(
     const lease = id === undefined ? undefined : byId.get(id);
     const seenMs = known.seenMs(revision);
     if (!lease || isRevoked(lease, seenMs)) continue;
-    const untilMs = promisedUntil(lease, seenMs, bounds);
+    const untilMs = guaranteedAliveUntil(lease, seenMs, bounds);
     if (seenMs >= untilMs) continue;
     // A deletion with an unknown outcome may be the cause.
     if (open.some((one) => one.calledMs < seenMs && mayDelete(one, key))) continue;
@@ -136,7 +136,7 @@ function checkSaidEarly(
   return said.flatMap(({ calledMs, ms, what }) => {
     // Only promises before the call count: later ones may have been made after the member had
     // created this answer.
-    const untilMs = promisedUntil(lease, calledMs, bounds);
+    const untilMs = guaranteedAliveUntil(lease, calledMs, bounds);
     if (ms >= untilMs || isRevoked(lease, ms)) return [];
     const text = `${what} by ${ms} ms; it was promised to live until ${untilMs} ms`;
     return [leaseFault("lease-not-early", lease, { text, atMs: ms })];

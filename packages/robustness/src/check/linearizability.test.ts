@@ -10,8 +10,8 @@ import {
   put,
   get,
   pair,
-  found,
-  done,
+  rangeAnswer,
+  putAnswer,
   unknown,
   violationsOf,
 } from "./written-history.js";
@@ -84,71 +84,71 @@ describe("checkLinearizable() on responses", () => {
     [
       "a lost write",
       [
-        [1, 2, put("a", "1"), done(2)],
-        [3, 4, get("a"), found(2)],
+        [1, 2, put("a", "1"), putAnswer(2)],
+        [3, 4, get("a"), rangeAnswer(2)],
       ],
     ],
     [
       "a value from another revision",
       [
-        [1, 2, put("a", "1"), done(2)],
-        [3, 4, put("a", "2"), done(3)],
-        [5, 6, get("a"), found(3, pair("a", "1", [2, 2, 1]))],
+        [1, 2, put("a", "1"), putAnswer(2)],
+        [3, 4, put("a", "2"), putAnswer(3)],
+        [5, 6, get("a"), rangeAnswer(3, pair("a", "1", [2, 2, 1]))],
       ],
     ],
     [
       "a wrong version",
       [
-        [1, 2, put("a", "1"), done(2)],
-        [3, 4, get("a"), found(2, pair("a", "1", [2, 2, 2]))],
+        [1, 2, put("a", "1"), putAnswer(2)],
+        [3, 4, get("a"), rangeAnswer(2, pair("a", "1", [2, 2, 2]))],
       ],
     ],
     [
       "a wrong create revision",
       [
-        [1, 2, put("a", "1"), done(2)],
-        [3, 4, put("a", "2"), done(3)],
-        [5, 6, get("a"), found(3, pair("a", "2", [3, 3, 2]))],
+        [1, 2, put("a", "1"), putAnswer(2)],
+        [3, 4, put("a", "2"), putAnswer(3)],
+        [5, 6, get("a"), rangeAnswer(3, pair("a", "2", [3, 3, 2]))],
       ],
     ],
     [
       "a lease that was detached",
       [
-        [1, 2, put("a", "1", "7"), done(2)],
-        [3, 4, put("a", "2"), done(3)],
-        [5, 6, get("a"), found(3, { ...pair("a", "2", [2, 3, 2]), lease: "7" })],
+        [1, 2, put("a", "1", "7"), putAnswer(2)],
+        [3, 4, put("a", "2"), putAnswer(3)],
+        [5, 6, get("a"), rangeAnswer(3, { ...pair("a", "2", [2, 3, 2]), lease: "7" })],
       ],
     ],
     [
       "a count that was capped by the limit",
       [
-        [1, 2, put("a", "1"), done(2)],
-        [3, 4, put("b", "2"), done(3)],
+        [1, 2, put("a", "1"), putAnswer(2)],
+        [3, 4, put("b", "2"), putAnswer(3)],
         [
           5,
           6,
           { kind: "range", key: "a", rangeEnd: "\0", limit: 1 },
-          { ...found(3, pair("a", "1", [2, 2, 1])), more: true },
+          { ...rangeAnswer(3, pair("a", "1", [2, 2, 1])), more: true },
         ],
       ],
     ],
     [
       "a missing more flag",
       [
-        [1, 2, put("a", "1"), done(2)],
-        [3, 4, put("b", "2"), done(3)],
+        [1, 2, put("a", "1"), putAnswer(2)],
+        [3, 4, put("b", "2"), putAnswer(3)],
         [
           5,
           6,
           { kind: "range", key: "a", rangeEnd: "\0", limit: 1 },
-          { ...found(3, pair("a", "1", [2, 2, 1])), count: 2 },
+          { ...rangeAnswer(3, pair("a", "1", [2, 2, 1])), count: 2 },
         ],
       ],
     ],
     [
       "a transaction that takes the wrong branch",
       [
-        [1, 2, put("a", "1"), done(2)],
+        [1, 2, put("a", "1"), putAnswer(2)],
         [
           3,
           4,
@@ -162,7 +162,7 @@ describe("checkLinearizable() on responses", () => {
             kind: "txn",
             revision: 2,
             succeeded: false,
-            answers: [found(2, pair("a", "1", [2, 2, 1]))],
+            answers: [rangeAnswer(2, pair("a", "1", [2, 2, 1]))],
           },
         ],
       ],
@@ -170,7 +170,7 @@ describe("checkLinearizable() on responses", () => {
     [
       "a previous pair that never existed",
       [
-        [1, 2, put("a", "1"), done(2)],
+        [1, 2, put("a", "1"), putAnswer(2)],
         [
           3,
           4,
@@ -182,7 +182,7 @@ describe("checkLinearizable() on responses", () => {
     [
       "a deletion of a missing key",
       [
-        [1, 2, put("a", "1"), done(2)],
+        [1, 2, put("a", "1"), putAnswer(2)],
         [
           3,
           4,
@@ -194,18 +194,18 @@ describe("checkLinearizable() on responses", () => {
     [
       "two writes with the same revision",
       [
-        [1, 3, put("a", "1"), done(2)],
-        [2, 4, put("b", "2"), done(2)],
+        [1, 3, put("a", "1"), putAnswer(2)],
+        [2, 4, put("b", "2"), putAnswer(2)],
       ],
     ],
-    ["a write with the store's initial revision", [[1, 2, put("a", "1"), done(1)]]],
-    ["a revision that no operation can have created", [[1, 2, get("a"), found(5)]]],
+    ["a write with the store's initial revision", [[1, 2, put("a", "1"), putAnswer(1)]]],
+    ["a revision that no operation can have created", [[1, 2, get("a"), rangeAnswer(5)]]],
     [
       "a historical read that returns the current value",
       [
-        [1, 2, put("a", "1"), done(2)],
-        [3, 4, put("a", "2"), done(3)],
-        [5, 6, get("a", 2), found(3, pair("a", "2", [2, 3, 2]))],
+        [1, 2, put("a", "1"), putAnswer(2)],
+        [3, 4, put("a", "2"), putAnswer(3)],
+        [5, 6, get("a", 2), rangeAnswer(3, pair("a", "2", [2, 3, 2]))],
       ],
     ],
   ];
@@ -217,9 +217,9 @@ describe("checkLinearizable() on responses", () => {
 describe("checkLinearizable() on real time", () => {
   it("finds a read that misses a write acknowledged before the read began", () => {
     const stale: readonly Row[] = [
-      [1, 2, put("a", "1"), done(2)],
-      [3, 4, put("a", "2"), done(3)],
-      [5, 6, get("a"), found(2, pair("a", "1", [2, 2, 1]))],
+      [1, 2, put("a", "1"), putAnswer(2)],
+      [3, 4, put("a", "2"), putAnswer(3)],
+      [5, 6, get("a"), rangeAnswer(2, pair("a", "1", [2, 2, 1]))],
     ];
     expect(violationsOf(history(...stale)).join()).toContain("Time goes back");
     const concurrent: readonly Row[] = stale.map((row, i) =>
@@ -236,39 +236,39 @@ describe("checkLinearizable() on real time", () => {
 
   it("finds such a stale read on another key", () => {
     const rows: readonly Row[] = [
-      [1, 2, put("a", "1"), done(2)],
-      [3, 4, get("b"), found(1)],
+      [1, 2, put("a", "1"), putAnswer(2)],
+      [3, 4, get("b"), rangeAnswer(1)],
     ];
     expect(violationsOf(history(...rows))).toHaveLength(1);
   });
 
   it("finds a read that is older than an earlier read", () => {
     const rows: readonly Row[] = [
-      [1, 9, put("a", "1"), done(2)],
-      [2, 3, get("a"), found(2, pair("a", "1", [2, 2, 1]))],
-      [4, 5, get("a"), found(1)],
+      [1, 9, put("a", "1"), putAnswer(2)],
+      [2, 3, get("a"), rangeAnswer(2, pair("a", "1", [2, 2, 1]))],
+      [4, 5, get("a"), rangeAnswer(1)],
     ];
     expect(violationsOf(history(...rows))).toHaveLength(1);
   });
 
   it("finds a write whose revision is older than one seen before its call", () => {
     const rows: readonly Row[] = [
-      [1, 2, put("a", "1"), done(3)],
-      [3, 4, put("b", "2"), done(2)],
+      [1, 2, put("a", "1"), putAnswer(3)],
+      [3, 4, put("b", "2"), putAnswer(2)],
     ];
     expect(violationsOf(history(...rows)).join()).toContain("Time goes back");
   });
 
   it("finds a serializable read of a value written after the read returned", () => {
     const rows: readonly Row[] = [
-      [1, 2, { ...get("a"), serializable: true }, found(2, pair("a", "1", [2, 2, 1]))],
-      [3, 4, put("a", "1"), done(2)],
+      [1, 2, { ...get("a"), serializable: true }, rangeAnswer(2, pair("a", "1", [2, 2, 1]))],
+      [3, 4, put("a", "1"), putAnswer(2)],
     ];
     expect(violationsOf(history(...rows)).join()).toContain("Time goes back");
   });
 
   it("finds a read that is older than an event that a watch has delivered", () => {
-    const of = history([1, undefined, put("a", "1"), unknown], [4, 5, get("a"), found(1)]);
+    const of = history([1, undefined, put("a", "1"), unknown], [4, 5, get("a"), rangeAnswer(1)]);
     const event: WatchEvent = { kind: "put", kv: pair("a", "1", [2, 2, 1]) };
     const watch = {
       client: "w",

@@ -52,7 +52,12 @@ import { evaluate } from "./model/evaluate.js";
 import { FIRST_REVISION } from "./model/versioned-store.js";
 import { type Bound, RealTime } from "./real-time.js";
 import { stepsOf } from "./request-effects.js";
-import { hasWritten, linearizable, sequenceOf, type StoreSequence } from "./store-sequence.js";
+import {
+  hasWritten,
+  linearizabilityViolation,
+  sequenceOf,
+  type StoreSequence,
+} from "./store-sequence.js";
 import { describeWatch } from "./watch/watch-batches.js";
 
 export function checkLinearizable(
@@ -76,7 +81,9 @@ function checkAnswers({ operations }: History, { store }: StoreSequence): readon
     const { response } = outcome;
     const { revision } = response;
     const fault = (text: string): void => {
-      violations.push(linearizable(`${text}\n    ${describeOperation(operation)}`, operation));
+      violations.push(
+        linearizabilityViolation(`${text}\n    ${describeOperation(operation)}`, operation),
+      );
     };
     // Revisions after the last one were already reported.
     if (revision > store.lastRevision) continue;
@@ -292,7 +299,7 @@ class Order {
 
   #fault(text: string, ...operations: readonly [Operation, ...Operation[]]): void {
     const lines = operations.map((operation) => `\n    ${describeOperation(operation)}`);
-    this.#violations.push(linearizable(`${text}:${lines.join("")}`, operations[0]));
+    this.#violations.push(linearizabilityViolation(`${text}:${lines.join("")}`, operations[0]));
   }
 }
 

@@ -16,7 +16,7 @@ import { addToGroup } from "@sagong/base";
 import type { History, KvPair, LeaseRecord, Operation, Violation } from "../history/history.js";
 import { describeOperation } from "./describe-operation.js";
 import type { LeaseBounds } from "./lease-bounds.js";
-import { promisedUntil } from "./leases.js";
+import { guaranteedAliveUntil } from "./leases.js";
 import { isDeleting, mayDelete, putsOf } from "./request-effects.js";
 
 export function checkLocks(
@@ -88,11 +88,11 @@ function holdingOf(
   );
   const lease = byId.get(put?.lease ?? "");
   if (!put || !lease) return undefined;
-  let toMs = promisedUntil(lease, returnedMs, bounds);
+  let toMs = guaranteedAliveUntil(lease, returnedMs, bounds);
   // Each renewal that is answered while the lock is held extends it.
-  for (let next = promisedUntil(lease, toMs, bounds); next > toMs;) {
+  for (let next = guaranteedAliveUntil(lease, toMs, bounds); next > toMs;) {
     toMs = next;
-    next = promisedUntil(lease, toMs, bounds);
+    next = guaranteedAliveUntil(lease, toMs, bounds);
   }
   for (const other of deletions) {
     const isOwn = other.client === client && other.calledMs >= returnedMs;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { History, WatchRecord } from "../history/history.js";
 import { checkMemberRevisions } from "./member-revisions.js";
-import { done, found, get, history, put } from "./written-history.js";
+import { putAnswer, rangeAnswer, get, history, put } from "./written-history.js";
 
 const STALE = { ...get("b"), serializable: true };
-const WRITE = [1, 4, put("a", "1"), done(2)] as const;
+const WRITE = [1, 4, put("a", "1"), putAnswer(2)] as const;
 
 function watchCreated(createdAt: number, headerRevision: number): WatchRecord {
   const at = createdAt + 1;
@@ -29,14 +29,14 @@ function textsOf(of: History): string[] {
 }
 
 describe("checkMemberRevisions()", () => {
-  const back = history(WRITE, [5, 6, STALE, found(1)]);
+  const back = history(WRITE, [5, 6, STALE, rangeAnswer(1)]);
 
   it("finds a read that is older than an earlier answer of its member", () => {
     expect(textsOf(back)).toEqual(["m1 went back from revision 2 to 1"]);
   });
 
   it("accepts an old read that was called before the newer answer", () => {
-    expect(textsOf(history(WRITE, [3, 6, STALE, found(1)]))).toEqual([]);
+    expect(textsOf(history(WRITE, [3, 6, STALE, rangeAnswer(1)]))).toEqual([]);
   });
 
   it("accepts an old read on another member, and on a damaged one", () => {
@@ -47,7 +47,7 @@ describe("checkMemberRevisions()", () => {
 
   it("compares watches with reads in both directions", () => {
     expect(textsOf({ ...history(WRITE), watches: [watchCreated(5, 1)] })).toHaveLength(1);
-    const read = history([5, 6, STALE, found(1)]);
+    const read = history([5, 6, STALE, rangeAnswer(1)]);
     expect(textsOf({ ...read, watches: [watchCreated(1, 2)] })).toHaveLength(1);
   });
 });

@@ -38,18 +38,18 @@ function leader(term: number, voters: readonly NodeId[], log: readonly Entry[] =
 describe("MembershipInvariants", () => {
   it("committed() accepts one membership change at a time, but not two at once", () => {
     const group = new MembershipInvariants([1n, 2n, 3n]);
-    expect(group.committed(change(2, 1, 1n, 2n, 3n, 4n))).toBeUndefined();
-    expect(group.committed(change(3, 1, 2n, 3n, 4n))).toBeUndefined();
-    expect(group.committed(change(4, 1, 2n, 3n, 4n, 5n, 6n))).toContain("the one before");
+    expect(group.onCommitted(change(2, 1, 1n, 2n, 3n, 4n))).toBeUndefined();
+    expect(group.onCommitted(change(3, 1, 2n, 3n, 4n))).toBeUndefined();
+    expect(group.onCommitted(change(4, 1, 2n, 3n, 4n, 5n, 6n))).toContain("the one before");
     // A member that reads older entries from its log reports nothing new.
-    expect(group.committed(change(2, 1, 1n, 2n, 3n, 4n))).toBeUndefined();
+    expect(group.onCommitted(change(2, 1, 1n, 2n, 3n, 4n))).toBeUndefined();
   });
 
   it("leads() detects a leader elected by an outdated configuration, but not an old term's", () => {
     const group = new MembershipInvariants([1n, 2n, 3n]);
-    group.committed(change(2, 1, 1n, 2n, 3n, 4n));
+    group.onCommitted(change(2, 1, 1n, 2n, 3n, 4n));
     expect(group.leads(leader(2, [1n, 2n, 3n]))).toBeUndefined();
-    group.committed(change(3, 2, 1n, 2n, 3n, 4n, 5n));
+    group.onCommitted(change(3, 2, 1n, 2n, 3n, 4n, 5n));
     expect(group.leads(leader(3, [1n, 2n, 3n]))).toContain("out of date");
     expect(group.leads(leader(2, [1n, 2n, 3n]))).toBeUndefined();
   });
@@ -58,7 +58,7 @@ describe("MembershipInvariants", () => {
     const group = new MembershipInvariants([1n, 2n]);
     const proposal = change(4, 2, 1n, 2n, 3n);
     const seen = (...before: readonly Entry[]): string | undefined =>
-      group.proposed(proposal, leader(2, [1n, 2n], [...before, proposal]));
+      group.onProposed(proposal, leader(2, [1n, 2n], [...before, proposal]));
     expect(seen(normal(1, 2), normal(2, 2), normal(3, 2))).toBeUndefined();
     expect(seen(normal(1, 1), normal(2, 2), normal(3, 2))).toContain("before an entry of its term");
     expect(seen(normal(1, 2), change(2, 2, 1n), normal(3, 2))).toContain("the change at 2");

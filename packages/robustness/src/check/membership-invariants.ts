@@ -34,7 +34,7 @@ export class MembershipInvariants {
    * Called when an entry is committed for the first time, in the order of the log. Returns a
    * description of the violation, if there is one.
    */
-  committed(entry: Entry): string | undefined {
+  onCommitted(entry: Entry): string | undefined {
     if (entry.kind !== "conf-change" || entry.index <= this.#committedAt) return undefined;
     const before = this.#voters;
     this.#voters = readChange(entry).confState.voters;
@@ -53,7 +53,7 @@ export class MembershipInvariants {
   }
 
   /** Called when a leader has appended a new entry. */
-  proposed(entry: Entry, { term, log }: RaftView): string | undefined {
+  onProposed(entry: Entry, { term, log }: RaftView): string | undefined {
     if (entry.kind !== "conf-change" || entry.term !== term) return undefined;
     const { committed, snapshot } = log;
     const settled = log.entryAt(committed)?.term ?? snapshot.term;

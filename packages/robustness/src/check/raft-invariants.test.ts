@@ -257,7 +257,7 @@ describe("RaftInvariants", () => {
     const [a, b] = three();
     const invariants = new RaftInvariants({ founders: [1n, 2n, 3n] });
     const vote = { hardState: { term: 1, vote: a.id, commit: 0 } };
-    invariants.persisted(a.id, vote);
+    invariants.onPersisted(a.id, vote);
     a.vote = a.id;
     a.lead(1).append(1);
     expect(invariants.observe([a, b])).toMatchObject({
@@ -265,20 +265,20 @@ describe("RaftInvariants", () => {
       text: "1 leads term 1 by votes that are not on the disks of a majority",
     });
     const stable = new RaftInvariants({ founders: [1n, 2n, 3n] });
-    stable.persisted(a.id, vote);
-    stable.persisted(b.id, vote);
+    stable.onPersisted(a.id, vote);
+    stable.onPersisted(b.id, vote);
     b.vote = a.id;
     b.follow(1).append(1);
     expect(stable.observe([a, b])).toBeUndefined();
-    stable.persisted(a.id, { entries: [...a.entries] });
+    stable.onPersisted(a.id, { entries: [...a.entries] });
     a.commit(1);
     expect(stable.observe([a, b])).toMatchObject({
       guarantee: "raft-commit",
       text: "1 commits 1, which is not on the disks of a majority",
     });
     a.append(1);
-    stable.persisted(b.id, { entries: [...a.entries] });
-    stable.persisted(a.id, { entries: [...a.entries] });
+    stable.onPersisted(b.id, { entries: [...a.entries] });
+    stable.onPersisted(a.id, { entries: [...a.entries] });
     a.commit(2);
     expect(stable.observe([a, b])).toBeUndefined();
   });

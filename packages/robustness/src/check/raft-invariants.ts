@@ -86,7 +86,7 @@ export class RaftInvariants {
       append: async (batch) => {
         this.#begin(id, batch);
         await storage.append(batch);
-        this.persisted(id, batch);
+        this.onPersisted(id, batch);
       },
       compact: (snapshot, options) => storage.compact(snapshot, options),
       reset: async (snapshot) => {
@@ -111,7 +111,7 @@ export class RaftInvariants {
   }
 
   /** Called when a member's disk has confirmed `batch`. */
-  persisted(id: NodeId, { hardState, entries }: LogBatch): void {
+  onPersisted(id: NodeId, { hardState, entries }: LogBatch): void {
     const before = this.#durable.get(id);
     const newest = entries?.at(-1);
     this.#durable.set(id, {

@@ -130,7 +130,9 @@ function writersOf(history: History, violations: Violation[]): ReadonlyMap<numbe
     const other = writers.get(revision);
     if (other) {
       const both = [other, operation].map((one) => `\n    ${describeOperation(one)}`).join("");
-      violations.push(linearizable(`Two writes have revision ${revision}:${both}`, operation));
+      violations.push(
+        linearizabilityViolation(`Two writes have revision ${revision}:${both}`, operation),
+      );
     } else {
       writers.set(revision, operation);
     }
@@ -236,12 +238,15 @@ function checkObserved(store: VersionedStore, { observed, writers }: Witnesses):
     const text =
       `Revision ${revision} did not do what was acknowledged: ${describeEvents(events)}` +
       `\n    ${describeOperation(writer)}`;
-    violations.push(linearizable(text, writer));
+    violations.push(linearizabilityViolation(text, writer));
   }
   return violations;
 }
 
-export function linearizable(text: string, { returnedMs, calledMs }: Operation): Violation {
+export function linearizabilityViolation(
+  text: string,
+  { returnedMs, calledMs }: Operation,
+): Violation {
   return { guarantee: "linearizable", text, atMs: returnedMs ?? calledMs };
 }
 

@@ -8,10 +8,10 @@ import {
   put,
   get,
   pair,
-  found,
-  done,
+  rangeAnswer,
+  putAnswer,
   compact,
-  compacted,
+  compactAnswer,
   unknown,
   asCompacted,
   asFuture,
@@ -50,7 +50,7 @@ describe("checkLinearizable() on unknown outcomes", () => {
       [2, [event(2, "1", 1)]],
       [3, [event(3, "1", 2)]],
     ]);
-    const rows: readonly Row[] = [[1, 2, put("a", "1"), done(2)]];
+    const rows: readonly Row[] = [[1, 2, put("a", "1"), putAnswer(2)]];
     expect(violationsOf(history(...rows), twice).join()).toContain("Revision 3 is nobody's");
     const refused = history([1, 2, put("a", "1"), { kind: "refused", error: "etcdserver: no" }]);
     expect(violationsOf(refused, new Map([[2, [event(2, "1", 1)]]])).join()).toContain("nobody's");
@@ -58,11 +58,11 @@ describe("checkLinearizable() on unknown outcomes", () => {
 
   it("matches delete events to deletes of unknown outcome by their call times", () => {
     const rows = (secondCalledAt: number): readonly Row[] => [
-      [1, 2, put("a", "1"), done(2)],
+      [1, 2, put("a", "1"), putAnswer(2)],
       [3, undefined, { kind: "delete", key: "a" }, unknown],
-      [4, 5, put("a", "2"), done(4)],
+      [4, 5, put("a", "2"), putAnswer(4)],
       [secondCalledAt, undefined, { kind: "delete", key: "a" }, unknown],
-      [8, 9, get("a"), found(5)],
+      [8, 9, get("a"), rangeAnswer(5)],
     ];
     const events = new Map([
       [2, [event(2, "1", 1)]],
@@ -76,8 +76,8 @@ describe("checkLinearizable() on unknown outcomes", () => {
 
   it("accepts a lease expiry only once and with all its keys", () => {
     const rows: readonly Row[] = [
-      [1, 2, put("a", "1", "7"), done(2)],
-      [3, 4, put("b", "2", "7"), done(3)],
+      [1, 2, put("a", "1", "7"), putAnswer(2)],
+      [3, 4, put("b", "2", "7"), putAnswer(3)],
     ];
     const leases = [
       { id: "7", client: "c", ttlMs: 1, grantCalledMs: 0, grantedMs: 0, renewals: [], keys: [] },
@@ -95,17 +95,17 @@ describe("checkLinearizable() on unknown outcomes", () => {
 
 describe("checkLinearizable() on compaction", () => {
   const base: readonly Row[] = [
-    [1, 2, put("a", "1"), done(2)],
-    [3, 4, put("a", "2"), done(3)],
-    [5, 6, compact(3), compacted(3)],
+    [1, 2, put("a", "1"), putAnswer(2)],
+    [3, 4, put("a", "2"), putAnswer(3)],
+    [5, 6, compact(3), compactAnswer(3)],
   ];
-  const past = found(3, pair("a", "1", [2, 2, 1]));
+  const past = rangeAnswer(3, pair("a", "1", [2, 2, 1]));
 
   it("accepts errors for compacted revisions, and results for retained ones", () => {
     const rows: readonly Row[] = [
       ...base,
       [7, 8, get("a", 2), asCompacted],
-      [9, 10, get("a", 3), found(3, pair("a", "2", [2, 3, 2]))],
+      [9, 10, get("a", 3), rangeAnswer(3, pair("a", "2", [2, 3, 2]))],
       [11, 12, compact(3), asCompacted],
       [13, 14, compact(4), asFuture],
       [15, 16, get("a", 4), asFuture],
@@ -119,7 +119,7 @@ describe("checkLinearizable() on compaction", () => {
       const during: readonly Row[] = [
         first,
         second,
-        [5, 9, compact(3), compacted(3)],
+        [5, 9, compact(3), compactAnswer(3)],
         [6, 7, get("a", 2), result],
       ];
       expect(violationsOf(history(...during))).toEqual([]);
@@ -141,16 +141,16 @@ describe("checkLinearizable() on compaction", () => {
     ],
     [
       "a compaction error before the compaction",
-      [...base.slice(0, 2), [5, 6, get("a", 2), asCompacted], [7, 8, compact(3), compacted(3)]],
+      [...base.slice(0, 2), [5, 6, get("a", 2), asCompacted], [7, 8, compact(3), compactAnswer(3)]],
     ],
     ["a future-revision error for an existing revision", [...base, [7, 8, get("a", 3), asFuture]]],
     [
       "a successful read of a future revision",
-      [...base, [7, 8, get("a", 4), found(3, pair("a", "2", [2, 3, 2]))]],
+      [...base, [7, 8, get("a", 4), rangeAnswer(3, pair("a", "2", [2, 3, 2]))]],
     ],
-    ["a compaction at a future revision", [...base, [7, 8, compact(9), compacted(3)]]],
-    ["a compaction below an earlier one", [...base, [7, 8, compact(2), compacted(3)]]],
-    ["the same compaction twice", [...base, [7, 8, compact(3), compacted(3)]]],
+    ["a compaction at a future revision", [...base, [7, 8, compact(9), compactAnswer(3)]]],
+    ["a compaction below an earlier one", [...base, [7, 8, compact(2), compactAnswer(3)]]],
+    ["the same compaction twice", [...base, [7, 8, compact(3), compactAnswer(3)]]],
   ];
   it.each(wrong)("finds %s", (_, rows) => {
     expect(violationsOf(history(...rows))).not.toEqual([]);

@@ -1,14 +1,18 @@
 import { describe, expect, it } from "vitest";
 import type { History, KvRequest, KvResponse, TxnOp, WatchEvent } from "../history/history.js";
 import { checkHistory } from "./check-history.js";
-import { done, history, pair, put } from "./written-history.js";
+import { putAnswer, history, pair, put } from "./written-history.js";
 
 const OPEN = { kind: "delete", key: "a", rangeEnd: "\0" } as const;
 const DELETED = { kind: "delete", revision: 3, deleted: 1, prevKvs: [] } as const;
 
 /** The guarantees that are violated if `request` follows a put of b. */
-function brokenBy(request: KvRequest, response: KvResponse, more?: Partial<History>): string[] {
-  const written = history([1, 2, put("b", "old"), done(2)], [3, 4, request, response]);
+function violatedGuaranteesOf(
+  request: KvRequest,
+  response: KvResponse,
+  more?: Partial<History>,
+): string[] {
+  const written = history([1, 2, put("b", "old"), putAnswer(2)], [3, 4, request, response]);
   return checkHistory({ ...written, ...more }).map(({ guarantee }) => guarantee);
 }
 
@@ -16,7 +20,7 @@ describe("checkHistory() on a key that one transaction deletes, puts and deletes
   const gone: WatchEvent = { kind: "delete", key: "b", modRevision: 3 };
   const made: WatchEvent = { kind: "put", kv: pair("b", "new", [3, 3, 1]) };
   const watching = (...events: readonly WatchEvent[]): string[] =>
-    brokenBy(
+    violatedGuaranteesOf(
       { kind: "txn", compares: [], success: [OPEN, put("b", "new"), OPEN], failure: [] },
       {
         kind: "txn",
@@ -59,7 +63,7 @@ describe("checkHistory() on a nested transaction", () => {
     const compare = { ...OPEN, target: "version", result: ">", operand: 0 } as const;
     const nested: TxnOp = { kind: "txn", compares: [compare], success: [], failure: [] };
     const answered = (succeeded: boolean): string[] =>
-      brokenBy(
+      violatedGuaranteesOf(
         { kind: "txn", compares: [], success: [OPEN, nested], failure: [] },
         {
           kind: "txn",

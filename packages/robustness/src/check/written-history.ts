@@ -51,16 +51,16 @@ export const pair = (
   modRevision: revisions[1],
   version: revisions[2],
 });
-export const found = (revision: number, ...kvs: readonly KvPair[]): RangeAnswer => ({
+export const rangeAnswer = (revision: number, ...kvs: readonly KvPair[]): RangeAnswer => ({
   kind: "range",
   revision,
   kvs,
   count: kvs.length,
   more: false,
 });
-export const done = (revision: number): KvResponse => ({ kind: "put", revision });
+export const putAnswer = (revision: number): KvResponse => ({ kind: "put", revision });
 export const compact = (revision: number): KvRequest => ({ kind: "compact", revision });
-export const compacted = (revision: number): KvResponse => ({ kind: "compact", revision });
+export const compactAnswer = (revision: number): KvResponse => ({ kind: "compact", revision });
 export const unknown: Outcome = { kind: "unknown", error: "lost" };
 const refusedAs = (text: string): Outcome => ({
   kind: "refused",

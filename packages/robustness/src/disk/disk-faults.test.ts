@@ -50,7 +50,7 @@ async function append(log: LogStorage, ...indexes: number[]): Promise<void> {
 const indexesOf = ({ stored }: LogStorage): number[] => stored.entries.map(({ index }) => index);
 
 /** The entries that the next process finds in the log. */
-async function reopened(loss: "process" | "power"): Promise<number[]> {
+async function reopenAndReadEntries(loss: "process" | "power"): Promise<number[]> {
   disk.crash(loss);
   disk.faults.clear();
   return indexesOf(await openLog());
@@ -91,14 +91,14 @@ describe("SimulatedDisk and the log", () => {
     expect(hasCode(await causeOf(log.append(large)), "ENOSPC")).toBe(true);
     disk.faults.clear();
     await expect(append(log, 3)).rejects.toThrow("Cannot write the raft log");
-    expect(await reopened("process")).toEqual([1]);
+    expect(await reopenAndReadEntries("process")).toEqual([1]);
   });
 
   it("records are written within the quota even if preallocation does not fit", async () => {
     disk.faults.quotaBytes = 2_000;
     const log = await openLog();
     await append(log, 1, 2, 3);
-    expect(await reopened("power")).toEqual([1, 2, 3]);
+    expect(await reopenAndReadEntries("power")).toEqual([1, 2, 3]);
   });
 
   it("an area marked as full returns ENOSPC regardless of the quota", async () => {
@@ -117,7 +117,7 @@ describe("SimulatedDisk and the log", () => {
     disk.faults.clear();
     // A failed sync must not be retried, because the data that it lost would then count as durable.
     await expect(append(log, 3)).rejects.toThrow("Cannot write the raft log");
-    const found = await reopened("power");
+    const found = await reopenAndReadEntries("power");
     expect([[1], [1, 2]]).toContainEqual(found);
   });
 
@@ -157,7 +157,7 @@ describe("SimulatedDisk and the log", () => {
     await append(log, 1);
     disk.faults.lyingSyncs.add("log");
     await append(log, 2, 3, 4, 5, 6, 7, 8);
-    expect(await reopened("process")).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+    expect(await reopenAndReadEntries("process")).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
     const again = await openLogAfter("process");
     disk.faults.lyingSyncs.add("log");
     await append(again, 9, 10, 11, 12, 13, 14, 15, 16);

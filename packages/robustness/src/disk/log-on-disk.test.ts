@@ -98,7 +98,7 @@ async function untilCrash(
 }
 
 /** Starts and crashes the member repeatedly, also in the middle of a start. */
-async function live(machine: Machine): Promise<void> {
+async function runCrashLoop(machine: Machine): Promise<void> {
   const { world, disk, random, open } = machine;
   let legal: readonly StoredLog[] = [
     { hardState: EMPTY_HARD_STATE, snapshot: INITIAL, entries: [] },
@@ -126,7 +126,7 @@ describe("WriteAheadLog on a simulated disk", () => {
       for (let seed = 1; seed <= SEEDS; seed++) {
         const one = machine(seed, 1_000 + (seed % 7) * 1_000);
         one.disk.faults.tearing = tearing;
-        await one.world.settle(live(one), 60_000).catch((error: unknown) => {
+        await one.world.settle(runCrashLoop(one), 60_000).catch((error: unknown) => {
           throw new Error(`seed ${seed}`, { cause: error });
         });
       }

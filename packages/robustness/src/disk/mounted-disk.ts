@@ -102,7 +102,7 @@ export class MountedDisk implements MemberDisk {
   }
 
   /** Does not count as a call to the disk, so it takes no time and draws no random number. */
-  room(): Promise<{ readonly freeBytes: number; readonly totalBytes: number }> {
+  diskSpace(): Promise<{ readonly freeBytes: number; readonly totalBytes: number }> {
     const { freeBytes, totalBytes } = this.#mount.room;
     return Promise.resolve({ freeBytes, totalBytes });
   }

@@ -1,7 +1,7 @@
 /** The catalogue covers each item of the fault matrix, or lists it as not covered. */
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { chooseFaults, coveredFault, FAULTS } from "./all-faults.js";
+import { chooseFaults, findCoveredFault, FAULTS } from "./all-faults.js";
 import { FAULT_GROUPS, type FaultGroup } from "./fault.js";
 import { faultTable } from "./fault-table.js";
 
@@ -154,7 +154,7 @@ describe("chooseFaults()", () => {
   it("rejects unknown and uncovered faults", () => {
     expect(() => chooseFaults(["earthquake"])).toThrow('the fault "earthquake": no fault or group');
     expect(() => chooseFaults(["token-expiry"])).toThrow("not covered: simulated clients");
-    expect(() => coveredFault("token-expiry")).toThrow("has none of this name");
+    expect(() => findCoveredFault("token-expiry")).toThrow("has none of this name");
   });
 });
 

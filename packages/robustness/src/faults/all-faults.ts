@@ -48,7 +48,7 @@ export function chooseFaults(names: readonly string[] = []): readonly CoveredFau
 }
 
 /** Finds a fault by its name in a schedule. */
-export function coveredFault(name: string): CoveredFault {
+export function findCoveredFault(name: string): CoveredFault {
   const fault = FAULTS.find((other) => other.name === name);
   if (fault?.isCovered === true) return fault;
   throw new Error(`Cannot apply the fault "${name}": the catalogue has none of this name`);

@@ -1,6 +1,6 @@
 /** Wrong clocks. Leases, elections and timeouts use the monotonic clock, and must not be affected. */
-import { between, oneOf } from "../traffic/random-choices.js";
-import { anyMember, type Fault, numberOf } from "./fault.js";
+import { randomBetween, oneOf } from "../traffic/random-choices.js";
+import { pickAnyMember, type Fault, numberOf } from "./fault.js";
 
 const DAY_MS = 86_400_000;
 const MONOTONIC_RULES =
@@ -16,9 +16,9 @@ export const CLOCK_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: MONOTONIC_RULES,
     plan: (random, { members }) => ({
-      durationMs: between(random, [5_000, 30_000]),
+      durationMs: randomBetween(random, [5_000, 30_000]),
       parameters: {
-        offsetsMs: Array.from({ length: members }, () => between(random, [-DAY_MS, DAY_MS])),
+        offsetsMs: Array.from({ length: members }, () => randomBetween(random, [-DAY_MS, DAY_MS])),
       },
     }),
     apply: (context, { parameters }) => {
@@ -39,11 +39,11 @@ export const CLOCK_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: MONOTONIC_RULES,
     plan: (random, setting) => ({
-      durationMs: between(random, [2_000, 8_000]),
+      durationMs: randomBetween(random, [2_000, 8_000]),
       parameters: {
-        ...anyMember(random, setting),
-        everyMs: between(random, [20, 500]),
-        byMs: between(random, [10, 10_000]),
+        ...pickAnyMember(random, setting),
+        everyMs: randomBetween(random, [20, 500]),
+        byMs: randomBetween(random, [10, 10_000]),
       },
     }),
     apply: (context, planned) => {
@@ -66,8 +66,8 @@ export const CLOCK_FAULTS: readonly Fault[] = [
     promise:
       "reads need no clocks; leases are as exact as the leader's clock: up to 2 % off here, a thousand times a bad crystal's drift",
     plan: (random, setting) => ({
-      durationMs: between(random, [5_000, 30_000]),
-      parameters: { ...anyMember(random, setting), percent: oneOf(random, [-2, -1, 1, 2]) },
+      durationMs: randomBetween(random, [5_000, 30_000]),
+      parameters: { ...pickAnyMember(random, setting), percent: oneOf(random, [-2, -1, 1, 2]) },
     }),
     apply: (context, planned) => {
       const { clock } = context.member(numberOf(planned, "member"));
@@ -87,8 +87,8 @@ function jump(name: string, item: string, sign: 1 | -1): Fault {
     plan: (random, setting) => ({
       durationMs: 0,
       parameters: {
-        ...anyMember(random, setting),
-        byMs: sign * between(random, [1_000, 365 * DAY_MS]),
+        ...pickAnyMember(random, setting),
+        byMs: sign * randomBetween(random, [1_000, 365 * DAY_MS]),
       },
     }),
     apply: (context, planned) => {

@@ -1,7 +1,7 @@
 /** Disks that report problems: no space, errors, long delays. No data is lost, because the problem is reported. */
 import type { DiskArea, DiskFaults } from "../disk/disk-faults.js";
-import { between, happens, oneOf } from "../traffic/random-choices.js";
-import { anyMember, type Fault, isSet, leaderOrMember, numberOf, textOf } from "./fault.js";
+import { randomBetween, randomChance, oneOf } from "../traffic/random-choices.js";
+import { pickAnyMember, type Fault, isSet, leaderOrMember, numberOf, textOf } from "./fault.js";
 
 /** After a failed write or sync of its log a member stops (ARCHITECTURE.md). */
 const STOPS =
@@ -28,11 +28,11 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     promise:
       "the member refuses writes within its reserve, and stops itself beyond it; a majority with room goes on",
     plan: (random, setting) => ({
-      durationMs: between(random, [3_000, 20_000]),
+      durationMs: randomBetween(random, [3_000, 20_000]),
       parameters: {
-        ...anyMember(random, setting),
-        freeBytes: between(random, [1, 512]) * 1024,
-        isShared: happens(random, 0.6),
+        ...pickAnyMember(random, setting),
+        freeBytes: randomBetween(random, [1, 512]) * 1024,
+        isShared: randomChance(random, 0.6),
       },
     }),
     apply: (context, planned) => {
@@ -57,11 +57,11 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     // reliable.
     damages: true,
     plan: (random, { damageable }) => ({
-      durationMs: between(random, ERROR_MS),
+      durationMs: randomBetween(random, ERROR_MS),
       parameters: {
         member: oneOf(random, damageable),
         area: oneOf(random, ["log", "database", "image"]),
-        isOnce: happens(random, 0.5),
+        isOnce: randomChance(random, 0.5),
       },
     }),
     apply: (context, planned) => {
@@ -90,8 +90,8 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "slower; where it is the leader's, perhaps an election",
     plan: (random, setting) => ({
-      durationMs: between(random, [2_000, 15_000]),
-      parameters: { ...anyMember(random, setting), times: between(random, [3, 100]) },
+      durationMs: randomBetween(random, [2_000, 15_000]),
+      parameters: { ...pickAnyMember(random, setting), times: randomBetween(random, [3, 100]) },
     }),
     apply: (context, planned) => {
       const { faults } = context.member(numberOf(planned, "member")).disk;
@@ -109,8 +109,8 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     promise:
       "nothing is acknowledged meanwhile that needs this disk; a majority without it goes on",
     plan: (random, setting) => ({
-      durationMs: between(random, [1_000, 9_000]),
-      parameters: anyMember(random, setting),
+      durationMs: randomBetween(random, [1_000, 9_000]),
+      parameters: pickAnyMember(random, setting),
     }),
     apply: (context, planned) => {
       const { faults } = context.member(numberOf(planned, "member")).disk;
@@ -129,10 +129,10 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "the others go on, also if it is the leader's log or database; the member rejoins",
     plan: (random, setting) => ({
-      durationMs: between(random, [4_000, 40_000]),
+      durationMs: randomBetween(random, [4_000, 40_000]),
       parameters: {
-        ...anyMember(random, setting),
-        leader: happens(random, 0.6),
+        ...pickAnyMember(random, setting),
+        leader: randomChance(random, 0.6),
         device: oneOf(random, ["log", "database", "both"]),
       },
     }),
@@ -151,12 +151,12 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "a write takes up to seconds: the others go on; if all disks crawl, the leader stays",
     plan: (random, setting) => ({
-      durationMs: between(random, [4_000, 20_000]),
+      durationMs: randomBetween(random, [4_000, 20_000]),
       parameters: {
-        ...anyMember(random, setting),
-        leader: happens(random, 0.6),
-        all: happens(random, 0.25),
-        times: between(random, [100, 1_500]),
+        ...pickAnyMember(random, setting),
+        leader: randomChance(random, 0.6),
+        all: randomChance(random, 0.25),
+        times: randomBetween(random, [100, 1_500]),
       },
     }),
     apply: (context, planned) => {
@@ -182,8 +182,8 @@ function diskErrorFault(
     isCovered: true,
     promise: STOPS,
     plan: (random, setting) => ({
-      durationMs: between(random, ERROR_MS),
-      parameters: { ...anyMember(random, setting), area: oneOf(random, areas) },
+      durationMs: randomBetween(random, ERROR_MS),
+      parameters: { ...pickAnyMember(random, setting), area: oneOf(random, areas) },
     }),
     apply: (context, planned) => {
       const member = context.member(numberOf(planned, "member"));

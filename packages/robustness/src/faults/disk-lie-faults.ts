@@ -8,9 +8,9 @@
  * strikes at such a moment, between two processes.
  */
 import type { SimulatedMember } from "../member/simulated-member.js";
-import { between, oneOf } from "../traffic/random-choices.js";
+import { randomBetween, oneOf } from "../traffic/random-choices.js";
 import { areaOf } from "./disk-error-faults.js";
-import { anyMember, type Fault, numberOf, type ScheduledFault, textOf } from "./fault.js";
+import { pickAnyMember, type Fault, numberOf, type ScheduledFault, textOf } from "./fault.js";
 import type { DamageKind, FaultContext, Undo } from "./fault-context.js";
 
 const NOTHING_LOST = "nothing acknowledged is lost: a majority had synced it first";
@@ -32,8 +32,8 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: `a torn record at the log's very end is cut; ${NOTHING_LOST}`,
     plan: (random, setting) => ({
-      durationMs: between(random, DOWN_MS),
-      parameters: anyMember(random, setting),
+      durationMs: randomBetween(random, DOWN_MS),
+      parameters: pickAnyMember(random, setting),
     }),
     apply: (context, planned) => {
       const member = context.member(numberOf(planned, "member"));
@@ -58,7 +58,7 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
     disk.misdirectNextWrite();
     return () => {};
   }),
-  struck("bit-flip-log", "bit-flip in log", ({ disk }) => void disk.flipBit("log"), {
+  diskDamageFault("bit-flip-log", "bit-flip in log", ({ disk }) => void disk.flipBit("log"), {
     promise: "the member refuses to start: what was acknowledged is not cut off like a torn write",
     // Each record has a checksum, and no crash causes a single wrong bit.
     isNoticed: true,
@@ -71,7 +71,7 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
     promise: "the image is refused when it is complete, and asked for again",
     damages: true,
     plan: (random, { damageable }) => ({
-      durationMs: between(random, [5_000, 20_000]),
+      durationMs: randomBetween(random, [5_000, 20_000]),
       parameters: { member: oneOf(random, damageable) },
     }),
     // Damages the first snapshot that arrives.
@@ -88,10 +88,22 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
       );
     },
   },
-  struck("bit-flip-database", "bit-flip in LevelDB", ({ disk }) => void disk.flipBit("database")),
-  struck("truncated-log", "truncated file", ({ disk }) => void disk.truncateFile("log")),
-  struck("truncated-database", "truncated file", ({ disk }) => void disk.truncateFile("database")),
-  emptied("wiped-data-dir", { item: "deleted data dir", group: "disk-lies", toldMs: [500, 9_000] }),
+  diskDamageFault(
+    "bit-flip-database",
+    "bit-flip in LevelDB",
+    ({ disk }) => void disk.flipBit("database"),
+  ),
+  diskDamageFault("truncated-log", "truncated file", ({ disk }) => void disk.truncateFile("log")),
+  diskDamageFault(
+    "truncated-database",
+    "truncated file",
+    ({ disk }) => void disk.truncateFile("database"),
+  ),
+  emptyDirectoryFault("wiped-data-dir", {
+    item: "deleted data dir",
+    group: "disk-lies",
+    toldMs: [500, 9_000],
+  }),
   {
     group: "disk-lies",
     name: "old-data-dir",
@@ -100,7 +112,7 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
     promise: NOTICED_OR_MENDED,
     damages: true,
     plan: (random, { damageable }) => ({
-      durationMs: between(random, LYING_MS),
+      durationMs: randomBetween(random, LYING_MS),
       parameters: { member: oneOf(random, damageable) },
     }),
     apply: (context, planned) => {
@@ -109,7 +121,7 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
       const copy = member.disk.copy();
       up();
       return later(context, planned, () =>
-        context.forgetting(member, () => member.disk.restore(copy)),
+        context.restartWithDataLoss(member, () => member.disk.restore(copy)),
       );
     },
   },
@@ -126,8 +138,8 @@ function powerLoss(
     isCovered: true,
     promise: NOTHING_LOST,
     plan: (random, setting) => ({
-      durationMs: between(random, DOWN_MS),
-      parameters: anyMember(random, setting),
+      durationMs: randomBetween(random, DOWN_MS),
+      parameters: pickAnyMember(random, setting),
     }),
     apply: (context, planned) => context.down(whom(context, planned), "power"),
   };
@@ -147,7 +159,7 @@ function lyingDiskFault(
     promise: NOTICED_OR_MENDED,
     damages: true,
     plan: (random, { damageable }) => ({
-      durationMs: between(random, LYING_MS),
+      durationMs: randomBetween(random, LYING_MS),
       parameters: { member: oneOf(random, damageable), area: oneOf(random, ["log", "database"]) },
     }),
     apply: (context, planned) => {
@@ -155,7 +167,7 @@ function lyingDiskFault(
       context.distrust(member);
       const end = begin(member, planned);
       const stop = later(context, planned, () =>
-        context.forgetting(member, () => member.kill("power")),
+        context.restartWithDataLoss(member, () => member.kill("power")),
       );
       return () => {
         stop();
@@ -166,7 +178,7 @@ function lyingDiskFault(
 }
 
 /** A fault that damages the disk while the member is down. */
-export function struck(
+export function diskDamageFault(
   name: string,
   item: string,
   strike: (member: SimulatedMember) => void,
@@ -181,12 +193,12 @@ export function struck(
     promise,
     damages: true,
     plan: (random, { damageable }) => ({
-      durationMs: between(random, LYING_MS),
+      durationMs: randomBetween(random, LYING_MS),
       parameters: { member: oneOf(random, damageable) },
     }),
     apply: (context, planned) => {
       const member = context.member(numberOf(planned, "member"));
-      return context.forgetting(member, () => strike(member), options);
+      return context.restartWithDataLoss(member, () => strike(member), options);
     },
   };
 }
@@ -195,7 +207,7 @@ export function struck(
  * A fault that empties the data directory. The only damage that may happen at any moment, because
  * the store itself must handle this kind of amnesia.
  */
-export function emptied(
+export function emptyDirectoryFault(
   name: string,
   about: {
     readonly item: string;
@@ -213,11 +225,14 @@ export function emptied(
       "nothing acknowledged is lost; the member refuses to start, is told that its data is gone, and is filled from the others",
     damages: true,
     plan: (random, { damageable }) => ({
-      durationMs: between(random, [10_000, 20_000]),
-      parameters: { member: oneOf(random, damageable), toldAfterMs: between(random, about.toldMs) },
+      durationMs: randomBetween(random, [10_000, 20_000]),
+      parameters: {
+        member: oneOf(random, damageable),
+        toldAfterMs: randomBetween(random, about.toldMs),
+      },
     }),
     apply: (context, planned) =>
-      context.emptied(
+      context.emptyAndRestart(
         context.member(numberOf(planned, "member")),
         numberOf(planned, "toldAfterMs"),
       ),

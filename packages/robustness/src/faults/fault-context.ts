@@ -12,7 +12,7 @@
  * F2 A disk that lies, or that failed a sync, does not lose power at other times: "power loss" then
  * only kills the process.
  */
-import { defined, errorText, type Random, randomBelow } from "@sagong/base";
+import { assertDefined, errorText, type Random, randomBelow } from "@sagong/base";
 import { majorityOf, readChange } from "@sagong/raft";
 import type {
   Loss,
@@ -104,7 +104,7 @@ export class FaultContext {
 
   /** The member with this number, starting at 0. Higher numbers wrap around, so that plans fit any cluster. */
   member(number: number): SimulatedMember {
-    return defined(this.members[number % this.members.length], "a cluster has members");
+    return assertDefined(this.members[number % this.members.length], "a cluster has members");
   }
 
   /** The leader, as far as the running members know: the one with the highest term. */
@@ -126,7 +126,7 @@ export class FaultContext {
     return chosen ?? this.member(this.members.length - 1);
   }
 
-  others(member: SimulatedMember): readonly SimulatedMember[] {
+  membersExcept(member: SimulatedMember): readonly SimulatedMember[] {
     return this.members.filter((other) => other !== member);
   }
 
@@ -207,7 +207,7 @@ export class FaultContext {
   }
 
   /** Called when all faults are over. */
-  healed(): void {
+  onHealed(): void {
     this.#healedMs = this.world.nowMs;
   }
 
@@ -247,7 +247,7 @@ export class FaultContext {
    * until its operator requests that it is filled from the others, immediately or later. In the end
    * it must serve.
    */
-  emptied(member: SimulatedMember, toldAfterMs: number): Undo {
+  emptyAndRestart(member: SimulatedMember, toldAfterMs: number): Undo {
     // A newly added member has no data either. In a group of three, both together would be a
     // majority.
     if (this.#replaced.size > 0) return () => {};
@@ -275,9 +275,9 @@ export class FaultContext {
    * with an empty disk. Continues even if the fault is over. If the removal is refused, because the
    * others have no majority without the member, nothing changes.
    */
-  replaced(member: SimulatedMember, options: ReplacementOptions): void {
+  replaceMember(member: SimulatedMember, options: ReplacementOptions): void {
     // Only one operator at a time, and no removal while another member has no data yet.
-    const isFilled = this.others(member).every(
+    const isFilled = this.membersExcept(member).every(
       (other) => !this.#emptied.has(other) || hasData(other),
     );
     if (this.#replaced.size > 0 || !isFilled) return;
@@ -305,7 +305,7 @@ export class FaultContext {
       this.members.some((one) => this.standingOf(one) === "damaged" && !one.isRunning);
     const steps = replaceMember({
       member,
-      others: this.others(member),
+      others: this.membersExcept(member),
       world: this.world,
       learnsFirst: options.learnsFirst,
       isHopeless,
@@ -387,7 +387,7 @@ export class FaultContext {
    * single event, calls `forget` on the disk of the stopped member and starts it. An undo before
    * that only starts it.
    */
-  forgetting(member: SimulatedMember, forget: () => void, kind: DamageKind = {}): Undo {
+  restartWithDataLoss(member: SimulatedMember, forget: () => void, kind: DamageKind = {}): Undo {
     const up = this.down([member], "process");
     let termBefore = 0;
     let isDone = false;
@@ -416,13 +416,13 @@ export class FaultContext {
     if (!leading || leader === member || leading.term < termBefore) return false;
     if (leading.log.committed < leading.log.lastIndex) return false;
     const { voters } = leading.configuration;
-    const complete = this.others(member).filter((other) => {
+    const complete = this.membersExcept(member).filter((other) => {
       if (this.standingOf(other) === "damaged" || !voters.includes(other.nodeId)) return false;
       const view = other.raftView();
       return view?.term === leading.term && hasAllEntries(view.log, leading.log);
     });
     const isEnough = complete.length >= majorityOf(voters.length);
-    return complete.includes(defined(leader, "it leads")) && isEnough;
+    return complete.includes(assertDefined(leader, "it leads")) && isEnough;
   }
 }
 

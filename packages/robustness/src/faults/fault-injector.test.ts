@@ -4,7 +4,7 @@ import { SimulatedWorld } from "../world/simulated-world.js";
 import type { ScheduledFault } from "./fault.js";
 import { FaultInjector } from "./fault-injector.js";
 
-async function injected(
+async function injectFaults(
   plan: (cluster: Cluster) => readonly ScheduledFault[],
 ): Promise<{ readonly cluster: Cluster; readonly injector: FaultInjector }> {
   const world = new SimulatedWorld(1);
@@ -18,7 +18,7 @@ async function injected(
 
 describe("FaultInjector", () => {
   it("heal() waits until members whose flags a fault changed have their own flags again", async () => {
-    const { cluster, injector } = await injected(() => [
+    const { cluster, injector } = await injectFaults(() => [
       {
         fault: "quota-hit",
         atMs: 1_000,
@@ -42,7 +42,7 @@ describe("FaultInjector", () => {
   });
 
   it("leaves a member unchanged if its removal is refused because another is damaged", async () => {
-    const { cluster, injector } = await injected(({ members, leader }) => {
+    const { cluster, injector } = await injectFaults(({ members, leader }) => {
       // Members count as healthy after five seconds: the log is damaged before the leader can be removed.
       const member = members.findIndex((one) => one !== leader);
       return [

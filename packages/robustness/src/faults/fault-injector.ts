@@ -4,7 +4,7 @@
  */
 import type { Timer } from "@sagong/base";
 import type { SimulatedMember } from "../member/simulated-member.js";
-import { coveredFault } from "./all-faults.js";
+import { findCoveredFault } from "./all-faults.js";
 import type { ScheduledFault } from "./fault.js";
 import {
   type DiskStanding,
@@ -12,7 +12,7 @@ import {
   type FaultContextOptions,
   type Undo,
 } from "./fault-context.js";
-import { unfairness } from "./minority-limit.js";
+import { describeUnfairness } from "./minority-limit.js";
 
 export class FaultInjector {
   /** Number of times that each fault has struck. */
@@ -29,9 +29,9 @@ export class FaultInjector {
   /** Schedules the faults. Throws before any has struck if the schedule is unfair or contains an unknown fault. */
   start(schedule: readonly ScheduledFault[]): void {
     const { world, members } = this.#context;
-    const unfair = unfairness(schedule, { members: members.length });
+    const unfair = describeUnfairness(schedule, { members: members.length });
     if (unfair !== undefined) throw new Error(`Cannot inject a schedule: ${unfair}`);
-    const known = schedule.map((planned) => ({ planned, fault: coveredFault(planned.fault) }));
+    const known = schedule.map((planned) => ({ planned, fault: findCoveredFault(planned.fault) }));
     for (const { planned, fault } of known) {
       const begin = (): void => this.#begin(planned, fault.apply(this.#context, planned));
       this.#timers.push(world.after(Math.max(0, planned.atMs - world.nowMs), begin));
@@ -58,7 +58,7 @@ export class FaultInjector {
     for (const end of this.#active) end();
     const { network, members } = this.#context;
     network.heal();
-    this.#context.healed();
+    this.#context.onHealed();
     for (const member of members) {
       member.disk.faults.clear();
       member.clock.setRate(1);

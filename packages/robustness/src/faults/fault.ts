@@ -5,7 +5,7 @@
  */
 import type { Random } from "@sagong/base";
 import type { SimulatedMember } from "../member/simulated-member.js";
-import { between } from "../traffic/random-choices.js";
+import { randomBetween } from "../traffic/random-choices.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
 /** In the same order as in the matrix. */
@@ -65,8 +65,11 @@ export interface PlanSetting {
 export type PlannedFault = Pick<ScheduledFault, "durationMs" | "parameters">;
 
 /** The parameters of a fault that may strike any member. */
-export function anyMember(random: Random, { members }: PlanSetting): { readonly member: number } {
-  return { member: between(random, [0, members - 1]) };
+export function pickAnyMember(
+  random: Random,
+  { members }: PlanSetting,
+): { readonly member: number } {
+  return { member: randomBetween(random, [0, members - 1]) };
 }
 
 // ── Reading plans, which may come from a file ───────────────────────────────────────────────────

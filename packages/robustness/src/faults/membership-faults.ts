@@ -1,8 +1,8 @@
 /** Membership changes during other faults. */
-import { between, oneOf } from "../traffic/random-choices.js";
-import { emptied } from "./disk-lie-faults.js";
+import { randomBetween, oneOf } from "../traffic/random-choices.js";
+import { emptyDirectoryFault } from "./disk-lie-faults.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
-import { anyMember, type Fault, numberOf, textOf } from "./fault.js";
+import { pickAnyMember, type Fault, numberOf, textOf } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 import { updateMember } from "./replace-member.js";
 
@@ -16,7 +16,7 @@ function isolateMember(
   { hears, isKilled }: { readonly hears: boolean; readonly isKilled: boolean },
 ): Undo {
   const { network } = context;
-  const others = context.others(member);
+  const others = context.membersExcept(member);
   for (const { name } of others) {
     network.cut(member.name, name);
     if (!hears) network.cut(name, member.name);
@@ -30,8 +30,8 @@ function isolateMember(
   return () => {
     cancel();
     for (const { name } of others) {
-      network.mend(member.name, name);
-      network.mend(name, member.name);
+      network.restoreLink(member.name, name);
+      network.restoreLink(name, member.name);
     }
     up();
   };
@@ -61,11 +61,11 @@ function replacementFault(name: string, item: string, learnsFirst: boolean): Fau
     damages: true,
     membersMin: 3,
     plan: (random, { damageable }) => ({
-      durationMs: between(random, [10_000, 30_000]),
+      durationMs: randomBetween(random, [10_000, 30_000]),
       parameters: { member: oneOf(random, damageable) },
     }),
     apply: (context, planned) =>
-      context.replaced(context.member(numberOf(planned, "member")), { learnsFirst }),
+      context.replaceMember(context.member(numberOf(planned, "member")), { learnsFirst }),
   };
 }
 
@@ -81,7 +81,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
       "it leads until the others can do without it, and stops then; so it does after a crash",
     membersMin: 2,
     plan: (random) => ({
-      durationMs: between(random, [4_000, 12_000]),
+      durationMs: randomBetween(random, [4_000, 12_000]),
       parameters: { next: oneOf(random, ["nothing", "cut", "kill"]) },
     }),
     // The next fault strikes so that only this member learns that its removal is committed.
@@ -94,7 +94,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
         if (what !== "nothing")
           end = isolateMember(context, leader, { hears: true, isKilled: what === "kill" });
       });
-      context.replaced(leader, { learnsFirst: false, leavesByItself: true });
+      context.replaceMember(leader, { learnsFirst: false, leavesByItself: true });
       return () => {
         stop();
         end();
@@ -109,14 +109,14 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
     promise: "who was away while it was removed is told so when it comes back, and changes nothing",
     membersMin: 3,
     plan: (random, setting) => ({
-      durationMs: between(random, [6_000, 15_000]),
-      parameters: anyMember(random, setting),
+      durationMs: randomBetween(random, [6_000, 15_000]),
+      parameters: pickAnyMember(random, setting),
     }),
     apply: (context, planned) => {
       const member = context.member(numberOf(planned, "member"));
       if (!context.isWhole) return undefined;
       const back = isolateMember(context, member, { hears: false, isKilled: false });
-      context.replaced(member, { learnsFirst: false, leavesByItself: true });
+      context.replaceMember(member, { learnsFirst: false, leavesByItself: true });
       return back;
     },
   },
@@ -128,12 +128,12 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
     promise:
       "a new leader changes the group when it knows what was committed before (Ongaro's correction, 2015)",
     membersMin: 2,
-    plan: (random) => ({ durationMs: between(random, [1_500, 5_000]), parameters: {} }),
+    plan: (random) => ({ durationMs: randomBetween(random, [1_500, 5_000]), parameters: {} }),
     // The changes are requested from each of the others, where they wait for a leader.
     apply: (context) => {
       const leader = context.leader ?? context.member(0);
       const up = context.down([leader], "process");
-      const ends = context.others(leader).map((member) =>
+      const ends = context.membersExcept(leader).map((member) =>
         context.repeat(
           () => ASK_MS,
           () => void updateMember(member, { timeoutMs: ASK_TIMEOUT_MS }),
@@ -151,7 +151,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
     items: ["transfer during proposal"],
     isCovered: true,
     promise: "what is proposed meanwhile is done once or not at all (thesis §3.10)",
-    plan: (random) => ({ durationMs: between(random, [500, 5_000]), parameters: {} }),
+    plan: (random) => ({ durationMs: randomBetween(random, [500, 5_000]), parameters: {} }),
     // SIGTERM: the leader hands over its leadership while clients write, and ends.
     apply: (context) => {
       const member = context.leader ?? context.member(0);
@@ -167,7 +167,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
     isCovered:
       "one member at a time is changed, so that nothing is joint (packages/raft/README.md)",
   },
-  emptied("wiped-member-rejoins", {
+  emptyDirectoryFault("wiped-member-rejoins", {
     item: "wiped member rejoining with old id",
     group: "membership",
     toldMs: [0, 0],

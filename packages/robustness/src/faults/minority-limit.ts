@@ -13,24 +13,24 @@
  * serve permanently. All others must serve again after the end of all faults.
  */
 import type { Random } from "@sagong/base";
-import { shuffled } from "../traffic/random-choices.js";
-import { coveredFault } from "./all-faults.js";
+import { shuffle } from "../traffic/random-choices.js";
+import { findCoveredFault } from "./all-faults.js";
 import type { ScheduledFault } from "./fault.js";
 
 /** F3: the members that faults of a run may damage, by number from 0. Empty for a cluster of one. */
 export function chooseDamageable(random: Random, members: number): readonly number[] {
   const all = Array.from({ length: members }, (_, i) => i);
-  return shuffled(random, all).slice(0, Math.ceil(members / 2) - 1);
+  return shuffle(random, all).slice(0, Math.ceil(members / 2) - 1);
 }
 
 /** Describes why a schedule, which may be written by a person, violates F3; undefined if it is fair. */
-export function unfairness(
+export function describeUnfairness(
   schedule: readonly ScheduledFault[],
   { members }: { readonly members: number },
 ): string | undefined {
   const struck = new Set(
     schedule
-      .filter(({ fault }) => coveredFault(fault).damages)
+      .filter(({ fault }) => findCoveredFault(fault).damages)
       .map(({ parameters }) => Number(parameters["member"]) % members),
   );
   if (struck.size < members / 2) return undefined;

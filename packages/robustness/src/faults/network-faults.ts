@@ -1,9 +1,9 @@
 /** Links that are cut, unreliable or slow, between members and to clients. */
-import { between, happens, oneOf, shuffled } from "../traffic/random-choices.js";
+import { randomBetween, randomChance, oneOf, shuffle } from "../traffic/random-choices.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
 import type { LinkState } from "../network/simulated-network.js";
 import {
-  anyMember,
+  pickAnyMember,
   type CoveredFault,
   type Fault,
   leaderOrMember,
@@ -21,8 +21,8 @@ export const NETWORK_FAULTS: readonly Fault[] = [
   cut("symmetric-cut", "symmetric cut", {
     promise: SIDE_WITH_MAJORITY,
     pairs: (context) => {
-      const order = shuffled(context.random, context.members);
-      const size = between(context.random, [1, order.length - 1]);
+      const order = shuffle(context.random, context.members);
+      const size = randomBetween(context.random, [1, order.length - 1]);
       return bothWays(order.slice(0, size), order.slice(size));
     },
   }),
@@ -34,10 +34,10 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     promise: "a member that is only heard, or only hears, does not stop the others for good",
     membersMin: 2,
     plan: (random, setting) => ({
-      durationMs: between(random, CUT_MS),
+      durationMs: randomBetween(random, CUT_MS),
       parameters: {
-        ...anyMember(random, setting),
-        leader: happens(random, 0.4),
+        ...pickAnyMember(random, setting),
+        leader: randomChance(random, 0.4),
         direction: oneOf(random, ["from", "to"]),
       },
     }),
@@ -46,7 +46,7 @@ export const NETWORK_FAULTS: readonly Fault[] = [
       const away = textOf(planned, "direction") === "from";
       return cutPairs(
         context,
-        context.others(member).map((other) => (away ? [member, other] : [other, member])),
+        context.membersExcept(member).map((other) => (away ? [member, other] : [other, member])),
       );
     },
   },
@@ -55,17 +55,19 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     promise: "some followers miss the leader, or it misses them: it goes on, or they elect another",
     pairs: (context) => {
       const leader = context.leader ?? context.member(0);
-      const followers = shuffled(context.random, context.others(leader));
+      const followers = shuffle(context.random, context.membersExcept(leader));
       return followers
-        .slice(0, between(context.random, [1, followers.length]))
-        .map((other): Pair => (happens(context.random, 0.5) ? [leader, other] : [other, leader]));
+        .slice(0, randomBetween(context.random, [1, followers.length]))
+        .map((other): Pair =>
+          randomChance(context.random, 0.5) ? [leader, other] : [other, leader],
+        );
     },
   }),
   cut("bridge", "partial/bridge", {
     membersMin: 3,
     promise: "the one that hears both sides does not make them elect each other away for ever",
     pairs: (context) => {
-      const [, ...others] = shuffled(context.random, context.members);
+      const [, ...others] = shuffle(context.random, context.members);
       const half = Math.ceil(others.length / 2);
       return bothWays(others.slice(0, half), others.slice(half));
     },
@@ -74,7 +76,7 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     membersMin: 5,
     promise: "each hears a majority, no two the same one: at most one leader a term all the same",
     pairs: (context) => {
-      const ring = shuffled(context.random, context.members);
+      const ring = shuffle(context.random, context.members);
       const distance = (i: number, j: number): number =>
         Math.min(Math.abs(i - j), ring.length - Math.abs(i - j));
       return ring.flatMap((from, i) =>
@@ -90,8 +92,8 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     membersMin: 2,
     promise: "nothing wrong; progress in the quiet times, and when it is over",
     plan: (random) => ({
-      durationMs: between(random, SHAKY_MS),
-      parameters: { everyMs: between(random, [50, 1_500]) },
+      durationMs: randomBetween(random, SHAKY_MS),
+      parameters: { everyMs: randomBetween(random, [50, 1_500]) },
     }),
     apply: (context, planned) => {
       let mend: Undo = () => {};
@@ -102,7 +104,9 @@ export const NETWORK_FAULTS: readonly Fault[] = [
           mend();
           isCut = !isCut;
           const member = oneOf(context.random, context.members);
-          mend = isCut ? cutPairs(context, bothWays([member], context.others(member))) : () => {};
+          mend = isCut
+            ? cutPairs(context, bothWays([member], context.membersExcept(member)))
+            : () => {};
         },
       );
       return () => {
@@ -115,7 +119,7 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     promise: `${SIDE_WITH_MAJORITY}; who led steps down, since it hears no majority (thesis §6.2)`,
     pairs: (context) => {
       const leader = context.leader ?? context.member(0);
-      return bothWays([leader], context.others(leader));
+      return bothWays([leader], context.membersExcept(leader));
     },
   }),
   {
@@ -127,22 +131,24 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     promise:
       "a log that is longer and older wins no vote (Raft §5.4.1): what was committed meanwhile stays",
     plan: (random) => ({
-      durationMs: between(random, [5_000, 12_000]),
-      parameters: { operations: between(random, [20, 100]) },
+      durationMs: randomBetween(random, [5_000, 12_000]),
+      parameters: { operations: randomBetween(random, [20, 100]) },
     }),
     apply: (context, planned) => leaderReturns(context, numberOf(planned, "operations")),
   },
-  linkFault("drop", "drop", (random) => ({ dropShare: between(random, [5, 50]) / 100 })),
+  linkFault("drop", "drop", (random) => ({ dropShare: randomBetween(random, [5, 50]) / 100 })),
   linkFault("duplicate", "duplicate", (random) => ({
-    duplicateShare: between(random, [10, 80]) / 100,
+    duplicateShare: randomBetween(random, [10, 80]) / 100,
   })),
-  linkFault("reorder", "reorder", (random) => ({ reorderShare: between(random, [10, 80]) / 100 })),
+  linkFault("reorder", "reorder", (random) => ({
+    reorderShare: randomBetween(random, [10, 80]) / 100,
+  })),
   linkFault("delay", "delay", (random) => {
-    const least = between(random, [10, 300]);
-    return { delayMs: [least, least + between(random, [0, 400])] };
+    const least = randomBetween(random, [10, 300]);
+    return { delayMs: [least, least + randomBetween(random, [0, 400])] };
   }),
   linkFault("slow-link", "slow link", (random) => ({
-    bytesPerSecond: between(random, [5, 200]) * 1024,
+    bytesPerSecond: randomBetween(random, [5, 200]) * 1024,
   })),
   clientFault("client-cut", "client-side cut", { resets: true }),
   clientFault("half-open", "half-open TCP", { resets: false }),
@@ -160,7 +166,7 @@ const RETURN_STEP_MS = 10;
  */
 function leaderReturns(context: FaultContext, operations: number): Undo {
   const old = context.leader ?? context.member(0);
-  const mend = cutPairs(context, bothWays([old], context.others(old)));
+  const mend = cutPairs(context, bothWays([old], context.membersExcept(old)));
   context.clients?.writesAt(old.name, { operations, everyMs: RETURN_STEP_MS });
   let up: Undo | undefined;
   const stop = context.repeat(
@@ -197,7 +203,7 @@ function bothWays(
 function cutPairs({ network }: FaultContext, pairs: readonly Pair[]): Undo {
   for (const [from, to] of pairs) network.cut(from.name, to.name);
   return () => {
-    for (const [from, to] of pairs) network.mend(from.name, to.name);
+    for (const [from, to] of pairs) network.restoreLink(from.name, to.name);
   };
 }
 
@@ -221,7 +227,7 @@ function cut(
     isCovered: true,
     promise,
     membersMin,
-    plan: (random) => ({ durationMs: between(random, CUT_MS), parameters: {} }),
+    plan: (random) => ({ durationMs: randomBetween(random, CUT_MS), parameters: {} }),
     apply: (context) => cutPairs(context, pairs(context)),
   };
 }
@@ -240,16 +246,16 @@ function linkFault(
     promise: "Raft depends on neither order nor delivery (§5.1): nothing wrong, only slower",
     membersMin: 2,
     plan: (random, setting) => ({
-      durationMs: between(random, SHAKY_MS),
+      durationMs: randomBetween(random, SHAKY_MS),
       parameters: {
-        ...(happens(random, 0.5) ? anyMember(random, setting) : {}),
+        ...(randomChance(random, 0.5) ? pickAnyMember(random, setting) : {}),
         link: state(random),
       },
     }),
     apply: (context, planned) => {
       const { member, link } = planned.parameters;
       const some = typeof member === "number" ? [context.member(member)] : context.members;
-      const links = some.flatMap((from) => bothWays([from], context.others(from)));
+      const links = some.flatMap((from) => bothWays([from], context.membersExcept(from)));
       for (const [from, to] of links) {
         // Created by `state` above, or by a person who edits a schedule. In both cases it is the
         // state of a link.
@@ -274,14 +280,17 @@ function clientFault(name: string, item: string, { resets }: { readonly resets: 
     isCovered: true,
     promise: "clients go on elsewhere; watches resume without a gap or a repeat",
     plan: (random, setting) => ({
-      durationMs: between(random, resets ? CUT_MS : [9_000, 20_000]),
-      parameters: { ...anyMember(random, setting), share: between(random, [30, 100]) / 100 },
+      durationMs: randomBetween(random, resets ? CUT_MS : [9_000, 20_000]),
+      parameters: {
+        ...pickAnyMember(random, setting),
+        share: randomBetween(random, [30, 100]) / 100,
+      },
     }),
     apply: (context, planned) => {
       const { network, clients } = context;
       const { name: member } = context.member(numberOf(planned, "member"));
       const share = numberOf(planned, "share");
-      const struck = (clients?.clientNames ?? []).filter(() => happens(context.random, share));
+      const struck = (clients?.clientNames ?? []).filter(() => randomChance(context.random, share));
       for (const client of struck) {
         network.cut(client, member);
         network.cut(member, client);
@@ -289,8 +298,8 @@ function clientFault(name: string, item: string, { resets }: { readonly resets: 
       }
       return () => {
         for (const client of struck) {
-          network.mend(client, member);
-          network.mend(member, client);
+          network.restoreLink(client, member);
+          network.restoreLink(member, client);
         }
       };
     },

@@ -2,7 +2,7 @@ import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { chooseFaults, FAULTS } from "./all-faults.js";
 import type { ScheduledFault } from "./fault.js";
-import { unfairness } from "./minority-limit.js";
+import { describeUnfairness } from "./minority-limit.js";
 import { planSchedule } from "./plan-schedule.js";
 import { formatSchedule, readSchedule } from "./read-schedule.js";
 
@@ -44,7 +44,7 @@ describe("planSchedule()", () => {
   it("damages at most one minority of members (F3), and is fair for every cluster size", () => {
     for (const members of [1, 3, 5]) {
       for (let seed = 0; seed < 60; seed++) {
-        expect(unfairness(plan(seed, members), { members })).toBeUndefined();
+        expect(describeUnfairness(plan(seed, members), { members })).toBeUndefined();
       }
     }
   });
@@ -74,9 +74,9 @@ describe("unfairness()", () => {
       durationMs: 1,
       parameters: { member },
     });
-    expect(unfairness([wipe(0), wipe(0)], { members: 3 })).toBeUndefined();
-    expect(unfairness([wipe(0), wipe(1)], { members: 3 })).toContain("2 of 3 members");
-    expect(unfairness([wipe(0)], { members: 1 })).toContain("1 of 1 members");
+    expect(describeUnfairness([wipe(0), wipe(0)], { members: 3 })).toBeUndefined();
+    expect(describeUnfairness([wipe(0), wipe(1)], { members: 3 })).toContain("2 of 3 members");
+    expect(describeUnfairness([wipe(0)], { members: 1 })).toContain("1 of 1 members");
   });
 });
 

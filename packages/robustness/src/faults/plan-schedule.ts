@@ -13,7 +13,13 @@
  */
 import type { Random } from "@sagong/base";
 import type { BusyTime } from "../traffic/busy-periods.js";
-import { arrivalMs, between, happens, oneOf, shuffled } from "../traffic/random-choices.js";
+import {
+  arrivalMs,
+  randomBetween,
+  randomChance,
+  oneOf,
+  shuffle,
+} from "../traffic/random-choices.js";
 import { chooseFaults } from "./all-faults.js";
 import type { CoveredFault, PlanSetting, ScheduledFault } from "./fault.js";
 import { chooseDamageable } from "./minority-limit.js";
@@ -57,8 +63,8 @@ export function planSchedule(random: Random, options: ScheduleOptions): Schedule
     behindMs += Math.round(arrivalMs(random, meanMs));
     const busyAtMs = timeAt(windows, behindMs);
     if (busyAtMs === undefined) break;
-    const atMs = happens(random, ANY_TIME_SHARE)
-      ? between(random, [fromMs, untilMs - 1])
+    const atMs = randomChance(random, ANY_TIME_SHARE)
+      ? randomBetween(random, [fromMs, untilMs - 1])
       : busyAtMs;
     const kind = oneOf(random, kinds);
     const { durationMs, parameters } = kind.plan(random, setting);
@@ -102,6 +108,6 @@ function filterPossibleFaults(
 }
 
 function chooseKinds(random: Random, faults: readonly CoveredFault[]): readonly CoveredFault[] {
-  if (happens(random, ALL_KINDS_SHARE)) return faults;
-  return shuffled(random, faults).slice(0, between(random, KINDS));
+  if (randomChance(random, ALL_KINDS_SHARE)) return faults;
+  return shuffle(random, faults).slice(0, randomBetween(random, KINDS));
 }

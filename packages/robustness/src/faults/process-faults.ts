@@ -1,6 +1,6 @@
 /** Processes that die, pause, or get little CPU time. */
-import { between, happens, oneOf, shuffled } from "../traffic/random-choices.js";
-import { anyMember, type Fault, isSet, leaderOrMember, numberOf } from "./fault.js";
+import { randomBetween, randomChance, oneOf, shuffle } from "../traffic/random-choices.js";
+import { pickAnyMember, type Fault, isSet, leaderOrMember, numberOf } from "./fault.js";
 import type { FaultContext } from "./fault-context.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
 
@@ -16,7 +16,7 @@ export const PROCESS_FAULTS: readonly Fault[] = [
   kill("kill-leader", ["kill -9 leader"], (context) => [context.leader ?? context.member(0)]),
   kill("kill-follower", ["kill -9 follower"], (context) => [context.follower]),
   kill("kill-majority", ["kill -9 majority"], (context) =>
-    shuffled(context.random, context.members).slice(0, Math.floor(context.members.length / 2) + 1),
+    shuffle(context.random, context.members).slice(0, Math.floor(context.members.length / 2) + 1),
   ),
   kill("kill-all", ["kill -9 all"], ({ members }) => members),
   {
@@ -26,8 +26,8 @@ export const PROCESS_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: NOTHING_LOST,
     plan: (random) => ({
-      durationMs: between(random, [2_000, 10_000]),
-      parameters: { everyMs: between(random, [200, 1_500]) },
+      durationMs: randomBetween(random, [2_000, 10_000]),
+      parameters: { everyMs: randomBetween(random, [200, 1_500]) },
     }),
     apply: (context, planned) =>
       context.repeat(
@@ -48,8 +48,8 @@ export const PROCESS_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "as a slow member: progress, though perhaps after elections",
     plan: (random, setting) => ({
-      durationMs: between(random, [2_000, 8_000]),
-      parameters: { ...anyMember(random, setting), stoppedMs: between(random, [50, 95]) },
+      durationMs: randomBetween(random, [2_000, 8_000]),
+      parameters: { ...pickAnyMember(random, setting), stoppedMs: randomBetween(random, [50, 95]) },
     }),
     // Simulates a cgroup's CPU quota: the process is stopped for most of each period of 100 ms.
     apply: (context, planned) =>
@@ -66,8 +66,11 @@ export const PROCESS_FAULTS: readonly Fault[] = [
     promise:
       "as a pause: a leader that was away answers no read as if it had not been (etcd #20418)",
     plan: (random) => ({
-      durationMs: between(random, [2_000, 8_000]),
-      parameters: { everyMs: between(random, [300, 2_000]), leader: happens(random, 0.5) },
+      durationMs: randomBetween(random, [2_000, 8_000]),
+      parameters: {
+        everyMs: randomBetween(random, [300, 2_000]),
+        leader: randomChance(random, 0.5),
+      },
     }),
     apply: (context, planned) =>
       context.repeat(
@@ -75,7 +78,7 @@ export const PROCESS_FAULTS: readonly Fault[] = [
         () => {
           const leader = isSet(planned, "leader") ? context.leader : undefined;
           const member = leader ?? oneOf(context.random, context.members);
-          member.pause(between(context.random, [100, 1_500]));
+          member.pause(randomBetween(context.random, [100, 1_500]));
         },
       ),
   },
@@ -93,8 +96,8 @@ export const PROCESS_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "as a pause that begins where something happened that is worth a line",
     plan: (random, setting) => ({
-      durationMs: between(random, [1_000, 15_000]),
-      parameters: { ...anyMember(random, setting), leader: happens(random, 0.5) },
+      durationMs: randomBetween(random, [1_000, 15_000]),
+      parameters: { ...pickAnyMember(random, setting), leader: randomChance(random, 0.5) },
     }),
     apply: (context, planned) => {
       const member = leaderOrMember(context, planned);
@@ -117,7 +120,7 @@ function kill(
     items,
     isCovered: true,
     promise: NOTHING_LOST,
-    plan: (random) => ({ durationMs: between(random, DOWN_MS), parameters: {} }),
+    plan: (random) => ({ durationMs: randomBetween(random, DOWN_MS), parameters: {} }),
     apply: (context) => context.down(whom(context), "process"),
   };
 }
@@ -130,8 +133,8 @@ function pause(name: string, item: string, lengths: readonly [number, number]): 
     isCovered: true,
     promise: "a member that was away knows nothing for sure: no stale read, no lease ended early",
     plan: (random, setting) => ({
-      durationMs: between(random, lengths),
-      parameters: { ...anyMember(random, setting), leader: happens(random, 0.5) },
+      durationMs: randomBetween(random, lengths),
+      parameters: { ...pickAnyMember(random, setting), leader: randomChance(random, 0.5) },
     }),
     apply: (context, planned) => {
       leaderOrMember(context, planned).pause(planned.durationMs);

@@ -1,5 +1,5 @@
 /** Reads and writes schedules in files: a JSON array of faults, which is checked before anything is applied. */
-import { coveredFault } from "./all-faults.js";
+import { findCoveredFault } from "./all-faults.js";
 import type { ScheduledFault } from "./fault.js";
 import type { Schedule } from "./shrink-schedule.js";
 
@@ -20,7 +20,7 @@ export function readSchedule(text: string): ScheduledFault[] {
         `Cannot read fault ${i + 1} of a schedule: expected fault, atMs, durationMs and parameters`,
       );
     }
-    coveredFault(item.fault);
+    findCoveredFault(item.fault);
     return item;
   });
 }

@@ -1,5 +1,5 @@
 /** Clients that send large requests or read slowly, and leases during the absence of their leader. */
-import { between, happens } from "../traffic/random-choices.js";
+import { randomBetween, randomChance } from "../traffic/random-choices.js";
 import { type Fault, numberOf } from "./fault.js";
 
 /** Longer than the shortest lease (2 s with etcd's default election timeout). */
@@ -12,8 +12,8 @@ export const SERVICE_FAULTS: readonly Fault[] = [
     items: ["slow watcher"],
     isCovered: true,
     promise: "a reader that is late misses nothing, and keeps nobody else waiting",
-    plan: (random) => ({ durationMs: between(random, [3_000, 15_000]), parameters: {} }),
-    apply: ({ clients }, { durationMs }) => clients?.slowReaders(durationMs),
+    plan: (random) => ({ durationMs: randomBetween(random, [3_000, 15_000]), parameters: {} }),
+    apply: ({ clients }, { durationMs }) => clients?.slowDownReaders(durationMs),
   },
   {
     group: "service",
@@ -22,9 +22,9 @@ export const SERVICE_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "each sees its events, in order and once",
     plan: (random) => ({
-      durationMs: between(random, [1_000, 4_000]),
+      durationMs: randomBetween(random, [1_000, 4_000]),
       // Rare, because ten thousand watchers take more CPU time than the rest of a minute.
-      parameters: { count: happens(random, 0.02) ? 10_000 : between(random, [50, 500]) },
+      parameters: { count: randomChance(random, 0.02) ? 10_000 : randomBetween(random, [50, 500]) },
     }),
     apply: ({ clients }, planned) =>
       clients?.manyWatchers(numberOf(planned, "count"), planned.durationMs),
@@ -35,7 +35,7 @@ export const SERVICE_FAULTS: readonly Fault[] = [
     items: ["lease expiry under pause"],
     isCovered: true,
     promise: "no lease ends before its time; each ends within its bound once there is a leader",
-    plan: (random) => ({ durationMs: between(random, LEASE_MS), parameters: {} }),
+    plan: (random) => ({ durationMs: randomBetween(random, LEASE_MS), parameters: {} }),
     apply: (context, { durationMs }) => (context.leader ?? context.member(0)).pause(durationMs),
   },
   {
@@ -45,21 +45,21 @@ export const SERVICE_FAULTS: readonly Fault[] = [
     isCovered: true,
     membersMin: 3,
     promise: "a leader that was deposed without knowing it ends no lease (etcd #12528, #15247)",
-    plan: (random) => ({ durationMs: between(random, LEASE_MS), parameters: {} }),
+    plan: (random) => ({ durationMs: randomBetween(random, LEASE_MS), parameters: {} }),
     // The leader is disconnected and paused until its leases have expired for it. When it
     // continues, it has not yet heard of the new leader.
     apply: (context, { durationMs }) => {
       const { network } = context;
       const leader = context.leader ?? context.member(0);
-      for (const { name } of context.others(leader)) {
+      for (const { name } of context.membersExcept(leader)) {
         network.cut(name, leader.name);
         network.cut(leader.name, name);
       }
       leader.pause(durationMs * 0.9);
       return () => {
-        for (const { name } of context.others(leader)) {
-          network.mend(name, leader.name);
-          network.mend(leader.name, name);
+        for (const { name } of context.membersExcept(leader)) {
+          network.restoreLink(name, leader.name);
+          network.restoreLink(leader.name, name);
         }
       };
     },
@@ -71,7 +71,7 @@ export const SERVICE_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise:
       "nothing is done that the rights committed before do not allow, whenever it was asked for; rights are the same on all members (etcd #14571)",
-    plan: (random) => ({ durationMs: between(random, [2_000, 10_000]), parameters: {} }),
+    plan: (random) => ({ durationMs: randomBetween(random, [2_000, 10_000]), parameters: {} }),
     apply: ({ clients }, { durationMs }) => clients?.changePermissions(durationMs),
   },
   {
@@ -90,7 +90,7 @@ export const SERVICE_FAULTS: readonly Fault[] = [
       "what is too much is refused or late, nothing is done twice, and it is over when it ends",
     plan: (random) => ({
       durationMs: 0,
-      parameters: { operations: between(random, [300, 2_000]) },
+      parameters: { operations: randomBetween(random, [300, 2_000]) },
     }),
     apply: ({ clients }, planned) => clients?.burst(numberOf(planned, "operations")),
   },

@@ -4,7 +4,7 @@
  * client writes more entries than the log keeps.
  */
 import type { SimulatedMember } from "../member/simulated-member.js";
-import { between } from "../traffic/random-choices.js";
+import { randomBetween } from "../traffic/random-choices.js";
 import { type Fault, numberOf } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
@@ -101,8 +101,8 @@ function interruptedSnapshotFault(
     membersMin: 3,
     promise: "the member has the whole state or the old one, never a part; watches see no gap",
     plan: (random) => ({
-      durationMs: between(random, [4_000, 12_000]),
-      parameters: { afterMs: between(random, [1, 400]) },
+      durationMs: randomBetween(random, [4_000, 12_000]),
+      parameters: { afterMs: randomBetween(random, [1, 400]) },
     }),
     apply: (context, planned) => {
       const member = context.follower;
@@ -128,7 +128,7 @@ function interruptedSnapshotFault(
  */
 function isolateUntilSnapshotNeeded(context: FaultContext, member: SimulatedMember): Undo {
   const { network, clients } = context;
-  const others = context.others(member);
+  const others = context.membersExcept(member);
   for (const { name } of others) {
     network.cut(name, member.name);
     network.cut(member.name, name);
@@ -142,8 +142,8 @@ function isolateUntilSnapshotNeeded(context: FaultContext, member: SimulatedMemb
   }
   return () => {
     for (const { name } of others) {
-      network.mend(name, member.name);
-      network.mend(member.name, name);
+      network.restoreLink(name, member.name);
+      network.restoreLink(member.name, name);
     }
   };
 }

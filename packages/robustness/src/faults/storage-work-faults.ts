@@ -1,9 +1,9 @@
 /** Crashes during the store's background work, and requests that overload it. */
 import type { Loss, SimulatedMember } from "../member/simulated-member.js";
-import { between, oneOf, shuffled } from "../traffic/random-choices.js";
+import { randomBetween, oneOf, shuffle } from "../traffic/random-choices.js";
 import { type Fault, numberOf, type ScheduledFault, textOf } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
-import { restartedWith } from "./version-faults.js";
+import { restartWithFlags } from "./version-faults.js";
 
 const AS_IF_NOT_BEGUN =
   "the work is done whole, goes on, or has not begun: revisions never go back";
@@ -18,11 +18,11 @@ export const STORAGE_WORK_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "writes are refused before they are applied; deletes, compactions and reads go on",
     plan: (random) => ({
-      durationMs: between(random, [5_000, 15_000]),
-      parameters: { quotaBytes: between(random, [1, 256]) * 1024 },
+      durationMs: randomBetween(random, [5_000, 15_000]),
+      parameters: { quotaBytes: randomBetween(random, [1, 256]) * 1024 },
     }),
     apply: (context, planned) =>
-      restartedWith(context, context.members, () => ({
+      restartWithFlags(context, context.members, () => ({
         quotaBackendBytes: numberOf(planned, "quotaBytes"),
       })),
   },
@@ -32,8 +32,8 @@ export const STORAGE_WORK_FAULTS: readonly Fault[] = [
     items: ["large requests"],
     isCovered: true,
     promise: "up to the limit they are served, beyond it refused; heartbeats do not wait for them",
-    plan: (random) => ({ durationMs: between(random, [2_000, 5_000]), parameters: {} }),
-    apply: ({ clients }, { durationMs }) => clients?.largeRequests(durationMs),
+    plan: (random) => ({ durationMs: randomBetween(random, [2_000, 5_000]), parameters: {} }),
+    apply: ({ clients }, { durationMs }) => clients?.sendLargeRequests(durationMs),
   },
 ];
 
@@ -45,9 +45,9 @@ function crashDuring(name: string, work: (context: FaultContext) => void): Fault
     isCovered: true,
     promise: AS_IF_NOT_BEGUN,
     plan: (random) => ({
-      durationMs: between(random, [1_000, 6_000]),
+      durationMs: randomBetween(random, [1_000, 6_000]),
       parameters: {
-        afterMs: between(random, [0, 400]),
+        afterMs: randomBetween(random, [0, 400]),
         loss: oneOf(random, ["process", "power"]),
         members: oneOf(random, ["one", "all"]),
       },
@@ -64,7 +64,7 @@ function crashAfter(context: FaultContext, planned: ScheduledFault): Undo {
   const isAll = textOf(planned, "members") === "all";
   const struck: readonly SimulatedMember[] = isAll
     ? context.members
-    : shuffled(context.random, context.members).slice(0, 1);
+    : shuffle(context.random, context.members).slice(0, 1);
   let up: Undo = () => {};
   const cancel = context.after(numberOf(planned, "afterMs"), () => {
     up = context.down(struck, loss);

@@ -1,6 +1,6 @@
 /** Restarts the members one after the other, with the same or with other flags. */
 import type { MemberFlags, SimulatedMember } from "../member/simulated-member.js";
-import { between, oneOf } from "../traffic/random-choices.js";
+import { randomBetween, oneOf } from "../traffic/random-choices.js";
 import type { Fault } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
@@ -30,7 +30,7 @@ export const VERSION_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "in order: leadership is handed over, no request is done twice, watches resume",
     plan: () => ({ durationMs: 0, parameters: {} }),
-    apply: (context) => void restartedWith(context, context.members, ({ flags }) => flags),
+    apply: (context) => void restartWithFlags(context, context.members, ({ flags }) => flags),
   },
   {
     group: "versions",
@@ -39,7 +39,7 @@ export const VERSION_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "members whose flags differ apply the same; only their pace is another",
     plan: (random, { members }) => ({
-      durationMs: between(random, [5_000, 30_000]),
+      durationMs: randomBetween(random, [5_000, 30_000]),
       parameters: {
         flags: Array.from({ length: members }, (): MemberFlags => {
           const heartbeatIntervalMs = oneOf(random, [50, 100, 200]);
@@ -56,7 +56,7 @@ export const VERSION_FAULTS: readonly Fault[] = [
     }),
     apply: (context, { parameters }) => {
       const flags = Array.isArray(parameters["flags"]) ? parameters["flags"] : [];
-      return restartedWith(
+      return restartWithFlags(
         context,
         context.members,
         // Created above, or by a person who edits a schedule. The member checks its flags when it
@@ -71,7 +71,7 @@ export const VERSION_FAULTS: readonly Fault[] = [
  * Restarts the members one after the other with new flags. Undo restarts them in the same way with
  * their original flags.
  */
-export function restartedWith(
+export function restartWithFlags(
   context: FaultContext,
   members: readonly SimulatedMember[],
   flagsOf: (member: SimulatedMember, number: number) => MemberFlags,

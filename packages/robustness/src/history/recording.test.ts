@@ -107,7 +107,7 @@ describe("HistoryRecorder", () => {
       outcome: { kind: "unknown" },
       returnedAt: undefined,
     });
-    operation.answered({ kind: "range", revision: 1, kvs: [], count: 0, more: false });
+    operation.recordAnswer({ kind: "range", revision: 1, kvs: [], count: 0, more: false });
     operation.failed(new RpcError(StatusCode.unavailable, "late"));
     expect(recording.history.operations[0]?.outcome.kind).toBe("answered");
   });
@@ -128,7 +128,7 @@ describe("HistoryRecorder", () => {
         filters: [FilterType.NODELETE],
       }),
     );
-    watch.received(WatchResponse.create({ header: header(3), created: true }));
+    watch.recordResponse(WatchResponse.create({ header: header(3), created: true }));
     const events = [
       { type: EventType.PUT, kv, prevKv: undefined },
       {
@@ -137,8 +137,10 @@ describe("HistoryRecorder", () => {
         prevKv: kv,
       },
     ];
-    watch.received(WatchResponse.create({ header: header(4), events, fragment: true }));
-    watch.received(WatchResponse.create({ header: header(0), canceled: true, compactRevision: 9 }));
+    watch.recordResponse(WatchResponse.create({ header: header(4), events, fragment: true }));
+    watch.recordResponse(
+      WatchResponse.create({ header: header(0), canceled: true, compactRevision: 9 }),
+    );
     watch.end({ reachedEnd: true });
     expect(watch.lastEventRevision).toBe(4);
     expect(recording.history.watches).toMatchObject([
@@ -167,11 +169,11 @@ describe("HistoryRecorder", () => {
   it("lease() records the responses that its owner received", () => {
     const recording = recorder();
     const lease = recording.lease({ client: "c", id: 7n, ttlMs: 1_000 });
-    lease.granted({ ttlMs: 2_000 });
+    lease.recordGrant({ ttlMs: 2_000 });
     const answered = lease.renew();
     lease.renew();
     answered({ ttlMs: 2_000 });
-    lease.attached("a");
+    lease.recordAttachedKey("a");
     const revoked = lease.revoke();
     revoked();
     lease.lookUp()({ exists: false });

@@ -77,7 +77,7 @@ export class HistoryRecorder {
     const { client, member, channel } = asking;
     const operation = this.call({ client, member }, request);
     try {
-      return operation.answered(await callStore(channel, request, options));
+      return operation.recordAnswer(await callStore(channel, request, options));
     } catch (error) {
       return operation.failed(error);
     }
@@ -140,7 +140,7 @@ class PendingOperation {
     return this.#record;
   }
 
-  answered(response: KvResponse): Outcome {
+  recordAnswer(response: KvResponse): Outcome {
     return this.#end({ kind: "answered", response });
   }
 
@@ -213,7 +213,7 @@ export class RecordedWatch {
     return last ? eventRevision(last) : 0;
   }
 
-  received(response: WatchResponse): WatchAnswer {
+  recordResponse(response: WatchResponse): WatchAnswer {
     const { at, ms } = this.#now();
     const answer = watchAnswer(response, { at, ms }, this.#values);
     this.#responses.push(answer);
@@ -309,7 +309,7 @@ export class RecordedLease {
   }
 
   /** `ttlMs` is the TTL in the response: the store may grant more than was requested. */
-  granted({ ttlMs }: { readonly ttlMs: number }): void {
+  recordGrant({ ttlMs }: { readonly ttlMs: number }): void {
     this.#ttlMs = ttlMs;
     this.#grantedMs = this.#nowMs();
   }
@@ -343,7 +343,7 @@ export class RecordedLease {
   }
 
   /** Called after an acknowledged put of `key` with this lease. */
-  attached(key: string): void {
+  recordAttachedKey(key: string): void {
     this.#keys.push(key);
   }
 }

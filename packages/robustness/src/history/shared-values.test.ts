@@ -3,14 +3,14 @@ import { KeyValue } from "@sagong/kv/client";
 import { describe, expect, it } from "vitest";
 import { SharedValues } from "./shared-values.js";
 
-const said = (value: string, modRevision: number) =>
+const keyValueWith = (value: string, modRevision: number) =>
   KeyValue.create({ key: encodeUtf8("k"), value: encodeUtf8(value), modRevision });
 
 describe("SharedValues", () => {
   it("textOf() decodes long and short values", () => {
     const values = new SharedValues();
     for (const value of ["", "short", "long".repeat(1_000), "long".repeat(1_000)]) {
-      expect(values.textOf(said(value, 3))).toBe(value);
+      expect(values.textOf(keyValueWith(value, 3))).toBe(value);
     }
   });
 
@@ -19,7 +19,7 @@ describe("SharedValues", () => {
     const one = "a".repeat(2_000);
     const other = `${"a".repeat(1_999)}b`;
     for (const value of [one, other, one, other]) {
-      expect(values.textOf(said(value, 3))).toBe(value);
+      expect(values.textOf(keyValueWith(value, 3))).toBe(value);
     }
   });
 });

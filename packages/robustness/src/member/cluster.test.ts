@@ -14,15 +14,15 @@ import type { Machine } from "./machine.js";
 
 const { put, range } = KvService.methods;
 
-async function started(seed: number, members = 3): Promise<Cluster> {
+async function startCluster(seed: number, members = 3): Promise<Cluster> {
   const world = new SimulatedWorld(seed);
   const cluster = new Cluster({ world, members });
   await world.settle(cluster.start(), 10_000);
-  await elected(cluster);
+  await waitForLeader(cluster);
   return cluster;
 }
 
-async function elected(cluster: Cluster): Promise<Machine> {
+async function waitForLeader(cluster: Cluster): Promise<Machine> {
   const { world } = cluster;
   await world.runUntilTrue(() => cluster.leader !== undefined, world.nowMs + 20_000);
   const { leader } = cluster;
@@ -53,7 +53,7 @@ function follower(cluster: Cluster): Machine {
 describe("Cluster", () => {
   for (const members of [1, 3, 5]) {
     it(`with ${members} members elects a leader and serves writes and reads on each`, async () => {
-      const cluster = await started(members, members);
+      const cluster = await startCluster(members, members);
       for (const member of cluster.members) await write(cluster, member, member.name, "here");
       for (const member of cluster.members) {
         for (const { name } of cluster.members) {
@@ -64,24 +64,24 @@ describe("Cluster", () => {
   }
 
   it("keeps acknowledged writes when all members lose power at once", async () => {
-    const cluster = await started(1);
+    const cluster = await startCluster(1);
     for (let i = 0; i < 20; i++) await write(cluster, follower(cluster), `k${i}`, `v${i}`);
     for (const member of cluster.members) member.kill("power");
     expect(cluster.leader).toBeUndefined();
     await cluster.world.runUntil(cluster.world.nowMs + 1_000);
     await cluster.world.settle(cluster.start(), 10_000);
-    await elected(cluster);
+    await waitForLeader(cluster);
     for (let i = 0; i < 20; i++) {
       expect(await read(cluster, follower(cluster), `k${i}`)).toBe(`v${i}`);
     }
   });
 
   it("elects a new leader when the first is killed, and lets it rejoin", async () => {
-    const cluster = await started(2);
-    const first = await elected(cluster);
+    const cluster = await startCluster(2);
+    const first = await waitForLeader(cluster);
     await write(cluster, first, "a", "1");
     first.kill("process");
-    const second = await elected(cluster);
+    const second = await waitForLeader(cluster);
     expect(second).not.toBe(first);
     await write(cluster, second, "a", "2");
     await cluster.world.settle(first.start(), 5_000);
@@ -92,14 +92,14 @@ describe("Cluster", () => {
   });
 
   it("continues without a partitioned leader, which catches up after the partition heals", async () => {
-    const cluster = await started(3);
+    const cluster = await startCluster(3);
     const { world, network } = cluster;
-    const first = await elected(cluster);
+    const first = await waitForLeader(cluster);
     network.cut(first.name, "*");
     network.cut("*", first.name);
     const isSuperseded = (): boolean => cluster.leader !== undefined && cluster.leader !== first;
     expect(await world.runUntilTrue(isSuperseded, world.nowMs + 20_000)).toBe(true);
-    const second = await elected(cluster);
+    const second = await waitForLeader(cluster);
     await expect(write(cluster, first, "b", "in doubt")).rejects.toThrow("Deadline exceeded");
     await write(cluster, second, "a", "kept");
     network.heal();
@@ -109,21 +109,21 @@ describe("Cluster", () => {
   });
 
   it("lets a paused and replaced leader resume without serving stale reads", async () => {
-    const cluster = await started(4);
+    const cluster = await startCluster(4);
     const { world } = cluster;
-    const first = await elected(cluster);
+    const first = await waitForLeader(cluster);
     first.pause(10_000);
     expect(first.isPaused).toBe(true);
     const isSuperseded = (): boolean => cluster.leader !== undefined && cluster.leader !== first;
     expect(await world.runUntilTrue(isSuperseded, world.nowMs + 9_000)).toBe(true);
-    await write(cluster, await elected(cluster), "a", "newer");
+    await write(cluster, await waitForLeader(cluster), "a", "newer");
     await world.runUntil(world.nowMs + 10_000);
     expect(first.isPaused).toBe(false);
     expect(await read(cluster, first, "a")).toBe("newer");
   });
 
   it("ends open watches of a member that is killed, and calls to it fail at once", async () => {
-    const cluster = await started(5);
+    const cluster = await startCluster(5);
     const { world } = cluster;
     const member = follower(cluster);
     const watch = member.channel("watcher").duplex(WatchService.methods.watch);
@@ -144,9 +144,9 @@ describe("Cluster", () => {
   });
 
   it("blocks a member at its next log line while nothing reads its log output", async () => {
-    const cluster = await started(9);
+    const cluster = await startCluster(9);
     const { world } = cluster;
-    const first = await elected(cluster);
+    const first = await waitForLeader(cluster);
     const others = cluster.members.filter((member) => member !== first);
     // The member has logged everything about its election.
     await world.runUntil(world.nowMs + 5_000);
@@ -168,7 +168,7 @@ describe("Cluster", () => {
   });
 
   it("stops a member when a read finds its database damaged, and refills it from peers", async () => {
-    const cluster = await started(8);
+    const cluster = await startCluster(8);
     const { world } = cluster;
     const member = follower(cluster);
     const keys = Array.from({ length: 100 }, (_, i) => `k${i}`);
@@ -196,9 +196,9 @@ describe("Cluster", () => {
   });
 
   it("transfers leadership on a graceful shutdown", async () => {
-    const cluster = await started(6);
+    const cluster = await startCluster(6);
     const { world } = cluster;
-    const first = await elected(cluster);
+    const first = await waitForLeader(cluster);
     await world.settle(first.stop(), 10_000);
     expect(first.isRunning).toBe(false);
     expect(first.failure).toBeUndefined();
@@ -208,7 +208,7 @@ describe("Cluster", () => {
   });
 
   it("tolerates lost, duplicated and reordered messages", async () => {
-    const cluster = await started(7);
+    const cluster = await startCluster(7);
     const { network, members } = cluster;
     for (const { name: from } of members) {
       for (const { name: to } of members) {
@@ -236,10 +236,10 @@ describe("Cluster", () => {
 
   it("produces an identical run for the same seed", async () => {
     const run = async (seed: number): Promise<string> => {
-      const cluster = await started(seed);
+      const cluster = await startCluster(seed);
       for (let i = 0; i < 5; i++) await write(cluster, follower(cluster), "a", `${i}`);
       cluster.leader?.kill("power");
-      await elected(cluster);
+      await waitForLeader(cluster);
       await cluster.world.runUntil(cluster.world.nowMs + 5_000);
       return cluster.world.digestValue();
     };

@@ -31,7 +31,7 @@ async function comesBackEmpty({ world }: Cluster, member: Machine): Promise<void
 }
 
 /** Removes the member while the others cannot reach it. Its own streams to them stay open. */
-async function removed({ world, leader, network }: Cluster, member: Machine): Promise<void> {
+async function removeMember({ world, leader, network }: Cluster, member: Machine): Promise<void> {
   const channel = leader?.channel("operator");
   if (!channel) throw new Error("nobody leads");
   const request = { id: member.nodeId };
@@ -57,7 +57,7 @@ it("a member without data stops when it is removed before its leader has reached
     network.cut(name, member.name);
     network.cut(member.name, name);
   }
-  await removed(cluster, member);
+  await removeMember(cluster, member);
   await expectLeft(cluster, member);
 });
 
@@ -69,6 +69,6 @@ it("a member without data stops when it is removed while it waits for another on
   await comesBackEmpty(cluster, member);
   await world.runUntil(world.nowMs + 6_000);
   expect(member.raftStatus()).toMatchObject({ term: 0 });
-  await removed(cluster, member);
+  await removeMember(cluster, member);
   await expectLeft(cluster, member);
 });

@@ -1,5 +1,5 @@
 /** Members whose disks are slow or hang, in the cases that the progress checker leaves open. */
-import { defined } from "@sagong/base";
+import { assertDefined } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { callStore } from "../history/call-store.js";
 import type { KvRequest } from "../history/history.js";
@@ -19,7 +19,7 @@ async function start(members: number, seed = 1) {
   const call = (member: Machine, request: KvRequest) =>
     world.settle(callStore(member.channel("client"), request, {}), LIMIT_MS);
   for (const member of cluster.members) await call(member, PUT);
-  const leader = defined(cluster.leader, "a write was acknowledged");
+  const leader = assertDefined(cluster.leader, "a write was acknowledged");
   const others = cluster.members.filter((member) => member !== leader);
   return { world, cluster, call, leader, others };
 }
@@ -27,7 +27,7 @@ async function start(members: number, seed = 1) {
 describe("a cluster whose disks all need up to two election timeouts for a write", () => {
   it.each([1, 3, 5])("keeps its leader and accepts writes with %i members", async (members) => {
     const { cluster, call, leader } = await start(members);
-    const { term } = defined(leader.raftStatus(), "it runs");
+    const { term } = assertDefined(leader.raftStatus(), "it runs");
     for (const { disk } of cluster.members) disk.faults.slowdown = 1_000;
     for (let i = 0; i < 30; i++) await call(leader, PUT);
     expect(leader.raftStatus()).toMatchObject({ role: "leader", term });
@@ -45,7 +45,7 @@ describe("a cluster whose disks all need up to two election timeouts for a write
 describe("a leader whose disk hangs", () => {
   it.each(["log", "database"] as const)("resigns once for its %s, and rejoins", async (device) => {
     const { world, cluster, call, leader, others } = await start(3);
-    const { term } = defined(leader.raftStatus(), "it runs");
+    const { term } = assertDefined(leader.raftStatus(), "it runs");
     const untilMs = world.nowMs + HANG_MS;
     leader.disk.faults.hungUntilMs[device] = untilMs;
     for (const other of others) await call(other, PUT);

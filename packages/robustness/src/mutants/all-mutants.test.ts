@@ -6,7 +6,7 @@ import { compiledPathOf, mutate } from "./mutant.js";
 
 const ROOT = new URL("../../../../", import.meta.url);
 
-function compiled(file: string): string {
+function readCompiledFile(file: string): string {
   return readFileSync(new URL(compiledPathOf({ file }), ROOT), "utf8");
 }
 
@@ -14,7 +14,7 @@ describe("MUTANTS", () => {
   it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))(
     "%s matches each of its patterns once in the built file",
     (_name, mutant) => {
-      const code = compiled(mutant.file);
+      const code = readCompiledFile(mutant.file);
 
       const mutated = mutate(code, mutant);
 

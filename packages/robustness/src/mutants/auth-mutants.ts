@@ -1,14 +1,14 @@
 /** Mistakes in the checks of users and roles: whether, when and by which data they are made. */
 import type { Mutant } from "./mutant.js";
-import { CONTENDED, rounds, throughout } from "./mutant-hints.js";
+import { CONTENDED, repeatInRounds, spanAllRounds } from "./mutant-hints.js";
 
 const ROUNDS = { count: 5, everyMs: 3_500 };
-const RIGHTS_CHANGE = [throughout(ROUNDS, "auth-change", {})];
+const RIGHTS_CHANGE = [spanAllRounds(ROUNDS, "auth-change", {})];
 const HINTS = { members: 3, schedule: RIGHTS_CHANGE, profile: CONTENDED } as const;
 /** Forwarded requests arrive after the permissions have changed more than once. */
 const LATE_REQUESTS = [
   ...RIGHTS_CHANGE,
-  ...rounds(ROUNDS, [
+  ...repeatInRounds(ROUNDS, [
     {
       fault: "one-way-cut",
       atMs: 500,
@@ -76,7 +76,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
       members: 1,
       schedule: [
         ...RIGHTS_CHANGE,
-        ...rounds(ROUNDS, [{ fault: "kill-all", atMs: 2_000, durationMs: 300 }]),
+        ...repeatInRounds(ROUNDS, [{ fault: "kill-all", atMs: 2_000, durationMs: 300 }]),
       ],
       profile: CONTENDED,
     },

@@ -4,16 +4,23 @@
  * a mistake that our code could contain. The lines are different, because the designs differ.
  */
 import type { Mutant } from "./mutant.js";
-import { COMPACTED, CONTENDED, rounds, SHORT_LOG, throughout, WATCHED } from "./mutant-hints.js";
+import {
+  COMPACTED,
+  CONTENDED,
+  repeatInRounds,
+  SHORT_LOG,
+  spanAllRounds,
+  WATCHED,
+} from "./mutant-hints.js";
 
 const ROUNDS = { count: 6, everyMs: 3_500 };
-const SNAPSHOTS = rounds({ count: 4, everyMs: 5_000 }, [
+const SNAPSHOTS = repeatInRounds({ count: 4, everyMs: 5_000 }, [
   { fault: "blackhole-until-snapshot", atMs: 0, durationMs: 4_500, parameters: { afterMs: 1 } },
 ]);
 /** A power loss after LevelDB has switched to a new log, and before it has converted the old one into a table. */
 const POWER_LOSS_BEFORE_TABLES = [
-  throughout(ROUNDS, "slow-disk", { member: 0, times: 30 }),
-  ...rounds(ROUNDS, [
+  spanAllRounds(ROUNDS, "slow-disk", { member: 0, times: 30 }),
+  ...repeatInRounds(ROUNDS, [
     {
       fault: "crash-in-compaction",
       atMs: 1_000,
@@ -24,7 +31,7 @@ const POWER_LOSS_BEFORE_TABLES = [
 ];
 
 /** More data than a stream buffers for a slow reader. */
-const STREAMS_FULL = rounds({ count: 1, everyMs: 0 }, [
+const STREAMS_FULL = repeatInRounds({ count: 1, everyMs: 0 }, [
   { fault: "slow-watchers", atMs: 0, durationMs: 9_000 },
   ...[1_000, 1_100, 1_200, 1_300].map((atMs) => ({
     fault: "large-requests",
@@ -38,8 +45,8 @@ const STREAMS_FULL = rounds({ count: 1, everyMs: 0 }, [
  * already leads and before it hears of that.
  */
 const ANSWERS_HELD_BACK = [
-  throughout({ count: 3, everyMs: 7_000 }, "delay", { link: { delayMs: [5, 150] } }),
-  ...rounds({ count: 3, everyMs: 7_000 }, [
+  spanAllRounds({ count: 3, everyMs: 7_000 }, "delay", { link: { delayMs: [5, 150] } }),
+  ...repeatInRounds({ count: 3, everyMs: 7_000 }, [
     {
       fault: "one-way-cut",
       atMs: 1_000,
@@ -74,7 +81,7 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     expects: ["rights-kept", "progress-after-heal", "members-equal", "linearizable", "no-crash"],
     hints: {
       members: 3,
-      schedule: [throughout(ROUNDS, "auth-change", {}), ...SNAPSHOTS],
+      schedule: [spanAllRounds(ROUNDS, "auth-change", {}), ...SNAPSHOTS],
       profile: CONTENDED,
       flags: SHORT_LOG,
     },

@@ -1,21 +1,21 @@
 /** Mistakes in the key-value store: requests, revisions, transactions, compaction, quota. */
 import type { Mutant } from "./mutant.js";
-import { CONTENDED, rounds, throughout } from "./mutant-hints.js";
+import { CONTENDED, repeatInRounds, spanAllRounds } from "./mutant-hints.js";
 
 const KV = "packages/kv/src";
 const ROUNDS = { count: 4, everyMs: 5_000 };
 /** Members that apply entries slowly, while their messages are slow, too. */
 const FOLLOWERS_BEHIND = [
-  ...[0, 1].map((member) => throughout(ROUNDS, "slow-disk", { member, times: 100 })),
-  throughout(ROUNDS, "delay", { link: { delayMs: [10, 60] } }),
+  ...[0, 1].map((member) => spanAllRounds(ROUNDS, "slow-disk", { member, times: 100 })),
+  spanAllRounds(ROUNDS, "delay", { link: { delayMs: [10, 60] } }),
 ];
 
 /** Several large blocks in one batch, on members with small caches. The number follows from each start. */
-const LARGE_BLOCKS_AT_ONCE = rounds({ count: 3, everyMs: 2_500 }, [
+const LARGE_BLOCKS_AT_ONCE = repeatInRounds({ count: 3, everyMs: 2_500 }, [
   ...[0, 0, 0, 0, 0, 0].map((atMs) => ({ fault: "large-requests", atMs, durationMs: 800 })),
   { fault: "kill-all", atMs: 2_000, durationMs: 100 },
 ]);
-const SMALL_QUOTA = [throughout(ROUNDS, "quota-hit", { quotaBytes: 2_048 })];
+const SMALL_QUOTA = [spanAllRounds(ROUNDS, "quota-hit", { quotaBytes: 2_048 })];
 
 export const KV_MUTANTS: readonly Mutant[] = [
   {

@@ -1,11 +1,11 @@
 /** Mistakes in leases: when they end, which keys are attached to them, and who may end them. */
 import type { Mutant } from "./mutant.js";
-import { CONTENDED, rounds } from "./mutant-hints.js";
+import { CONTENDED, repeatInRounds } from "./mutant-hints.js";
 
 const KV = "packages/kv/src";
 
 /** Each leader is paused and cut off until the next one has revoked some leases. */
-const LEADERS_PAUSED = rounds({ count: 4, everyMs: 5_000 }, [
+const LEADERS_PAUSED = repeatInRounds({ count: 4, everyMs: 5_000 }, [
   { fault: "old-leader-revoke", atMs: 0, durationMs: 4_000 },
 ]);
 const LEASED = { ...CONTENDED, name: "leased, and little else", kvClients: 1, leaseClients: 20 };

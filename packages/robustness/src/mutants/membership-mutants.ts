@@ -1,6 +1,6 @@
 /** Mistakes in the membership of the group: changes, learners, and removed members. */
 import type { Mutant } from "./mutant.js";
-import { CONTENDED, rounds, SHORT_LOG, throughout } from "./mutant-hints.js";
+import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds } from "./mutant-hints.js";
 
 const RAFT = "packages/raft/src/core";
 const CLUSTER = "packages/kv/src/cluster";
@@ -8,14 +8,14 @@ const ROUNDS = { count: 3, everyMs: 6_000 };
 
 /** New leaders whose first entry is committed late, and changes that wait for a leader. */
 const CHANGES_AFTER_ELECTIONS = [
-  throughout(ROUNDS, "delay", { link: { delayMs: [100, 200] } }),
-  ...rounds(ROUNDS, [{ fault: "change-after-election", atMs: 1_000, durationMs: 2_500 }]),
+  spanAllRounds(ROUNDS, "delay", { link: { delayMs: [100, 200] } }),
+  ...repeatInRounds(ROUNDS, [{ fault: "change-after-election", atMs: 1_000, durationMs: 2_500 }]),
 ];
 /** Members count as healthy, and may be removed, after they have been connected for five seconds. */
-const LEADER_REMOVED = rounds({ count: 1, everyMs: 16_000 }, [
+const LEADER_REMOVED = repeatInRounds({ count: 1, everyMs: 16_000 }, [
   { fault: "remove-leader", atMs: 5_000, durationMs: 9_000, parameters: { next: "kill" } },
 ]);
-const LEARNER_PROMOTED = rounds({ count: 1, everyMs: 16_000 }, [
+const LEARNER_PROMOTED = repeatInRounds({ count: 1, everyMs: 16_000 }, [
   { fault: "learner-promote", atMs: 5_000, durationMs: 10_000, parameters: { member: 0 } },
 ]);
 
@@ -107,7 +107,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
       flags: SHORT_LOG,
       schedule: [
         ...LEARNER_PROMOTED,
-        ...rounds({ count: 1, everyMs: 1_000 }, [
+        ...repeatInRounds({ count: 1, everyMs: 1_000 }, [
           { fault: "kill-all", atMs: 16_000, durationMs: 500 },
         ]),
       ],

@@ -15,7 +15,7 @@ export interface Rounds {
 /** Time before the first round. Before there is a leader, faults show little. */
 const FIRST_MS = 3_000;
 
-export function rounds(
+export function repeatInRounds(
   { count, everyMs }: Rounds,
   faults: readonly RoundFault[],
 ): ScheduledFault[] {
@@ -30,7 +30,7 @@ export function rounds(
 }
 
 /** A fault that lasts from the start of the first round to the end of the last one. */
-export function throughout(
+export function spanAllRounds(
   { count, everyMs }: Rounds,
   fault: string,
   parameters: ScheduledFault["parameters"],

@@ -1,31 +1,33 @@
 /** Mistakes in consensus: elections, replication, commits, reads, snapshots. */
 import type { Mutant } from "./mutant.js";
-import { CONTENDED, rounds, SHORT_LOG, throughout } from "./mutant-hints.js";
+import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds } from "./mutant-hints.js";
 
 const RAFT = "packages/raft/src";
 const ROUNDS = { count: 3, everyMs: 7_000 };
 const SLOW_DISKS = [0, 1, 2].map((member) =>
-  throughout(ROUNDS, "slow-disk", { member, times: 60 }),
+  spanAllRounds(ROUNDS, "slow-disk", { member, times: 60 }),
 );
 /** New leaders whose first entry is on another member's disk before it is on their own. */
 const SLOW_DISKS_OF_LEADERS = [
   ...SLOW_DISKS,
-  ...rounds(ROUNDS, [{ fault: "kill-leader", atMs: 3_000, durationMs: 3_500 }]),
+  ...repeatInRounds(ROUNDS, [{ fault: "kill-leader", atMs: 3_000, durationMs: 3_500 }]),
 ];
 /** New leaders that do not know the last acknowledged entries, and whose first entry is late. */
 const LATE_FIRST_ENTRIES = [
   ...SLOW_DISKS,
-  throughout(ROUNDS, "delay", { link: { delayMs: [150, 250] } }),
-  ...rounds(ROUNDS, [{ fault: "isolate-leader", atMs: 3_000, durationMs: 3_500 }]),
+  spanAllRounds(ROUNDS, "delay", { link: { delayMs: [150, 250] } }),
+  ...repeatInRounds(ROUNDS, [{ fault: "isolate-leader", atMs: 3_000, durationMs: 3_500 }]),
 ];
 
-const LEADERS_RETURN = rounds(ROUNDS, [
+const LEADERS_RETURN = repeatInRounds(ROUNDS, [
   { fault: "leader-returns", atMs: 0, durationMs: 6_000, parameters: { operations: 100 } },
 ]);
 /** Several members ask for votes before they hear of each other. */
 const CONTESTED_ELECTIONS = [
-  throughout(ROUNDS, "delay", { link: { delayMs: [200, 300] } }),
-  ...rounds({ count: 5, everyMs: 4_000 }, [{ fault: "kill-leader", atMs: 0, durationMs: 1_500 }]),
+  spanAllRounds(ROUNDS, "delay", { link: { delayMs: [200, 300] } }),
+  ...repeatInRounds({ count: 5, everyMs: 4_000 }, [
+    { fault: "kill-leader", atMs: 0, durationMs: 1_500 },
+  ]),
 ];
 
 /**
@@ -33,12 +35,12 @@ const CONTESTED_ELECTIONS = [
  * and then gets its old disk back. The current leader still remembers what it had acknowledged in
  * between.
  */
-const OLD_DISK_OF_A_LEADER = rounds({ count: 6, everyMs: 8_000 }, [
+const OLD_DISK_OF_A_LEADER = repeatInRounds({ count: 6, everyMs: 8_000 }, [
   { fault: "isolate-leader", atMs: 0, durationMs: 3_000 },
   { fault: "old-data-dir", atMs: 800, durationMs: 5_200, parameters: { member: 0 } },
 ]);
 /** Members are killed right after they have installed a snapshot, before their log is compacted again. */
-const KILLED_AFTER_SNAPSHOTS = rounds({ count: 4, everyMs: 5_000 }, [
+const KILLED_AFTER_SNAPSHOTS = repeatInRounds({ count: 4, everyMs: 5_000 }, [
   { fault: "kill-follower", atMs: 0, durationMs: 2_000 },
   { fault: "kill-all", atMs: 2_300, durationMs: 300 },
 ]);
@@ -48,7 +50,7 @@ const KILLED_AFTER_SNAPSHOTS = rounds({ count: 4, everyMs: 5_000 }, [
  * which is now the only one with all acknowledged entries, is killed. The first and the emptied
  * member are a majority.
  */
-const EMPTIED_IN_A_MAJORITY = rounds({ count: 8, everyMs: 9_000 }, [
+const EMPTIED_IN_A_MAJORITY = repeatInRounds({ count: 8, everyMs: 9_000 }, [
   { fault: "kill-follower", atMs: 0, durationMs: 2_000 },
   {
     fault: "wiped-member-rejoins",

@@ -1,15 +1,15 @@
 /** Mistakes in the data on disk: the log's files, the database, snapshots, and recovery. */
 import type { TrafficProfile } from "../traffic/traffic-profile.js";
 import type { Mutant } from "./mutant.js";
-import { RARELY_CHANGED, rounds, throughout } from "./mutant-hints.js";
+import { RARELY_CHANGED, repeatInRounds, spanAllRounds } from "./mutant-hints.js";
 
 const LOG = "packages/raft/src/storage";
 const BACKEND = "packages/kv/src/backend";
 const ROUNDS = { count: 4, everyMs: 5_000 };
 /** A long write is torn, and a short one follows it. The next start finds the rest of the long one. */
 const TORN_TWICE = [
-  throughout(ROUNDS, "slow-disk", { member: 0, times: 100 }),
-  ...rounds(ROUNDS, [
+  spanAllRounds(ROUNDS, "slow-disk", { member: 0, times: 100 }),
+  ...repeatInRounds(ROUNDS, [
     { fault: "overload", atMs: 0, parameters: { operations: 800 } },
     { fault: "torn-write", atMs: 70, durationMs: 50, parameters: { member: 0 } },
     { fault: "kill-all", atMs: 2_500, durationMs: 50 },
@@ -18,8 +18,10 @@ const TORN_TWICE = [
 
 /** Writes wait so long for their sync that a crash can happen before it. */
 const KILLED_ON_A_SLOW_DISK = [
-  throughout(ROUNDS, "slow-disk", { member: 0, times: 10 }),
-  ...rounds({ count: 12, everyMs: 1_700 }, [{ fault: "kill-all", atMs: 900, durationMs: 50 }]),
+  spanAllRounds(ROUNDS, "slow-disk", { member: 0, times: 10 }),
+  ...repeatInRounds({ count: 12, everyMs: 1_700 }, [
+    { fault: "kill-all", atMs: 900, durationMs: 50 },
+  ]),
 ];
 
 /** Block files are filled, and their live data is copied, several times per run. */

@@ -38,7 +38,7 @@ export type Run = (request: RunRequest) => Promise<readonly SeedRun[]>;
 const INCONCLUSIVE = "history-complete";
 
 /** The violations that count as catching a mutant. */
-export function conclusive(violations: readonly Violation[]): readonly Violation[] {
+export function filterConclusive(violations: readonly Violation[]): readonly Violation[] {
   return violations.filter(({ guarantee }) => guarantee !== INCONCLUSIVE);
 }
 

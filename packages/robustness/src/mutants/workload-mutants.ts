@@ -140,7 +140,7 @@ const MISTAKES: readonly Mistake[] = [
     class: "own: garbage collection",
     mistake: "an owner that is deleted in the foreground is removed before its dependents",
     file: `${CONTROLLERS}/garbage-collector/reconciler.ts`,
-    find: "if (waiting.some((dependent) => blocks(dependent.object, uid)))",
+    find: "if (waiting.some((dependent) => blocksOwnerDeletion(dependent.object, uid)))",
     replace: "if (false)",
     expects: ["foreground-waits"],
     workload: "owner-deletion",

@@ -18,7 +18,7 @@ const SILENCE_MS = 15_000;
 
 /** An object that ends with its connection. */
 export interface Carried {
-  broken(error: RpcError): void;
+  breakWith(error: RpcError): void;
 }
 
 /** Callbacks for a message on a link that may lose or duplicate messages. */
@@ -222,6 +222,6 @@ export class Connection {
     const error = new RpcError(StatusCode.unavailable, reason);
     const open = [...calls];
     calls.clear();
-    for (const call of open) call.broken(error);
+    for (const call of open) call.breakWith(error);
   }
 }

@@ -36,7 +36,7 @@ export class Network implements SimulatedNetwork, CarrierTap {
     this.#updateBlockedLinks();
   }
 
-  mend(from: string, to: string): void {
+  restoreLink(from: string, to: string): void {
     this.#cuts.delete(pairOf(from, to));
     this.#updateBlockedLinks();
   }
@@ -135,11 +135,11 @@ export class Network implements SimulatedNetwork, CarrierTap {
     return decodeMessages(bytes).every(({ kind }) => kind !== "propose");
   }
 
-  answered(bytes: Uint8Array): void {
+  onServerMessage(bytes: Uint8Array): void {
     this.#world.digest.bytes(bytes);
   }
 
-  sent(
+  onClientMessage(
     method: AnyMethod,
     { client, server }: Connection,
     bytes: Uint8Array,

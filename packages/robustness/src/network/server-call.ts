@@ -63,7 +63,7 @@ class CallOnServer implements ServerCall, Carried {
     return this.#connection === undefined;
   }
 
-  broken(error: RpcError): void {
+  breakWith(error: RpcError): void {
     if (this.isOver) return;
     this.#error = error;
     this.done();
@@ -80,7 +80,7 @@ class CallOnServer implements ServerCall, Carried {
   }
 }
 
-export type OpenServerCall = Pick<CallOnServer, "broken">;
+export type OpenServerCall = Pick<CallOnServer, "breakWith">;
 
 export function serveUnary(
   connection: Connection,

@@ -37,9 +37,9 @@ export interface CarrierTap {
   /** Whether a duplicate of this message is harmless. */
   isRepeatable(bytes: Uint8Array): boolean;
   /** Called for each message from a server. */
-  answered(bytes: Uint8Array): void;
+  onServerMessage(bytes: Uint8Array): void;
   /** Called for each message to a server. The returned function is called with its fate. */
-  sent(
+  onClientMessage(
     method: AnyMethod,
     connection: Connection,
     bytes: Uint8Array,
@@ -90,14 +90,14 @@ class ClientCall implements Carried {
     return true;
   }
 
-  broken(error: RpcError): void {
+  breakWith(error: RpcError): void {
     if (this.done()) this.#fail(error);
   }
 
   /** Cancels the call from the client's side. The server is told. */
   cancel(error: RpcError): void {
     if (!this.done()) return;
-    this.connection.toServer(0, () => this.server?.broken(error));
+    this.connection.toServer(0, () => this.server?.breakWith(error));
     this.#fail(error);
   }
 
@@ -124,13 +124,13 @@ export class SimulatedChannel implements Channel {
       const bytes = encodeMessage(method.request, request);
       const call = new ClientCall(connection, this.#options, options, reject);
       if (call.isOver) return;
-      const told = this.#options.carrier.sent(method, connection, bytes);
+      const told = this.#options.carrier.onClientMessage(method, connection, bytes);
       const refuse = (error: RpcError): void =>
         connection.toClient(0, () => {
           if (call.done()) reject(error);
         });
       const answer = (response: Uint8Array): void => {
-        this.#options.carrier.answered(response);
+        this.#options.carrier.onServerMessage(response);
         connection.toClient(response.length, () => {
           if (call.done()) resolve(method.response.decode(response));
         });
@@ -243,7 +243,7 @@ export class SimulatedChannel implements Channel {
     const up = new HalfStream(this.#upCarrier(method, call));
     over.wake = () => up.onRoom?.();
     if (!call.isOver) {
-      const refuse = (error: RpcError): void => connection.toClient(0, () => call.broken(error));
+      const refuse = (error: RpcError): void => connection.toClient(0, () => call.breakWith(error));
       connection.toServer(0, (host) => {
         const served = this.#findMethodOrRefuse(host, method, refuse);
         if (!served) return;
@@ -261,7 +261,7 @@ export class SimulatedChannel implements Channel {
     return {
       forward: (bytes, reader) => {
         if (call.isOver) return;
-        const told = carrier.sent(method, connection, bytes);
+        const told = carrier.onClientMessage(method, connection, bytes);
         const arrive = (): void => {
           told?.(false);
           reader.arrive(bytes);
@@ -290,7 +290,7 @@ export class SimulatedChannel implements Channel {
   #downCarrier(connection: Connection): HalfStreamCarrier {
     return {
       forward: (bytes, reader) => {
-        this.#options.carrier.answered(bytes);
+        this.#options.carrier.onServerMessage(bytes);
         connection.toClient(bytes.length, () => reader.arrive(bytes));
       },
       forwardEnd: (deliver) => connection.toClient(0, deliver),

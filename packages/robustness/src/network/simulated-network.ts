@@ -24,9 +24,9 @@ export interface SimulatedNetwork {
    * connection is given up.
    */
   cut(from: string, to: string): void;
-  /** `heal` ends all cuts and resets all links; `mend` ends a single cut. */
+  /** `heal` ends all cuts and resets all links; `restoreLink` ends a single cut. */
   heal(): void;
-  mend(from: string, to: string): void;
+  restoreLink(from: string, to: string): void;
   isCut(from: string, to: string): boolean;
   /** Changes one direction of a link. Omitted values stay as they are. */
   setLink(from: string, to: string, state: Partial<LinkState>): void;

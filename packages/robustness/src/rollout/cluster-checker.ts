@@ -33,17 +33,17 @@ export class ClusterChecker implements RequestObserver {
     this.#violationLog = violationLog;
   }
 
-  asked({ name }: SimulatedProcess, verb: Verb, key: string): void {
+  onWrite({ name }: SimulatedProcess, verb: Verb, key: string): void {
     this.#asked.set(`${verb} ${key}`, { program: name, atMs: this.#world.nowMs });
   }
 
-  shown(): void {}
+  onWatchEvent(): void {}
 
   askedBy(verb: Verb, key: string): Asked | undefined {
     return this.#asked.get(`${verb} ${key}`);
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     if (before && !after) this.#gone.set(before.metadata.uid ?? "", this.#world.nowMs);
     if (!before && after) this.#checkOwner(key, after);
     // The cast is safe, because the key prefix determines the type.
@@ -64,7 +64,7 @@ export class ClusterChecker implements RequestObserver {
     const goneMs = this.#gone.get(ownerOf(made));
     if (goneMs === undefined || this.#world.nowMs - goneMs <= LATE_MS) return;
     const agoMs = (this.#world.nowMs - goneMs).toFixed(0);
-    this.#violationLog.violated(
+    this.#violationLog.recordViolation(
       "nothing-after-its-owner",
       `${key} was made ${agoMs} ms after its owner was gone`,
     );
@@ -73,7 +73,7 @@ export class ClusterChecker implements RequestObserver {
   #checkNode(before: Pod, after: Pod): void {
     const [was, is] = [before.spec?.nodeName, after.spec?.nodeName];
     if (!was || was === is) return;
-    this.#violationLog.violated(
+    this.#violationLog.recordViolation(
       "pod-bound-once",
       `${after.metadata.name} was on ${was}, and now is on ${is}`,
     );

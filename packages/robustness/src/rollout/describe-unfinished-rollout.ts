@@ -4,7 +4,7 @@
  */
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { ownedBy, isServing } from "./object-facts.js";
+import { filterOwnedBy, isServing } from "./object-facts.js";
 import type { SimulatedStore } from "./simulated-store.js";
 
 export function describeUnfinishedRollout(store: SimulatedStore): string | undefined {
@@ -29,14 +29,14 @@ function describeMissingPart(
     if ((status[of] ?? 0) !== wanted) return `${of} is ${status[of] ?? 0}, expected ${wanted}`;
   }
   const image = spec?.template.spec?.containers[0]?.image;
-  const owned = ownedBy(all.replicaSets, metadata.uid);
+  const owned = filterOwnedBy(all.replicaSets, metadata.uid);
   for (const one of owned) {
     const isNew = one.spec?.template?.spec?.containers[0]?.image === image;
     const expected = isNew ? wanted : 0;
     const { name, uid } = one.metadata;
     if (one.spec?.replicas !== expected)
       return `${name} has the size ${one.spec?.replicas}, expected ${expected}`;
-    const pods = ownedBy(all.pods, uid);
+    const pods = filterOwnedBy(all.pods, uid);
     if (pods.length !== expected) return `${name} has ${pods.length} pods, expected ${expected}`;
     const idle = pods.find((pod) => !isServing(pod));
     if (idle) return `${idle.metadata.name} is not ready`;

@@ -31,6 +31,9 @@ export function imageOf(spec: PodSpec | undefined): string {
 }
 
 /** The objects that a controller owns. */
-export function ownedBy<T extends KubeObject>(objects: readonly T[], uid: string | undefined): T[] {
+export function filterOwnedBy<T extends KubeObject>(
+  objects: readonly T[],
+  uid: string | undefined,
+): T[] {
   return objects.filter((one) => uid !== undefined && ownerOf(one) === uid);
 }

@@ -11,7 +11,7 @@ import { SimulatedWorld } from "../world/simulated-world.js";
 import { describeUnfinishedRollout } from "./describe-unfinished-rollout.js";
 import { RolloutCluster } from "./rollout-cluster.js";
 import type { Workload } from "./workload.js";
-import { labelled, NAMESPACE, templateOf } from "./workloads/pod-template.js";
+import { labelledTemplate, NAMESPACE, templateOf } from "./workloads/pod-template.js";
 import { create, patch } from "./workloads/user-actions.js";
 
 const NAME = "web";
@@ -49,11 +49,11 @@ export async function openRolloutBench(pods: number): Promise<RolloutBench> {
   const runUntilSettled = async (): Promise<void> => {
     const untilMs = world.nowMs + LIMIT_MS;
     // Not checked after each change, because the check reads all pods.
-    while (cluster.missing() !== undefined && world.nowMs < untilMs) {
+    while (cluster.describeMissing() !== undefined && world.nowMs < untilMs) {
       await world.runUntil(world.nowMs + LOOK_MS);
     }
     const [violation] = cluster.violationLog.violations;
-    const wrong = violation?.text ?? cluster.missing();
+    const wrong = violation?.text ?? cluster.describeMissing();
     if (wrong !== undefined) throw new Error(`Cannot measure the rollout: ${wrong}`);
   };
   await runUntilSettled();
@@ -88,7 +88,7 @@ function idleWorkload(replicas: number): Workload {
         rollingUpdate: { maxSurge: "25%", maxUnavailable: "25%" },
       },
       selector: { matchLabels: { app: NAME } },
-      template: labelled(NAME, { version: 1, readyMs: 500 }),
+      template: labelledTemplate(NAME, { version: 1, readyMs: 500 }),
     },
   };
   return {
@@ -104,6 +104,9 @@ function idleWorkload(replicas: number): Workload {
       settle: [],
     }),
     // Without the normal checkers, which read all pods for each change.
-    check: ({ store }) => ({ changed: () => {}, missing: () => describeUnfinishedRollout(store) }),
+    check: ({ store }) => ({
+      onChange: () => {},
+      describeMissing: () => describeUnfinishedRollout(store),
+    }),
   };
 }

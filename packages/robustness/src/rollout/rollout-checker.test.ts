@@ -17,7 +17,7 @@ beforeEach(() => {
   version = 0;
 });
 
-const owned = (uid: string, kind: string) => ({
+const ownerMetadata = (uid: string, kind: string) => ({
   ownerReferences: [{ apiVersion: "apps/v1", kind, name: uid, uid, controller: true }],
 });
 
@@ -34,7 +34,7 @@ function replicaSet(name: string, replicas: number, desired = 3): ReplicaSet {
   const annotations = { "deployment.kubernetes.io/desired-replicas": `${desired}` };
   const template = { spec: { containers: [{ name: "c", image: name }] } };
   return {
-    metadata: { name, uid: name, annotations, ...owned("web", "Deployment") },
+    metadata: { name, uid: name, annotations, ...ownerMetadata("web", "Deployment") },
     spec: { replicas, selector: {}, template },
   };
 }
@@ -42,7 +42,7 @@ function replicaSet(name: string, replicas: number, desired = 3): ReplicaSet {
 function pod(name: string, of: string, isReady = true): Pod {
   const conditions = [{ type: "Ready", status: isReady ? "True" : "False" }];
   return {
-    metadata: { name, uid: name, ...owned(of, "ReplicaSet") },
+    metadata: { name, uid: name, ...ownerMetadata(of, "ReplicaSet") },
     spec: { nodeName: "n", containers: [] },
     status: { phase: "Running", conditions },
   };
@@ -50,24 +50,24 @@ function pod(name: string, of: string, isReady = true): Pod {
 
 function set(folder: string, after: Deployment | ReplicaSet | Pod, before?: typeof after): void {
   const key = `/${folder}/default/${after.metadata.name}`;
-  checker.changed({ key, version: ++version, before, after });
+  checker.onChange({ key, version: ++version, before, after });
 }
 
 /** Simulates the controller writing a size while its cache is up to date. */
 function size(name: string, to: number, from?: number): void {
-  checker.asked(manager, from === undefined ? "create" : "change", `replicasets/${name}`);
+  checker.onWrite(manager, from === undefined ? "create" : "change", `replicasets/${name}`);
   const before = from === undefined ? undefined : replicaSet(name, from);
   set("replicasets", replicaSet(name, to), before);
-  checker.shown(manager, "replicasets", replicaSet(name, to));
+  checker.onWatchEvent(manager, "replicasets", replicaSet(name, to));
 }
 
 function make(name: string, of: string, isReady = true): void {
-  checker.asked(manager, "create", `pods/${of}`);
+  checker.onWrite(manager, "create", `pods/${of}`);
   set("pods", pod(name, of, isReady));
 }
 
 function take(name: string, of: string, isReady = true): void {
-  checker.asked(manager, "delete", `pods/${name}`);
+  checker.onWrite(manager, "delete", `pods/${name}`);
   const before = pod(name, of, isReady);
   const metadata = { ...before.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" };
   set("pods", { ...before, metadata }, before);
@@ -76,12 +76,12 @@ function take(name: string, of: string, isReady = true): void {
 /** A Deployment of three, rolled out. */
 function begin(): void {
   set("deployments", deployment(3));
-  checker.shown(manager, "deployments", deployment(3));
+  checker.onWatchEvent(manager, "deployments", deployment(3));
   size("v1", 3);
   for (const name of ["a", "b", "c"]) make(name, "v1");
 }
 
-const found = (): string[] => checker.violations.map(({ guarantee }) => guarantee);
+const violatedGuarantees = (): string[] => checker.violations.map(({ guarantee }) => guarantee);
 
 describe("RolloutChecker", () => {
   it("finds nothing wrong with a rollout within its bounds", () => {
@@ -90,45 +90,45 @@ describe("RolloutChecker", () => {
     make("d", "v2", false);
     size("v1", 2, 3);
     take("a", "v1");
-    expect(found()).toEqual([]);
+    expect(violatedGuarantees()).toEqual([]);
   });
 
   it("catches sizes beyond maxSurge", () => {
     begin();
     size("v2", 2);
-    expect(found()).toEqual(["rollout-max-surge"]);
+    expect(violatedGuarantees()).toEqual(["rollout-max-surge"]);
   });
 
   it("allows the controller to act on a stale Deployment for a limited time", async () => {
     begin();
     set("deployments", deployment(1), deployment(3));
     size("v2", 1);
-    expect(found()).toEqual([]);
-    checker.shown(manager, "deployments", deployment(1));
+    expect(violatedGuarantees()).toEqual([]);
+    checker.onWatchEvent(manager, "deployments", deployment(1));
     await world.runUntil(11_000);
     size("v2", 2, 1);
-    expect(found()).toEqual(["rollout-max-surge"]);
+    expect(violatedGuarantees()).toEqual(["rollout-max-surge"]);
   });
 
   it("catches a pod beyond its replica set's size", () => {
     begin();
     make("d", "v1");
-    expect(found()).toContain("rollout-expectations");
+    expect(violatedGuarantees()).toContain("rollout-expectations");
   });
 
   it("catches a pod that is deleted although its replica set still needs it", () => {
     begin();
     take("a", "v1");
-    expect(found()).toEqual(["rollout-expectations"]);
+    expect(violatedGuarantees()).toEqual(["rollout-expectations"]);
   });
 
   it("catches available pods that are deleted beyond maxUnavailable", () => {
     begin();
     size("v1", 1, 3);
     take("a", "v1");
-    expect(found()).toEqual([]);
+    expect(violatedGuarantees()).toEqual([]);
     take("b", "v1");
-    expect(found()).toEqual(["rollout-max-unavailable"]);
+    expect(violatedGuarantees()).toEqual(["rollout-max-unavailable"]);
   });
 
   it("counts a failed pod as available while the controller may not know of the failure", async () => {
@@ -136,17 +136,17 @@ describe("RolloutChecker", () => {
     size("v1", 1, 3);
     set("pods", pod("c", "v1", false), pod("c", "v1"));
     take("a", "v1");
-    expect(found()).toEqual([]);
+    expect(violatedGuarantees()).toEqual([]);
     await world.runUntil(61_000);
     take("b", "v1");
-    expect(found()).toContain("rollout-max-unavailable");
+    expect(violatedGuarantees()).toContain("rollout-max-unavailable");
   });
 
   it("catches a second replica set of one template", () => {
     begin();
     const twin = replicaSet("v1", 0);
     set("replicasets", { ...twin, metadata: { ...twin.metadata, name: "twin", uid: "twin" } });
-    expect(found()).toEqual(["rollout-one-replica-set"]);
+    expect(violatedGuarantees()).toEqual(["rollout-one-replica-set"]);
   });
 
   it("catches a replica set that grows while old pods remain under the Recreate strategy", () => {
@@ -157,11 +157,11 @@ describe("RolloutChecker", () => {
       spec: { selector: {}, template: {}, ...spec, strategy: { type: "Recreate" } },
     };
     set("deployments", recreate, deployment(3));
-    checker.shown(manager, "deployments", recreate);
+    checker.onWatchEvent(manager, "deployments", recreate);
     return world.runUntil(11_000).then(() => {
       size("v1", 0, 3);
       size("v2", 3);
-      expect(found()).toEqual(["rollout-recreate"]);
+      expect(violatedGuarantees()).toEqual(["rollout-recreate"]);
     });
   });
 
@@ -174,15 +174,15 @@ describe("RolloutChecker", () => {
       involvedObject: {},
     });
     const tell = (message: string): void =>
-      checker.changed({
+      checker.onChange({
         key: "/events/default/e",
         version,
         before: undefined,
         after: event(message),
       });
     tell("Scaled up replica set v1 from 0 to 3");
-    expect(found()).toEqual([]);
+    expect(violatedGuarantees()).toEqual([]);
     tell("Scaled down replica set v1 from 3 to 2");
-    expect(found()).toEqual(["rollout-events"]);
+    expect(violatedGuarantees()).toEqual(["rollout-events"]);
   });
 });

@@ -92,11 +92,11 @@ export class RolloutChecker implements RequestObserver {
     return this.#violationLog.violations;
   }
 
-  asked(process: SimulatedProcess, verb: Verb, key: string): void {
+  onWrite(process: SimulatedProcess, verb: Verb, key: string): void {
     this.#asked.set(`${verb} ${key}`, { process, atMs: this.#world.nowMs });
   }
 
-  shown(process: SimulatedProcess, resource: string, object: KubeObject): void {
+  onWatchEvent(process: SimulatedProcess, resource: string, object: KubeObject): void {
     if (resource !== "deployments" && resource !== "replicasets") return;
     const knowledge = this.#knowledge.get(process) ?? {
       deployments: new Map<string, Shown<Deployment>[]>(),
@@ -111,7 +111,7 @@ export class RolloutChecker implements RequestObserver {
     else addToGroup(knowledge.replicaSets, uid, { ...seen, object: object as ReplicaSet });
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     const object = after ?? before;
     const uid = object?.metadata.uid ?? "";
     // The cast is safe, because the key prefix determines the type.
@@ -164,7 +164,7 @@ export class RolloutChecker implements RequestObserver {
       this.#checkRecreate(owner, grown);
     if (total <= most) return;
     const { name } = grown.metadata;
-    this.#violationLog.violated(
+    this.#violationLog.recordViolation(
       "rollout-max-surge",
       `${name} grew to ${sizeOf(grown)}: the replica sets come to ${total}, more than ${most}`,
     );
@@ -177,7 +177,7 @@ export class RolloutChecker implements RequestObserver {
     const left = [...this.#pods.values()].filter((pod) => others.has(ownerOf(pod)) && isLive(pod));
     if (left.length === 0) return;
     const names = left.map(({ metadata }) => metadata.name).join(", ");
-    this.#violationLog.violated(
+    this.#violationLog.recordViolation(
       "rollout-recreate",
       `${grown.metadata.name} grew while ${names} lived`,
     );
@@ -189,7 +189,7 @@ export class RolloutChecker implements RequestObserver {
     );
     if (same.length === 0) return;
     const names = same.map(({ metadata }) => metadata.name).join(", ");
-    this.#violationLog.violated(
+    this.#violationLog.recordViolation(
       "rollout-one-replica-set",
       `${made.metadata.name} was made with the template that ${names} has`,
     );
@@ -216,7 +216,7 @@ export class RolloutChecker implements RequestObserver {
     const asked = this.#asked.get(`create pods/${uid}`);
     const size = Math.max(...this.#shownReplicaSets(asked, uid).map(sizeOf));
     if (own > size) {
-      this.#violationLog.violated(
+      this.#violationLog.recordViolation(
         "rollout-expectations",
         `${name} has ${own} pods, and never was above ${size}`,
       );
@@ -226,7 +226,7 @@ export class RolloutChecker implements RequestObserver {
       this.#activePods(one.metadata.uid ?? ""),
     ).length;
     if (total <= most) return;
-    this.#violationLog.violated(
+    this.#violationLog.recordViolation(
       "rollout-max-surge",
       `${name} made a pod: there are ${total}, more than ${most}`,
     );
@@ -254,7 +254,7 @@ export class RolloutChecker implements RequestObserver {
     const gone = this.#lostOf(deployment, uid);
     if (left + gone < size) {
       const text = `${name} has ${left} pods left (${gone} were lost), and never was below ${size}`;
-      this.#violationLog.violated("rollout-expectations", text);
+      this.#violationLog.recordViolation("rollout-expectations", text);
     }
     if (!wasAvailable) return;
     const least = this.#least.get(uid);
@@ -263,7 +263,7 @@ export class RolloutChecker implements RequestObserver {
     const credit = this.#lostOf(deployment);
     if (available + credit >= least) return;
     const text = `${name} gave up ${podName}: ${available} are available (${credit} were lost), less than ${least}`;
-    this.#violationLog.violated("rollout-max-unavailable", text);
+    this.#violationLog.recordViolation("rollout-max-unavailable", text);
   }
 
   #recordLoss(uid: string, owner: string): void {
@@ -290,7 +290,7 @@ export class RolloutChecker implements RequestObserver {
     if (reason !== "ScalingReplicaSet") return;
     const told = /Scaled (?:up|down) replica set (\S+) from (\d+) to (\d+)$/.exec(message);
     if (told && this.#scalings.has(`${told[1]} ${told[2]} ${told[3]}`)) return;
-    this.#violationLog.violated(
+    this.#violationLog.recordViolation(
       "rollout-events",
       `the event "${message}" tells of what never happened`,
     );

@@ -55,11 +55,11 @@ export class RolloutCluster {
       running: () => this.#nodes.flatMap((node) => node.running),
     });
     this.#observer = {
-      asked: (...what) => {
-        this.#common.asked(...what);
-        this.#checker.asked?.(...what);
+      onWrite: (...what) => {
+        this.#common.onWrite(...what);
+        this.#checker.onWrite?.(...what);
       },
-      shown: (...what) => this.#checker.shown?.(...what),
+      onWatchEvent: (...what) => this.#checker.onWatchEvent?.(...what),
     };
     const { storeDelayMs, servers: count } = plan;
     const metrics = (): readonly PodMetrics[] => {
@@ -69,7 +69,8 @@ export class RolloutCluster {
     this.#servers = new ApiServers({ world, store: this.#store, count, storeDelayMs, metrics });
     const process = new SimulatedProcess(world, "user");
     const client = this.#connect(process, new NetworkState());
-    const onIgnored = (text: string): void => this.violationLog.violated("rollout-as-asked", text);
+    const onIgnored = (text: string): void =>
+      this.violationLog.recordViolation("rollout-as-asked", text);
     this.#user = new SimulatedUser({ client, process, onIgnored });
     this.#user.begin(plan.begin);
     for (let i = 0; i < plan.nodes; i++) this.#addNode(`node-${i}`, i);
@@ -91,10 +92,10 @@ export class RolloutCluster {
   }
 
   /** Describes the first missing part of the final state. Only computed again after a change of the store. */
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     if (!this.#user.isIdle) return "a change is not made yet";
     if (this.#lookedAt !== this.#changes) {
-      this.#missing = this.#checker.missing() ?? this.#common.orphan();
+      this.#missing = this.#checker.describeMissing() ?? this.#common.orphan();
     }
     this.#lookedAt = this.#changes;
     return this.#missing;
@@ -131,8 +132,8 @@ export class RolloutCluster {
     this.#world.digest.text(key);
     this.#world.digest.number(version);
     if (after) this.#world.digest.text(JSON.stringify(after));
-    this.#common.changed(change);
-    this.#checker.changed(change);
+    this.#common.onChange(change);
+    this.#checker.onChange(change);
     this.#world.trace.add({ kind: "client", text: () => describeChange(change) });
   }
 
@@ -153,7 +154,7 @@ export class RolloutCluster {
       const text = (): string => `${level} ${message} ${JSON.stringify(fields)}`;
       this.#world.trace.note({ kind: "process", who: name, text });
       if (level === "error")
-        this.violationLog.violated("rollout-nothing-breaks", `${name}: ${text()}`);
+        this.violationLog.recordViolation("rollout-nothing-breaks", `${name}: ${text()}`);
     });
   }
 

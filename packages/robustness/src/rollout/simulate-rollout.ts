@@ -57,16 +57,16 @@ export async function simulateRollout(options: SimulateRolloutOptions): Promise<
   await world.runUntil(plan.safetyMs);
   cluster.heal(plan.settle);
   const untilMs = world.nowMs + LIVENESS_MS;
-  const isDone = (): boolean => cluster.missing() === undefined;
+  const isDone = (): boolean => cluster.describeMissing() === undefined;
   for (;;) {
     if (!(await world.runUntilTrue(isDone, untilMs))) break;
     await world.runUntil(world.nowMs + STABLE_MS);
     if (isDone()) break;
   }
-  const missing = cluster.missing();
+  const missing = cluster.describeMissing();
   if (missing !== undefined) {
     const text = `not converged ${LIVENESS_MS} ms after the last fault: ${missing}`;
-    cluster.violationLog.violated("rollout-converges", text);
+    cluster.violationLog.recordViolation("rollout-converges", text);
   }
   cluster.end();
   return {

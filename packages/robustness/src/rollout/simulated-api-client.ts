@@ -153,7 +153,7 @@ export class SimulatedApiClient implements ObjectClient {
 
   #reportRequest(verb: Verb, resource: Resource, { name }: ObjectKey): void {
     const { observer, process } = this.#options;
-    observer.asked(process, verb, `${resource.resource}/${name}`);
+    observer.onWrite(process, verb, `${resource.resource}/${name}`);
   }
 
   async #reachServer(signal: AbortSignal | undefined): Promise<ApiServer> {

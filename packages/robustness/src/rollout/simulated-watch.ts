@@ -50,9 +50,9 @@ export class NetworkState {
 /** Reports a program's requests and its knowledge to the checker. */
 export interface RequestObserver {
   /** Called when a program sends a write. */
-  asked(process: SimulatedProcess, verb: Verb, key: string): void;
+  onWrite(process: SimulatedProcess, verb: Verb, key: string): void;
   /** Called when a watch shows an object to a program. */
-  shown(process: SimulatedProcess, resource: string, object: KubeObject): void;
+  onWatchEvent(process: SimulatedProcess, resource: string, object: KubeObject): void;
 }
 
 /** One watch. The server's events are read immediately, and shown to the program when they arrive. */
@@ -141,7 +141,7 @@ export class SimulatedWatch<T extends KubeObject> {
   #show(event: WatchEvent<Stored<T>>): void {
     const { observer, process } = this.#options;
     if (event.type === "ADDED" || event.type === "MODIFIED") {
-      observer.shown(process, this.#resource.resource, event.object);
+      observer.onWatchEvent(process, this.#resource.resource, event.object);
     }
     this.#arrived.push(event);
     this.#wake?.();

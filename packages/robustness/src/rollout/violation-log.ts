@@ -14,7 +14,7 @@ export class ViolationLog {
     this.#world = world;
   }
 
-  violated(guarantee: RolloutGuarantee, text: string): void {
+  recordViolation(guarantee: RolloutGuarantee, text: string): void {
     if (this.violations.length >= VIOLATIONS_MAX) return;
     this.violations.push({ guarantee, text, atMs: this.#world.nowMs });
     this.#world.trace.add({ kind: "violation", text: `${guarantee}: ${text}` });

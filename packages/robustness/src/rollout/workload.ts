@@ -74,9 +74,9 @@ export interface Asked {
 
 export interface WorkloadChecker extends Partial<RequestObserver> {
   /** Called for each change of the store, when it happens. */
-  changed(change: StoreChange): void;
+  onChange(change: StoreChange): void;
   /** Called after the end of all faults. Returns the first missing part of the final state, for people. */
-  missing(): string | undefined;
+  describeMissing(): string | undefined;
 }
 
 export interface Workload {

@@ -48,12 +48,12 @@ const FINISH_MS = 40_000;
 
 export async function simulate(options: SimulateOptions): Promise<SimulationResult> {
   const run = new Run(options);
-  const onRejection = (error: unknown): void => run.crashed(error);
+  const onRejection = (error: unknown): void => run.recordCrash(error);
   process.on("unhandledRejection", onRejection);
   try {
     await run.run();
   } catch (error) {
-    run.crashed(error);
+    run.recordCrash(error);
   } finally {
     process.off("unhandledRejection", onRejection);
   }
@@ -142,7 +142,7 @@ class Run {
     if (this.#violations.length === 0) this.#runCheckers(this.#traffic, this.#injector);
   }
 
-  crashed(error: unknown): void {
+  recordCrash(error: unknown): void {
     const text = error instanceof Error ? (error.stack ?? error.message) : errorText(error);
     this.#add({ guarantee: "no-crash", text, atMs: this.#world.nowMs });
   }

@@ -7,7 +7,7 @@
  * The plan is made before the run, so that faults can be planned accordingly.
  */
 import { type Random, randomFraction } from "@sagong/base";
-import { between } from "./random-choices.js";
+import { randomBetween } from "./random-choices.js";
 
 /** A period in true time. `toMs` is not included. */
 export interface BusyTime {
@@ -68,7 +68,7 @@ export function planBusyPeriods(
 function burstLengths(random: Random, busyMs: number): number[] {
   const lengths: number[] = [];
   for (let leftMs = busyMs; leftMs > 0; leftMs -= lengths.at(-1) ?? leftMs) {
-    lengths.push(Math.min(leftMs, between(random, BURST_MS)));
+    lengths.push(Math.min(leftMs, randomBetween(random, BURST_MS)));
   }
   return lengths;
 }

@@ -19,7 +19,7 @@ import {
 import { type MethodDescriptor, RpcError } from "@sagong/rpc";
 import type { KvRequest } from "../history/history.js";
 import { GUEST, ROOT } from "../network/client-certificate.js";
-import { between, happens, oneOf } from "./random-choices.js";
+import { randomBetween, randomChance, oneOf } from "./random-choices.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
 
@@ -110,7 +110,7 @@ async function visit(
   const { run, random } = client;
   while (!isOver()) {
     const key = oneOf(random, GUEST_KEYS);
-    const request: KvRequest = happens(random, 0.6)
+    const request: KvRequest = randomChance(random, 0.6)
       ? { kind: "put", key, value: run.uniqueValue(client.name) }
       : { kind: "range", key };
     const fromMs = run.nowMs;
@@ -120,7 +120,7 @@ async function visit(
       const text = `${request.kind} ${key} of ${client.name} on ${client.member}`;
       done.push({ fromMs, toMs: run.nowMs, revision, text });
     }
-    await run.sleep(between(random, [1, 30]));
+    await run.sleep(randomBetween(random, [1, 30]));
   }
   await client.close();
 }
@@ -155,9 +155,9 @@ class Administrator {
    */
   async takeAndGive(): Promise<Closed | undefined> {
     const { run, random } = this.#client;
-    await run.sleep(between(random, OPEN_MS));
+    await run.sleep(randomBetween(random, OPEN_MS));
     const atMs = run.nowMs;
-    const way = between(random, [0, 2]);
+    const way = randomBetween(random, [0, 2]);
     switch (way) {
       case 0:
         await this.#call(methods.roleRevokePermission, { role: GUEST, key: FROM, rangeEnd: TO });
@@ -170,7 +170,7 @@ class Administrator {
     }
     const fromMs = run.nowMs;
     const fromRevision = await this.#write();
-    await run.sleep(between(random, CLOSED_MS));
+    await run.sleep(randomBetween(random, CLOSED_MS));
     const toRevision = await this.#write();
     const toMs = run.nowMs;
     const isCertain = toMs >= this.#doubtUntilMs;

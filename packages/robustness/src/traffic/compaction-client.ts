@@ -5,7 +5,7 @@
  * and a future one.
  */
 import type { Outcome } from "../history/history.js";
-import { between, happens, weighted } from "./random-choices.js";
+import { randomBetween, randomChance, pickWeighted } from "./random-choices.js";
 import { kvKey } from "./kv-request.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
@@ -52,7 +52,7 @@ export async function compactTwice(client: TrafficClient): Promise<number | unde
   const { random, run } = client;
   const revision = run.observedRevision;
   if (revision <= run.compactedRevision + 1) return undefined;
-  const first = between(random, [run.compactedRevision + 1, revision - 1]);
+  const first = randomBetween(random, [run.compactedRevision + 1, revision - 1]);
   for (const one of [first, revision]) {
     const outcome = await client.perform({ kind: "compact", revision: one });
     if (outcome.kind !== "answered") return undefined;
@@ -64,9 +64,12 @@ export async function compactTwice(client: TrafficClient): Promise<number | unde
 async function chooseRevision(client: TrafficClient): Promise<number> {
   const { random, run } = client;
   const { observedRevision, compactedRevision, newestRevision } = run;
-  switch (weighted(random, { back: 5, newest: 3, delete: 3, again: 1, future: 1 })) {
+  switch (pickWeighted(random, { back: 5, newest: 3, delete: 3, again: 1, future: 1 })) {
     case "back":
-      return between(random, [Math.min(compactedRevision, observedRevision), observedRevision]);
+      return randomBetween(random, [
+        Math.min(compactedRevision, observedRevision),
+        observedRevision,
+      ]);
     case "newest":
       return observedRevision;
     case "delete":
@@ -84,11 +87,11 @@ async function chooseRevision(client: TrafficClient): Promise<number> {
  */
 async function ownDelete(client: TrafficClient): Promise<number> {
   const { random, run } = client;
-  const key = kvKey(between(random, DELETED_KEYS));
+  const key = kvKey(randomBetween(random, DELETED_KEYS));
   const outcome = await client.perform({ kind: "delete", key });
   if (outcome.kind !== "answered") return run.observedRevision;
   const { revision } = outcome.response;
-  if (happens(random, WRITTEN_AGAIN_SHARE)) {
+  if (randomChance(random, WRITTEN_AGAIN_SHARE)) {
     await client.perform({ kind: "put", key, value: run.uniqueValue(client.name) });
   }
   await run.until(() => run.observedRevision >= revision, OBSERVED_WITHIN_MS);

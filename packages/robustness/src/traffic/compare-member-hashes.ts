@@ -8,7 +8,7 @@ import { HashKVRequest, MaintenanceService, StatusRequest } from "@sagong/kv/tes
 import { type Channel, RpcError } from "@sagong/rpc";
 import type { MemberHash } from "../check/compare-members.js";
 import { compactTwice } from "./compaction-client.js";
-import { between, happens } from "./random-choices.js";
+import { randomBetween, randomChance } from "./random-choices.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
 
@@ -34,10 +34,10 @@ export async function compareMemberHashes(
 ): Promise<void> {
   const client = new TrafficClient("auditor", run);
   while (!run.isStopping) {
-    await client.rest(AUDIT_MS);
-    const revision = Math.max(1, run.newestRevision - between(client.random, BACK_REVISIONS));
+    await client.pauseBetweenActions(AUDIT_MS);
+    const revision = Math.max(1, run.newestRevision - randomBetween(client.random, BACK_REVISIONS));
     await auditHashes(client, revision, options);
-    if (options.compacts && happens(client.random, COMPACTION_SHARE)) {
+    if (options.compacts && randomChance(client.random, COMPACTION_SHARE)) {
       await auditCompaction(client, options);
     }
     await auditQuota(client);

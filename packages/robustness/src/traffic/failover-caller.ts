@@ -36,7 +36,7 @@ export class FailoverCaller {
     try {
       const response = await this.#call(request);
       run.learn(response);
-      return operation.answered(response);
+      return operation.recordAnswer(response);
     } catch (error) {
       return operation.failed(error);
     }

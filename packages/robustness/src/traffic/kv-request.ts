@@ -3,7 +3,7 @@
  * counter of values.
  */
 import type { KvRequest, RangeOp, TxnCompare, TxnOp, TxnStep } from "../history/history.js";
-import { between, happens, oneOf, shuffled, weighted } from "./random-choices.js";
+import { randomBetween, randomChance, oneOf, shuffle, pickWeighted } from "./random-choices.js";
 import type { KvAction, TrafficProfile } from "./traffic-profile.js";
 import type { TrafficClient } from "./traffic-client.js";
 
@@ -28,12 +28,12 @@ export function nextKvRequest(
   known: KnownKeys,
 ): KvRequest {
   const { random } = client;
-  const action = weighted(random, profile.weights);
+  const action = pickWeighted(random, profile.weights);
   const keys = Array.from({ length: profile.keys }, (_, i) => kvKey(i));
   const key = oneOf(random, keys);
   switch (action) {
     case "put":
-      return { ...put(client, key), ...(happens(random, 0.3) && { prevKv: true }) };
+      return { ...put(client, key), ...(randomChance(random, 0.3) && { prevKv: true }) };
     case "get":
       return { kind: "range", key };
     case "list":
@@ -42,9 +42,9 @@ export function nextKvRequest(
     case "serializable":
       return rangeOf(client, action, keys);
     case "delete":
-      return { kind: "delete", key, ...(happens(random, 0.3) && { prevKv: true }) };
+      return { kind: "delete", key, ...(randomChance(random, 0.3) && { prevKv: true }) };
     case "delete-range":
-      return { kind: "delete", ...span(client, keys), prevKv: happens(random, 0.5) };
+      return { kind: "delete", ...span(client, keys), prevKv: randomChance(random, 0.5) };
     case "compare-and-swap":
       return compareAndSwap(client, key, known);
     case "txn":
@@ -62,7 +62,7 @@ function span(client: TrafficClient, keys: readonly string[]) {
   const pair = [oneOf(client.random, keys), oneOf(client.random, keys)] as const;
   const [from, to] = pair[0] <= pair[1] ? pair : [pair[1], pair[0]];
   // A half-open range that is never empty. It ends before an existing key, or right after one.
-  const isUpToKey = from < to && happens(client.random, 0.5);
+  const isUpToKey = from < to && randomChance(client.random, 0.5);
   return { key: from, rangeEnd: isUpToKey ? to : `${to}~` };
 }
 
@@ -71,29 +71,33 @@ function rangeOf(client: TrafficClient, action: KvAction, keys: readonly string[
   const all = { kind: "range", key: KV_PREFIX, rangeEnd: KV_PREFIX_END } as const;
   const one = { kind: "range", key: oneOf(random, keys) } as const;
   if (action === "limited") {
-    return { kind: "range", ...span(client, keys), limit: between(random, [1, 4]) };
+    return { kind: "range", ...span(client, keys), limit: randomBetween(random, [1, 4]) };
   }
   if (action === "old-revision") {
-    return { ...(happens(random, 0.5) ? all : one), revision: oldRevision(client) };
+    return { ...(randomChance(random, 0.5) ? all : one), revision: oldRevision(client) };
   }
   if (action === "serializable") {
-    return { ...(happens(random, 0.5) ? all : one), serializable: true };
+    return { ...(randomChance(random, 0.5) ? all : one), serializable: true };
   }
   const only = oneOf(random, [{}, {}, { keysOnly: true }, { countOnly: true }]);
-  return { ...(happens(random, 0.6) ? all : { kind: "range", ...span(client, keys) }), ...only };
+  return {
+    ...(randomChance(random, 0.6) ? all : { kind: "range", ...span(client, keys) }),
+    ...only,
+  };
 }
 
 /** Usually a revision that still exists, sometimes a compacted one, and rarely a future one. */
 function oldRevision({ random, run }: TrafficClient): number {
-  if (happens(random, 0.03)) return run.newestRevision + FUTURE_REVISIONS;
-  if (happens(random, 0.15)) return Math.max(1, run.compactedRevision + between(random, [-1, 1]));
-  return Math.max(1, run.newestRevision - between(random, [0, OLD_REVISIONS]));
+  if (randomChance(random, 0.03)) return run.newestRevision + FUTURE_REVISIONS;
+  if (randomChance(random, 0.15))
+    return Math.max(1, run.compactedRevision + randomBetween(random, [-1, 1]));
+  return Math.max(1, run.newestRevision - randomBetween(random, [0, OLD_REVISIONS]));
 }
 
 /** Writes like Kubernetes: only if the key has not changed since it was read. Otherwise reads the current version. */
 function compareAndSwap(client: TrafficClient, key: string, known: KnownKeys): TxnOp {
   const operand = known.get(key) ?? 0;
-  const isDelete = operand > 0 && happens(client.random, 0.1);
+  const isDelete = operand > 0 && randomChance(client.random, 0.1);
   return {
     kind: "txn",
     compares: [{ key, target: "mod", result: "=", operand }],
@@ -105,7 +109,7 @@ function compareAndSwap(client: TrafficClient, key: string, known: KnownKeys): T
 /** One to three comparisons, and up to four steps in each branch, on different keys. */
 function transaction(client: TrafficClient, keys: readonly string[], known: KnownKeys): TxnOp {
   const { random } = client;
-  const compares = Array.from({ length: between(random, [0, 3]) }, () =>
+  const compares = Array.from({ length: randomBetween(random, [0, 3]) }, () =>
     comparison(client, oneOf(random, keys), known),
   );
   return { kind: "txn", compares, success: steps(client, keys), failure: steps(client, keys) };
@@ -113,10 +117,10 @@ function transaction(client: TrafficClient, keys: readonly string[], known: Know
 
 function steps(client: TrafficClient, keys: readonly string[]): TxnStep[] {
   const { random } = client;
-  return shuffled(random, keys)
-    .slice(0, between(random, [0, 4]))
+  return shuffle(random, keys)
+    .slice(0, randomBetween(random, [0, 4]))
     .flatMap((key): TxnStep[] => {
-      const kind = weighted(random, { put: 4, range: 3, delete: 1, around: 1 });
+      const kind = pickWeighted(random, { put: 4, range: 3, delete: 1, around: 1 });
       if (kind === "range") return [{ kind, key }];
       if (kind === "delete") return [{ kind, key }];
       if (kind === "put") return [put(client, key)];
@@ -132,8 +136,8 @@ function comparison(client: TrafficClient, key: string, known: KnownKeys): TxnCo
   const mod = known.get(key) ?? 0;
   const operand = {
     mod,
-    create: happens(random, 0.5) ? 0 : mod,
-    version: between(random, [0, 3]),
+    create: randomChance(random, 0.5) ? 0 : mod,
+    version: randomBetween(random, [0, 3]),
     value: `${client.name}.${run.newestRevision}`,
   }[target];
   return { key, target, result, operand };
@@ -148,6 +152,6 @@ function oldReadInTransaction(client: TrafficClient, keys: readonly string[]): T
     revision: oldRevision(client),
   } as const;
   const write = put(client, key);
-  const success = happens(client.random, 0.5) ? [old, write] : [write, old];
+  const success = randomChance(client.random, 0.5) ? [old, write] : [write, old];
   return { kind: "txn", compares: [], success, failure: [] };
 }

@@ -10,7 +10,7 @@ import {
 import { RpcError } from "@sagong/rpc";
 import { randomId } from "@sagong/base";
 import type { RecordedLease } from "../history/recording.js";
-import { happens, weighted } from "./random-choices.js";
+import { randomChance, pickWeighted } from "./random-choices.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
 
@@ -57,7 +57,7 @@ export class OwnedLease {
     );
     if (!answer) return false;
     this.#ttlMs = answer.ttl * MS_PER_SECOND;
-    this.record.granted({ ttlMs: this.#ttlMs });
+    this.record.recordGrant({ ttlMs: this.#ttlMs });
     return true;
   }
 
@@ -117,7 +117,7 @@ export class OwnedLease {
     await run.sleep(LATER_MS);
     await Promise.all(
       run.surroundings.members.map(async (member) => {
-        await questions[weighted(random, { renewal: 3, timeToLive: 1, list: 1 })](member);
+        await questions[pickWeighted(random, { renewal: 3, timeToLive: 1, list: 1 })](member);
       }),
     );
   }
@@ -128,7 +128,7 @@ export class OwnedLease {
     const answered = this.record.lookUp();
     const request = LeaseTimeToLiveRequest.create({
       id: this.id,
-      keys: happens(client.random, 0.5),
+      keys: randomChance(client.random, 0.5),
     });
     const answer = await callOrSwitchMember(client, () =>
       client.channel(member).unary(leaseTimeToLive, request, { timeoutMs: RENEWAL_TIMEOUT_MS }),

@@ -2,7 +2,7 @@
  * Owners of leases. They attach keys, renew their lease for a while, and then let it expire, revoke
  * it, renew it too late, or disappear. Watches and reads show what happens to the keys.
  */
-import { between, happens, weighted } from "./random-choices.js";
+import { randomBetween, randomChance, pickWeighted } from "./random-choices.js";
 import { OwnedLease } from "./lease-calls.js";
 import type { TrafficProfile } from "./traffic-profile.js";
 import { TrafficClient } from "./traffic-client.js";
@@ -25,9 +25,9 @@ export async function runLeaseClient(
 ): Promise<void> {
   const client = new TrafficClient(name, run);
   for (let round = 0; !run.isStopping; round++) {
-    const ttlSeconds = between(client.random, [TTL_SECONDS_MIN, profile.leaseSecondsMax]);
+    const ttlSeconds = randomBetween(client.random, [TTL_SECONDS_MIN, profile.leaseSecondsMax]);
     await ownLease(client, `${LEASE_PREFIX}${name}/${round}`, ttlSeconds);
-    await client.rest(PAUSE_MS);
+    await client.pauseBetweenActions(PAUSE_MS);
   }
   await client.close();
 }
@@ -38,16 +38,16 @@ async function ownLease(client: TrafficClient, prefix: string, ttlSeconds: numbe
   if (!(await lease.grant())) return;
   await attachKeys(client, lease, prefix);
   // Some leases are never renewed and end after their first TTL.
-  const keptMs = happens(random, 0.25) ? 0 : between(random, KEPT_MS);
+  const keptMs = randomChance(random, 0.25) ? 0 : randomBetween(random, KEPT_MS);
   const kept = await lease.keepAlive(run.nowMs + keptMs);
-  if (happens(random, 0.3)) await lease.askTimeToLive();
+  if (randomChance(random, 0.3)) await lease.askTimeToLive();
   if (kept === "gone") return await lease.askEveryMember();
-  switch (weighted(random, { expire: 3, revoke: 4, late: 2, leave: 2 })) {
+  switch (pickWeighted(random, { expire: 3, revoke: 4, late: 2, leave: 2 })) {
     case "late":
       return await renewLate(client, lease);
     case "revoke":
       // The owner may be in the middle of its renewals.
-      if (happens(random, 0.5)) await lease.renew();
+      if (randomChance(random, 0.5)) await lease.renew();
       return await lease.revoke();
     case "expire":
       return await lookUntilExpired(client, prefix, run.nowMs + 2 * lease.ttlMs);
@@ -61,7 +61,7 @@ async function ownLease(client: TrafficClient, prefix: string, ttlSeconds: numbe
 async function renewLate(client: TrafficClient, lease: OwnedLease): Promise<void> {
   const { random, run } = client;
   if ((await lease.renew()) !== "renewed") return;
-  if (await run.until(() => run.isStopping, lease.ttlMs + between(random, LATE_MS))) return;
+  if (await run.until(() => run.isStopping, lease.ttlMs + randomBetween(random, LATE_MS))) return;
   if ((await lease.renew()) === "gone") await lease.askEveryMember();
 }
 
@@ -71,12 +71,12 @@ async function attachKeys(
   prefix: string,
 ): Promise<void> {
   const { random, run, name } = client;
-  for (let i = between(random, KEYS); i > 0; i--) {
+  for (let i = randomBetween(random, KEYS); i > 0; i--) {
     const put = { kind: "put", key: `${prefix}/${i}`, value: run.uniqueValue(name) } as const;
     const outcome = await client.perform({ ...put, lease: id.toString() });
-    if (outcome.kind === "answered") record.attached(put.key);
+    if (outcome.kind === "answered") record.recordAttachedKey(put.key);
     // A put without a lease detaches the key, which then survives the lease (etcd's Put).
-    if (happens(random, 0.1)) await client.perform({ ...put, value: run.uniqueValue(name) });
+    if (randomChance(random, 0.1)) await client.perform({ ...put, value: run.uniqueValue(name) });
   }
 }
 

@@ -6,7 +6,7 @@
  * lease, or dying.
  */
 import type { KvResponse } from "../history/history.js";
-import { between, oneOf, weighted } from "./random-choices.js";
+import { randomBetween, oneOf, pickWeighted } from "./random-choices.js";
 import { OwnedLease } from "./lease-calls.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
@@ -36,9 +36,9 @@ export async function runLockClient(
 ): Promise<void> {
   const client = new TrafficClient(name, run);
   while (!run.isStopping) {
-    const lease = new OwnedLease(client, { ttlSeconds: between(client.random, TTL_SECONDS) });
+    const lease = new OwnedLease(client, { ttlSeconds: randomBetween(client.random, TTL_SECONDS) });
     if (await lease.grant()) await contend(client, lease);
-    await client.rest(PAUSE_MS);
+    await client.pauseBetweenActions(PAUSE_MS);
   }
   await client.close();
 }
@@ -51,7 +51,7 @@ async function contend(client: TrafficClient, lease: OwnedLease): Promise<void> 
     if (taken === "unknown") return await lease.revoke();
     if (taken !== "held by another") return await hold(client, lease, taken);
     if ((await lease.renew()) === "gone") return;
-    await run.sleep(between(random, RETRY_MS));
+    await run.sleep(randomBetween(random, RETRY_MS));
   }
   await lease.revoke();
 }
@@ -73,7 +73,7 @@ async function tryLock(
   // The request was a transaction, so the response is one, too.
   const response = outcome.response as Extract<KvResponse, { kind: "txn" }>;
   if (!response.succeeded) return "held by another";
-  record.attached(key);
+  record.recordAttachedKey(key);
   return { key, name, createRevision: response.revision };
 }
 
@@ -85,7 +85,7 @@ async function hold(client: TrafficClient, lease: OwnedLease, lock: HeldLock): P
     result: "=",
     operand: lock.createRevision,
   } as const;
-  for (let writes = between(random, WRITES); writes > 0 && !run.isStopping; writes--) {
+  for (let writes = randomBetween(random, WRITES); writes > 0 && !run.isStopping; writes--) {
     if ((await lease.renew()) === "gone") return;
     const key = `${GUARDED_PREFIX}${lock.name}`;
     const outcome = await client.perform({
@@ -99,7 +99,7 @@ async function hold(client: TrafficClient, lease: OwnedLease, lock: HeldLock): P
     if (isLost) return;
     await client.pause(WRITE_PAUSE_MS);
   }
-  switch (weighted(random, { delete: 5, revoke: 3, die: 2 })) {
+  switch (pickWeighted(random, { delete: 5, revoke: 3, die: 2 })) {
     case "delete": {
       const success = [{ kind: "delete", key: lock.key }] as const;
       await client.perform({ kind: "txn", compares: [mine], success, failure: [] });

@@ -1,7 +1,7 @@
 /** The clients' part in the faults of the group "service": many, large or slow requests. */
 import { encodeUtf8 } from "@sagong/base";
 import { WatchCreateRequest } from "@sagong/kv/testing";
-import { between, happens } from "./random-choices.js";
+import { randomBetween, randomChance } from "./random-choices.js";
 import { KV_PREFIX, KV_PREFIX_END, kvKey } from "./kv-request.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
@@ -23,7 +23,7 @@ const TOO_LARGE_KIB = 1_700;
 const LARGE_PAUSE_MS = 700;
 
 /** Sends `operations` puts at once, to all members. Resolves when all of them have ended. */
-export async function burst(
+export async function sendBurst(
   run: TrafficRun,
   { name, operations }: { readonly name: string; readonly operations: number },
 ): Promise<void> {
@@ -65,7 +65,7 @@ export async function writesAt(
 }
 
 /** Writes large values one after the other for `durationMs`. The first one exceeds the limit of a request. */
-export async function largeRequests(
+export async function sendLargeRequests(
   run: TrafficRun,
   { name, durationMs }: { readonly name: string; readonly durationMs: number },
 ): Promise<void> {
@@ -83,7 +83,7 @@ export async function largeRequests(
 }
 
 function largeKib({ random }: TrafficClient): number {
-  return between(random, happens(random, HUGE_SHARE) ? HUGE_KIB : LARGE_KIB);
+  return randomBetween(random, randomChance(random, HUGE_SHARE) ? HUGE_KIB : LARGE_KIB);
 }
 
 /** Opens `count` watches at once, a tenth of them for many keys, and closes them after `durationMs`. */
@@ -110,9 +110,9 @@ export async function manyWatchers(
 }
 
 function anyWatch({ random }: TrafficClient): WatchCreateRequest {
-  const isWide = happens(random, 0.1);
+  const isWide = randomChance(random, 0.1);
   return WatchCreateRequest.create({
-    key: encodeUtf8(isWide ? KV_PREFIX : kvKey(between(random, [0, KEYS]))),
+    key: encodeUtf8(isWide ? KV_PREFIX : kvKey(randomBetween(random, [0, KEYS]))),
     rangeEnd: encodeUtf8(isWide ? KV_PREFIX_END : ""),
   });
 }

@@ -1,6 +1,6 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { arrivalMs, between, shuffled, weighted } from "./random-choices.js";
+import { arrivalMs, randomBetween, shuffle, pickWeighted } from "./random-choices.js";
 
 const DRAWS = 20_000;
 
@@ -8,7 +8,7 @@ describe("weighted()", () => {
   it("draws names in proportion to their weights, and never one of weight 0", () => {
     const random = seededRandom(1);
     const counts = { a: 0, b: 0, never: 0 };
-    for (let i = 0; i < DRAWS; i++) counts[weighted(random, { a: 3, b: 1, never: 0 })]++;
+    for (let i = 0; i < DRAWS; i++) counts[pickWeighted(random, { a: 3, b: 1, never: 0 })]++;
     expect(counts.never).toBe(0);
     expect(counts.a / DRAWS).toBeCloseTo(0.75, 1);
   });
@@ -17,7 +17,7 @@ describe("weighted()", () => {
 describe("between()", () => {
   it("draws both bounds and nothing outside them", () => {
     const random = seededRandom(2);
-    const drawn = new Set(Array.from({ length: 1_000 }, () => between(random, [-1, 2])));
+    const drawn = new Set(Array.from({ length: 1_000 }, () => randomBetween(random, [-1, 2])));
     expect([...drawn].toSorted((a, b) => a - b)).toEqual([-1, 0, 1, 2]);
   });
 });
@@ -37,7 +37,7 @@ describe("shuffled()", () => {
   it("keeps each item once, and produces every order", () => {
     const random = seededRandom(4);
     const orders = new Set(
-      Array.from({ length: 500 }, () => shuffled(random, ["a", "b", "c"]).join(" ")),
+      Array.from({ length: 500 }, () => shuffle(random, ["a", "b", "c"]).join(" ")),
     );
     expect(orders.size).toBe(6);
     for (const order of orders) expect(order.split(" ").toSorted()).toEqual(["a", "b", "c"]);

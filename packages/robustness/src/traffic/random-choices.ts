@@ -2,11 +2,14 @@
 import { assert, type Random, randomBelow, randomFraction } from "@sagong/base";
 
 /** A uniformly distributed integer from `min` to `max`, both included. */
-export function between(random: Random, [min, max]: readonly [min: number, max: number]): number {
+export function randomBetween(
+  random: Random,
+  [min, max]: readonly [min: number, max: number],
+): number {
   return min + randomBelow(random, max - min + 1);
 }
 
-export function happens(random: Random, share: number): boolean {
+export function randomChance(random: Random, share: number): boolean {
   return randomFraction(random) < share;
 }
 
@@ -16,7 +19,7 @@ export function oneOf<T>(random: Random, choices: readonly [T, ...T[]] | readonl
 }
 
 /** Selects a name with a probability proportional to its weight. Weights must be >= 0 and not all 0. */
-export function weighted<Name extends string>(
+export function pickWeighted<Name extends string>(
   random: Random,
   weights: Readonly<Record<Name, number>>,
 ): Name {
@@ -44,7 +47,7 @@ export function arrivalMs(random: Random, meanMs: number): number {
 }
 
 /** All `items` in a random order (Fisher and Yates). */
-export function shuffled<T>(random: Random, items: readonly T[]): T[] {
+export function shuffle<T>(random: Random, items: readonly T[]): T[] {
   const result = [...items];
   for (let i = result.length - 1; i > 0; i--) {
     const j = randomBelow(random, i + 1);

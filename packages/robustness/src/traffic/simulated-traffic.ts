@@ -1,5 +1,5 @@
 /** Creates traffic for a simulated cluster, with the world's time and random numbers and the network's channels. */
-import { defined } from "@sagong/base";
+import { assertDefined } from "@sagong/base";
 import type { SimulatedMember } from "../member/simulated-member.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 import { Traffic, type TrafficOptions } from "./traffic.js";
@@ -17,7 +17,8 @@ export function trafficOn({ world, members }: TrafficGround, options?: TrafficOp
       clock: world.clock,
       chance: (name) => world.chance(name),
       members: [...byName.keys()],
-      connect: (client, name) => defined(byName.get(name), `${name} is a member`).channel(client),
+      connect: (client, name) =>
+        assertDefined(byName.get(name), `${name} is a member`).channel(client),
     },
     options,
   );

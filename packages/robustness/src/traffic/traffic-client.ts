@@ -6,7 +6,7 @@ import type { Random } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
 import type { KvRequest, Outcome } from "../history/history.js";
 import type { Asking } from "../history/recording.js";
-import { arrivalMs, happens, oneOf } from "./random-choices.js";
+import { arrivalMs, randomChance, oneOf } from "./random-choices.js";
 import type { TrafficRun } from "./traffic-run.js";
 
 /** Longer than a member's own timeout (5 s and two election timeouts), so that the member can report the reason. */
@@ -62,12 +62,12 @@ export class TrafficClient {
     const asking = { client: this.name, member: this.#member, channel: this.channel() };
     const outcome = await recorder.perform(asking, request, { timeoutMs });
     if (outcome.kind === "answered") this.run.learn(outcome.response);
-    if (outcome.kind === "unknown" || happens(this.random, WANDER_SHARE)) this.leave();
+    if (outcome.kind === "unknown" || randomChance(this.random, WANDER_SHARE)) this.leave();
     return outcome;
   }
 
   timeoutMs(): number {
-    return happens(this.random, HASTY_SHARE) ? HASTY_TIMEOUT_MS : PATIENT_TIMEOUT_MS;
+    return randomChance(this.random, HASTY_SHARE) ? HASTY_TIMEOUT_MS : PATIENT_TIMEOUT_MS;
   }
 
   /** Waits for a random time with this mean, or until the run is stopping. */
@@ -80,7 +80,7 @@ export class TrafficClient {
   }
 
   /** Waits between two activities of the client's own choice. Includes the quiet periods of all clients. */
-  async rest(meanMs: number): Promise<void> {
+  async pauseBetweenActions(meanMs: number): Promise<void> {
     await this.pause(meanMs);
     const { quietMs } = this.run;
     if (quietMs === 0) return;

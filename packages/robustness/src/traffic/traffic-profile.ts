@@ -4,7 +4,7 @@
  * find more than runs with all of them).
  */
 import type { Random } from "@sagong/base";
-import { between, happens, oneOf } from "./random-choices.js";
+import { randomBetween, randomChance, oneOf } from "./random-choices.js";
 
 /** The relative frequency of each request of a client of keys and values. */
 export type KvWeights = Readonly<Record<KvAction, number>>;
@@ -128,9 +128,9 @@ export function chooseProfile(random: Random): TrafficProfile {
   const profile = oneOf(random, TRAFFIC_PROFILES);
   return {
     ...profile,
-    keys: Math.max(1, Math.round((profile.keys * between(random, [50, 150])) / 100)),
-    thinkMs: Math.round((profile.thinkMs * between(random, [80, 130])) / 100),
-    failoverClients: happens(random, 0.7) ? profile.failoverClients : 0,
+    keys: Math.max(1, Math.round((profile.keys * randomBetween(random, [50, 150])) / 100)),
+    thinkMs: Math.round((profile.thinkMs * randomBetween(random, [80, 130])) / 100),
+    failoverClients: randomChance(random, 0.7) ? profile.failoverClients : 0,
     leaseSecondsMax: oneOf(random, LEASE_SECONDS_MAX),
     longKeyBytes: oneOf(random, LONG_KEY_BYTES),
   };

@@ -18,8 +18,8 @@ async function run(seed: number, profile: TrafficProfile, disturb?: "surges") {
   if (disturb) {
     traffic.burst(100);
     traffic.manyWatchers(300, 5_000);
-    traffic.largeRequests(4_000);
-    traffic.slowReaders(5_000);
+    traffic.sendLargeRequests(4_000);
+    traffic.slowDownReaders(5_000);
     traffic.compactNow();
   }
   await world.runUntil(world.nowMs + SAFETY_MS);

@@ -21,7 +21,7 @@ import { chooseProfile, type TrafficProfile } from "./traffic-profile.js";
 import { awaitNoLeases } from "./lease-calls.js";
 import type { BusyPeriods } from "./busy-periods.js";
 import { changePermissions } from "./change-permissions.js";
-import { burst, largeRequests, manyWatchers, writesAt } from "./overload-requests.js";
+import { sendBurst, sendLargeRequests, manyWatchers, writesAt } from "./overload-requests.js";
 import { TrafficClient } from "./traffic-client.js";
 import { TrafficRun, type TrafficSurroundings } from "./traffic-run.js";
 import { runUnusualClient } from "./unusual-client.js";
@@ -42,10 +42,10 @@ export interface TrafficSurges {
   burst(operations: number): void;
   /** Sends many writes to one member, without waiting for answers. */
   writesAt(member: string, options: { operations: number; everyMs: number }): void;
-  largeRequests(durationMs: number): void;
+  sendLargeRequests(durationMs: number): void;
   manyWatchers(count: number, durationMs: number): void;
   /** Makes all readers of watches slow. */
-  slowReaders(durationMs: number): void;
+  slowDownReaders(durationMs: number): void;
   compactNow(): void;
   /** Enables authentication, and changes permissions constantly. */
   changePermissions(durationMs: number): void;
@@ -141,7 +141,7 @@ export class Traffic implements TrafficSurges {
 
   burst(operations: number): void {
     const name = `burst${++this.#surges}`;
-    this.#writers.run(name, () => burst(this.#run, { name, operations }));
+    this.#writers.run(name, () => sendBurst(this.#run, { name, operations }));
   }
 
   writesAt(member: string, options: { operations: number; everyMs: number }): void {
@@ -149,9 +149,9 @@ export class Traffic implements TrafficSurges {
     this.#writers.run(name, () => writesAt(this.#run, { ...options, name, member }));
   }
 
-  largeRequests(durationMs: number): void {
+  sendLargeRequests(durationMs: number): void {
     const name = `large${++this.#surges}`;
-    this.#writers.run(name, () => largeRequests(this.#run, { name, durationMs }));
+    this.#writers.run(name, () => sendLargeRequests(this.#run, { name, durationMs }));
   }
 
   manyWatchers(count: number, durationMs: number): void {
@@ -159,7 +159,7 @@ export class Traffic implements TrafficSurges {
     this.#watchers.run(name, () => manyWatchers(this.#run, { name, count, durationMs }));
   }
 
-  slowReaders(durationMs: number): void {
+  slowDownReaders(durationMs: number): void {
     this.#run.slowReadersUntilMs = this.#run.nowMs + durationMs;
   }
 

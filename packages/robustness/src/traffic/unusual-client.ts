@@ -1,6 +1,6 @@
 /** A client of unusual requests (unusual-request.ts). Its leases expire or are revoked. */
 import { OwnedLease } from "./lease-calls.js";
-import { between, happens } from "./random-choices.js";
+import { randomBetween, randomChance } from "./random-choices.js";
 import type { TrafficProfile } from "./traffic-profile.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
@@ -22,14 +22,14 @@ export async function runUnusualClient(
     newValue: (): string => run.uniqueValue(name),
   };
   while (!run.isStopping) {
-    const owned = new OwnedLease(client, { ttlSeconds: between(random, TTL_SECONDS) });
+    const owned = new OwnedLease(client, { ttlSeconds: randomBetween(random, TTL_SECONDS) });
     let lease = (await owned.grant()) ? owned.id.toString() : undefined;
-    for (let left = between(random, REQUESTS); left > 0 && !run.isStopping; left--) {
+    for (let left = randomBetween(random, REQUESTS); left > 0 && !run.isStopping; left--) {
       const outcome = await client.perform(nextUnusualRequest({ ...material, lease }));
       if (outcome.kind === "refused" && outcome.error.includes("lease")) lease = undefined;
-      await client.rest(profile.thinkMs);
+      await client.pauseBetweenActions(profile.thinkMs);
     }
-    if (lease !== undefined && happens(random, 0.5)) await owned.revoke();
+    if (lease !== undefined && randomChance(random, 0.5)) await owned.revoke();
   }
   await client.close();
 }

@@ -7,7 +7,7 @@
  */
 import type { Random } from "@sagong/base";
 import type { PutOp, TxnCompare, TxnOp, TxnStep } from "../history/history.js";
-import { between, happens, oneOf, shuffled, weighted } from "./random-choices.js";
+import { randomBetween, randomChance, oneOf, shuffle, pickWeighted } from "./random-choices.js";
 
 /** The prefix of these requests' keys. It is the last one, so open ranges meet no other keys. */
 export const UNUSUAL_PREFIX = "z";
@@ -32,7 +32,7 @@ export function unusualKeys(longKeyBytes: number): readonly string[] {
 
 export function nextUnusualRequest(material: RequestMaterial): TxnStep {
   const generator = new Generator(material);
-  return happens(material.random, 0.7) ? generator.txn(0) : generator.step(DEPTH_MAX);
+  return randomChance(material.random, 0.7) ? generator.txn(0) : generator.step(DEPTH_MAX);
 }
 
 class Generator {
@@ -42,12 +42,12 @@ class Generator {
 
   constructor(material: RequestMaterial) {
     this.#material = material;
-    this.#unused = shuffled(material.random, material.keys);
+    this.#unused = shuffle(material.random, material.keys);
   }
 
   txn(depth: number): TxnOp {
     const { random } = this.#material;
-    const compares = Array.from({ length: between(random, [0, 1]) }, () => this.#compare());
+    const compares = Array.from({ length: randomBetween(random, [0, 1]) }, () => this.#compare());
     const success = this.#branch(depth);
     return {
       kind: "txn",
@@ -60,11 +60,11 @@ class Generator {
   step(depth: number): TxnStep {
     const { random } = this.#material;
     const txn = depth < DEPTH_MAX ? 2 : 0;
-    switch (weighted(random, { put: 5, delete: 3, range: 2, txn })) {
+    switch (pickWeighted(random, { put: 5, delete: 3, range: 2, txn })) {
       case "put":
         return this.#put();
       case "delete":
-        return { kind: "delete", ...this.#range(), prevKv: happens(random, 0.3) };
+        return { kind: "delete", ...this.#range(), prevKv: randomChance(random, 0.3) };
       case "range":
         return { kind: "range", ...this.#range(), limit: oneOf(random, [0, 0, 2]) };
       case "txn":
@@ -78,8 +78,10 @@ class Generator {
    */
   #branch(depth: number): TxnStep[] {
     const { random, keys } = this.#material;
-    const steps = Array.from({ length: between(random, STEPS) - depth }, () => this.step(depth));
-    if (!happens(random, 0.1)) return steps;
+    const steps = Array.from({ length: randomBetween(random, STEPS) - depth }, () =>
+      this.step(depth),
+    );
+    if (!randomChance(random, 0.1)) return steps;
     const deletion = { kind: "delete", key: oneOf(random, keys), rangeEnd: TO_THE_END } as const;
     return [deletion, ...steps, deletion];
   }
@@ -87,9 +89,9 @@ class Generator {
   #put(): PutOp {
     const { random, keys, newValue, lease } = this.#material;
     const key = this.#unused.pop() ?? oneOf(random, keys);
-    const put = { kind: "put", key, value: newValue(), prevKv: happens(random, 0.3) } as const;
-    if (happens(random, 0.05)) return { ...put, ignoreLease: true };
-    return lease !== undefined && happens(random, 0.4) ? { ...put, lease } : put;
+    const put = { kind: "put", key, value: newValue(), prevKv: randomChance(random, 0.3) } as const;
+    if (randomChance(random, 0.05)) return { ...put, ignoreLease: true };
+    return lease !== undefined && randomChance(random, 0.4) ? { ...put, lease } : put;
   }
 
   /** A bounded range is empty if its end is not above its key. */
@@ -100,7 +102,7 @@ class Generator {
       open: TO_THE_END,
       bounded: oneOf(random, keys),
       single: undefined,
-    }[weighted(random, { open: 4, bounded: 2, single: 1 })];
+    }[pickWeighted(random, { open: 4, bounded: 2, single: 1 })];
     return rangeEnd === undefined ? { key } : { key, rangeEnd };
   }
 
@@ -111,6 +113,6 @@ class Generator {
   #compare(): TxnCompare {
     const { random } = this.#material;
     const result = oneOf(random, ["!=", "<", ">"] as const);
-    return { ...this.#range(), target: "version", result, operand: between(random, [0, 2]) };
+    return { ...this.#range(), target: "version", result, operand: randomBetween(random, [0, 2]) };
   }
 }

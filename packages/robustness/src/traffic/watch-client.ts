@@ -5,7 +5,7 @@
  */
 import { encodeUtf8 } from "@sagong/base";
 import { FilterType, WatchCreateRequest } from "@sagong/kv/testing";
-import { between, happens, oneOf, weighted } from "./random-choices.js";
+import { randomBetween, randomChance, oneOf, pickWeighted } from "./random-choices.js";
 import { KV_PREFIX, KV_PREFIX_END, kvKey } from "./kv-request.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
@@ -37,14 +37,14 @@ export async function runWatchClient(options: WatchClientOptions): Promise<void>
   const client = new TrafficClient(name, run);
   const { random } = client;
   while (!run.isStopping) {
-    const wantedUntilMs = run.nowMs + between(random, WANTED_MS);
+    const wantedUntilMs = run.nowMs + randomBetween(random, WANTED_MS);
     let requests: readonly WatchCreateRequest[] = newRequests(client, options);
     while (requests.length > 0 && !run.isOver) {
       const stream = new WatchStream({
         client,
         requests,
-        progressMs: between(random, PROGRESS_MS),
-        ...(isSlow && { readDelayMs: () => between(random, SLOW_MS) }),
+        progressMs: randomBetween(random, PROGRESS_MS),
+        ...(isSlow && { readDelayMs: () => randomBetween(random, SLOW_MS) }),
       });
       const over = run.surroundings.clock.schedule(Math.max(0, wantedUntilMs - run.nowMs), () => {
         if (!run.isStopping) giveUp(client, stream);
@@ -54,16 +54,16 @@ export async function runWatchClient(options: WatchClientOptions): Promise<void>
       const isWanted = run.isStopping || run.nowMs < wantedUntilMs;
       requests = isWanted ? resumeRequests(client, stream) : [];
       client.leave();
-      await run.sleep(between(random, RETRY_MS));
+      await run.sleep(randomBetween(random, RETRY_MS));
     }
-    await client.rest(NEW_WATCH_MS);
+    await client.pauseBetweenActions(NEW_WATCH_MS);
   }
   await client.close();
 }
 
 /** Cancels each watch, without waiting for the answers, or ends the call. */
 function giveUp({ random }: TrafficClient, stream: WatchStream): void {
-  if (happens(random, 0.5)) return stream.end();
+  if (randomChance(random, 0.5)) return stream.end();
   for (const watch of stream.watches) stream.cancel(watch);
 }
 
@@ -77,7 +77,7 @@ function resumeRequests({ random }: TrafficClient, stream: WatchStream): WatchCr
 function nextRevision(watch: OpenWatch, random: TrafficClient["random"]): number {
   const { request, record, bookmarkRevision, createdRevision } = watch;
   const seen = record.lastEventRevision;
-  const byBookmark = happens(random, 0.5) ? bookmarkRevision : 0;
+  const byBookmark = randomChance(random, 0.5) ? bookmarkRevision : 0;
   if (Math.max(seen, byBookmark) > 0) {
     return Math.max(seen + 1, byBookmark + 1, request.startRevision);
   }
@@ -87,7 +87,7 @@ function nextRevision(watch: OpenWatch, random: TrafficClient["random"]): number
 }
 
 function newRequests(client: TrafficClient, { keys }: WatchClientOptions): WatchCreateRequest[] {
-  const count = weighted(client.random, { one: 6, two: 2, three: 1 });
+  const count = pickWeighted(client.random, { one: 6, two: 2, three: 1 });
   return Array.from({ length: { one: 1, two: 2, three: 3 }[count] }, () => {
     const request = newRequest(client, { keys });
     client.run.watchedFromRevision = Math.max(
@@ -105,36 +105,38 @@ function newRequest(
   const { random } = client;
   const [key, rangeEnd] = oneOf(random, [
     [KV_PREFIX, KV_PREFIX_END],
-    [kvKey(between(random, [0, keys - 1])), ""],
+    [kvKey(randomBetween(random, [0, keys - 1])), ""],
     [kvKey(0), kvKey(Math.ceil(keys / 2))],
     [ALL_KEYS, ALL_KEYS],
     ["l", "m"], // The keys of leases and locks.
     [UNUSUAL_PREFIX, TO_THE_END],
-    happens(random, 0.3) ? [KV_PREFIX_END, KV_PREFIX] : [KV_PREFIX, KV_PREFIX_END], // The reversed range is empty.
+    randomChance(random, 0.3) ? [KV_PREFIX_END, KV_PREFIX] : [KV_PREFIX, KV_PREFIX_END], // The reversed range is empty.
   ] as const);
   return WatchCreateRequest.create({
     key: encodeUtf8(key),
     rangeEnd: encodeUtf8(rangeEnd),
     startRevision: startRevision(client),
-    prevKv: happens(random, 0.5),
-    progressNotify: happens(random, 0.5),
-    fragment: happens(random, 0.3),
-    filters: happens(random, 0.8) ? [] : [oneOf(random, [FilterType.NOPUT, FilterType.NODELETE])],
+    prevKv: randomChance(random, 0.5),
+    progressNotify: randomChance(random, 0.5),
+    fragment: randomChance(random, 0.3),
+    filters: randomChance(random, 0.8)
+      ? []
+      : [oneOf(random, [FilterType.NOPUT, FilterType.NODELETE])],
   });
 }
 
 function startRevision({ random, run }: TrafficClient): number {
   const { newestRevision, compactedRevision } = run;
-  switch (weighted(random, { now: 4, past: 4, compaction: 2, compacted: 1, future: 1 })) {
+  switch (pickWeighted(random, { now: 4, past: 4, compaction: 2, compacted: 1, future: 1 })) {
     case "now":
       return 0;
     case "past":
-      return between(random, [Math.max(1, compactedRevision + 1), newestRevision + 1]);
+      return randomBetween(random, [Math.max(1, compactedRevision + 1), newestRevision + 1]);
     case "compaction":
       return Math.max(1, compactedRevision); // This revision is still available (etcd #19179).
     case "compacted":
-      return Math.max(1, compactedRevision - between(random, [1, 5]));
+      return Math.max(1, compactedRevision - randomBetween(random, [1, 5]));
     case "future":
-      return newestRevision + between(random, FUTURE_REVISIONS);
+      return newestRevision + randomBetween(random, FUTURE_REVISIONS);
   }
 }

@@ -12,7 +12,7 @@ import type { WatchCreateRequest, WatchRequest, WatchResponse } from "@sagong/kv
 import { WatchService } from "@sagong/kv/testing";
 import { type DuplexCall, RpcError } from "@sagong/rpc";
 import type { RecordedWatch } from "../history/recording.js";
-import { happens } from "./random-choices.js";
+import { randomChance } from "./random-choices.js";
 import type { TrafficClient } from "./traffic-client.js";
 
 export interface WatchStreamOptions {
@@ -86,7 +86,7 @@ export class WatchStream {
     const { client } = this.#options;
     for (const { request } of this.watches) this.#send({ kind: "createRequest", value: request });
     // Requested before the old events can have arrived (etcd #15220).
-    if (happens(client.random, PROGRESS_AT_ONCE_SHARE)) this.askProgress();
+    if (randomChance(client.random, PROGRESS_AT_ONCE_SHARE)) this.askProgress();
     this.#keepAskingProgress();
     try {
       for await (const response of this.#call.responses) {
@@ -136,7 +136,7 @@ export class WatchStream {
     const { run } = this.#options.client;
     run.newestRevision = Math.max(run.newestRevision, response.header?.revision ?? 0);
     for (const watch of this.#findTargetWatches(response)) {
-      watch.record.received(response);
+      watch.record.recordResponse(response);
       const { created, canceled, events, header } = response;
       if (created) watch.createdRevision = header?.revision;
       if (canceled) watch.isCanceled = true;

@@ -55,6 +55,6 @@ export function isProgress({ events, created, canceled }: WatchResponse): boolea
 }
 
 /** The events that writes with these revisions cause. */
-export function puts(revisions: readonly number[]): readonly string[] {
+export function putEvents(revisions: readonly number[]): readonly string[] {
   return revisions.map((revision) => `put ${revision}`);
 }

@@ -3,7 +3,7 @@ import { encodeUtf8 } from "@sagong/base";
 import { PutRequest } from "@sagong/kv/client";
 import { describe, expect, it } from "vitest";
 import { Scenario } from "./scenario.js";
-import { isProgress, puts, WatchStream } from "./watch-stream.js";
+import { isProgress, putEvents, WatchStream } from "./watch-stream.js";
 
 /** Long enough for a member to send everything that it has. */
 const QUIET_MS = 1_000;
@@ -20,7 +20,7 @@ describe("a watch", () => {
     await scenario.pass(QUIET_MS);
     await scenario.run(stream.requestProgress());
     await scenario.pass(QUIET_MS);
-    expect(stream.events()).toEqual(puts(written));
+    expect(stream.events()).toEqual(putEvents(written));
     expect(new Set(stream.progress)).toEqual(new Set([written.at(-1)]));
     const lastEvents = stream.responses.findLastIndex(({ events }) => events.length > 0);
     expect(stream.responses.findIndex(isProgress)).toBeGreaterThan(lastEvents);
@@ -37,7 +37,7 @@ describe("a watch", () => {
     const missed = await scenario.rejoinBySnapshot(follower);
     const after = await scenario.putMany(5);
     await scenario.pass(QUIET_MS);
-    expect(stream.events()).toEqual(puts([...before, ...missed, ...after]));
+    expect(stream.events()).toEqual(putEvents([...before, ...missed, ...after]));
   });
 
   // In etcd, a change could be in the database and in a buffer of recent writes at the same time.
@@ -58,7 +58,7 @@ describe("a watch", () => {
       await scenario.pass(5);
     }
     await scenario.pass(QUIET_MS);
-    for (const id of ids) expect(stream.events(id)).toEqual(puts(written));
+    for (const id of ids) expect(stream.events(id)).toEqual(putEvents(written));
   });
 
   it("on a full stream gets all events later, or learns of the compaction (etcd #17529)", async () => {
@@ -72,14 +72,14 @@ describe("a watch", () => {
 
     early.read();
     await scenario.pass(QUIET_MS);
-    for (const id of ids) expect(early.events(id)).toEqual(puts(written));
+    for (const id of ids) expect(early.events(id)).toEqual(putEvents(written));
 
     const compactRevision = await scenario.put("key");
     await scenario.compact(compactRevision);
     late.read();
     await scenario.pass(QUIET_MS);
     for (const id of ids) {
-      expect(late.events(id)).toEqual(puts(written).slice(0, late.events(id).length));
+      expect(late.events(id)).toEqual(putEvents(written).slice(0, late.events(id).length));
       const last = late.responses.findLast(({ watchId }) => watchId === id);
       expect(last).toMatchObject({ canceled: true, compactRevision });
     }
@@ -139,7 +139,7 @@ describe("a watch that starts after the revision of its member", () => {
     const inLog = await scenario.putMany(20);
     await scenario.pass(QUIET_MS);
     expect(inLog.indexOf(startRevision)).toBeGreaterThan(1);
-    expect(stream.events()).toEqual(puts(inLog.slice(inLog.indexOf(startRevision))));
+    expect(stream.events()).toEqual(putEvents(inLog.slice(inLog.indexOf(startRevision))));
   });
 });
 

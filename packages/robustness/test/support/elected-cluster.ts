@@ -17,7 +17,7 @@ export interface ElectedCluster {
   readonly isolate: (member: Machine) => void;
 }
 
-export async function electedCluster(): Promise<ElectedCluster> {
+export async function startElectedCluster(): Promise<ElectedCluster> {
   const world = new SimulatedWorld(1);
   const cluster = new Cluster({ world, members: 3 });
   await world.settle(cluster.start(), LIMIT_MS);

@@ -15,7 +15,7 @@ import type {
 } from "@grpc/grpc-js";
 import { realClock } from "@sagong/base/real";
 import type { ServiceImplementation } from "../handler.js";
-import { notFound } from "../http/http-exchange.js";
+import { respondNotFound } from "../http/http-exchange.js";
 import { adaptHttpHandler, adaptUpgrades } from "../http/node-exchange.js";
 import { ConnectionListener, type Http2Socket } from "../listener/connection-listener.js";
 import { encodeMessage } from "../message/encoded-message.js";
@@ -71,7 +71,7 @@ class GrpcJsServer implements RpcServer {
         tls: options.tls,
         connectionsMax: options.connectionsMax,
         onFull: options.onFull,
-        http1: options.http1 ?? adaptHttpHandler(options.http ?? notFound, { clock }),
+        http1: options.http1 ?? adaptHttpHandler(options.http ?? respondNotFound, { clock }),
         upgrade:
           options.http && options.upgrades ? adaptUpgrades(options.http, { clock }) : undefined,
         ...(options.upgradeProtocols ? { upgradeProtocols: options.upgradeProtocols } : {}),

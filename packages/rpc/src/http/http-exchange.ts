@@ -80,7 +80,7 @@ export interface HttpResponse {
 export type HttpHandler = (request: HttpRequest, response: HttpResponse) => void;
 
 /** Answers 404, for requests without a handler. */
-export function notFound(_request: HttpRequest, response: HttpResponse): void {
+export function respondNotFound(_request: HttpRequest, response: HttpResponse): void {
   response.statusCode = 404;
   response.end();
 }

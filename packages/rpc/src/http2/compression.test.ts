@@ -89,11 +89,11 @@ async function call(
   return { head, trailers, content: Buffer.concat(parts) };
 }
 
-function encoded(service: string): Uint8Array {
+function encodeRequest(service: string): Uint8Array {
   return HealthCheckRequest.encode(HealthCheckRequest.create({ service }));
 }
 
-function compressed(message: Uint8Array): Uint8Array {
+function gzipMessage(message: Uint8Array): Uint8Array {
   const bytes = prefixMessage(gzipSync(message));
   bytes[0] = 1;
   return bytes;
@@ -105,7 +105,7 @@ const TEXT = "x".repeat(50_000);
 
 describe("requests compressed by gzip", () => {
   it("are decompressed, and can be mixed with uncompressed ones", async () => {
-    for (const content of [compressed(encoded(TEXT)), prefixMessage(encoded(TEXT))]) {
+    for (const content of [gzipMessage(encodeRequest(TEXT)), prefixMessage(encodeRequest(TEXT))]) {
       const answer = await call(path, content, GZIP);
       expect(answer.trailers["grpc-status"]).toBe("0");
       expect(HealthCheckRequest.decode(answer.content.subarray(5)).service).toBe(TEXT);
@@ -113,7 +113,7 @@ describe("requests compressed by gzip", () => {
   });
 
   it("are rejected if they decompress to more than the request limit", async () => {
-    const bomb = compressed(new Uint8Array(20_000_000));
+    const bomb = gzipMessage(new Uint8Array(20_000_000));
     expect(bomb.length).toBeLessThan(MAX_REQUEST_BYTES);
     const { head } = await call(path, bomb, GZIP);
     expect(head["grpc-status"]).toBe(String(StatusCode.resourceExhausted));
@@ -125,12 +125,12 @@ describe("requests compressed by gzip", () => {
     wrong[0] = 1;
     const broken = await call(path, wrong, GZIP);
     expect(broken.head["grpc-status"]).toBe(String(StatusCode.internal));
-    const unnamed = await call(path, compressed(encoded("a")), {});
+    const unnamed = await call(path, gzipMessage(encodeRequest("a")), {});
     expect(unnamed.head["grpc-status"]).not.toBe("0");
   });
 
   it("other encodings are rejected with the list of accepted ones", async () => {
-    const { head } = await call(path, prefixMessage(encoded("a")), { "grpc-encoding": "br" });
+    const { head } = await call(path, prefixMessage(encodeRequest("a")), { "grpc-encoding": "br" });
     expect(head["grpc-status"]).toBe(String(StatusCode.unimplemented));
     expect(head["grpc-accept-encoding"]).toBe("identity,gzip");
   });
@@ -140,7 +140,7 @@ describe("responses", () => {
   const ACCEPT = { "grpc-accept-encoding": "deflate, gzip" };
 
   it("are not compressed unless the server option is set", async () => {
-    const { head, content } = await call(path, prefixMessage(encoded(TEXT)), ACCEPT);
+    const { head, content } = await call(path, prefixMessage(encodeRequest(TEXT)), ACCEPT);
     expect(head["grpc-encoding"]).toBeUndefined();
     expect(content[0]).toBe(0);
   });
@@ -149,7 +149,7 @@ describe("responses", () => {
     session.destroy();
     await server.close(0);
     await open("gzip");
-    const asked = prefixMessage(encoded(TEXT));
+    const asked = prefixMessage(encodeRequest(TEXT));
     for (const [name, count] of [
       ["echo", 1],
       ["twice", 2],
@@ -161,12 +161,12 @@ describe("responses", () => {
       for (let i = 0; i < count; i++) {
         expect(rest[0]).toBe(1);
         const end = 5 + rest.readUInt32BE(1);
-        expect(gunzipSync(rest.subarray(5, end))).toEqual(Buffer.from(encoded(TEXT)));
+        expect(gunzipSync(rest.subarray(5, end))).toEqual(Buffer.from(encodeRequest(TEXT)));
         rest = rest.subarray(end);
       }
       expect(rest.length).toBe(0);
     }
-    const small = await call(path, prefixMessage(encoded("a")), ACCEPT);
+    const small = await call(path, prefixMessage(encodeRequest("a")), ACCEPT);
     expect(small.content[0]).toBe(0);
     const plain = await call(path, asked, {});
     expect(plain.head["grpc-encoding"]).toBeUndefined();

@@ -40,7 +40,7 @@ const message = DescriptorProto.create({
 });
 const file = FileDescriptorProto.create({ package: "t", messageType: [message] });
 const type = new JsonMessages(new MessageSchemas([file])).type(".t.All");
-const again = (json: JsonObject) => type.decode(type.encode(json));
+const roundTrip = (json: JsonObject) => type.decode(type.encode(json));
 
 describe("JsonMessages", () => {
   it("round-trips each value in ProtoJSON format", () => {
@@ -58,17 +58,17 @@ describe("JsonMessages", () => {
       many: [{ yes: true }, {}],
       numbers: ["1", "2"],
     };
-    expect(again(json)).toEqual(json);
+    expect(roundTrip(json)).toEqual(json);
   });
 
   it("accepts camel case, numbers for strings, both base64 forms, null and unknown fields", () => {
-    expect(again({ someBytes: "_-8", signed: 5, color: 1, small: null, nobody: { a: 1 } })).toEqual(
-      {
-        some_bytes: "/+8=",
-        signed: "5",
-        color: "BLUE",
-      },
-    );
+    expect(
+      roundTrip({ someBytes: "_-8", signed: 5, color: 1, small: null, nobody: { a: 1 } }),
+    ).toEqual({
+      some_bytes: "/+8=",
+      signed: "5",
+      color: "BLUE",
+    });
   });
 
   it("rejects an invalid value, and names the field and the value", () => {
@@ -81,6 +81,6 @@ describe("JsonMessages", () => {
     let deep: JsonObject = {};
     for (let i = 0; i < 200; i++) deep = { inner: deep };
     expect(refusal(deep)).toThrow("more than 100 deep");
-    expect(again({ yes: true })).toEqual({ yes: true });
+    expect(roundTrip({ yes: true })).toEqual({ yes: true });
   });
 });

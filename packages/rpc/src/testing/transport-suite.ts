@@ -65,7 +65,7 @@ export function transportSuite(client: Transport): void {
       });
 
       it("fails as unavailable without a server, and recovers when one starts", () =>
-        comesBack(client, transport));
+        expectReconnect(client, transport));
     });
   }
 
@@ -106,7 +106,7 @@ function fixtureOf(
   };
 }
 
-async function comesBack(client: Transport, transport: Transport): Promise<void> {
+async function expectReconnect(client: Transport, transport: Transport): Promise<void> {
   const options = { services: [healthService], transport };
   const first = createServer(options);
   const { port } = await first.listen({ host: "127.0.0.1", port: 0 });

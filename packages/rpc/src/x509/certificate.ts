@@ -22,13 +22,13 @@ import {
 } from "@oslojs/asn1";
 import {
   alternativeNames,
-  bits,
+  encodeBitString,
   oid,
   pemText,
   sequence,
   SUBJECT_ALTERNATIVES,
-  tagged,
-  time,
+  encodeTagged,
+  encodeTime,
 } from "./der.js";
 
 /** A subject. Empty parts are omitted from the name. */
@@ -81,17 +81,20 @@ export function writeCertificate(content: CertificateContent, issuer: Issuer): s
   const algorithm =
     issuer.privateKey.asymmetricKeyType === "rsa" ? RSA_WITH_SHA256 : ECDSA_WITH_SHA256;
   const signed = sequence(
-    tagged(0, encodeASN1(new ASN1Integer(VERSION_3))),
+    encodeTagged(0, encodeASN1(new ASN1Integer(VERSION_3))),
     new ASN1Integer(serialNumber()),
     algorithm,
     parseASN1NoLeftoverBytes(issuer.name),
-    sequence(time(notBeforeMs), time(notAfterMs)),
+    sequence(encodeTime(notBeforeMs), encodeTime(notAfterMs)),
     parseASN1NoLeftoverBytes(subject instanceof Uint8Array ? subject : encodeName(subject)),
     parseASN1NoLeftoverBytes(publicKey.export({ type: "spki", format: "der" })),
-    tagged(EXTENSIONS, encodeASN1(sequence(...extensions(content, issuer)))),
+    encodeTagged(EXTENSIONS, encodeASN1(sequence(...extensions(content, issuer)))),
   );
   const signature = sign("sha256", encodeASN1(signed), issuer.privateKey);
-  return pemText("CERTIFICATE", encodeASN1(sequence(signed, algorithm, bits(signature))));
+  return pemText(
+    "CERTIFICATE",
+    encodeASN1(sequence(signed, algorithm, encodeBitString(signature))),
+  );
 }
 
 /** Encodes a subject in DER format. */
@@ -167,7 +170,7 @@ function extensions(content: CertificateContent, issuer: Issuer): ASN1Encodable[
   return [
     extension(SUBJECT_KEY_ID, new ASN1OctetString(content.keyId ?? keyIdentifier(publicKey))),
     ...(issuer.keyId
-      ? [extension("2.5.29.35", sequence(tagged(0, issuer.keyId, ASN1Form.Primitive)))]
+      ? [extension("2.5.29.35", sequence(encodeTagged(0, issuer.keyId, ASN1Form.Primitive)))]
       : []),
     extension("2.5.29.19", sequence(...(isAuthority ? [new ASN1Boolean(true)] : [])), true),
     ...(used.length > 0 ? [extension("2.5.29.15", bitString(used), true)] : []),

@@ -34,7 +34,7 @@ export function sequence(...elements: readonly ASN1Encodable[]): ASN1Encodable {
   return new ASN1EncodableSequence([...elements]);
 }
 
-export function tagged(
+export function encodeTagged(
   tag: number,
   content: Uint8Array,
   form: ASN1Form = ASN1Form.Constructed,
@@ -42,12 +42,12 @@ export function tagged(
   return new ASN1Value(ASN1Class.ContextSpecific, form, tag, content);
 }
 
-export function bits(bytes: Uint8Array): ASN1Encodable {
+export function encodeBitString(bytes: Uint8Array): ASN1Encodable {
   return new ASN1BitString(bytes, bytes.length * 8);
 }
 
 /** Encodes a time, with a two-digit year up to 2049 and a four-digit one from then on (RFC 5280, 4.1.2.5). */
-export function time(ms: number): ASN1Encodable {
+export function encodeTime(ms: number): ASN1Encodable {
   const date = new Date(ms);
   const year = date.getUTCFullYear();
   const rest = [
@@ -77,8 +77,8 @@ export function alternativeNames(
   addresses: readonly string[],
 ): readonly ASN1Encodable[] {
   return [
-    ...names.map((name) => tagged(2, Buffer.from(name, "ascii"), ASN1Form.Primitive)),
-    ...addresses.map((address) => tagged(7, addressBytes(address), ASN1Form.Primitive)),
+    ...names.map((name) => encodeTagged(2, Buffer.from(name, "ascii"), ASN1Form.Primitive)),
+    ...addresses.map((address) => encodeTagged(7, addressBytes(address), ASN1Form.Primitive)),
   ];
 }
 

@@ -15,10 +15,10 @@ export { readRevokedSerials } from "./read-revocation-list.js";
 export {
   addressBytes,
   alternativeNames,
-  bits,
+  encodeBitString,
   oid,
   pemText,
   sequence,
   SUBJECT_ALTERNATIVES,
-  tagged,
+  encodeTagged,
 } from "./der.js";

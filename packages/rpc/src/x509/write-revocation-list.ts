@@ -2,7 +2,7 @@
 import { sign } from "node:crypto";
 import { ASN1Integer, encodeASN1, parseASN1NoLeftoverBytes } from "@oslojs/asn1";
 import type { Issuer } from "./certificate.js";
-import { bits, oid, pemText, sequence, time } from "./der.js";
+import { encodeBitString, oid, pemText, sequence, encodeTime } from "./der.js";
 
 const VERSION_2 = 1n;
 const ECDSA_WITH_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
@@ -19,15 +19,18 @@ export function writeRevocationList(
   { atMs, issuer }: RevocationOptions,
 ): string {
   const entries = serials.map((serial) =>
-    sequence(new ASN1Integer(BigInt(`0x${serial}`)), time(atMs)),
+    sequence(new ASN1Integer(BigInt(`0x${serial}`)), encodeTime(atMs)),
   );
   const list = sequence(
     new ASN1Integer(VERSION_2),
     ECDSA_WITH_SHA256,
     parseASN1NoLeftoverBytes(issuer.name),
-    time(atMs),
+    encodeTime(atMs),
     ...(entries.length > 0 ? [sequence(...entries)] : []),
   );
   const signature = sign("sha256", encodeASN1(list), issuer.privateKey);
-  return pemText("X509 CRL", encodeASN1(sequence(list, ECDSA_WITH_SHA256, bits(signature))));
+  return pemText(
+    "X509 CRL",
+    encodeASN1(sequence(list, ECDSA_WITH_SHA256, encodeBitString(signature))),
+  );
 }

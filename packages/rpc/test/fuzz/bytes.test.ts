@@ -26,7 +26,7 @@ import {
   settings,
   SETTINGS_ACK,
   TRAILER_BLOCK,
-  unknown,
+  unknownFrame,
   windowUpdate,
 } from "../support/frame-bytes.js";
 
@@ -105,7 +105,7 @@ const CONVERSATION: readonly Uint8Array[] = [
   continuation(3, [0x84, 0x40, 1, 0x61, 1, 0x62]),
   windowUpdate(0, 1_000),
   windowUpdate(1, 50),
-  unknown(1),
+  unknownFrame(1),
   headers(1, TRAILER_BLOCK, END_HEADERS | END_STREAM),
   rstStream(3),
   settings([4, 0]),
@@ -124,7 +124,7 @@ interface Told {
 }
 
 /** Joins content that arrived in several parts. */
-function joined(events: readonly Told[]): Told[] {
+function joinContent(events: readonly Told[]): Told[] {
   const all: Told[] = [];
   for (const event of events) {
     const last = all.at(-1);
@@ -161,7 +161,7 @@ function course(chunks: readonly Uint8Array[]): { events: Told[]; output: number
       for (const part of connection.takeOutput()) output.push(...part);
     }
   }
-  return { events: joined(events), output };
+  return { events: joinContent(events), output };
 }
 
 describe("input split at any position", () => {
@@ -220,7 +220,7 @@ describe("input split at any position", () => {
         connection.receive(chunk);
         return structuredClone(connection.takeEvents());
       });
-      return joined(events);
+      return joinContent(events);
     };
     const all = told(frames);
     expect(all).toHaveLength(7);

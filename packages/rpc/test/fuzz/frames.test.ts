@@ -46,7 +46,7 @@ interface Peer {
 }
 
 /** Picks an open stream. Rarely, or if none is open, it picks an earlier stream in any state. */
-function knownStream({ dice, connection, nextStreamId }: Peer): number {
+function pickKnownStream({ dice, connection, nextStreamId }: Peer): number {
   const all = Array.from({ length: (nextStreamId - 1) / 2 }, (_, i) => 2 * i + 1);
   const open = all.filter((id) => connection.isOpen(id));
   return dice.pick(open.length > 0 && !dice.oneIn(200) ? open : all.slice(-3).concat(1));
@@ -106,7 +106,7 @@ function headersFrames(
 function nextFrames(peer: Peer, head: readonly HeaderField[]): readonly Uint8Array[] {
   const { dice } = peer;
   const isAnyOpen = peer.connection.openStreams > 0;
-  const known = knownStream(peer);
+  const known = pickKnownStream(peer);
   switch (dice.below(11)) {
     case 0:
     case 1: {

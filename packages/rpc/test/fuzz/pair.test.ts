@@ -218,7 +218,7 @@ class Conversation {
       }
       if (event.kind === "reset") call.isReset = true;
       if (event.kind === "writable") call.response.isHeld = false;
-      if (event.kind === "data") hear(call, call.request, event.data);
+      if (event.kind === "data") checkReceivedBytes(call, call.request, event.data);
       const isEnd = (event.kind === "data" && event.endStream) || event.kind === "trailers";
       if (isEnd) requireWhole(call.request);
     }
@@ -230,7 +230,7 @@ class Conversation {
       if (event.kind === "unprocessed") call.isReset = true;
       if (event.kind === "reset" && !call.isReset) throw new Error(`${call.id} was reset`);
       if (event.kind === "writable") call.request.isHeld = false;
-      if (event.kind === "data") hear(call, call.response, event.data);
+      if (event.kind === "data") checkReceivedBytes(call, call.response, event.data);
       const isEnd = (event.kind === "data" && event.endStream) || event.kind === "trailers";
       if (isEnd) requireWhole(call.response);
     }
@@ -273,7 +273,7 @@ function pattern(id: number, offset: number, length: number): Uint8Array {
   return Uint8Array.from({ length }, (_, i) => (id * 31 + offset + i) & 0xff);
 }
 
-function hear(call: Call, way: Direction, bytes: Uint8Array): void {
+function checkReceivedBytes(call: Call, way: Direction, bytes: Uint8Array): void {
   for (let i = 0; i < bytes.length; i++) {
     const expected = (call.id * 31 + way.received + i) & 0xff;
     if (bytes[i] !== expected) throw new Error(`Byte ${way.received + i} of ${call.id} is wrong`);

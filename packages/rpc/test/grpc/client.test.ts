@@ -16,10 +16,12 @@ import { createChannel } from "../../src/create-channel.js";
 import { errorOfReset } from "../../src/http2/client/response-fields.js";
 import { HealthCheckRequest, HealthCheckResponse, HealthService } from "../../src/gen/health.js";
 import { type RpcError, StatusCode } from "../../src/status.js";
-import { prefixed } from "../support/grpc-caller.js";
+import { addMessagePrefix } from "../support/grpc-caller.js";
 
 const HEAD = { ":status": 200, "content-type": "application/grpc" };
-const OK_MESSAGE = prefixed(HealthCheckResponse.encode(HealthCheckResponse.create({ status: 7 })));
+const OK_MESSAGE = addMessagePrefix(
+  HealthCheckResponse.encode(HealthCheckResponse.create({ status: 7 })),
+);
 const { check, watch } = HealthService.methods;
 
 /** The parts of a server's response, in order. */
@@ -105,7 +107,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect(seen["x-data-bin"]?.toString().replaceAll("=", "")).toBe("AAEC");
       expect(seen["grpc-timeout"]).toMatch(/^[0-9]{1,8}[HMSmun]$/);
       expect(body).toEqual(
-        prefixed(HealthCheckRequest.encode(HealthCheckRequest.create({ service: "a" }))),
+        addMessagePrefix(HealthCheckRequest.encode(HealthCheckRequest.create({ service: "a" }))),
       );
     });
 

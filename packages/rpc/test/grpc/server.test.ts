@@ -7,7 +7,7 @@ import { createHttp2Server } from "../../src/http2/server/http2-server.js";
 import type { MethodDescriptor, MethodKind } from "../../src/message/method.js";
 import type { RpcServer } from "../../src/server.js";
 import { RpcError, StatusCode } from "../../src/status.js";
-import { GrpcCaller, prefixed, statusOf } from "../support/grpc-caller.js";
+import { GrpcCaller, addMessagePrefix, statusOf } from "../support/grpc-caller.js";
 
 function method<Kind extends MethodKind>(
   name: string,
@@ -80,7 +80,7 @@ describe("gRPC over HTTP/2, as a server", () => {
 
   describe("Response", () => {
     it("sends Response-Headers, a Length-Prefixed-Message and Trailers", async () => {
-      const answer = await caller.call(path, prefixed(message("four")));
+      const answer = await caller.call(path, addMessagePrefix(message("four")));
       expect(answer.status).toBe(200);
       expect(answer.headers["content-type"]).toBe("application/grpc");
       expect(answer.headers["grpc-status"]).toBeUndefined();
@@ -89,27 +89,36 @@ describe("gRPC over HTTP/2, as a server", () => {
     });
 
     it("sends Trailers-Only without a message: status 200, content-type and grpc-status", async () => {
-      const answer = await caller.call({ ":path": "/test.Raw/fail" }, prefixed(message("")));
+      const answer = await caller.call(
+        { ":path": "/test.Raw/fail" },
+        addMessagePrefix(message("")),
+      );
       expect(answer.status).toBe(200);
       expect(answer.headers["content-type"]).toBe("application/grpc");
       expect([answer.trailers, answer.body.length]).toEqual([undefined, 0]);
     });
 
     it("grpc-message percent-encodes UTF-8, %, controls and surrounding white space", async () => {
-      const answer = await caller.call({ ":path": "/test.Raw/fail" }, prefixed(message("")));
+      const answer = await caller.call(
+        { ":path": "/test.Raw/fail" },
+        addMessagePrefix(message("")),
+      );
       expect(answer.headers["grpc-message"]).toMatch(/^[\x20-\x7e]*$/);
       expect(statusOf(answer)).toEqual([StatusCode.failedPrecondition, TEXT]);
     });
 
     it("an error's Custom-Metadata is sent with its status", async () => {
-      const { headers } = await caller.call({ ":path": "/test.Raw/fail" }, prefixed(message("")));
+      const { headers } = await caller.call(
+        { ":path": "/test.Raw/fail" },
+        addMessagePrefix(message("")),
+      );
       expect(headers).toMatchObject({ "x-text": "a" });
       expect(String(headers["x-data-bin"]).replaceAll("=", "")).toBe("AAEC");
     });
 
     it("an unknown method is UNIMPLEMENTED, for any path", async () => {
       for (const path of ["/test.Raw/none", "/none", "/", "/test.Raw/length/", "/a/b?c"]) {
-        const answer = await caller.call({ ":path": path }, prefixed(message("")));
+        const answer = await caller.call({ ":path": path }, addMessagePrefix(message("")));
         expect([answer.status, statusOf(answer)[0]]).toEqual([200, unimplemented]);
       }
     });
@@ -117,13 +126,19 @@ describe("gRPC over HTTP/2, as a server", () => {
 
   describe("Request-Headers", () => {
     it("a method other than POST gets 405", async () => {
-      const answer = await caller.call({ ...path, ":method": "PUT" }, prefixed(message("")));
+      const answer = await caller.call(
+        { ...path, ":method": "PUT" },
+        addMessagePrefix(message("")),
+      );
       expect([answer.status, answer.trailers]).toEqual([405, undefined]);
     });
 
     it("a Content-Type other than application/grpc gets 415", async () => {
       for (const type of [undefined, "text/plain", "application/grpc-web", "application/grpcx"]) {
-        const answer = await caller.call({ ...path, "content-type": type }, prefixed(message("")));
+        const answer = await caller.call(
+          { ...path, "content-type": type },
+          addMessagePrefix(message("")),
+        );
         expect([type, answer.status]).toEqual([type, 415]);
       }
     });
@@ -132,7 +147,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       for (const type of ["application/grpc+proto", "application/grpc;charset=utf-8"]) {
         const answer = await caller.call(
           { ...path, "content-type": type },
-          prefixed(message("ab")),
+          addMessagePrefix(message("ab")),
         );
         expect(statusOf(answer)[0]).toBe(ok);
       }
@@ -142,7 +157,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       const hang = { ":path": "/test.Raw/hang" };
       for (const timeout of ["0n", "1n", "1u", "20m", "00000020m"]) {
         const headers = { ...hang, "grpc-timeout": timeout };
-        const answer = await caller.call(headers, prefixed(message("")));
+        const answer = await caller.call(headers, addMessagePrefix(message("")));
         expect([timeout, statusOf(answer)[0]]).toEqual([timeout, deadlineExceeded]);
       }
     });
@@ -157,11 +172,11 @@ describe("gRPC over HTTP/2, as a server", () => {
       });
       let isAnswered = false;
       stream.on("response", () => (isAnswered = true));
-      stream.end(prefixed(message("")));
+      stream.end(addMessagePrefix(message("")));
       // When this second call has timed out, a wrongly short timeout would have ended the first
       // one, too.
       const second = { ":path": "/test.Raw/hang", "grpc-timeout": "50m" };
-      await caller.call(second, prefixed(message("")));
+      await caller.call(second, addMessagePrefix(message("")));
       expect([isAnswered, aborted]).toEqual([false, before + 1]);
       stream.close(8);
       await vi.waitFor(() => expect(aborted).toBe(before + 2));
@@ -176,7 +191,7 @@ describe("gRPC over HTTP/2, as a server", () => {
         "user-agent": "by-hand/1",
         constructor: "none of Object's",
       };
-      await caller.call(headers, prefixed(message("")));
+      await caller.call(headers, addMessagePrefix(message("")));
       const metadata = { ...seen?.metadata };
       expect(metadata["x-text"]?.replaceAll(" ", "")).toBe("a,b");
       expect(metadata["constructor"]).toBe("none of Object's");
@@ -191,7 +206,7 @@ describe("gRPC over HTTP/2, as a server", () => {
 
   describe("Length-Prefixed-Message", () => {
     it("may be split anywhere, even byte by byte or within its prefix", async () => {
-      const whole = prefixed(message("x".repeat(300)));
+      const whole = addMessagePrefix(message("x".repeat(300)));
       const bytes = Array.from(whole, (byte) => Uint8Array.of(byte));
       expect(statuses((await caller.call(path, ...bytes)).body)).toEqual([300]);
       for (const place of [1, 4, 5, 6, whole.length - 1]) {
@@ -201,15 +216,17 @@ describe("gRPC over HTTP/2, as a server", () => {
     });
 
     it("a DATA frame may hold many messages, empty messages or only END_STREAM", async () => {
-      const many = Buffer.concat(["", "a", "", "bb"].map((text) => prefixed(message(text))));
-      const empty = prefixed(new Uint8Array(0));
+      const many = Buffer.concat(
+        ["", "a", "", "bb"].map((text) => addMessagePrefix(message(text))),
+      );
+      const empty = addMessagePrefix(new Uint8Array(0));
       const answer = await caller.call({ ":path": "/test.Raw/lengths" }, many, empty, many);
       expect(statuses(answer.body)).toEqual([0, 1, 0, 2, 0, 0, 1, 0, 2]);
       expect(statusOf(answer)[0]).toBe(ok);
     });
 
     it("a truncated or missing message is an INTERNAL error", async () => {
-      const whole = prefixed(message("abc"));
+      const whole = addMessagePrefix(message("abc"));
       for (const part of [whole.subarray(0, 3), whole.subarray(0, 6), new Uint8Array(0)]) {
         expect(statusOf(await caller.call(path, part))[0]).toBe(internal);
       }
@@ -222,41 +239,47 @@ describe("gRPC over HTTP/2, as a server", () => {
     });
 
     it("two messages to a unary method are rejected", async () => {
-      const answer = await caller.call(path, prefixed(message("a")), prefixed(message("b")));
+      const answer = await caller.call(
+        path,
+        addMessagePrefix(message("a")),
+        addMessagePrefix(message("b")),
+      );
       expect([internal, unimplemented]).toContain(statusOf(answer)[0]);
     });
 
     it("a length prefix over the limit is RESOURCE_EXHAUSTED", async () => {
-      const answer = await caller.call(path, prefixed(new Uint8Array(100_001)));
+      const answer = await caller.call(path, addMessagePrefix(new Uint8Array(100_001)));
       expect(statusOf(answer)[0]).toBe(resourceExhausted);
       const huge = Buffer.from([0, 0xff, 0xff, 0xff, 0xff]);
       expect(statusOf(await caller.call(path, huge))[0]).toBe(resourceExhausted);
     });
 
     it("a message that does not match the method's type is an INTERNAL error", async () => {
-      const answer = await caller.call(path, prefixed(Uint8Array.of(0x0a, 0x7f, 0x61)));
+      const answer = await caller.call(path, addMessagePrefix(Uint8Array.of(0x0a, 0x7f, 0x61)));
       expect(statusOf(answer)[0]).toBe(internal);
     });
   });
 
   describe("Compressed-Flag and Message-Encoding", () => {
     it("the flag without grpc-encoding MUST be INTERNAL", async () => {
-      const answer = await caller.call(path, prefixed(gzipSync(message("a")), 1));
+      const answer = await caller.call(path, addMessagePrefix(gzipSync(message("a")), 1));
       expect(statusOf(answer)[0]).toBe(internal);
       const identity = { ...path, "grpc-encoding": "identity" };
-      expect(statusOf(await caller.call(identity, prefixed(message("a"), 1)))[0]).toBe(internal);
+      expect(statusOf(await caller.call(identity, addMessagePrefix(message("a"), 1)))[0]).toBe(
+        internal,
+      );
     });
 
     it("a flag that is neither 0 nor 1 is an error", async () => {
       for (const flag of [2, 0x80, 0xff]) {
-        const answer = await caller.call(path, prefixed(message("a"), flag));
+        const answer = await caller.call(path, addMessagePrefix(message("a"), flag));
         expect([internal, unimplemented]).toContain(statusOf(answer)[0]);
       }
     });
 
     it("an unsupported encoding is UNIMPLEMENTED, and the supported ones are listed", async () => {
       const headers = { ...path, "grpc-encoding": "snappy" };
-      const answer = await caller.call(headers, prefixed(message("a"), 1));
+      const answer = await caller.call(headers, addMessagePrefix(message("a"), 1));
       expect(statusOf(answer)[0]).toBe(unimplemented);
       expect({ ...answer.headers, ...answer.trailers }["grpc-accept-encoding"]).toContain(
         "identity",
@@ -265,16 +288,16 @@ describe("gRPC over HTTP/2, as a server", () => {
 
     it("gzip is read, message by message, with and without the flag", async () => {
       const headers = { ":path": "/test.Raw/lengths", "grpc-encoding": "gzip" };
-      const zipped = prefixed(gzipSync(message("x".repeat(1_000))), 1);
-      const answer = await caller.call(headers, zipped, prefixed(message("ab")), zipped);
+      const zipped = addMessagePrefix(gzipSync(message("x".repeat(1_000))), 1);
+      const answer = await caller.call(headers, zipped, addMessagePrefix(message("ab")), zipped);
       expect(statuses(answer.body)).toEqual([1_000, 2, 1_000]);
     });
 
     it("a gzip bomb is RESOURCE_EXHAUSTED, and invalid gzip is INTERNAL", async () => {
       const headers = { ...path, "grpc-encoding": "gzip" };
-      const bomb = prefixed(gzipSync(new Uint8Array(50_000_000)), 1);
+      const bomb = addMessagePrefix(gzipSync(new Uint8Array(50_000_000)), 1);
       expect(statusOf(await caller.call(headers, bomb))[0]).toBe(resourceExhausted);
-      const broken = prefixed(Uint8Array.of(1, 2, 3), 1);
+      const broken = addMessagePrefix(Uint8Array.of(1, 2, 3), 1);
       expect(statusOf(await caller.call(headers, broken))[0]).toBe(internal);
     });
   });
@@ -284,12 +307,12 @@ describe("gRPC over HTTP/2, as a server", () => {
       const before = aborted;
       const headers = { ":method": "POST", "content-type": "application/grpc" };
       const stream = caller.session.request({ ...headers, ":path": "/test.Raw/hang" });
-      stream.end(prefixed(message("")));
+      stream.end(addMessagePrefix(message("")));
       const other = caller.call(
         { ":path": "/test.Raw/hang", "grpc-timeout": "200m" },
-        prefixed(message("")),
+        addMessagePrefix(message("")),
       );
-      await caller.call(path, prefixed(message(""))); // When this later call ends, the first one has begun.
+      await caller.call(path, addMessagePrefix(message(""))); // When this later call ends, the first one has begun.
       stream.close(8);
       await vi.waitFor(() => expect(aborted).toBe(before + 1));
       expect(statusOf(await other)[0]).toBe(deadlineExceeded);

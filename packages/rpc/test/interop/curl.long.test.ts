@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type InteropServer, pattern, startInteropServer } from "../support/interop-server.js";
+import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.js";
 import { findTool, run } from "../support/tools.js";
 
 const curl = findTool("curl");
@@ -48,7 +48,7 @@ describe.skipIf(curl === undefined).each([
 
   it("downloads and uploads 1 MB", async () => {
     const [sent, came] = [`${folder}/sent`, `${folder}/came`];
-    writeFileSync(sent, pattern(1_000_000));
+    writeFileSync(sent, patternBytes(1_000_000));
     await get("--output", came, url("/bytes/1000000"));
     expect(readFileSync(came).equals(readFileSync(sent))).toBe(true);
     const answer = await get("--data-binary", `@${sent}`, "--header", "Expect:", url("/count"));

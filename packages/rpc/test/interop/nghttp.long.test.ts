@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { HealthCheckRequest } from "../../src/gen/health.js";
 import { prefixMessage } from "../../src/http2/grpc/message-writer.js";
-import { type InteropServer, pattern, startInteropServer } from "../support/interop-server.js";
+import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.js";
 import { findTool, run } from "../support/tools.js";
 
 const nghttp = findTool("nghttp");
@@ -21,7 +21,7 @@ describe.skipIf(nghttp === undefined).each(SECURITIES)("nghttp, $name", ({ tls }
   beforeAll(async () => {
     server = await startInteropServer({ tls });
     folder = mkdtempSync(`${tmpdir()}/sagong-nghttp-`);
-    writeFileSync(`${folder}/body`, pattern(200_000));
+    writeFileSync(`${folder}/body`, patternBytes(200_000));
   });
   afterAll(async () => {
     await server.close();

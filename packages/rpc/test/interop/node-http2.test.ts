@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { Dice } from "../support/dice.js";
-import { type InteropServer, pattern, startInteropServer } from "../support/interop-server.js";
+import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.js";
 
 describe.each([
   { name: "plain", tls: false },
@@ -42,15 +42,15 @@ describe.each([
       setTimeout(() => stream.close(8), dice.below(30));
       return once(stream, "close");
     });
-    const bodies = await Promise.all(sizes.map((size) => echo(pattern(size))));
+    const bodies = await Promise.all(sizes.map((size) => echo(patternBytes(size))));
     expect(bodies.map(({ length }) => length)).toEqual(sizes);
-    expect(bodies.every((body, i) => body.equals(pattern(sizes[i] ?? 0)))).toBe(true);
+    expect(bodies.every((body, i) => body.equals(patternBytes(sizes[i] ?? 0)))).toBe(true);
     await Promise.all(left);
     await vi.waitFor(() => expect(server.hung.left).toBe(server.hung.begun));
   });
 
   it("can change its settings and ping at any time", async () => {
-    const body = pattern(300_000);
+    const body = patternBytes(300_000);
     const echoing = Array.from({ length: 5 }, () => echo(body));
     for (const initialWindowSize of [1_000, 1_000_000, 0, 70_000]) {
       await new Promise<void>((resolve) =>

@@ -25,11 +25,11 @@ import {
   settings,
   SETTINGS_ACK,
   Type,
-  unknown,
+  unknownFrame,
   windowUpdate,
 } from "../support/frame-bytes.js";
 import { RawServer } from "../support/raw-server.js";
-import { SUBJECTS, type Talk, verdict } from "../support/subject.js";
+import { SUBJECTS, type Talk, reactionOf } from "../support/subject.js";
 
 /** Sent at once, this many frames exceed every allowance of DEFAULT_LIMITS. */
 const FRAMES = 25_000;
@@ -60,7 +60,7 @@ const FLOODS: readonly Flood[] = [
         payload: [255, ...new Uint8Array(255)],
       }),
   },
-  { name: "frames of unknown types", frame: unknown },
+  { name: "frames of unknown types", frame: unknownFrame },
   { name: "GOAWAY", role: "server", frame: () => goaway(0) },
   {
     name: "interim responses",
@@ -84,7 +84,7 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
         // The endpoint answers each frame with at most two frames.
         expect(talk.frames.length).toBeLessThanOrEqual((sentBytes / one.length) * 2 + 1);
       }
-      expect(verdict(talk)).toBe("connection: ENHANCE_YOUR_CALM");
+      expect(reactionOf(talk)).toBe("connection: ENHANCE_YOUR_CALM");
     });
   }
 
@@ -93,13 +93,13 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
     const id = talk.stream("closed by our RST_STREAM");
     const many = concatBytes(Array.from({ length: 100 }, () => rstStream(id)));
     for (let i = 0; i < FRAMES / 100 && !talk.isClosed; i++) talk.send(many);
-    expect(verdict(talk)).toBe("connection: ENHANCE_YOUR_CALM");
+    expect(reactionOf(talk)).toBe("connection: ENHANCE_YOUR_CALM");
   });
 
   it("2,730 window size changes in one SETTINGS frame end the connection", () => {
     const talk = subject.connect();
     talk.send(settings(...Array.from({ length: 2_730 }, (_, i) => [4, i] as const)));
-    expect(verdict(talk)).toBe("connection: ENHANCE_YOUR_CALM");
+    expect(reactionOf(talk)).toBe("connection: ENHANCE_YOUR_CALM");
   });
 
   it("endless CONTINUATION frames end the connection (CVE-2024-27316)", () => {
@@ -108,7 +108,7 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
       talk.send(headers(talk.stream(talk.receiving), [], END_STREAM));
       const one = continuation(1, new Uint8Array(bytes).fill(0x82), 0);
       for (let i = 0; i < 1_000 && !talk.isClosed; i++) talk.send(one);
-      expect(verdict(talk)).toBe("connection: ENHANCE_YOUR_CALM");
+      expect(reactionOf(talk)).toBe("connection: ENHANCE_YOUR_CALM");
     }
   });
 });

@@ -5,7 +5,7 @@ import { OK } from "../../src/http2/testing/raw-peer.js";
 import { settings, windowUpdate } from "../support/frame-bytes.js";
 
 /** Opens streams that have more data to send than the connection's window allows. */
-function waiting(streams: number): RawClient {
+function openBlockedStreams(streams: number): RawClient {
   const client = new RawClient().open().raw(settings([4, 1_000_000]));
   for (let i = 0; i < streams; i++) {
     client.request(2 * i + 1);
@@ -17,15 +17,15 @@ function waiting(streams: number): RawClient {
 }
 
 /** Returns the streams that got data, in order. */
-function served(client: RawClient): number[] {
+function servedStreamIds(client: RawClient): number[] {
   return client.frames.flatMap((frame) => (frame.kind === "data" ? [frame.streamId] : []));
 }
 
 describe("a connection's window that opens byte by byte", () => {
   it("serves all streams round-robin", () => {
-    const client = waiting(20);
+    const client = openBlockedStreams(20);
     for (let i = 0; i < 60; i++) client.raw(windowUpdate(0, 1));
-    const turns = served(client);
+    const turns = servedStreamIds(client);
     const streams = new Set(turns);
     expect(streams.size).toBeGreaterThanOrEqual(16); // Some had all their data sent before.
     // Each round has every stream once.
@@ -35,7 +35,7 @@ describe("a connection's window that opens byte by byte", () => {
   });
 
   it("takes about the same time per update, however many streams wait", () => {
-    const [few, many] = [waiting(100), waiting(10_000)];
+    const [few, many] = [openBlockedStreams(100), openBlockedStreams(10_000)];
     const batchMs = (client: RawClient): number => {
       const before = performance.now();
       for (let i = 0; i < 100; i++) client.forget().raw(windowUpdate(0, 1));
@@ -51,7 +51,7 @@ describe("a connection's window that opens byte by byte", () => {
   });
 
   it("does not delay the end of a stream that has no data to send", () => {
-    const client = waiting(10).request(101);
+    const client = openBlockedStreams(10).request(101);
     client.connection.respond(101, OK, { endStream: false });
     client.connection.endWithTrailers(101, [{ name: "a", value: "b" }], { isShared: false });
     expect(client.read().frames.at(-1)).toMatchObject({ streamId: 101, endStream: true });
@@ -59,12 +59,12 @@ describe("a connection's window that opens byte by byte", () => {
   });
 
   it("removes a reset stream from the queue, and keeps the order of the others", () => {
-    const client = waiting(12);
+    const client = openBlockedStreams(12);
     for (const id of [15, 17, 19]) client.connection.reset(id, 8);
     client.read().forget();
     for (let i = 0; i < 20; i++) client.raw(windowUpdate(0, 1));
-    for (const id of [15, 17, 19]) expect(served(client)).not.toContain(id);
-    expect(new Set(served(client)).size).toBeGreaterThanOrEqual(5);
+    for (const id of [15, 17, 19]) expect(servedStreamIds(client)).not.toContain(id);
+    expect(new Set(servedStreamIds(client)).size).toBeGreaterThanOrEqual(5);
   });
 });
 

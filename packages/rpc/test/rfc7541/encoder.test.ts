@@ -6,7 +6,7 @@ import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.js";
 import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.js";
 
 const decoder = (): HpackDecoder => new HpackDecoder({ listBytesMax: 1_000_000 });
-const kept = (name: string, value: string): HeaderField => ({
+const indexedField = (name: string, value: string): HeaderField => ({
   name,
   value,
   indexing: "incremental",
@@ -16,7 +16,13 @@ const linesOf = (fields: readonly HeaderField[]): string[] =>
 
 describe("RFC 7541 as an encoder", () => {
   it("§2.1: MUST keep the order of the list, including duplicate names and fields", () => {
-    const fields = [kept("a", "2"), kept("a", "1"), kept("b", ""), kept("a", "2"), kept("a", "1")];
+    const fields = [
+      indexedField("a", "2"),
+      indexedField("a", "1"),
+      indexedField("b", ""),
+      indexedField("a", "2"),
+      indexedField("a", "1"),
+    ];
     const [encoder, other] = [new HpackEncoder(), decoder()];
     for (let i = 0; i < 3; i++) {
       expect(linesOf(other.decode(encoder.encode(fields)).fields)).toEqual(linesOf(fields));
@@ -27,7 +33,7 @@ describe("RFC 7541 as an encoder", () => {
     const encoder = new HpackEncoder();
     for (const limit of [4_096, 100, 0, 64, 2 ** 32 - 1]) {
       encoder.limitTable(limit);
-      for (let i = 0; i < 200; i++) encoder.encode([kept(`name-${i}`, `value-${limit}`)]);
+      for (let i = 0; i < 200; i++) encoder.encode([indexedField(`name-${i}`, `value-${limit}`)]);
       expect(encoder.table.bytes).toBeLessThanOrEqual(limit);
     }
   });
@@ -56,7 +62,7 @@ describe("RFC 7541 as an encoder", () => {
   it("§4.3: does not refer to entries that were evicted while the table was smaller", () => {
     const encoder = new HpackEncoder();
     const other = decoder();
-    const field = kept("custom", "value");
+    const field = indexedField("custom", "value");
     other.decode(encoder.encode([field]));
     encoder.limitTable(0);
     encoder.limitTable(4_096);
@@ -69,7 +75,7 @@ describe("RFC 7541 as an encoder", () => {
     const secret: HeaderField = { name: "authorization", value: "x", indexing: "never" };
     const unnamed: HeaderField = { name: "my-key", value: "y", indexing: "never" };
     // The rule also applies if the table already contains exactly this field.
-    encoder.encode([kept("my-key", "y"), kept("authorization", "x")]);
+    encoder.encode([indexedField("my-key", "y"), indexedField("authorization", "x")]);
     for (let i = 0; i < 3; i++) {
       expect((encoder.encode([secret])[0] ?? 0) & 0xf0).toBe(0x10);
       expect((encoder.encode([unnamed])[0] ?? 0) & 0xf0).toBe(0x10);
@@ -86,8 +92,8 @@ describe("RFC 7541 as an encoder", () => {
 
   it("§4.4: a field larger than the table does not empty it", () => {
     const encoder = new HpackEncoder();
-    encoder.encode([kept("a", "b")]);
-    encoder.encode([kept("big", "x".repeat(5_000))]);
+    encoder.encode([indexedField("a", "b")]);
+    encoder.encode([indexedField("big", "x".repeat(5_000))]);
     expect(encoder.table.length).toBe(1);
   });
 });

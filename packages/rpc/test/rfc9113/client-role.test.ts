@@ -14,7 +14,7 @@ import {
   rstStream,
   settings,
   SETTINGS_ACK,
-  unknown,
+  unknownFrame,
   windowUpdate,
 } from "../support/frame-bytes.js";
 import { RawServer } from "../support/raw-server.js";
@@ -37,7 +37,7 @@ describe("RFC 9113 §3.4 connection preface, as a client", () => {
       windowUpdate(0, 1),
       priority(1),
       goaway(0),
-      unknown(0),
+      unknownFrame(0),
       data(1),
       rstStream(1),
       headers(1, RESPONSE_BLOCK),

@@ -16,7 +16,7 @@ import {
   rstStream,
   settings,
   SETTINGS_ACK,
-  unknown,
+  unknownFrame,
   windowUpdate,
 } from "../support/frame-bytes.js";
 
@@ -57,7 +57,7 @@ describe("RFC 9113 §3.4 connection preface, as a server", () => {
       windowUpdate(0, 1),
       priority(1),
       goaway(0),
-      unknown(0),
+      unknownFrame(0),
       data(1),
       rstStream(1),
       headers(1, REQUEST_BLOCK),

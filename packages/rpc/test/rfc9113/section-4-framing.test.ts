@@ -17,23 +17,23 @@ import {
   settings,
   TRAILER_BLOCK,
   Type,
-  unknown,
+  unknownFrame,
   windowUpdate,
 } from "../support/frame-bytes.js";
-import { rules } from "../support/rules.js";
-import { SUBJECTS, verdict } from "../support/subject.js";
+import { describeRules } from "../support/rules.js";
+import { SUBJECTS, reactionOf } from "../support/subject.js";
 
 const MAX = 16_384;
 
-rules("RFC 9113 §4.1 frame format", [
+describeRules("RFC 9113 §4.1 frame format", [
   {
     name: "§4.1: frames of unknown types MUST be ignored, on any stream in any state",
     send: (talk) => [
-      unknown(0),
-      unknown(talk.stream(talk.receiving)),
-      unknown(talk.stream("closed by our RST_STREAM")),
-      unknown(101),
-      unknown(100),
+      unknownFrame(0),
+      unknownFrame(talk.stream(talk.receiving)),
+      unknownFrame(talk.stream("closed by our RST_STREAM")),
+      unknownFrame(101),
+      unknownFrame(100),
     ],
     expected: "none",
   },
@@ -88,7 +88,7 @@ describe.each([...SUBJECTS])("RFC 9113 §4.1 unused flags, as a %s", (subject) =
   });
 });
 
-rules("RFC 9113 §4.2 frame size", [
+describeRules("RFC 9113 §4.2 frame size", [
   {
     name: "§4.2: MUST take payloads of 16,384 bytes: DATA",
     send: (talk) => [data(talk.stream(talk.receiving), MAX)],
@@ -146,7 +146,7 @@ rules("RFC 9113 §4.2 frame size", [
   },
 ]);
 
-rules(
+describeRules(
   "RFC 9113 §4.3 field blocks",
   (
     [
@@ -161,7 +161,7 @@ rules(
       ["GOAWAY", () => frame({ type: Type.goaway, payload: new Uint8Array(8) })],
       ["WINDOW_UPDATE", () => windowUpdate(0, 1)],
       ["CONTINUATION of another stream", (id: number) => continuation(id + 2, TRAILER_BLOCK)],
-      ["an unknown type (§5.5)", unknown],
+      ["an unknown type (§5.5)", unknownFrame],
     ] as const
   ).map(([what, make]) => ({
     name: `§4.3, §6.2, §6.10: within a field block MUST be a PROTOCOL_ERROR: ${what}`,
@@ -173,7 +173,7 @@ rules(
   })),
 );
 
-rules("RFC 9113 §4.3 field blocks", [
+describeRules("RFC 9113 §4.3 field blocks", [
   {
     name: "§4.3: a decoding error MUST be a COMPRESSION_ERROR of the connection",
     send: (talk) => [headers(talk.stream(talk.receiving), [0x80], END_HEADERS | END_STREAM)],
@@ -212,6 +212,6 @@ describe.each([...SUBJECTS])("RFC 9113 §4.3 one compression context, as a %s", 
     // error.
     talk.send(headers(gone, [0x40, 0x01, 0x61, 0x01, 0x62], END_HEADERS | END_STREAM));
     talk.send(headers(next, [0xbe], END_HEADERS | END_STREAM));
-    expect(verdict(talk)).toBe("none");
+    expect(reactionOf(talk)).toBe("none");
   });
 });

@@ -15,11 +15,11 @@ import {
   REQUEST_BLOCK,
   rstStream,
   TRAILER_BLOCK,
-  unknown,
+  unknownFrame,
   windowUpdate,
 } from "../support/frame-bytes.js";
-import { type Rule, rules } from "../support/rules.js";
-import { type StreamState, SUBJECTS, verdict } from "../support/subject.js";
+import { type Rule, describeRules } from "../support/rules.js";
+import { type StreamState, SUBJECTS, reactionOf } from "../support/subject.js";
 
 const FRAMES: Readonly<Record<string, (id: number) => Uint8Array>> = {
   DATA: (id) => data(id),
@@ -29,7 +29,7 @@ const FRAMES: Readonly<Record<string, (id: number) => Uint8Array>> = {
   WINDOW_UPDATE: (id) => windowUpdate(id, 1),
   CONTINUATION: (id) => continuation(id, TRAILER_BLOCK),
   PUSH_PROMISE: (id) => pushPromise(id, 2),
-  unknown,
+  unknown: unknownFrame,
 };
 
 const PROTOCOL = "connection: PROTOCOL_ERROR";
@@ -92,7 +92,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.1 stream states, as a %s", (subject) 
     // §8.1: a client stops sending a request whose response has ended.
     const isEarly = talk.role === "client" && state === "open" && name === "HEADERS";
     const wanted = isEarly ? "stream %: NO_ERROR" : expected;
-    expect(verdict(talk)).toBe(wanted.replace("%", String(id)));
+    expect(reactionOf(talk)).toBe(wanted.replace("%", String(id)));
   });
 });
 
@@ -114,7 +114,7 @@ const idleRules: readonly Rule[] = ["DATA", "RST_STREAM", "WINDOW_UPDATE", "CONT
   },
 );
 
-rules("RFC 9113 §5.1 idle streams", [
+describeRules("RFC 9113 §5.1 idle streams", [
   ...idleRules,
   ...["DATA", "RST_STREAM", "WINDOW_UPDATE", "HEADERS"].map((name): Rule => {
     return {
@@ -133,7 +133,7 @@ rules("RFC 9113 §5.1 idle streams", [
   },
 ]);
 
-rules("RFC 9113 §5.1.1 stream numbers", [
+describeRules("RFC 9113 §5.1.1 stream numbers", [
   {
     name: "§5.1.1: HEADERS of an even number MUST be a PROTOCOL_ERROR",
     role: "server",
@@ -215,7 +215,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
     const talk = subject.connect();
     const id = talk.stream(talk.receiving);
     talk.send(windowUpdate(id, 0), windowUpdate(id, 0), data(id), headers(id, TRAILER_BLOCK));
-    expect(verdict(talk)).toBe(`stream ${id}: PROTOCOL_ERROR`);
+    expect(reactionOf(talk)).toBe(`stream ${id}: PROTOCOL_ERROR`);
     expect(talk.eventKinds).toEqual(["reset"]);
   });
 
@@ -224,7 +224,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
       const talk = subject.connect();
       const id = talk.stream(state);
       talk.send(rstStream(id), rstStream(id), rstStream(id, 0xffff));
-      expect(verdict(talk)).toBe("none");
+      expect(reactionOf(talk)).toBe("none");
     }
   });
 
@@ -241,7 +241,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
     const talk = subject.connect();
     talk.stream(talk.receiving);
     talk.send(data(0));
-    expect(verdict(talk)).toBe(PROTOCOL);
+    expect(reactionOf(talk)).toBe(PROTOCOL);
   });
 
   it("§7: unknown error codes MUST NOT cause anything special", () => {

@@ -21,8 +21,8 @@ import {
   Type,
   windowUpdate,
 } from "../support/frame-bytes.js";
-import { rules } from "../support/rules.js";
-import { SUBJECTS, verdict } from "../support/subject.js";
+import { describeRules } from "../support/rules.js";
+import { SUBJECTS, reactionOf } from "../support/subject.js";
 
 const PROTOCOL = "connection: PROTOCOL_ERROR";
 const SIZE = "connection: FRAME_SIZE_ERROR";
@@ -30,7 +30,7 @@ const FLOW = "connection: FLOW_CONTROL_ERROR";
 const { headerTableSize, enablePush, initialWindowSize, maxConcurrentStreams, maxFrameSize } =
   SettingId;
 
-rules("RFC 9113 §6.5 SETTINGS", [
+describeRules("RFC 9113 §6.5 SETTINGS", [
   {
     name: "§6.5: on a stream MUST be a PROTOCOL_ERROR",
     send: (talk) => [frame({ type: Type.settings, streamId: talk.stream(talk.receiving) })],
@@ -146,11 +146,11 @@ describe.each([...SUBJECTS])("RFC 9113 §6.5.3 synchronization, as a %s", (subje
     const talk = subject.connect();
     talk.send(SETTINGS_ACK, SETTINGS_ACK);
     expect(talk.frames).toEqual([]);
-    expect(verdict(talk)).toBe("none");
+    expect(reactionOf(talk)).toBe("none");
   });
 });
 
-rules("RFC 9113 §6.7 PING", [
+describeRules("RFC 9113 §6.7 PING", [
   {
     name: "§6.7: on a stream MUST be a PROTOCOL_ERROR",
     send: (talk) => [
@@ -183,7 +183,7 @@ describe.each([...SUBJECTS])("RFC 9113 §6.7 PING, as a %s", (subject) => {
   });
 });
 
-rules("RFC 9113 §6.8 GOAWAY", [
+describeRules("RFC 9113 §6.8 GOAWAY", [
   {
     name: "§6.8: on a stream MUST be a PROTOCOL_ERROR",
     send: (talk) => [
@@ -246,7 +246,7 @@ describe("RFC 9113 §6.8 GOAWAY, as a server", () => {
   });
 });
 
-rules("RFC 9113 §6.9 WINDOW_UPDATE", [
+describeRules("RFC 9113 §6.9 WINDOW_UPDATE", [
   ...[0, 3, 5, 8].map((bytes) => ({
     name: `§6.9: of ${bytes} bytes MUST be a FRAME_SIZE_ERROR`,
     send: () => [frame({ type: Type.windowUpdate, payload: new Uint8Array(bytes) })],

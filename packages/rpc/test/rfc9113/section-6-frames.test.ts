@@ -17,14 +17,14 @@ import {
   Type,
   uint32,
 } from "../support/frame-bytes.js";
-import { type Rule, rules } from "../support/rules.js";
-import { SUBJECTS, verdict } from "../support/subject.js";
+import { type Rule, describeRules } from "../support/rules.js";
+import { SUBJECTS, reactionOf } from "../support/subject.js";
 
 const PROTOCOL = "connection: PROTOCOL_ERROR";
 const SIZE = "connection: FRAME_SIZE_ERROR";
 
 /** A frame with a pad length and as many zeros after `content`. */
-function padded(
+function paddedFrame(
   type: number,
   streamId: number,
   {
@@ -37,7 +37,7 @@ function padded(
   return frame({ type, flags: flags | PADDED, streamId, payload });
 }
 
-rules("RFC 9113 §6.1 DATA", [
+describeRules("RFC 9113 §6.1 DATA", [
   {
     name: "§6.1: on stream 0 MUST be a PROTOCOL_ERROR",
     send: () => [data(0)],
@@ -77,15 +77,15 @@ rules("RFC 9113 §6.1 DATA", [
     send: (talk) => {
       const id = talk.stream(talk.receiving);
       return [0, 1, 254, 255].flatMap((padding) => [
-        padded(Type.data, id, { content: [], padding }),
-        padded(Type.data, id, { content: [1], padding }),
+        paddedFrame(Type.data, id, { content: [], padding }),
+        paddedFrame(Type.data, id, { content: [1], padding }),
       ]);
     },
     expected: "none",
   },
 ]);
 
-rules("RFC 9113 §6.2 HEADERS", [
+describeRules("RFC 9113 §6.2 HEADERS", [
   {
     name: "§6.2: on stream 0 MUST be a PROTOCOL_ERROR",
     send: () => [headers(0, TRAILER_BLOCK)],
@@ -112,7 +112,7 @@ rules("RFC 9113 §6.2 HEADERS", [
   {
     name: "§6.2: padding and priority are stripped from the field block",
     send: (talk) => [
-      padded(Type.headers, talk.stream(talk.receiving), {
+      paddedFrame(Type.headers, talk.stream(talk.receiving), {
         content: [0, 0, 0, 0, 16, ...TRAILER_BLOCK],
         padding: 255,
         flags: PRIORITY | END_HEADERS | END_STREAM,
@@ -142,7 +142,7 @@ const sizes = (type: number, allowed: number): Rule[] =>
     expected: SIZE,
   }));
 
-rules("RFC 9113 §6.3 PRIORITY", [
+describeRules("RFC 9113 §6.3 PRIORITY", [
   {
     name: "§6.3: on stream 0 MUST be a PROTOCOL_ERROR",
     send: () => [priority(0)],
@@ -155,7 +155,7 @@ rules("RFC 9113 §6.3 PRIORITY", [
   })),
 ]);
 
-rules("RFC 9113 §6.4 RST_STREAM", [
+describeRules("RFC 9113 §6.4 RST_STREAM", [
   {
     name: "§6.4: on stream 0 MUST be a PROTOCOL_ERROR",
     send: () => [rstStream(0)],
@@ -169,7 +169,7 @@ rules("RFC 9113 §6.4 RST_STREAM", [
   ...sizes(Type.rstStream, 4).map((rule) => ({ ...rule, name: `§6.4: ${rule.name}` })),
 ]);
 
-rules("RFC 9113 §6.6, §8.4 PUSH_PROMISE, which we forbid", [
+describeRules("RFC 9113 §6.6, §8.4 PUSH_PROMISE, which we forbid", [
   {
     name: "§8.4: MUST be a PROTOCOL_ERROR for a server, and for a client that forbids push (§6.5.2)",
     send: (talk) => [pushPromise(talk.stream(talk.receiving), 2)],
@@ -182,7 +182,7 @@ rules("RFC 9113 §6.6, §8.4 PUSH_PROMISE, which we forbid", [
   },
 ]);
 
-rules("RFC 9113 §6.10 CONTINUATION", [
+describeRules("RFC 9113 §6.10 CONTINUATION", [
   {
     name: "§6.10: on stream 0 MUST be a PROTOCOL_ERROR",
     send: () => [continuation(0, TRAILER_BLOCK)],
@@ -233,7 +233,7 @@ describe.each([...SUBJECTS])("RFC 9113 §6.4 after RST_STREAM, as a %s", (subjec
     const talk = subject.connect();
     const id = talk.stream("closed by its RST_STREAM");
     talk.send(rstStream(id), priority(id), ping());
-    expect(verdict(talk)).toBe("none");
+    expect(reactionOf(talk)).toBe("none");
     expect(talk.frames.map(({ kind }) => kind)).toEqual(["ping"]);
   });
 });

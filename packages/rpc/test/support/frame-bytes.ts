@@ -95,7 +95,7 @@ export function windowUpdate(streamId: number, increment: number): Uint8Array {
   return frame({ type: Type.windowUpdate, streamId, payload: uint32(increment) });
 }
 
-export function unknown(streamId: number): Uint8Array {
+export function unknownFrame(streamId: number): Uint8Array {
   return frame({ type: 0xfa, flags: 0xff, streamId, payload: [1, 2, 3] });
 }
 

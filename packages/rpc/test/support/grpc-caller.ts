@@ -20,7 +20,7 @@ export const CALL_HEADERS: OutgoingHttpHeaders = {
 };
 
 /** Adds gRPC's prefix to a message. */
-export function prefixed(message: Uint8Array, flag = 0): Buffer {
+export function addMessagePrefix(message: Uint8Array, flag = 0): Buffer {
   const prefix = Buffer.alloc(5);
   prefix[0] = flag;
   prefix.writeUInt32BE(message.length, 1);

@@ -37,7 +37,7 @@ export async function startInteropServer({
 /**
  * Byte i of every body is i modulo 251. The number is prime, so that a misplaced part is detected.
  */
-export function pattern(bytes: number): Uint8Array {
+export function patternBytes(bytes: number): Uint8Array {
   const body = new Uint8Array(bytes);
   for (let i = 0; i < bytes; i++) body[i] = i % 251;
   return body;
@@ -67,7 +67,7 @@ async function answer(
 }
 
 async function sendBytes(response: HttpResponse, size: number): Promise<void> {
-  const body = pattern(size);
+  const body = patternBytes(size);
   for (let sent = 0; sent < size && !response.writableEnded; sent += PART_BYTES) {
     if (!response.write(body.subarray(sent, sent + PART_BYTES))) await response.drained();
   }
@@ -99,5 +99,5 @@ function hang(
 ): void {
   hung.begun++;
   request.signal.addEventListener("abort", () => hung.left++);
-  response.write(pattern(10));
+  response.write(patternBytes(10));
 }

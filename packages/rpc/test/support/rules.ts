@@ -1,6 +1,6 @@
 /** Runs a table of rules. Each has the frames to send and the endpoint's expected reaction. */
 import { describe, expect, it } from "vitest";
-import { type Role, SUBJECTS, type Talk, verdict } from "./subject.js";
+import { type Role, SUBJECTS, type Talk, reactionOf } from "./subject.js";
 
 export interface Rule {
   /** Section and rule, in our own words. */
@@ -9,11 +9,11 @@ export interface Rule {
   readonly role?: Role;
   /** The frames to send after the connection was opened. */
   readonly send: (talk: Talk) => readonly Uint8Array[];
-  /** See `verdict`; `%` stands for the number of the first stream. */
+  /** See `reactionOf`; `%` stands for the number of the first stream. */
   readonly expected: string;
 }
 
-export function rules(title: string, list: readonly Rule[]): void {
+export function describeRules(title: string, list: readonly Rule[]): void {
   for (const subject of SUBJECTS) {
     describe(`${title}, as a ${subject.role}`, () => {
       for (const { name, role, send, expected } of list) {
@@ -21,7 +21,7 @@ export function rules(title: string, list: readonly Rule[]): void {
         it(name, () => {
           const talk = subject.connect();
           talk.send(...send(talk));
-          expect(verdict(talk)).toBe(expected.replace("%", "1"));
+          expect(reactionOf(talk)).toBe(expected.replace("%", "1"));
         });
       }
     });

@@ -63,7 +63,7 @@ const CODE_NAMES: ReadonlyMap<number, string> = new Map(
 );
 
 /** The endpoint's reaction: "none", "stream 1: CODE" or "connection: CODE". */
-export function verdict(talk: Talk): string {
+export function reactionOf(talk: Talk): string {
   const goaway = talk.frames.findLast(({ kind }) => kind === "goaway");
   if (goaway?.kind === "goaway") {
     if (!talk.isClosed || talk.eventKinds.at(-1) !== "closed") return "GOAWAY, but not closed";

@@ -4,7 +4,7 @@
  */
 import type { TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import { checkNodeAffinity, checkSpread } from "@sagong/api/types";
-import { all, type Check, each, fields } from "@sagong/api/validation";
+import { all, type Check, checkEach, checkFields } from "@sagong/api/validation";
 import type { ScoringStrategy, ShapePoint, WeighedResource } from "../plugins/allocation-score.js";
 import type { PluginSettings } from "../plugins/plugin-definitions.js";
 import type {
@@ -43,7 +43,7 @@ const checkShape: Check<readonly ShapePointSpec[]> = (shape, at, errors) => {
     const why = "values must be sorted in increasing order";
     errors.invalid(`${at}[${falls}].utilization`, shape[falls]?.utilization ?? 0, why);
   }
-  each(fields<ShapePointSpec>({ utilization: within(0, 100), score: within(0, 10) }))(
+  checkEach(checkFields<ShapePointSpec>({ utilization: within(0, 100), score: within(0, 10) }))(
     shape,
     at,
     errors,
@@ -51,7 +51,7 @@ const checkShape: Check<readonly ShapePointSpec[]> = (shape, at, errors) => {
 };
 
 /** Validates resource weights. A weight of 0 means the default of 1. */
-const checkWeights: Check<readonly ResourceSpec[]> = each(
+const checkWeights: Check<readonly ResourceSpec[]> = checkEach(
   ({ name = "", weight = 1 }, at, errors) => {
     if (name === "") errors.required(`${at}.name`);
     if (weight < 0 || weight > 100)
@@ -121,7 +121,7 @@ const BALANCED: ArgsDefinition<NodeResourcesBalancedAllocationArgs> = {
 };
 
 const NEIGHBOURS: ArgsDefinition<InterPodAffinityArgs> = {
-  check: fields<InterPodAffinityArgs>({ hardPodAffinityWeight: within(0, 100) }),
+  check: checkFields<InterPodAffinityArgs>({ hardPodAffinityWeight: within(0, 100) }),
   settings: ({ hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false }) => ({
     neighbours: { hardPodAffinityWeight, ignorePreferredTermsOfExistingPods },
   }),
@@ -139,14 +139,18 @@ const SPREAD: ArgsDefinition<PodTopologySpreadArgs> = {
       errors.notSupported(path, defaultingType, ["List", "System"]);
     else if (defaultingType === "System" && defaultConstraints.length > 0)
       errors.invalid(path, defaultingType, "when .defaultConstraints are not empty");
-    all(each(NO_SELECTOR), checkSpread)(defaultConstraints, `${at}.defaultConstraints`, errors);
+    all(checkEach(NO_SELECTOR), checkSpread)(
+      defaultConstraints,
+      `${at}.defaultConstraints`,
+      errors,
+    );
   },
   settings: ({ defaultingType, defaultConstraints = [] }) =>
     defaultingType === "List" ? { spread: defaultConstraints } : {},
 };
 
 const AFFINITY: ArgsDefinition<NodeAffinityArgs> = {
-  check: fields<NodeAffinityArgs>({ addedAffinity: checkNodeAffinity }),
+  check: checkFields<NodeAffinityArgs>({ addedAffinity: checkNodeAffinity }),
   settings: ({ addedAffinity = {} }) => ({ addedAffinity }),
 };
 

@@ -12,7 +12,7 @@ import { readJson, writeJson } from "@sagong/api/codec";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
 import { OutgoingAgent, readStream } from "@sagong/base/real";
-import { deadline } from "@sagong/client/objects";
+import { startDeadline } from "@sagong/client/objects";
 import type { Refusal } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
 import type { ExtenderSettings } from "./extender-settings.js";
@@ -162,7 +162,7 @@ export class HttpExtender {
     const { clock, signal } = this.#dependencies;
     const { timeoutMs: ms } = this.settings;
     const url = `${this.settings.url}/${verb}`;
-    const limit = deadline(clock, { ms, signal });
+    const limit = startDeadline(clock, { ms, signal });
     const post = this.#isSecure ? httpsRequest : httpRequest;
     try {
       const request = post(url, {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Amounts, amountsOf, largest, minus, plus } from "./amounts.js";
+import { type Amounts, amountsOf, maxAmounts, subtractAmounts, addAmounts } from "./amounts.js";
 
 const amounts = fc.dictionary(
   fc.constantFrom("cpu", "memory", "pods", "example.com/gpu"),
@@ -25,24 +25,26 @@ describe("amounts", () => {
   it("minus() undoes plus()", () => {
     fc.assert(
       fc.property(amounts, amounts, (a, b) => {
-        expect(minus(plus(a, b), b)).toEqual(a);
+        expect(subtractAmounts(addAmounts(a, b), b)).toEqual(a);
       }),
     );
   });
 
   it("a sum with zero amounts is the same in any order", () => {
-    expect(minus(plus({ cpu: 0 }, { cpu: 0, memory: 5 }), { cpu: 0 })).toEqual({ memory: 5 });
-    expect(plus({ memory: 5 }, { cpu: 0 })).toEqual({ memory: 5 });
+    expect(subtractAmounts(addAmounts({ cpu: 0 }, { cpu: 0, memory: 5 }), { cpu: 0 })).toEqual({
+      memory: 5,
+    });
+    expect(addAmounts({ memory: 5 }, { cpu: 0 })).toEqual({ memory: 5 });
   });
 
   it("minus() drops resources that reach zero", () => {
-    expect(minus({ cpu: 100, memory: 5 }, { cpu: 100 })).toEqual({ memory: 5 });
+    expect(subtractAmounts({ cpu: 100, memory: 5 }, { cpu: 100 })).toEqual({ memory: 5 });
   });
 
   it("largest() returns the maximum of each resource", () => {
     fc.assert(
       fc.property(amounts, amounts, (a: Amounts, b: Amounts) => {
-        const both = largest(a, b);
+        const both = maxAmounts(a, b);
         for (const name of new Set([...Object.keys(a), ...Object.keys(b)])) {
           expect(both[name]).toBe(Math.max(a[name] ?? 0, b[name] ?? 0));
         }

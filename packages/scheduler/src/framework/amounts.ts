@@ -27,7 +27,7 @@ export function amountsOf(list: Readonly<Record<string, string>> | undefined): A
  * Adds amounts. An amount of 0 does not add a name, because minus() could not know whether to
  * remove it again.
  */
-export function plus(left: Amounts, right: Amounts): Amounts {
+export function addAmounts(left: Amounts, right: Amounts): Amounts {
   const sum: Record<string, number> = { ...left };
   for (const [name, amount] of Object.entries(right)) {
     if (amount !== 0) sum[name] = (sum[name] ?? 0) + amount;
@@ -39,7 +39,7 @@ export function plus(left: Amounts, right: Amounts): Amounts {
  * Subtracts amounts. Names with a result of 0 are removed, so that a node's sums do not keep every
  * name that was ever requested.
  */
-export function minus(left: Amounts, right: Amounts): Amounts {
+export function subtractAmounts(left: Amounts, right: Amounts): Amounts {
   const rest: Record<string, number> = { ...left };
   for (const [name, amount] of Object.entries(right)) {
     const kept = (rest[name] ?? 0) - amount;
@@ -49,7 +49,7 @@ export function minus(left: Amounts, right: Amounts): Amounts {
   return rest;
 }
 
-export function largest(left: Amounts, right: Amounts): Amounts {
+export function maxAmounts(left: Amounts, right: Amounts): Amounts {
   const result: Record<string, number> = { ...left };
   for (const [name, amount] of Object.entries(right)) {
     result[name] = Math.max(result[name] ?? 0, amount);

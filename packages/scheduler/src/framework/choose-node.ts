@@ -103,7 +103,7 @@ function chooseAmong(
     rejection: named?.names.size === 0 ? "pod affinity terms conflict" : undefined,
     preemption: textOf(preemption, nodeCount),
   });
-  const refusedBy = refused.refused.refusedBy();
+  const refusedBy = refused.refused.refusingPlugins();
   return { kind: "none", message, refusedBy, examined, preemption };
 }
 

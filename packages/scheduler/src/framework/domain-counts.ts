@@ -28,7 +28,7 @@ export class DomainCounts {
     { pods }: PodGroup,
     { topologyKey, weight }: { readonly topologyKey: string; readonly weight: number },
   ): void {
-    const { counts, total } = pods.within(topologyKey);
+    const { counts, total } = pods.countsBy(topologyKey);
     if (counts.size === 0) return;
     const domains = this.#byKey.get(topologyKey) ?? new LayeredCounts();
     this.#byKey.set(topologyKey, domains);

@@ -42,7 +42,7 @@ export class DomainTally {
   }
 
   /** Counts by domain. Valid until the cluster changes. */
-  within(topologyKey: string): Domains {
+  countsBy(topologyKey: string): Domains {
     this.#refresh();
     const known = this.#byKey.get(topologyKey);
     if (known) return known;

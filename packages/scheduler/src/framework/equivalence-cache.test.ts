@@ -12,7 +12,7 @@ const ZONE = "zone";
 const HOST = "kubernetes.io/hostname";
 const web = { app: "web" };
 const db = { app: "db" };
-const required = (topologyKey: string, matchLabels: typeof web) => ({
+const requiredTerms = (topologyKey: string, matchLabels: typeof web) => ({
   requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector: { matchLabels } }],
 });
 const spread = (topologyKey: string, whenUnsatisfiable: string, more = {}) => ({
@@ -33,9 +33,9 @@ const KINDS: readonly PodParts[] = [
   {
     spec: { containers: [{ name: "main", ports: [{ containerPort: 80, hostPort: 80 }] }] },
   },
-  { labels: web, spec: { affinity: { podAffinity: required(ZONE, web) } } },
-  { labels: web, spec: { affinity: { podAntiAffinity: required(HOST, web) } } },
-  { labels: db, spec: { affinity: { podAntiAffinity: required(ZONE, web) } } },
+  { labels: web, spec: { affinity: { podAffinity: requiredTerms(ZONE, web) } } },
+  { labels: web, spec: { affinity: { podAntiAffinity: requiredTerms(HOST, web) } } },
+  { labels: db, spec: { affinity: { podAntiAffinity: requiredTerms(ZONE, web) } } },
   { labels: web, spec: spread(ZONE, "DoNotSchedule") },
   { labels: web, spec: spread(HOST, "DoNotSchedule", { nodeTaintsPolicy: "Honor" }) },
   { labels: web, spec: spread(ZONE, "ScheduleAnyway") },
@@ -86,7 +86,7 @@ function afresh(cache: ClusterCache, places: ReadonlyMap<string, readonly [Pod, 
 }
 
 /** The content of a decision without the node objects, which change later. */
-function told(choice: Choice): unknown {
+function toComparable(choice: Choice): unknown {
   if (choice.kind === "node") return choice;
   const { message, refusedBy, examined, preemption } = choice;
   const victims = preemption?.kind === "evict" ? preemption.victims.map(({ key }) => key) : [];
@@ -124,7 +124,10 @@ describe("NodeMemory", () => {
           } else {
             const pod = podOf(`p${i}`, KINDS[which % KINDS.length]);
             const choice = choose(pod, cache, true);
-            decisions.push([told(choice), told(choose(pod, afresh(cache, places), false))]);
+            decisions.push([
+              toComparable(choice),
+              toComparable(choose(pod, afresh(cache, places), false)),
+            ]);
             if (choice.kind === "none") {
               const { preemption } = choice;
               const victims: ReadonlySet<string> = new Set();

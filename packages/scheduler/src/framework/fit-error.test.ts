@@ -3,7 +3,7 @@ import { fitErrorText } from "./fit-error.js";
 import { ReasonCounts } from "./refusals.js";
 
 /** Each argument contains the reasons of one node. */
-const refused = (...nodes: readonly string[][]): ReasonCounts => {
+const countReasons = (...nodes: readonly string[][]): ReasonCounts => {
   const counts = new ReasonCounts();
   for (const reasons of nodes) counts.add({ reasons, resolvable: false });
   return counts;
@@ -12,7 +12,7 @@ const plain = { excludedBy: [] };
 
 describe("fitErrorText()", () => {
   it("counts the reasons and sorts them as text, including the count", () => {
-    const nodes = refused(
+    const nodes = countReasons(
       ...Array.from({ length: 10 }, () => ["node(s) were unschedulable"]),
       ["Insufficient cpu", "Insufficient memory"],
       ["Insufficient cpu"],
@@ -24,15 +24,15 @@ describe("fitErrorText()", () => {
   });
 
   it("reports an empty cluster", () => {
-    expect(fitErrorText({ ...plain, nodeCount: 0, refused: refused(), preemption: "no." })).toBe(
-      "no nodes available to schedule pods",
-    );
+    expect(
+      fitErrorText({ ...plain, nodeCount: 0, refused: countReasons(), preemption: "no." }),
+    ).toBe("no nodes available to schedule pods");
   });
 
   it("counts nodes that the pod's own node selection excludes", () => {
     const text = fitErrorText({
       nodeCount: 46,
-      refused: refused(["Too many pods"]),
+      refused: countReasons(["Too many pods"]),
       excludedBy: ["NodeAffinity"],
       preemption: "no.",
     });
@@ -45,7 +45,7 @@ describe("fitErrorText()", () => {
   it("reports a pod whose node selection contradicts itself", () => {
     const text = fitErrorText({
       nodeCount: 2,
-      refused: refused(),
+      refused: countReasons(),
       excludedBy: ["NodeAffinity"],
       rejection: "pod affinity terms conflict",
       preemption: "no.",

@@ -1,7 +1,7 @@
 /** A node as plugins see it: the API object, and the sums over its pods. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { type Amounts, amountsOf, minus, plus } from "./amounts.js";
+import { type Amounts, amountsOf, subtractAmounts, addAmounts } from "./amounts.js";
 import type { HostPort } from "./host-ports.js";
 import { type Images, imagesOf } from "./image-spread.js";
 import type { PodInfo } from "./pod-info.js";
@@ -63,8 +63,8 @@ export class NodeInfo {
   add(pod: PodInfo): void {
     this.remove(pod.key);
     this.#pods.set(pod.key, pod);
-    this.#requested = plus(this.#requested, pod.requests);
-    this.#nonZeroRequested = plus(this.#nonZeroRequested, pod.nonZeroRequests);
+    this.#requested = addAmounts(this.#requested, pod.requests);
+    this.#nonZeroRequested = addAmounts(this.#nonZeroRequested, pod.nonZeroRequests);
   }
 
   /** Replaces the object of an existing pod. The sums stay the same. */
@@ -76,8 +76,8 @@ export class NodeInfo {
     const pod = this.#pods.get(key);
     if (!pod) return;
     this.#pods.delete(key);
-    this.#requested = minus(this.#requested, pod.requests);
-    this.#nonZeroRequested = minus(this.#nonZeroRequested, pod.nonZeroRequests);
+    this.#requested = subtractAmounts(this.#requested, pod.requests);
+    this.#nonZeroRequested = subtractAmounts(this.#nonZeroRequested, pod.nonZeroRequests);
   }
 
   /** A copy of this node with additional pods. */

@@ -6,7 +6,7 @@
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import type { ResourceList } from "@sagong/api/types";
-import { type Amounts, amountsOf, largest, plus } from "./amounts.js";
+import { type Amounts, amountsOf, maxAmounts, addAmounts } from "./amounts.js";
 
 /**
  * Assumed requests of a container without requests, so that such pods are still spread. Values of
@@ -22,7 +22,7 @@ const NON_ZERO: Amounts = { cpu: 100, memory: 200 * 1024 * 1024 };
  */
 export function podRequests({ spec, status }: Pod): Amounts {
   const requests = { ...total(spec, requestsWith(status)), ...podLevelRequests(spec, status) };
-  return plus(requests, amountsOf(spec?.overhead));
+  return addAmounts(requests, amountsOf(spec?.overhead));
 }
 
 /**
@@ -35,7 +35,7 @@ export function podNonZeroRequests({ spec, status }: Pod): Amounts {
     ...total(spec, (container) => ({ ...NON_ZERO, ...of(container) })),
     ...podLevelRequests(spec, status),
   };
-  const { cpu = 0, memory = 0 } = plus(requests, amountsOf(spec?.overhead));
+  const { cpu = 0, memory = 0 } = addAmounts(requests, amountsOf(spec?.overhead));
   return { cpu, memory };
 }
 
@@ -70,11 +70,11 @@ function requestsWith(status: Pod["status"]): (container: Container) => Amounts 
   return (container) => {
     const found = statuses.find(({ name }) => name === container.name);
     if (!found) return requestsOf(container);
-    const given = largest(
+    const given = maxAmounts(
       amountsOf(found.allocatedResources),
       amountsOf(found.resources?.requests),
     );
-    return isInfeasible(status) ? given : largest(requestsOf(container), given);
+    return isInfeasible(status) ? given : maxAmounts(requestsOf(container), given);
   };
 }
 
@@ -115,11 +115,11 @@ function podLevelRequests(spec: PodSpec | undefined, status: Pod["status"]): Amo
 function requestsDuringResize(wished: Amounts, status: Pod["status"]): Amounts {
   if (!status?.resources) return {};
   const { allocatedResources, resources } = status;
-  const reported = largest(amountsOf(allocatedResources), amountsOf(resources.requests));
+  const reported = maxAmounts(amountsOf(allocatedResources), amountsOf(resources.requests));
   const given = Object.fromEntries(
     Object.keys(wished).map((name) => [name, reported[name] ?? 0] as const),
   );
-  return isInfeasible(status) ? given : largest(wished, given);
+  return isInfeasible(status) ? given : maxAmounts(wished, given);
 }
 
 function isPodLevel(name: string): boolean {
@@ -128,13 +128,13 @@ function isPodLevel(name: string): boolean {
 
 function total(spec: PodSpec | undefined, of: (container: Container) => Amounts): Amounts {
   let running: Amounts = {};
-  for (const container of spec?.containers ?? []) running = plus(running, of(container));
+  for (const container of spec?.containers ?? []) running = addAmounts(running, of(container));
   let sidecars: Amounts = {};
   let start: Amounts = {};
   for (const container of spec?.initContainers ?? []) {
-    const needs = plus(sidecars, of(container));
-    start = largest(start, needs);
+    const needs = addAmounts(sidecars, of(container));
+    start = maxAmounts(start, needs);
     if (container.restartPolicy === "Always") sidecars = needs;
   }
-  return largest(plus(running, sidecars), start);
+  return maxAmounts(addAmounts(running, sidecars), start);
 }

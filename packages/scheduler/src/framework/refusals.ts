@@ -46,7 +46,7 @@ export class VerdictCounts extends ReasonCounts {
   resolvableCount = 0;
 
   /** The refusing plugins, in the order in which they are asked. */
-  refusedBy(): readonly FilterPlugin[] {
+  refusingPlugins(): readonly FilterPlugin[] {
     const order = (plugin: FilterPlugin): number => this.#orders.get(plugin) ?? 0;
     return [...this.#plugins.keys()].toSorted((a, b) => order(a) - order(b));
   }

@@ -21,7 +21,7 @@ const term = (app: string, more: Partial<PodAffinityTerm> = {}): PodAffinityTerm
   labelSelector: { matchLabels: { app } },
   ...more,
 });
-const beside = (...terms: PodAffinityTerm[]): Affinity => ({
+const podAffinityWith = (...terms: PodAffinityTerm[]): Affinity => ({
   podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms },
 });
 const apart = (...terms: PodAffinityTerm[]): Affinity => ({
@@ -60,7 +60,7 @@ describe("InterPodAffinity filter()", () => {
       node("c", "2", pod("web")),
       node("d", undefined, pod("db")),
     ];
-    expect(reasons(pod("web", beside(term("db"))), nodes)).toEqual([
+    expect(reasons(pod("web", podAffinityWith(term("db"))), nodes)).toEqual([
       undefined,
       undefined,
       NO_FRIENDS,
@@ -69,15 +69,21 @@ describe("InterPodAffinity filter()", () => {
   });
 
   it("requires one pod that matches all terms, not one pod per term", () => {
-    const both = beside(term("db"), term("cache"));
+    const both = podAffinityWith(term("db"), term("cache"));
     const nodes = [node("a", "1", pod("db"), pod("cache"))];
     expect(reasons(pod("web", both), nodes)).toEqual([NO_FRIENDS]);
   });
 
   it("places the first pod of a self-affine group on a node with the topology key", () => {
     const nodes = [node("a", "1", pod("other")), node("b", undefined)];
-    expect(reasons(pod("web", beside(term("web"))), nodes)).toEqual([undefined, NO_FRIENDS]);
-    expect(reasons(pod("web", beside(term("db"))), nodes)).toEqual([NO_FRIENDS, NO_FRIENDS]);
+    expect(reasons(pod("web", podAffinityWith(term("web"))), nodes)).toEqual([
+      undefined,
+      NO_FRIENDS,
+    ]);
+    expect(reasons(pod("web", podAffinityWith(term("db"))), nodes)).toEqual([
+      NO_FRIENDS,
+      NO_FRIENDS,
+    ]);
   });
 
   it("keeps a pod out of domains with pods that match its anti-affinity", () => {
@@ -148,7 +154,7 @@ describe("InterPodAffinity filter()", () => {
     expect(with_(pod("web", apart(term("db"))), pod("db"))).toEqual([FOES]);
     expect(with_(pod("web", apart(term("db"))), pod("web"))).toBeUndefined();
     expect(with_(pod("web", apart(term("db"))), pod("x", apart(term("web"))))).toEqual([UNWANTED]);
-    expect(with_(pod("web", beside(term("db"))), pod("db"))).toBeUndefined();
+    expect(with_(pod("web", podAffinityWith(term("db"))), pod("db"))).toBeUndefined();
   });
 });
 
@@ -169,7 +175,7 @@ describe("InterPodAffinity score()", () => {
   it("considers existing pods' preferences, and their required terms with a low weight", () => {
     const nodes = [
       node("a", "1", pod("fan", rather("podAffinity", 4, term("star")))),
-      node("b", "2", pod("fan", beside(term("star")))),
+      node("b", "2", pod("fan", podAffinityWith(term("star")))),
       node("c", "3", pod("recluse", rather("podAntiAffinity", 1, term("star")))),
       node("d", "4"),
     ];

@@ -21,37 +21,47 @@ const hasLabel = (key: string, ...values: string[]): NodeSelectorTerm => ({
 const hasName = (...values: string[]): NodeSelectorTerm => ({
   matchFields: [{ key: "metadata.name", operator: "In", values }],
 });
-const requiring = (terms: NodeSelectorTerm[], spec: Partial<PodSpec> = {}): Pod => {
+const podWithNodeAffinity = (terms: NodeSelectorTerm[], spec: Partial<PodSpec> = {}): Pod => {
   const required = { nodeSelectorTerms: terms };
   const affinity = { requiredDuringSchedulingIgnoredDuringExecution: required };
   return podOf("p", { spec: { ...spec, affinity: { nodeAffinity: affinity } } });
 };
-const selecting = (nodeSelector: Texts): Pod => podOf("p", { spec: { nodeSelector } });
+const podWithNodeSelector = (nodeSelector: Texts): Pod => podOf("p", { spec: { nodeSelector } });
 
 describe("NodeAffinity", () => {
   it.each<[string, Pod, Texts, boolean]>([
     ["without constraints", podOf("p"), {}, true],
-    ["with an empty selector", selecting({}), {}, true],
-    ["whose selector matches", selecting({ foo: "bar" }), { foo: "bar", x: "y" }, true],
-    ["whose selector matches in part", selecting({ foo: "bar", x: "y" }), { foo: "bar" }, false],
-    ["whose selector does not match", selecting({ foo: "bar" }), {}, false],
+    ["with an empty selector", podWithNodeSelector({}), {}, true],
+    ["whose selector matches", podWithNodeSelector({ foo: "bar" }), { foo: "bar", x: "y" }, true],
+    [
+      "whose selector matches in part",
+      podWithNodeSelector({ foo: "bar", x: "y" }),
+      { foo: "bar" },
+      false,
+    ],
+    ["whose selector does not match", podWithNodeSelector({ foo: "bar" }), {}, false],
     [
       "with one of two terms met",
-      requiring([hasLabel("a", "1"), hasLabel("b", "1")]),
+      podWithNodeAffinity([hasLabel("a", "1"), hasLabel("b", "1")]),
       { b: "1" },
       true,
     ],
-    ["with no term met", requiring([hasLabel("a", "1"), hasLabel("b", "1")]), { a: "2" }, false],
-    ["with an empty list of terms", requiring([]), { a: "1" }, false],
+    [
+      "with no term met",
+      podWithNodeAffinity([hasLabel("a", "1"), hasLabel("b", "1")]),
+      { a: "2" },
+      false,
+    ],
+    ["with an empty list of terms", podWithNodeAffinity([]), { a: "1" }, false],
     [
       "with a term met but not its selector",
-      requiring([hasLabel("a", "1")], { nodeSelector: { foo: "bar" } }),
+      podWithNodeAffinity([hasLabel("a", "1")], { nodeSelector: { foo: "bar" } }),
       { a: "1" },
       false,
     ],
     [
       "with both a term and its selector met",
-      requiring([hasLabel("a", "1")], { nodeSelector: { foo: "bar" } }),
+      podWithNodeAffinity([hasLabel("a", "1")], { nodeSelector: { foo: "bar" } }),
       { a: "1", foo: "bar" },
       true,
     ],
@@ -89,7 +99,7 @@ describe("NodeAffinity", () => {
     ],
     ["no terms", [], undefined],
   ])("nodeNames() of %s", (_, terms, expected) => {
-    const names = nodeAffinity.nodeNames?.(podInfo(requiring(terms)));
+    const names = nodeAffinity.nodeNames?.(podInfo(podWithNodeAffinity(terms)));
     expect(names && [...names]).toEqual(expected);
   });
 

@@ -12,7 +12,7 @@ const ROOM = {
   "example.com/a": "5",
   pods: "3",
 };
-const used = (requests: Texts): CandidateNode =>
+const nodeWithUsage = (requests: Texts): CandidateNode =>
   nodeInfoOf(nodeOf("a", { allocatable: ROOM }), [podOf("q", { requests })]);
 const refusal = (resolvable: boolean, ...reasons: string[]): Refusal => ({ reasons, resolvable });
 
@@ -65,7 +65,9 @@ describe("NodeResourcesFit", () => {
     ],
     ["that requests 0 of a resource that the node lacks", { "example.com/b": "0" }, {}, undefined],
   ])("filter() for a pod %s", (_, requests, taken, expected) => {
-    expect(refusalBy(nodeResourcesFit, podOf("p", { requests }), used(taken))).toEqual(expected);
+    expect(refusalBy(nodeResourcesFit, podOf("p", { requests }), nodeWithUsage(taken))).toEqual(
+      expected,
+    );
   });
 
   it("filter() counts the pods", () => {

@@ -4,9 +4,9 @@ import { nodeInfoOf, nodeOf, podOf, refusalBy, scorerBy } from "../testing/clust
 import type { CandidateNode } from "../framework/plugin.js";
 import { taintToleration } from "./taint-toleration.js";
 
-const tainted = (...taints: Taint[]): CandidateNode =>
+const nodeWithTaints = (...taints: Taint[]): CandidateNode =>
   nodeInfoOf(nodeOf("a", { spec: { taints } }));
-const tolerating = (...tolerations: Toleration[]): ReturnType<typeof podOf> =>
+const podWithTolerations = (...tolerations: Toleration[]): ReturnType<typeof podOf> =>
   podOf("p", { spec: { tolerations } });
 const GPU = { key: "dedicated", value: "gpu", effect: "NoSchedule" };
 
@@ -21,26 +21,26 @@ describe("TaintToleration", () => {
     ["PreferNoSchedule", { ...GPU, effect: "PreferNoSchedule" }, undefined],
   ])("filter() for a node with %s", (_, taint, reason) => {
     const expected = reason && { reasons: [reason], resolvable: false };
-    expect(refusalBy(taintToleration, podOf("p"), tainted(taint))).toEqual(expected);
+    expect(refusalBy(taintToleration, podOf("p"), nodeWithTaints(taint))).toEqual(expected);
   });
 
   it("filter() requires every taint to be tolerated", () => {
-    const node = tainted(GPU, { key: "x", value: "1", effect: "NoSchedule" });
+    const node = nodeWithTaints(GPU, { key: "x", value: "1", effect: "NoSchedule" });
     const gpu = { key: "dedicated", operator: "Exists" };
-    expect(refusalBy(taintToleration, tolerating(gpu), node)).toBeDefined();
-    const both = tolerating(gpu, { key: "x", value: "1" });
+    expect(refusalBy(taintToleration, podWithTolerations(gpu), node)).toBeDefined();
+    const both = podWithTolerations(gpu, { key: "x", value: "1" });
     expect(refusalBy(taintToleration, both, node)).toBeUndefined();
   });
 
   it("score() decreases with each untolerated PreferNoSchedule taint", () => {
     const soft = (key: string): Taint => ({ key, effect: "PreferNoSchedule" });
     const nodes = [
-      tainted(),
-      tainted(soft("a")),
-      tainted(soft("a"), soft("b"), soft("c")),
-      tainted(soft("b"), GPU),
+      nodeWithTaints(),
+      nodeWithTaints(soft("a")),
+      nodeWithTaints(soft("a"), soft("b"), soft("c")),
+      nodeWithTaints(soft("b"), GPU),
     ];
-    const pod = tolerating({ key: "c", operator: "Exists", effect: "PreferNoSchedule" });
+    const pod = podWithTolerations({ key: "c", operator: "Exists", effect: "PreferNoSchedule" });
     const scorer = scorerBy(taintToleration, pod);
     const raw = nodes.map((node) => scorer?.score(node) ?? -1);
     expect(raw).toEqual([0, 1, 2, 1]);

@@ -24,18 +24,22 @@ export const taintToleration: FilterPlugin & ScorePlugin = {
     ({ node }) =>
       isKeptAway(pod, node) ? REFUSAL : undefined,
   score: ({ pod }) => ({
-    score: ({ node }) => untolerated(pod, node, ["PreferNoSchedule"]).length,
+    score: ({ node }) => findUntoleratedTaints(pod, node, ["PreferNoSchedule"]).length,
     normalize: (scores) => normalizeByMax(scores, { reverse: true }),
   }),
 };
 
 /** Whether the node has a taint that excludes the pod. */
 export function isKeptAway(pod: Pod, node: Node): boolean {
-  return untolerated(pod, node, ["NoSchedule", "NoExecute"]).length > 0;
+  return findUntoleratedTaints(pod, node, ["NoSchedule", "NoExecute"]).length > 0;
 }
 
 /** The node's taints with these effects that the pod does not tolerate. */
-export function untolerated(pod: Pod, node: Node, effects: readonly string[]): readonly Taint[] {
+export function findUntoleratedTaints(
+  pod: Pod,
+  node: Node,
+  effects: readonly string[],
+): readonly Taint[] {
   const taints = node.spec?.taints ?? [];
   return taints.filter((one) => effects.includes(one.effect) && !tolerates(pod, one));
 }

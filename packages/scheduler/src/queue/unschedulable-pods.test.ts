@@ -8,7 +8,7 @@ import { type Refuser, UnschedulablePods } from "./unschedulable-pods.js";
 
 const HOST = "kubernetes.io/hostname";
 const web = { app: "web" };
-const required = (matchLabels: Readonly<Record<string, string>>) => ({
+const requiredTerms = (matchLabels: Readonly<Record<string, string>>) => ({
   requiredDuringSchedulingIgnoredDuringExecution: [
     { topologyKey: HOST, labelSelector: { matchLabels } },
   ],
@@ -32,7 +32,7 @@ const nodeChanged = (
   node: nodeInfoOf(nodeOf("n", now)),
   nodeBefore: nodeOf("n", before) as Node,
 });
-const about = (event: ClusterChange["event"], parts: PodParts, node = {}): ClusterChange => ({
+const podChange = (event: ClusterChange["event"], parts: PodParts, node = {}): ClusterChange => ({
   event,
   pod: podInfo(podOf("other", parts)),
   node: nodeInfoOf(nodeOf("n", node)),
@@ -72,24 +72,24 @@ const CASES: readonly (readonly [string, PodParts, ClusterChange, ClusterChange]
   [
     "NodePorts",
     hostPort(80),
-    about("pod-removed", hostPort(80)),
-    about("pod-removed", hostPort(81)),
+    podChange("pod-removed", hostPort(80)),
+    podChange("pod-removed", hostPort(81)),
   ],
   [
     "NodeResourcesFit",
     { requests: { cpu: "2" } },
-    about("pod-removed", {}),
-    about("pod-removed", {}, small),
+    podChange("pod-removed", {}),
+    podChange("pod-removed", {}, small),
   ],
   [
     "NodeResourcesFit",
     { requests: { cpu: "3" } },
     {
-      ...about("pod-removed", {}),
+      ...podChange("pod-removed", {}),
       waiting: () => [podInfo(podOf("w", { requests: { cpu: "1" } }))],
     },
     {
-      ...about("pod-removed", {}),
+      ...podChange("pod-removed", {}),
       waiting: () => [podInfo(podOf("w", { requests: { cpu: "2" } }))],
     },
   ],
@@ -101,15 +101,15 @@ const CASES: readonly (readonly [string, PodParts, ClusterChange, ClusterChange]
   ],
   [
     "InterPodAffinity",
-    { spec: { affinity: { podAffinity: required(web) } } },
-    about("pod-added", { labels: web }),
-    about("pod-added", { labels: { app: "db" } }),
+    { spec: { affinity: { podAffinity: requiredTerms(web) } } },
+    podChange("pod-added", { labels: web }),
+    podChange("pod-added", { labels: { app: "db" } }),
   ],
   [
     "InterPodAffinity",
-    { spec: { affinity: { podAntiAffinity: required(web) } } },
-    about("pod-removed", { labels: web }),
-    about("pod-removed", { labels: { app: "db" } }),
+    { spec: { affinity: { podAntiAffinity: requiredTerms(web) } } },
+    podChange("pod-removed", { labels: web }),
+    podChange("pod-removed", { labels: { app: "db" } }),
   ],
   [
     "PodTopologySpread",
@@ -125,8 +125,8 @@ const CASES: readonly (readonly [string, PodParts, ClusterChange, ClusterChange]
         ],
       },
     },
-    about("pod-removed", { labels: web }),
-    about("pod-removed", { labels: { app: "db" } }),
+    podChange("pod-removed", { labels: web }),
+    podChange("pod-removed", { labels: { app: "db" } }),
   ],
   [
     "VolumeBinding",

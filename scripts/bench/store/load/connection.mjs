@@ -294,7 +294,7 @@ export class Connection {
     let text = "";
     for (const { name, value } of fields) {
       if (name === "grpc-status") status = Number(value);
-      else if (name === "grpc-message") text = decoded(value);
+      else if (name === "grpc-message") text = decodeStatusMessage(value);
       else if (name === ":status" && value !== "200") text ||= `HTTP ${value}`;
     }
     this.#end(id, status, text);
@@ -369,7 +369,7 @@ export class Connection {
  * Decodes a gRPC status message. They are percent-encoded, with some deviations.
  * @param {string} text
  */
-function decoded(text) {
+function decodeStatusMessage(text) {
   return text.replaceAll(/%([0-9A-Fa-f]{2})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
 }
 

@@ -142,7 +142,7 @@ class Loop {
   }
 
   /** Called when a caller starts no more calls. The run ends when no call is in flight. */
-  rest() {
+  onCallerDone() {
     if (this.#underWay === 0) this.#done();
   }
 
@@ -187,7 +187,7 @@ class Caller {
     // While a chunk is processed, its arrival time is the current time.
     const now = this.#calls === 0 ? performance.now() : this.#connection.now;
     if (!this.#loop.begin(now)) {
-      this.#loop.rest();
+      this.#loop.onCallerDone();
       return;
     }
     this.#connection = /** @type {Connection} */ (

@@ -4,7 +4,7 @@
  * request to one address.
  */
 import { keyOf } from "../load/requests.mjs";
-import { check, checkNoneRefused, leaderOf, watched, withStore } from "../measure.mjs";
+import { check, checkNoneRefused, leaderOf, runWithStableLeader, withStore } from "../measure.mjs";
 
 /** @typedef {import("./load.mjs").Load} Load */
 /** @typedef {import("./load.mjs").Context} Context */
@@ -99,7 +99,7 @@ export async function runCalls(cluster, { generator, seconds, valueBytes }, opti
   const { endpoint } = await leaderOf(cluster);
   /** @type {CallsJob} */
   const job = { type: "calls", endpoints: [endpoint], seconds, valueBytes, ...options };
-  const { result, revisions, cpuMicros } = await watched(cluster, endpoint, () =>
+  const { result, revisions, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
     generator().run(job),
   );
   const { acknowledged, refused, perSecond, p50Ms, p99Ms, clientCpu } = result;
@@ -116,7 +116,7 @@ async function runKeepAlives(cluster, { generator, seconds }) {
   const shape = { leases: 10_000, streams: 10, inFlight: 100 };
   // Grant the leases before the CPU time is read.
   await generator().run({ type: "keepAlives", endpoint, ...shape, seconds: 0.1 });
-  const { result, cpuMicros } = await watched(cluster, endpoint, () =>
+  const { result, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
     generator().run({ type: "keepAlives", endpoint, ...shape, seconds }),
   );
   const { renewed, perSecond, p50Ms, p99Ms, clientCpu } = result;

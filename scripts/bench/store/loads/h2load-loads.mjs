@@ -6,7 +6,7 @@
  */
 import { PutRequest, RangeRequest, RangeResponse } from "@sagong/kv/client";
 import { FRAME_HEAD_BYTES, h2load } from "../../shared/h2load.mjs";
-import { check, leaderOf, watched, withStore } from "../measure.mjs";
+import { check, leaderOf, runWithStableLeader, withStore } from "../measure.mjs";
 import { valueOf } from "../load/requests.mjs";
 
 /** A single key, because h2load repeats one request. */
@@ -99,7 +99,7 @@ async function run(call, cluster, { seconds, folder, valueBytes }) {
   };
   const trial = await h2load({ ...job, requests: Math.max(TRIAL_REQUESTS, call.inFlight * 4) });
   const requests = Math.max(call.inFlight, Math.round(trial.perSecond * seconds));
-  const { result, revisions, cpuMicros } = await watched(cluster, endpoint, () =>
+  const { result, revisions, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
     h2load({ ...job, requests }),
   );
   const { dataBytes, ...figures } = result;

@@ -4,7 +4,7 @@
  * number of events per second that can be delivered. Paced: the delivery time at a rate that every
  * product can sustain. This rate is determined before the first round.
  */
-import { check, leaderOf, watched } from "../measure.mjs";
+import { check, leaderOf, runWithStableLeader } from "../measure.mjs";
 
 /** @typedef {import("./load.mjs").Load} Load */
 /** @typedef {import("./load.mjs").Context} Context */
@@ -53,10 +53,10 @@ const SUSTAINED_P99_MS = 100;
 const TRIAL_SECONDS = 1.5;
 
 /** @type {readonly Load[]} */
-export const WATCH_LOADS = SHAPES.flatMap((shape) => [unpaced(shape), paced(shape)]);
+export const WATCH_LOADS = SHAPES.flatMap((shape) => [unpacedLoad(shape), pacedLoad(shape)]);
 
 /** @param {Shape} shape @returns {Load} */
-function unpaced(shape) {
+function unpacedLoad(shape) {
   const { goal } = shape;
   return {
     name: shape.name,
@@ -76,7 +76,7 @@ function unpaced(shape) {
 }
 
 /** @param {Shape} shape @returns {Load} */
-function paced(shape) {
+function pacedLoad(shape) {
   let rate = Number.NaN;
   return {
     name: `${shape.name} paced`,
@@ -87,7 +87,7 @@ function paced(shape) {
       { key: "p50Ms", title: "p50 delivery", unit: "ms", better: "less" },
     ],
     calibrate: async (clusters, context) => {
-      rate = await sustainedRate(shape, clusters, { ...context, seconds: TRIAL_SECONDS });
+      rate = await findSustainedRate(shape, clusters, { ...context, seconds: TRIAL_SECONDS });
       const events = Math.round(rate * shape.watchersPerKey).toLocaleString("en");
       context.say(`${shape.name} paced: ${rate.toFixed(0)} puts/s, ${events} events/s`);
     },
@@ -96,7 +96,7 @@ function paced(shape) {
 }
 
 /** @param {Shape} shape @param {readonly Cluster[]} clusters @param {Context} context */
-async function sustainedRate(shape, clusters, context) {
+async function findSustainedRate(shape, clusters, context) {
   let rate = Infinity;
   for (const cluster of clusters) {
     const { writesPerSecond } = await run(shape, cluster, context, { window: shape.window });
@@ -127,7 +127,7 @@ async function isSustained(shape, clusters, context, rate) {
 export async function run(shape, cluster, { generator, seconds, valueBytes }, pace) {
   const { endpoint } = await leaderOf(cluster);
   const { keys, watchersPerKey } = shape;
-  const { result, revisions, cpuMicros } = await watched(cluster, endpoint, () =>
+  const { result, revisions, cpuMicros } = await runWithStableLeader(cluster, endpoint, () =>
     generator().run({
       type: "watch",
       endpoints: cluster.endpoints,

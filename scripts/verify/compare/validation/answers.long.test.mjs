@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { recall } from "./answers.mjs";
+import { unpackAnswers } from "./answers.mjs";
 import { InProcessServer } from "./ask-in-process.mjs";
 import { casesOf, nameOf, SAMPLES } from "./cases.mjs";
 import { differencesOf, isExplained } from "./differences.mjs";
@@ -28,7 +28,7 @@ test.each(SAMPLES.map((sample) => [nameOf(sample), sample]))(
   "%s: an invalid field gets the same verdict as from kube-apiserver",
   async (name, sample) => {
     const all = casesOf(sample);
-    const right = recall(answers[name]);
+    const right = unpackAnswers(answers[name]);
     expect(right).toHaveLength(all.length);
     const some = (list) => list.filter((_, i) => i % EACH === 0);
     const own = await server.askAll(sample, some(all));

@@ -20,7 +20,7 @@ export function answerOf(code, body) {
  */
 
 /** @param {readonly string[]} answers @returns {Kept} */
-export function keep(answers) {
+export function packAnswers(answers) {
   /** @type {Map<string, number[]>} */
   const places = new Map();
   for (const [i, answer] of answers.entries())
@@ -41,7 +41,7 @@ function rangesOf(numbers) {
 }
 
 /** @param {Kept} kept @returns {readonly string[]} */
-export function recall(kept) {
+export function unpackAnswers(kept) {
   /** @type {string[]} */
   const answers = [];
   for (const [answer, ranges] of Object.entries(kept)) {

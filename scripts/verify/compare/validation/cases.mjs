@@ -44,7 +44,7 @@ function* changesOf(node, path = []) {
 }
 
 /** @param {object} object @param {Change} change */
-function changed(object, { field, value }) {
+function withChangedField(object, { field, value }) {
   // A deep copy, because samples share some parts.
   const copy = JSON.parse(JSON.stringify(object));
   const name = field.at(-1) ?? "";
@@ -69,7 +69,7 @@ function patchOf(object, { field, value }, way) {
   }
   const [step = "", ...rest] = field;
   if (Array.isArray(object)) {
-    const all = changed(object, { field, value });
+    const all = withChangedField(object, { field, value });
     const hasItem = way === "strategic-merge" && rest.length > 0;
     return hasItem ? [all[Number(step)]] : all;
   }
@@ -96,7 +96,7 @@ export function casesOf(sample) {
   const { object, status } = sample;
   const { apiVersion: _apiVersion, kind: _kind, ...rest } = object;
   const cases = [...changesOf(rest)].flatMap((change, i) => {
-    const body = changed(object, change);
+    const body = withChangedField(object, change);
     const way = WAYS[i % WAYS.length] ?? "update";
     /** @type {Case[]} */
     const both = [{ sample, way: "create", ...change, body }];
@@ -107,7 +107,7 @@ export function casesOf(sample) {
     return [...both, { sample, way, ...change, body: sent }];
   });
   const reports = [...changesOf({ status: status ?? {} })].map((change) => {
-    const body = changed({ ...object, status }, change);
+    const body = withChangedField({ ...object, status }, change);
     return /** @type {Case} */ ({ sample, way: "status", ...change, body });
   });
   const isNew = (/** @type {Case} */ { way }) => way === "create";

@@ -10,7 +10,7 @@ export function pick<T>(random: Random, items: readonly T[]): T {
 }
 
 /** Returns the items in random order (Fisher and Yates). */
-export function shuffled<T>(random: Random, items: readonly T[]): T[] {
+export function shuffle<T>(random: Random, items: readonly T[]): T[] {
   const rest = [...items];
   return items.map(() => {
     const [item] = rest.splice(randomBelow(random, rest.length), 1);
@@ -19,11 +19,11 @@ export function shuffled<T>(random: Random, items: readonly T[]): T[] {
   });
 }
 
-export function anyMember({ cluster, random }: Scene): ChaosMember {
+export function pickMember({ cluster, random }: Scene): ChaosMember {
   return pick(random, cluster.members);
 }
 
-export async function anyFollower({ cluster, random }: Scene): Promise<ChaosMember> {
+export async function pickFollower({ cluster, random }: Scene): Promise<ChaosMember> {
   const leader = await cluster.leader();
   return pick(
     random,
@@ -32,8 +32,8 @@ export async function anyFollower({ cluster, random }: Scene): Promise<ChaosMemb
 }
 
 /** The smallest possible majority, including the leader. */
-export async function aMajority({ cluster, random }: Scene): Promise<readonly ChaosMember[]> {
+export async function pickMajority({ cluster, random }: Scene): Promise<readonly ChaosMember[]> {
   const leader = await cluster.leader();
   const others = cluster.members.filter((member) => member !== leader);
-  return [leader, ...shuffled(random, others)].slice(0, cluster.majority);
+  return [leader, ...shuffle(random, others)].slice(0, cluster.majority);
 }

@@ -5,7 +5,7 @@
  */
 import { randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
-import { anyMember } from "./choices.js";
+import { pickMember } from "./choices.js";
 import type { ChaosFault, Scene } from "./fault.js";
 
 const NS_PER_MS = 1_000_000;
@@ -18,12 +18,12 @@ export const CLOCK_FAULTS: readonly ChaosFault[] = [
   {
     group: "clock",
     name: "jump-forward",
-    strike: async (scene) => await jump(scene, anyMember(scene), farOff(scene)),
+    strike: async (scene) => await jump(scene, pickMember(scene), farOff(scene)),
   },
   {
     group: "clock",
     name: "jump-back",
-    strike: async (scene) => await jump(scene, anyMember(scene), -farOff(scene)),
+    strike: async (scene) => await jump(scene, pickMember(scene), -farOff(scene)),
   },
   { group: "clock", name: "skew", strike: skew },
   { group: "clock", name: "strobe", strike: strobe },
@@ -51,7 +51,7 @@ async function skew(scene: Scene): Promise<void> {
 }
 
 async function strobe(scene: Scene): Promise<void> {
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   scene.note("its wall clock jumps back and forth by up to 100 s", member);
   for (let i = 0; i < STROBES; i++) {
     setClock(member, randomBelow(scene.random, 200 * SECOND_MS) - 100 * SECOND_MS);
@@ -60,7 +60,7 @@ async function strobe(scene: Scene): Promise<void> {
 }
 
 async function drift(scene: Scene): Promise<void> {
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   const perStepMs = randomBelow(scene.random, 2) === 0 ? 200 : -40;
   scene.note(`its wall clock gains ${perStepMs} ms in each 50`, member);
   for (let i = 0; i < STROBES; i++) {

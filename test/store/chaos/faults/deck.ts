@@ -3,7 +3,7 @@
  * contains all of them.
  */
 import { type Random, randomBelow } from "@sagong/base";
-import { shuffled } from "./choices.js";
+import { shuffle } from "./choices.js";
 import type { ChaosFault } from "./fault.js";
 
 /** Percentage of faults that strike together with a second one. */
@@ -29,7 +29,7 @@ export class Deck {
   /** Draws one fault, or two that strike at the same time. */
   draw(): readonly ChaosFault[] {
     if (this.#left.length === 0) {
-      this.#left = shuffled(this.#random, this.#faults);
+      this.#left = shuffle(this.#random, this.#faults);
       this.#rounds++;
     }
     const hasCompany =

@@ -8,7 +8,7 @@
 import { errorText, randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
 import { EIO, type Switch } from "../surroundings/surroundings.js";
-import { aMajority, anyFollower, anyMember } from "./choices.js";
+import { pickMajority, pickFollower, pickMember } from "./choices.js";
 import type { ChaosFault, Scene } from "./fault.js";
 
 const BAD_MS = [1_500, 4_000] as const;
@@ -24,12 +24,12 @@ export const DISK_FAULTS: readonly ChaosFault[] = [
   {
     group: "disk-errors",
     name: "full-follower",
-    strike: async (scene) => await fill(scene, await anyFollower(scene)),
+    strike: async (scene) => await fill(scene, await pickFollower(scene)),
   },
   {
     group: "disk-errors",
     name: "write-error",
-    strike: async (scene) => await fail(scene, anyMember(scene), "writeErrno"),
+    strike: async (scene) => await fail(scene, pickMember(scene), "writeErrno"),
   },
   {
     group: "disk-errors",
@@ -39,19 +39,19 @@ export const DISK_FAULTS: readonly ChaosFault[] = [
   {
     group: "disk-errors",
     name: "sync-error-follower",
-    strike: async (scene) => await failSync(scene, await anyFollower(scene)),
+    strike: async (scene) => await failSync(scene, await pickFollower(scene)),
   },
-  { group: "disk-errors", name: "slow-disk", strike: slowDisk },
+  { group: "disk-errors", name: "slow-disk", strike: slowDownDisk },
   { group: "disk-errors", name: "sync-stall", strike: syncStall },
   {
     group: "disk-lies",
     name: "power-loss-one",
-    strike: async (scene) => await losePower(scene, [anyMember(scene)]),
+    strike: async (scene) => await losePower(scene, [pickMember(scene)]),
   },
   {
     group: "disk-lies",
     name: "power-loss-majority",
-    strike: async (scene) => await losePower(scene, await aMajority(scene)),
+    strike: async (scene) => await losePower(scene, await pickMajority(scene)),
   },
   {
     group: "disk-lies",
@@ -65,7 +65,7 @@ export const DISK_FAULTS: readonly ChaosFault[] = [
     // The leader believes that this member still has the lost entries. Only the next snapshot
     // repairs that.
     progressLimitMs: 120_000,
-    strike: lyingSync,
+    strike: fakeSyncOnFollower,
   },
   {
     group: "disk-lies",
@@ -74,7 +74,7 @@ export const DISK_FAULTS: readonly ChaosFault[] = [
     progressLimitMs: 120_000,
     strike: deletedDataDir,
   },
-  { group: "disk-lies", name: "lying-sync-everywhere", isFatal: true, strike: lyingEverywhere },
+  { group: "disk-lies", name: "lying-sync-everywhere", isFatal: true, strike: fakeSyncEverywhere },
 ];
 
 async function fill(scene: Scene, member: ChaosMember): Promise<void> {
@@ -101,8 +101,8 @@ async function failSync(scene: Scene, member: ChaosMember): Promise<void> {
   await losePower(scene, [member]);
 }
 
-async function slowDisk(scene: Scene): Promise<void> {
-  const member = anyMember(scene);
+async function slowDownDisk(scene: Scene): Promise<void> {
+  const member = pickMember(scene);
   const delayMs = 5 + randomBelow(scene.random, 150);
   scene.note(`each sync takes ${delayMs} ms`, member);
   member.surroundings.set("syncDelayUs", delayMs * US_PER_MS);
@@ -110,7 +110,7 @@ async function slowDisk(scene: Scene): Promise<void> {
 }
 
 async function syncStall(scene: Scene): Promise<void> {
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   scene.note("syncs do not return", member);
   member.surroundings.set("syncDelayUs", 60_000 * US_PER_MS);
   await scene.hold(2_000, 6_000);
@@ -131,8 +131,8 @@ async function losePower(scene: Scene, members: readonly ChaosMember[]): Promise
  * the acknowledged data. Together with another fault the only copy could be lost, and that would be
  * correct.
  */
-async function lyingSync(scene: Scene): Promise<void> {
-  const member = await anyFollower(scene);
+async function fakeSyncOnFollower(scene: Scene): Promise<void> {
+  const member = await pickFollower(scene);
   member.surroundings.set("isLying", 1);
   scene.note("its syncs do nothing and say that they did", member);
   await scene.hold(...BAD_MS);
@@ -154,7 +154,7 @@ async function lyingSync(scene: Scene): Promise<void> {
 
 /** One follower restarts without its data, while all other members are healthy. */
 async function deletedDataDir(scene: Scene): Promise<void> {
-  const member = await anyFollower(scene);
+  const member = await pickFollower(scene);
   scene.note("kill -9, and its data directory is deleted", member);
   await member.kill();
   member.wipe();
@@ -169,7 +169,7 @@ async function deletedDataDir(scene: Scene): Promise<void> {
  * and no file names, its own member detects the damage and refuses to start, so no client gets a
  * wrong answer. `lying-sync` does this to one member.)
  */
-async function lyingEverywhere(scene: Scene): Promise<void> {
+async function fakeSyncEverywhere(scene: Scene): Promise<void> {
   const { members } = scene.cluster;
   await Promise.all(members.map((member) => member.pauseWhole()));
   for (const member of members) {

@@ -9,7 +9,7 @@
 import { randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
 import { CLIENTS, type Place } from "../network.js";
-import { anyFollower, anyMember, shuffled } from "./choices.js";
+import { pickFollower, pickMember, shuffle } from "./choices.js";
 import type { ChaosFault, Scene } from "./fault.js";
 
 type Link = readonly [from: Place, to: Place];
@@ -22,12 +22,12 @@ export const NETWORK_FAULTS: readonly ChaosFault[] = [
   { group: "network", name: "asymmetric-cut", strike: asymmetricCut },
   { group: "network", name: "partial-cut", strike: partialCut },
   { group: "network", name: "majorities-ring", membersMin: 5, strike: majoritiesRing },
-  { group: "network", name: "flapping", strike: flapping },
+  { group: "network", name: "flapping", strike: flapLinks },
   { group: "network", name: "isolate-leader", strike: isolateLeader },
   { group: "network", name: "client-side-cut", strike: clientSideCut },
   { group: "network", name: "loss", strike: loss },
   { group: "network", name: "delay", strike: delay },
-  { group: "network", name: "slow-link", strike: slowLink },
+  { group: "network", name: "slow-link", strike: slowDownLink },
   { group: "network", name: "stall", strike: stall },
   { group: "network", name: "reset", strike: reset },
   { group: "network", name: "half-open", strike: halfOpen },
@@ -36,18 +36,18 @@ export const NETWORK_FAULTS: readonly ChaosFault[] = [
 /** Cuts a minority off from all other members. */
 async function symmetricCut(scene: Scene): Promise<void> {
   const { cluster, random } = scene;
-  const order = shuffled(random, cluster.members);
+  const order = shuffle(random, cluster.members);
   const size = 1 + randomBelow(random, cluster.members.length - cluster.majority);
-  const links = between(order.slice(0, size), order.slice(size));
+  const links = linksBetween(order.slice(0, size), order.slice(size));
   await cutFor(scene, bothWays(links));
 }
 
 /** One member can only send or only receive. */
 async function asymmetricCut(scene: Scene): Promise<void> {
   const { cluster, random } = scene;
-  const member = randomBelow(random, 2) === 0 ? await cluster.leader() : anyMember(scene);
-  const links = between([member], othersOf(scene, member));
-  await cutFor(scene, randomBelow(random, 2) === 0 ? links : reversed(links));
+  const member = randomBelow(random, 2) === 0 ? await cluster.leader() : pickMember(scene);
+  const links = linksBetween([member], othersOf(scene, member));
+  await cutFor(scene, randomBelow(random, 2) === 0 ? links : reverseLinks(links));
 }
 
 /** Cuts the link between two members. The members between them see both. */
@@ -56,9 +56,9 @@ async function partialCut(scene: Scene): Promise<void> {
   await cutFor(
     scene,
     bothWays(
-      between(
+      linksBetween(
         [leader],
-        [await anyFollower(scene)].filter((m) => m !== leader),
+        [await pickFollower(scene)].filter((m) => m !== leader),
       ),
     ),
   );
@@ -69,7 +69,7 @@ async function partialCut(scene: Scene): Promise<void> {
  * ring.
  */
 async function majoritiesRing(scene: Scene): Promise<void> {
-  const ring = shuffled(scene.random, scene.cluster.members);
+  const ring = shuffle(scene.random, scene.cluster.members);
   const links = ring.flatMap((member, i) =>
     ring
       .filter((_, j) => {
@@ -81,15 +81,15 @@ async function majoritiesRing(scene: Scene): Promise<void> {
   await cutFor(scene, links);
 }
 
-async function flapping(scene: Scene): Promise<void> {
+async function flapLinks(scene: Scene): Promise<void> {
   const { cluster } = scene;
-  const member = anyMember(scene);
-  const links = bothWays(between([member], othersOf(scene, member)));
+  const member = pickMember(scene);
+  const links = bothWays(linksBetween([member], othersOf(scene, member)));
   scene.note(`cut and mended ${FLAPS} times: ${describe(links)}`);
   for (let i = 0; i < FLAPS; i++) {
     cluster.network.cut(links);
     await scene.hold(50, 600);
-    cluster.network.mend(links);
+    cluster.network.restoreLinks(links);
     await scene.hold(50, 600);
   }
 }
@@ -97,11 +97,11 @@ async function flapping(scene: Scene): Promise<void> {
 /** Cuts the leader off from the other members. Clients still reach it. */
 async function isolateLeader(scene: Scene): Promise<void> {
   const leader = await scene.cluster.leader();
-  await cutFor(scene, bothWays(between([leader], othersOf(scene, leader))));
+  await cutFor(scene, bothWays(linksBetween([leader], othersOf(scene, leader))));
 }
 
 async function clientSideCut(scene: Scene): Promise<void> {
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   await cutFor(scene, bothWays([[CLIENTS, member.name]]));
 }
 
@@ -112,7 +112,7 @@ async function loss(scene: Scene): Promise<void> {
   scene.note(`${Math.round(share * 100)} % of all packets between members are lost`);
   cluster.network.lose(links, share);
   await scene.hold(...CUT_MS);
-  cluster.network.mend(links);
+  cluster.network.restoreLinks(links);
 }
 
 async function delay(scene: Scene): Promise<void> {
@@ -125,12 +125,12 @@ async function delay(scene: Scene): Promise<void> {
   cluster.proxy.heal();
 }
 
-async function slowLink(scene: Scene): Promise<void> {
+async function slowDownLink(scene: Scene): Promise<void> {
   const { cluster, random } = scene;
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   const bytesPerSecond = 2_000 + randomBelow(random, 30_000);
   scene.note(`its links carry ${bytesPerSecond} bytes a second`, member);
-  for (const [from, to] of bothWays(between([member], othersOf(scene, member)))) {
+  for (const [from, to] of bothWays(linksBetween([member], othersOf(scene, member)))) {
     cluster.proxy.setLink(from, to, { bytesPerSecond });
   }
   await scene.hold(...CUT_MS);
@@ -140,9 +140,9 @@ async function slowLink(scene: Scene): Promise<void> {
 /** Packets are acknowledged but no data arrives, so TCP does not consider the connection dead. */
 async function stall(scene: Scene): Promise<void> {
   const { cluster } = scene;
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   scene.note("its connections stall", member);
-  for (const [from, to] of bothWays(between([member], othersOf(scene, member)))) {
+  for (const [from, to] of bothWays(linksBetween([member], othersOf(scene, member)))) {
     cluster.proxy.setLink(from, to, { isStalled: true });
   }
   await scene.hold(...CUT_MS);
@@ -151,7 +151,7 @@ async function stall(scene: Scene): Promise<void> {
 
 async function reset(scene: Scene): Promise<void> {
   const { cluster } = scene;
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   for (let i = 0; i < FLAPS; i++) {
     const counts = othersOf(scene, member).map((other) =>
       cluster.proxy.reset(member.name, other.name),
@@ -163,7 +163,7 @@ async function reset(scene: Scene): Promise<void> {
 
 async function halfOpen(scene: Scene): Promise<void> {
   const { cluster } = scene;
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   for (const other of othersOf(scene, member)) cluster.proxy.halfOpen(member.name, other.name);
   scene.note("its connections are known to those only who made them", member);
   await scene.hold(...CUT_MS);
@@ -173,27 +173,30 @@ async function cutFor(scene: Scene, links: readonly Link[]): Promise<void> {
   scene.note(`cut: ${describe(links)}`);
   scene.cluster.network.cut(links);
   await scene.hold(...CUT_MS);
-  scene.cluster.network.mend(links);
+  scene.cluster.network.restoreLinks(links);
 }
 
 function othersOf({ cluster }: Scene, member: ChaosMember): readonly ChaosMember[] {
   return cluster.members.filter((other) => other !== member);
 }
 
-function between(some: readonly ChaosMember[], others: readonly ChaosMember[]): readonly Link[] {
+function linksBetween(
+  some: readonly ChaosMember[],
+  others: readonly ChaosMember[],
+): readonly Link[] {
   return some.flatMap(({ name }) => others.map((other): Link => [name, other.name]));
 }
 
 function linksOfAll(members: readonly ChaosMember[]): readonly Link[] {
-  return between(members, members).filter(([from, to]) => from !== to);
+  return linksBetween(members, members).filter(([from, to]) => from !== to);
 }
 
-function reversed(links: readonly Link[]): readonly Link[] {
+function reverseLinks(links: readonly Link[]): readonly Link[] {
   return links.map(([from, to]): Link => [to, from]);
 }
 
 function bothWays(links: readonly Link[]): readonly Link[] {
-  return [...links, ...reversed(links)];
+  return [...links, ...reverseLinks(links)];
 }
 
 function describe(links: readonly Link[]): string {

@@ -1,7 +1,7 @@
 /** Processes that die, are paused, or run very slowly. */
 import { randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
-import { aMajority, anyFollower, anyMember, pick, shuffled } from "./choices.js";
+import { pickMajority, pickFollower, pickMember, pick, shuffle } from "./choices.js";
 import type { ChaosFault, Scene } from "./fault.js";
 
 /** More than twice the usual election timeout, so that a paused leader has been replaced. */
@@ -23,12 +23,12 @@ export const PROCESS_FAULTS: readonly ChaosFault[] = [
   {
     group: "process",
     name: "kill-follower",
-    strike: async (scene) => await kill(scene, [await anyFollower(scene)]),
+    strike: async (scene) => await kill(scene, [await pickFollower(scene)]),
   },
   {
     group: "process",
     name: "kill-majority",
-    strike: async (scene) => await kill(scene, await aMajority(scene)),
+    strike: async (scene) => await kill(scene, await pickMajority(scene)),
   },
   {
     group: "process",
@@ -49,7 +49,7 @@ export const PROCESS_FAULTS: readonly ChaosFault[] = [
   {
     group: "process",
     name: "pause-follower",
-    strike: async (scene) => await pause(scene, await anyFollower(scene), LONG_PAUSE_MS),
+    strike: async (scene) => await pause(scene, await pickFollower(scene), LONG_PAUSE_MS),
   },
   { group: "process", name: "cpu-throttle", strike: throttle },
   { group: "process", name: "memory-pressure", needsMemoryLimits: true, strike: squeeze },
@@ -64,7 +64,7 @@ async function kill(scene: Scene, members: readonly ChaosMember[]): Promise<void
 
 /** Kills a member repeatedly at random moments of its start. */
 async function restartStorm(scene: Scene): Promise<void> {
-  const members = shuffled(scene.random, scene.cluster.members);
+  const members = shuffle(scene.random, scene.cluster.members);
   for (let i = 0; i < STORM_STARTS; i++) {
     const member = pick(scene.random, members);
     scene.note("kill -9, and again", member);
@@ -87,7 +87,7 @@ async function pause(
 }
 
 async function throttle(scene: Scene): Promise<void> {
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   scene.note(`runs ${THROTTLE.periodMs - THROTTLE.stoppedMs} of ${THROTTLE.periodMs} ms`, member);
   for (let i = 0; i < THROTTLE.rounds; i++) {
     member.pause();
@@ -106,11 +106,11 @@ async function throttle(scene: Scene): Promise<void> {
  * enough.
  */
 async function squeeze(scene: Scene): Promise<void> {
-  const member = anyMember(scene);
+  const member = pickMember(scene);
   const moreKib = randomBelow(scene.random, MORE_KIB_MAX);
   scene.note(`gets ${moreKib} KiB more memory, and no more`, member);
   member.suffer("its memory is short");
   member.squeezeMemory(moreKib * BYTES_PER_KIB);
-  scene.clients.largeRequests(SQUEEZE_MS[0]);
+  scene.clients.sendLargeRequests(SQUEEZE_MS[0]);
   await scene.hold(...SQUEEZE_MS);
 }

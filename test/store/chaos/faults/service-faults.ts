@@ -16,7 +16,7 @@ export const SERVICE_FAULTS: readonly ChaosFault[] = [
     name: "slow-watchers",
     strike: async ({ clients, hold, note }) => {
       note("all readers of watches are slow");
-      clients.slowReaders(LASTS_MS);
+      clients.slowDownReaders(LASTS_MS);
       await hold(LASTS_MS, LASTS_MS);
     },
   },
@@ -44,7 +44,7 @@ export const SERVICE_FAULTS: readonly ChaosFault[] = [
     name: "large-requests",
     strike: async ({ clients, hold, note }) => {
       note("requests around the limit of their size");
-      clients.largeRequests(LASTS_MS);
+      clients.sendLargeRequests(LASTS_MS);
       await hold(LASTS_MS, LASTS_MS);
     },
   },

@@ -1,7 +1,7 @@
 /** Operations on a running cluster: restarts and changed flags. */
 import { errorText } from "@sagong/base";
 import type { Flags } from "../../../support/store-process.js";
-import { pick, shuffled } from "./choices.js";
+import { pick, shuffle } from "./choices.js";
 import type { ChaosFault, Scene } from "./fault.js";
 
 /** Flags that may differ between the members of a cluster. */
@@ -31,7 +31,7 @@ export const VERSION_FAULTS: readonly ChaosFault[] = [
 async function rollingRestart(scene: Scene): Promise<void> {
   const change = pick(scene.random, CHANGES);
   const words = Object.entries(change).map(([flag, value]) => `--${flag}=${value}`);
-  for (const member of shuffled(scene.random, scene.cluster.members)) {
+  for (const member of shuffle(scene.random, scene.cluster.members)) {
     scene.note(`SIGTERM, and a start with ${words.join(" ")}`, member);
     member.flags = { ...member.flags, ...change };
     await member.stop();

@@ -75,7 +75,7 @@ export function withoutUnsynced(
   if (!first) return bytes;
   let result = bytes;
   for (const write of [tornAt(first, tornBytes), ...lost].toReversed()) {
-    result = takenBack(result, write, durableBytes);
+    result = undoWrite(result, write, durableBytes);
   }
   return result;
 }
@@ -146,7 +146,7 @@ function tornAt(write: UnsyncedWrite, tornBytes: number): UnsyncedWrite {
   };
 }
 
-function takenBack(bytes: Uint8Array, write: UnsyncedWrite, durableBytes: number): Uint8Array {
+function undoWrite(bytes: Uint8Array, write: UnsyncedWrite, durableBytes: number): Uint8Array {
   const { offset, length, sizeBefore, old, durable } = write;
   const size = Math.max(sizeBefore, durableBytes, ...durable.map(({ to }) => to));
   const result = new Uint8Array(size);

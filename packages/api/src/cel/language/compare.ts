@@ -90,7 +90,7 @@ function numberOf(value: Value): bigint | number | undefined {
 }
 
 /** Compares two values: below, equal to or above 0. Undefined if the two have no order. */
-export function order(a: Value, b: Value): number | CelError | undefined {
+export function compareValues(a: Value, b: Value): number | CelError | undefined {
   const [x, y] = [numberOf(a), numberOf(b)];
   if (x !== undefined && y !== undefined) {
     if (Number.isNaN(x) || Number.isNaN(y)) return new CelError("NaN values cannot be ordered");

@@ -44,13 +44,13 @@ export interface Costs {
 /** Cost per character for reading a string (cel-go, common/cost.go). */
 const TRAVERSAL = 0.1;
 
-export function traversal(size: number): number {
+export function traversalCost(size: number): number {
   return Math.ceil(size * TRAVERSAL);
 }
 
 /** The costs of functions that read their first argument once and return nothing larger than it. */
 export const READS_FIRST: Costs = {
-  cost: (first = NO_EXTENT) => traversal(first.size),
+  cost: (first = NO_EXTENT) => traversalCost(first.size),
   size: (first = NO_EXTENT) => first.size,
 };
 
@@ -61,13 +61,13 @@ export const ONE: Cost = () => 1;
 type Handler = (...args: never[]) => Value;
 
 /** Declares a function, for example `size(string): int`. The name may have a namespace: `math.abs(int): int`. */
-export function func(signature: string, call: Handler, costs: Costs = {}): Overload {
+export function declareFunction(signature: string, call: Handler, costs: Costs = {}): Overload {
   const [name, params, result] = split(signature);
   return overload({ name, isMember: false, params, result }, call, costs);
 }
 
 /** Declares a method, for example `string.size(): int`. */
-export function method(signature: string, call: Handler, costs: Costs = {}): Overload {
+export function declareMethod(signature: string, call: Handler, costs: Costs = {}): Overload {
   const [path, params, result] = split(signature);
   const dot = path.lastIndexOf(".");
   const all = [parseType(path.slice(0, dot)), ...params];

@@ -29,7 +29,7 @@ export function parse(source: string, macros: readonly Macro[]): Expr {
     throw new ExpressionSyntaxError(0, why);
   }
   const parser = new Parser(tokenize(source), macros);
-  return parser.whole();
+  return parser.parseAll();
 }
 
 /** The first levels of `BINARY`: `||` and `&&`. */
@@ -54,7 +54,7 @@ class Parser {
     this.#macros = macros;
   }
 
-  whole(): Expr {
+  parseAll(): Expr {
     const expr = this.#expr();
     const { kind, at, text } = this.#peek();
     if (isTooDeep(expr)) throw new ExpressionSyntaxError(0, "expression is nested too deep");

@@ -5,7 +5,7 @@
  */
 import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
 import type { AccessAttributes, User } from "../../user.js";
-import { method, type Overload } from "../language/functions.js";
+import { declareMethod, type Overload } from "../language/functions.js";
 import { type CelType, opaqueType } from "../language/types.js";
 import { CelError, OpaqueValue } from "../language/values.js";
 
@@ -128,22 +128,25 @@ function serviceAccount(
 
 const RESOURCE = `${NAMES}.ResourceCheck`;
 const withText = (field: keyof CheckedResource): Overload =>
-  method(`${RESOURCE}.${field}(string): ${RESOURCE}`, (check: ResourceCheck, text: string) =>
+  declareMethod(`${RESOURCE}.${field}(string): ${RESOURCE}`, (check: ResourceCheck, text: string) =>
     check.with({ [field]: text }),
   );
 
 export const ACCESS_CHECKS: readonly Overload[] = [
-  method(
+  declareMethod(
     `${NAMES}.Authorizer.path(string): ${NAMES}.PathCheck`,
     (authorizer: AuthorizerValue, path: string) =>
       path.trim() === "" ? new CelError("path must not be empty") : new PathCheck(authorizer, path),
   ),
-  method(
+  declareMethod(
     `${NAMES}.Authorizer.group(string): ${NAMES}.GroupCheck`,
     (authorizer: AuthorizerValue, group: string) => new GroupCheck(authorizer, group),
   ),
-  method(`${NAMES}.Authorizer.serviceAccount(string, string): ${NAMES}.Authorizer`, serviceAccount),
-  method(
+  declareMethod(
+    `${NAMES}.Authorizer.serviceAccount(string, string): ${NAMES}.Authorizer`,
+    serviceAccount,
+  ),
+  declareMethod(
     `${NAMES}.GroupCheck.resource(string): ${RESOURCE}`,
     ({ authorizer, group }: GroupCheck, resource: string) =>
       resource.trim() === ""
@@ -153,19 +156,19 @@ export const ACCESS_CHECKS: readonly Overload[] = [
   ...(["subresource", "namespace", "name", "fieldSelector", "labelSelector"] as const).map(
     withText,
   ),
-  method(
+  declareMethod(
     `${RESOURCE}.check(string): ${NAMES}.Decision`,
     (check: ResourceCheck, verb: string) => check.check(verb),
     CHECK_COST,
   ),
-  method(
+  declareMethod(
     `${NAMES}.PathCheck.check(string): ${NAMES}.Decision`,
     ({ authorizer, path }: PathCheck, verb: string) =>
       authorizer.check({ verb, path, group: "", resource: "" }),
     CHECK_COST,
   ),
-  method(`${NAMES}.Decision.allowed(): bool`, ({ isAllowed }: Decided) => isAllowed),
-  method(`${NAMES}.Decision.reason(): string`, ({ reason }: Decided) => reason),
-  method(`${NAMES}.Decision.errored(): bool`, () => false),
-  method(`${NAMES}.Decision.error(): string`, () => ""),
+  declareMethod(`${NAMES}.Decision.allowed(): bool`, ({ isAllowed }: Decided) => isAllowed),
+  declareMethod(`${NAMES}.Decision.reason(): string`, ({ reason }: Decided) => reason),
+  declareMethod(`${NAMES}.Decision.errored(): bool`, () => false),
+  declareMethod(`${NAMES}.Decision.error(): string`, () => ""),
 ];

@@ -10,12 +10,12 @@ import {
 } from "../../meta/ip-range.js";
 import {
   type Costs,
-  func,
-  method,
+  declareFunction,
+  declareMethod,
   NO_EXTENT,
   type Overload,
   READS_FIRST,
-  traversal,
+  traversalCost,
 } from "../language/functions.js";
 import { type CelType, opaqueType } from "../language/types.js";
 import { CelError, OpaqueValue, type Value } from "../language/values.js";
@@ -104,13 +104,13 @@ function containsIp({ range }: Cidr, ip: CelError | Ip): Value {
  * Cost of comparing two addresses. If the second one is a string, the cost of parsing it is added.
  */
 const compared: Costs = { cost: () => 4 };
-const comparedText: Costs = { cost: (_, text = NO_EXTENT) => 4 + traversal(text.size) };
+const comparedText: Costs = { cost: (_, text = NO_EXTENT) => 4 + traversalCost(text.size) };
 
 export const ADDRESSES: readonly Overload[] = [
-  func("ip(string): net.IP", ipOf, READS_FIRST),
-  func("isIP(string): bool", (text: string) => ipOf(text) instanceof Ip, READS_FIRST),
-  func("string(net.IP): string", ({ address }: Ip) => ipText(address)),
-  func(
+  declareFunction("ip(string): net.IP", ipOf, READS_FIRST),
+  declareFunction("isIP(string): bool", (text: string) => ipOf(text) instanceof Ip, READS_FIRST),
+  declareFunction("string(net.IP): string", ({ address }: Ip) => ipText(address)),
+  declareFunction(
     "ip.isCanonical(string): bool",
     (text: string) => {
       const ip = ipOf(text);
@@ -118,36 +118,40 @@ export const ADDRESSES: readonly Overload[] = [
     },
     { cost: (text = NO_EXTENT) => Math.ceil(text.size * 0.2) },
   ),
-  method("net.IP.family(): int", ({ address }: Ip) => (address.family === "IPv4" ? 4n : 6n)),
-  method("net.IP.isUnspecified(): bool", isUnspecified),
-  method("net.IP.isLoopback(): bool", isLoopback),
-  method("net.IP.isLinkLocalMulticast(): bool", isLinkLocalMulticast),
-  method("net.IP.isLinkLocalUnicast(): bool", isLinkLocalUnicast),
-  method(
+  declareMethod("net.IP.family(): int", ({ address }: Ip) => (address.family === "IPv4" ? 4n : 6n)),
+  declareMethod("net.IP.isUnspecified(): bool", isUnspecified),
+  declareMethod("net.IP.isLoopback(): bool", isLoopback),
+  declareMethod("net.IP.isLinkLocalMulticast(): bool", isLinkLocalMulticast),
+  declareMethod("net.IP.isLinkLocalUnicast(): bool", isLinkLocalUnicast),
+  declareMethod(
     "net.IP.isGlobalUnicast(): bool",
     (ip: Ip) =>
       ![isUnspecified, isLoopback, isMulticast, isLinkLocalUnicast].some((isSpecial) =>
         isSpecial(ip),
       ),
   ),
-  func("cidr(string): net.CIDR", cidrOf, READS_FIRST),
-  func("isCIDR(string): bool", (text: string) => cidrOf(text) instanceof Cidr, READS_FIRST),
-  func("string(net.CIDR): string", cidrText),
-  method("net.CIDR.containsIP(net.IP): bool", containsIp, compared),
-  method(
+  declareFunction("cidr(string): net.CIDR", cidrOf, READS_FIRST),
+  declareFunction(
+    "isCIDR(string): bool",
+    (text: string) => cidrOf(text) instanceof Cidr,
+    READS_FIRST,
+  ),
+  declareFunction("string(net.CIDR): string", cidrText),
+  declareMethod("net.CIDR.containsIP(net.IP): bool", containsIp, compared),
+  declareMethod(
     "net.CIDR.containsIP(string): bool",
     (cidr: Cidr, text: string) => containsIp(cidr, ipOf(text)),
     comparedText,
   ),
-  method("net.CIDR.containsCIDR(net.CIDR): bool", containsCidr, compared),
-  method(
+  declareMethod("net.CIDR.containsCIDR(net.CIDR): bool", containsCidr, compared),
+  declareMethod(
     "net.CIDR.containsCIDR(string): bool",
     (cidr: Cidr, text: string) => containsCidr(cidr, cidrOf(text)),
     comparedText,
   ),
-  method("net.CIDR.ip(): net.IP", ({ range }: Cidr) => new Ip(range.address)),
-  method("net.CIDR.prefixLength(): int", ({ range }: Cidr) => BigInt(range.prefix)),
-  method(
+  declareMethod("net.CIDR.ip(): net.IP", ({ range }: Cidr) => new Ip(range.address)),
+  declareMethod("net.CIDR.prefixLength(): int", ({ range }: Cidr) => BigInt(range.prefix)),
+  declareMethod(
     "net.CIDR.masked(): net.CIDR",
     ({ range }: Cidr) => new Cidr({ address: firstAddress(range), prefix: range.prefix }),
   ),

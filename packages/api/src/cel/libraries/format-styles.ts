@@ -1,7 +1,7 @@
 /** The styles of `format()`. Kubernetes keeps an older style than CEL's specification. */
 import { decodeUtf8 } from "@sagong/base";
 import { Duration, Timestamp, TypeValue, Uint, type Value } from "../language/values.js";
-import { formatDouble, plainDouble } from "../standard/format-double.js";
+import { formatDouble, formatPlainDouble } from "../standard/format-double.js";
 import { durationText, timestampText } from "../standard/times.js";
 
 export interface Style {
@@ -39,7 +39,7 @@ export const KUBERNETES_STYLE: Style = {
 };
 
 function scalarText(value: Value): string | undefined {
-  if (typeof value === "number") return plainDouble(value);
+  if (typeof value === "number") return formatPlainDouble(value);
   if (typeof value !== "object" || value === null) return String(value);
   if (value instanceof Uint) return String(value.value);
   if (value instanceof Uint8Array) return decodeUtf8(value);

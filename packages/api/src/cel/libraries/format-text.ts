@@ -2,7 +2,7 @@
 import { compareText, encodeUtf8, toHex } from "@sagong/base";
 import { typeOf } from "../language/type-of.js";
 import { CelError, isList, MapValue, Uint, type Value } from "../language/values.js";
-import { plainDouble } from "../standard/format-double.js";
+import { formatPlainDouble } from "../standard/format-double.js";
 import type { Style } from "./format-styles.js";
 import { MAX_LENGTH, TOO_LONG } from "./text-limit.js";
 
@@ -55,7 +55,7 @@ const VERBS: Readonly<Record<string, (value: Value, place: Place) => Given>> = {
     "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
   ],
   d: (value) => [
-    wholeText(value, 10) ?? (typeof value === "number" ? plainDouble(value) : undefined),
+    wholeText(value, 10) ?? (typeof value === "number" ? formatPlainDouble(value) : undefined),
     "decimal clause can only be used on numbers",
   ],
   f: (value, { precision, style }) => [

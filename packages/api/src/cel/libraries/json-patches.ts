@@ -1,8 +1,8 @@
 /** Helpers for JSON Patch paths in mutating policies (k8s.io/apiserver/pkg/cel/library/jsonpatch.go). */
-import { func, type Overload, READS_FIRST } from "../language/functions.js";
+import { declareFunction, type Overload, READS_FIRST } from "../language/functions.js";
 
 export const JSON_PATCHES: readonly Overload[] = [
-  func(
+  declareFunction(
     "jsonpatch.escapeKey(string): string",
     (key: string) => key.replaceAll("~", "~0").replaceAll("/", "~1"),
     READS_FIRST,

@@ -1,19 +1,19 @@
 /** List functions: Kubernetes' own (apiserver/pkg/cel/library/lists.go) and cel-go's (ext/lists.go). */
-import { isEqual, order, placesOf } from "../language/compare.js";
+import { isEqual, compareValues, placesOf } from "../language/compare.js";
 import type { Extension } from "../language/environment.js";
 import {
   type Costs,
-  func,
-  method,
+  declareFunction,
+  declareMethod,
   NO_EXTENT,
   type Overload,
-  traversal,
+  traversalCost,
 } from "../language/functions.js";
 import { Builder, type Macro, variableName } from "../language/macros.js";
 import { typeOf } from "../language/type-of.js";
 import { CelError, Duration, isList, NO_OVERLOAD, Uint, type Value } from "../language/values.js";
-import { duration } from "../standard/times.js";
-import { int, uint } from "../standard/integers.js";
+import { toDuration } from "../standard/times.js";
+import { checkedInt, checkedUint } from "../standard/integers.js";
 
 const ORDERED = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
 const SUMS: Readonly<Record<string, Value>> = {
@@ -25,7 +25,7 @@ const SUMS: Readonly<Record<string, Value>> = {
 
 type List = readonly Value[];
 
-const walked: Costs = { cost: (list = NO_EXTENT) => list.size + traversal(list.total) };
+const walked: Costs = { cost: (list = NO_EXTENT) => list.size + traversalCost(list.total) };
 /** The costs of functions that create a list of the same length. */
 const copied: Costs = {
   cost: (list = NO_EXTENT) => list.size + 11,
@@ -40,27 +40,27 @@ const MAX_RANGE = 1_000_000n;
 
 const OF_KUBERNETES: readonly Overload[] = [
   ...ORDERED.flatMap((type) => [
-    method(`list<${type}>.isSorted(): bool`, isSorted, walked),
-    method(
+    declareMethod(`list<${type}>.isSorted(): bool`, isSorted, walked),
+    declareMethod(
       `list<${type}>.max(): ${type}`,
       (list: List) => findBest(list, "max", (is) => is > 0),
       walked,
     ),
-    method(
+    declareMethod(
       `list<${type}>.min(): ${type}`,
       (list: List) => findBest(list, "min", (is) => is < 0),
       walked,
     ),
   ]),
   ...Object.entries(SUMS).map(([type, zero]) =>
-    method(`list<${type}>.sum(): ${type}`, (list: List) => sum(list, zero), walked),
+    declareMethod(`list<${type}>.sum(): ${type}`, (list: List) => sum(list, zero), walked),
   ),
-  method(
+  declareMethod(
     "list<A>.indexOf(A): int",
     (list: List, item: Value) => BigInt(list.findIndex((one) => isEqual(one, item))),
     walked,
   ),
-  method(
+  declareMethod(
     "list<A>.lastIndexOf(A): int",
     (list: List, item: Value) => BigInt(list.findLastIndex((one) => isEqual(one, item))),
     walked,
@@ -89,21 +89,25 @@ const SORT_BY: Macro = {
 };
 
 const OF_LANGUAGE: readonly Overload[] = [
-  method("list<T>.slice(int, int): list<T>", slice, copied),
-  method("list<list<T>>.flatten(): list<T>", (list: List) => flatten(list, 1), copied),
-  method(
+  declareMethod("list<T>.slice(int, int): list<T>", slice, copied),
+  declareMethod("list<list<T>>.flatten(): list<T>", (list: List) => flatten(list, 1), copied),
+  declareMethod(
     "list<dyn>.flatten(int): list<dyn>",
     (list: List, depth: bigint) =>
       depth < 0n ? new CelError("level must be non-negative") : flatten(list, Number(depth)),
     copied,
   ),
-  method("list<T>.reverse(): list<T>", (list: List) => list.toReversed(), copied),
-  method("list<T>.distinct(): list<T>", distinct, comparedAll),
+  declareMethod("list<T>.reverse(): list<T>", (list: List) => list.toReversed(), copied),
+  declareMethod("list<T>.distinct(): list<T>", distinct, comparedAll),
   ...ORDERED.flatMap((type) => [
-    method(`list<${type}>.sort(): list<${type}>`, (list: List) => sortBy(list, list), comparedAll),
-    func(`lists.@sortBy(list<T>, list<${type}>): list<T>`, sortBy, comparedAll),
+    declareMethod(
+      `list<${type}>.sort(): list<${type}>`,
+      (list: List) => sortBy(list, list),
+      comparedAll,
+    ),
+    declareFunction(`lists.@sortBy(list<T>, list<${type}>): list<T>`, sortBy, comparedAll),
   ]),
-  func("lists.range(int): list<int>", range, {
+  declareFunction("lists.range(int): list<int>", range, {
     cost: (count = NO_EXTENT) => Math.max(0, count.amount) + 11,
     size: (count = NO_EXTENT) => Math.max(0, count.amount),
   }),
@@ -116,12 +120,12 @@ export const LISTS: Extension = {
 
 /** Whether the value's type has an order. */
 function isComparable(value: Value): boolean {
-  return order(value, value) !== undefined;
+  return compareValues(value, value) !== undefined;
 }
 
-/** Like `order()`, but a pair without an order counts as equal, for example a number and NaN. */
+/** Like `compareValues()`, but a pair without an compareValues counts as equal, for example a number and NaN. */
 function compare(a: Value, b: Value): number {
-  const is = order(a, b);
+  const is = compareValues(a, b);
   return typeof is === "number" ? is : 0;
 }
 
@@ -145,10 +149,10 @@ function sum(list: List, zero: Value): Value {
 }
 
 function add(a: Value, b: Value): Value {
-  if (typeof a === "bigint" && typeof b === "bigint") return int(a + b);
+  if (typeof a === "bigint" && typeof b === "bigint") return checkedInt(a + b);
   if (typeof a === "number" && typeof b === "number") return a + b;
-  if (a instanceof Uint && b instanceof Uint) return uint(a.value + b.value);
-  if (a instanceof Duration && b instanceof Duration) return duration(a.nanos + b.nanos);
+  if (a instanceof Uint && b instanceof Uint) return checkedUint(a.value + b.value);
+  if (a instanceof Duration && b instanceof Duration) return toDuration(a.nanos + b.nanos);
   return a instanceof CelError ? a : NO_OVERLOAD;
 }
 

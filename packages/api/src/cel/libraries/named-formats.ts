@@ -8,7 +8,13 @@ import {
 } from "../../meta/names.js";
 import { requestUriError } from "../../meta/request-uri.js";
 import { formatCheck } from "../../meta/value-formats.js";
-import { func, method, NO_EXTENT, type Overload, traversal } from "../language/functions.js";
+import {
+  declareFunction,
+  declareMethod,
+  NO_EXTENT,
+  type Overload,
+  traversalCost,
+} from "../language/functions.js";
 import { type CelType, opaqueType } from "../language/types.js";
 import { OpaqueValue, Optional } from "../language/values.js";
 
@@ -67,19 +73,19 @@ const VALUES: ReadonlyMap<string, NamedFormat> = new Map(
 const EXPRESSION_COST = 32;
 
 export const NAMED_FORMATS: readonly Overload[] = [
-  func("format.named(string): optional<kubernetes.NamedFormat>", (name: string) => {
+  declareFunction("format.named(string): optional<kubernetes.NamedFormat>", (name: string) => {
     const format = VALUES.get(name);
     return format ? new Optional(format) : Optional.none;
   }),
   ...[...VALUES].map(([name, format]) =>
-    func(`format.${name}(): kubernetes.NamedFormat`, () => format),
+    declareFunction(`format.${name}(): kubernetes.NamedFormat`, () => format),
   ),
-  method(
+  declareMethod(
     "kubernetes.NamedFormat.validate(string): optional<list<string>>",
     ({ errorsOf }: NamedFormat, text: string) => {
       const errors = errorsOf(text);
       return errors.length === 0 ? Optional.none : new Optional(errors);
     },
-    { cost: (_, text = NO_EXTENT) => traversal(text.size + 1) * EXPRESSION_COST },
+    { cost: (_, text = NO_EXTENT) => traversalCost(text.size + 1) * EXPRESSION_COST },
   ),
 ];

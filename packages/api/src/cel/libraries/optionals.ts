@@ -1,7 +1,7 @@
 /** Optional values: `a.?b.orValue(0)` (cel-go, cel/library.go). */
 import { isEqual } from "../language/compare.js";
 import { type Extension } from "../language/environment.js";
-import { func, method } from "../language/functions.js";
+import { declareFunction, declareMethod } from "../language/functions.js";
 import { OPTIONAL_MACROS } from "../language/macros.js";
 import { FIRST_TIME } from "../standard/times.js";
 import {
@@ -20,28 +20,34 @@ import {
 export const OPTIONALS: Extension = {
   macros: OPTIONAL_MACROS,
   functions: [
-    func("optional.of(V): optional<V>", (value: Value) => new Optional(value)),
-    func("optional.ofNonZeroValue(V): optional<V>", (value: Value) =>
+    declareFunction("optional.of(V): optional<V>", (value: Value) => new Optional(value)),
+    declareFunction("optional.ofNonZeroValue(V): optional<V>", (value: Value) =>
       isZero(value) ? Optional.none : new Optional(value),
     ),
-    func("optional.none(): optional<V>", () => Optional.none),
-    func("optional.unwrap(list<optional<V>>): list<V>", unwrap),
-    method("list<optional<V>>.unwrapOpt(): list<V>", unwrap),
-    method("optional<V>.value(): V", ({ value }: Optional) =>
+    declareFunction("optional.none(): optional<V>", () => Optional.none),
+    declareFunction("optional.unwrap(list<optional<V>>): list<V>", unwrap),
+    declareMethod("list<optional<V>>.unwrapOpt(): list<V>", unwrap),
+    declareMethod("optional<V>.value(): V", ({ value }: Optional) =>
       value === undefined ? DEREFERENCE : value,
     ),
-    method("optional<V>.hasValue(): bool", ({ value }: Optional) => value !== undefined),
-    method("list<V>.first(): optional<V>", ([value]: readonly Value[]) => new Optional(value)),
-    method("list<V>.last(): optional<V>", (list: readonly Value[]) => new Optional(list.at(-1))),
+    declareMethod("optional<V>.hasValue(): bool", ({ value }: Optional) => value !== undefined),
+    declareMethod(
+      "list<V>.first(): optional<V>",
+      ([value]: readonly Value[]) => new Optional(value),
+    ),
+    declareMethod(
+      "list<V>.last(): optional<V>",
+      (list: readonly Value[]) => new Optional(list.at(-1)),
+    ),
     // Declared for the type checker only. The planner evaluates these operators itself.
-    method("optional<V>.or(optional<V>): optional<V>", () => NO_OVERLOAD),
-    method("optional<V>.orValue(V): V", () => NO_OVERLOAD),
-    func("_[?_](list<V>, int): optional<V>", () => NO_OVERLOAD),
-    func("_[?_](optional<list<V>>, int): optional<V>", () => NO_OVERLOAD),
-    func("_[?_](map<K, V>, K): optional<V>", () => NO_OVERLOAD),
-    func("_[?_](optional<map<K, V>>, K): optional<V>", () => NO_OVERLOAD),
-    func("_[_](optional<list<V>>, int): optional<V>", () => NO_OVERLOAD),
-    func("_[_](optional<map<K, V>>, K): optional<V>", () => NO_OVERLOAD),
+    declareMethod("optional<V>.or(optional<V>): optional<V>", () => NO_OVERLOAD),
+    declareMethod("optional<V>.orValue(V): V", () => NO_OVERLOAD),
+    declareFunction("_[?_](list<V>, int): optional<V>", () => NO_OVERLOAD),
+    declareFunction("_[?_](optional<list<V>>, int): optional<V>", () => NO_OVERLOAD),
+    declareFunction("_[?_](map<K, V>, K): optional<V>", () => NO_OVERLOAD),
+    declareFunction("_[?_](optional<map<K, V>>, K): optional<V>", () => NO_OVERLOAD),
+    declareFunction("_[_](optional<list<V>>, int): optional<V>", () => NO_OVERLOAD),
+    declareFunction("_[_](optional<map<K, V>>, K): optional<V>", () => NO_OVERLOAD),
   ],
 };
 

@@ -1,13 +1,13 @@
 /** Search in strings with regular expressions (k8s.io/apiserver/pkg/cel/library/regex.go). */
-import { type Costs, method, NO_EXTENT, type Overload } from "../language/functions.js";
+import { type Costs, declareMethod, NO_EXTENT, type Overload } from "../language/functions.js";
 import { CelError } from "../language/values.js";
-import { pattern } from "../standard/pattern.js";
+import { compilePattern } from "../standard/pattern.js";
 import { MATCHED } from "../standard/text-functions.js";
 
 const searched: Costs = { ...MATCHED, size: (text = NO_EXTENT) => text.size };
 
 export const PATTERNS: readonly Overload[] = [
-  method(
+  declareMethod(
     "string.find(string): string",
     (text: string, expression: string) => {
       const found = findAll(text, expression, 1n);
@@ -15,12 +15,12 @@ export const PATTERNS: readonly Overload[] = [
     },
     searched,
   ),
-  method("string.findAll(string): list<string>", findAll, searched),
-  method("string.findAll(string, int): list<string>", findAll, searched),
+  declareMethod("string.findAll(string): list<string>", findAll, searched),
+  declareMethod("string.findAll(string, int): list<string>", findAll, searched),
 ];
 
 function findAll(text: string, expression: string, most = -1n): CelError | readonly string[] {
-  const compiled = pattern(expression);
+  const compiled = compilePattern(expression);
   if (compiled instanceof CelError) return new CelError(`Illegal regex: ${compiled.message}`);
   const matcher = compiled.matcher(text);
   const found: string[] = [];

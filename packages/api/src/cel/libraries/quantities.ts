@@ -1,9 +1,14 @@
 /** `quantity("10Gi")`, with its methods (k8s.io/apiserver/pkg/cel/library/quantity.go). */
 import { QUANTITY_ERROR, parseQuantity } from "../../meta/quantity.js";
-import { func, method, type Overload, READS_FIRST } from "../language/functions.js";
+import {
+  declareFunction,
+  declareMethod,
+  type Overload,
+  READS_FIRST,
+} from "../language/functions.js";
 import { type CelType, opaqueType } from "../language/types.js";
 import { CelError, OpaqueValue, type Value } from "../language/values.js";
-import { int } from "../standard/integers.js";
+import { checkedInt } from "../standard/integers.js";
 
 const NANO = 1_000_000_000n;
 const TYPE = opaqueType("kubernetes.Quantity");
@@ -28,38 +33,38 @@ export function quantityOf(text: string): Quantity | CelError {
 }
 
 export const QUANTITIES: readonly Overload[] = [
-  func("quantity(string): kubernetes.Quantity", quantityOf, READS_FIRST),
-  func(
+  declareFunction("quantity(string): kubernetes.Quantity", quantityOf, READS_FIRST),
+  declareFunction(
     "isQuantity(string): bool",
     (text: string) => parseQuantity(text) !== undefined,
     READS_FIRST,
   ),
   // Kubernetes documents `sign` as a method, but implements it only as a function.
-  func("sign(kubernetes.Quantity): int", ({ nano }: Quantity) => signOf(nano)),
-  method("kubernetes.Quantity.sign(): int", ({ nano }: Quantity) => signOf(nano)),
-  method("kubernetes.Quantity.isInteger(): bool", ({ nano }: Quantity) => isInt(nano)),
-  method("kubernetes.Quantity.asInteger(): int", ({ nano }: Quantity) =>
+  declareFunction("sign(kubernetes.Quantity): int", ({ nano }: Quantity) => signOf(nano)),
+  declareMethod("kubernetes.Quantity.sign(): int", ({ nano }: Quantity) => signOf(nano)),
+  declareMethod("kubernetes.Quantity.isInteger(): bool", ({ nano }: Quantity) => isInt(nano)),
+  declareMethod("kubernetes.Quantity.asInteger(): int", ({ nano }: Quantity) =>
     isInt(nano) ? nano / NANO : new CelError("cannot convert value to integer"),
   ),
-  method(
+  declareMethod(
     "kubernetes.Quantity.asApproximateFloat(): double",
     ({ nano }: Quantity) => Number(nano) / Number(NANO),
   ),
-  method(
+  declareMethod(
     "kubernetes.Quantity.isGreaterThan(kubernetes.Quantity): bool",
     (...both: Two) => compare(...both) > 0n,
   ),
-  method(
+  declareMethod(
     "kubernetes.Quantity.isLessThan(kubernetes.Quantity): bool",
     (...both: Two) => compare(...both) < 0n,
   ),
-  method("kubernetes.Quantity.compareTo(kubernetes.Quantity): int", compare),
+  declareMethod("kubernetes.Quantity.compareTo(kubernetes.Quantity): int", compare),
   ...(["kubernetes.Quantity", "int"] as const).flatMap((other) => [
-    method(
+    declareMethod(
       `kubernetes.Quantity.add(${other}): kubernetes.Quantity`,
       (a: Quantity, b: Value) => new Quantity(a.nano + nanoOf(b)),
     ),
-    method(
+    declareMethod(
       `kubernetes.Quantity.sub(${other}): kubernetes.Quantity`,
       (a: Quantity, b: Value) => new Quantity(a.nano - nanoOf(b)),
     ),
@@ -78,7 +83,7 @@ function nanoOf(value: Value): bigint {
 }
 
 function isInt(nano: bigint): boolean {
-  return nano % NANO === 0n && typeof int(nano / NANO) === "bigint";
+  return nano % NANO === 0n && typeof checkedInt(nano / NANO) === "bigint";
 }
 
 function signOf(value: bigint): bigint {

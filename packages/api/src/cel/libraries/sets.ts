@@ -1,6 +1,6 @@
 /** Lists as sets (cel-go, ext/sets.go). */
 import { placesOf } from "../language/compare.js";
-import { type Costs, func, NO_EXTENT, type Overload } from "../language/functions.js";
+import { type Costs, declareFunction, NO_EXTENT, type Overload } from "../language/functions.js";
 import type { Value } from "../language/values.js";
 
 type List = readonly Value[];
@@ -14,13 +14,13 @@ function contains(list: List, others: List): boolean {
 }
 
 export const SETS: readonly Overload[] = [
-  func("sets.contains(list<T>, list<T>): bool", contains, pairwiseCosts(1)),
-  func(
+  declareFunction("sets.contains(list<T>, list<T>): bool", contains, pairwiseCosts(1)),
+  declareFunction(
     "sets.equivalent(list<T>, list<T>): bool",
     (a: List, b: List) => contains(a, b) && contains(b, a),
     pairwiseCosts(2),
   ),
-  func(
+  declareFunction(
     "sets.intersects(list<T>, list<T>): bool",
     (a: List, b: List) => placesOf(b, a).some((at) => at !== -1),
     pairwiseCosts(1),

@@ -3,12 +3,12 @@ import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import {
   type Costs,
   type Extent,
-  func,
-  method,
+  declareFunction,
+  declareMethod,
   NO_EXTENT,
   type Overload,
   READS_FIRST,
-  traversal,
+  traversalCost,
 } from "../language/functions.js";
 import { CelError, type Value } from "../language/values.js";
 import { KUBERNETES_STYLE, SPECIFIED_STYLE } from "./format-styles.js";
@@ -29,40 +29,44 @@ const replaced: Costs = {
 };
 const separated: Costs = {
   cost: (list = NO_EXTENT, separator = NO_EXTENT) =>
-    traversal(list.total + Math.max(0, list.size - 1) * separator.size),
+    traversalCost(list.total + Math.max(0, list.size - 1) * separator.size),
   size: (list = NO_EXTENT, separator = NO_EXTENT) =>
     list.total + Math.max(0, list.size - 1) * separator.size,
 };
-const formatted: Costs = { cost: (text = NO_EXTENT) => traversal(text.size) };
+const formatted: Costs = { cost: (text = NO_EXTENT) => traversalCost(text.size) };
 
 export const STRINGS: readonly Overload[] = [
-  method("string.charAt(int): string", (text: string, at: bigint) => {
+  declareMethod("string.charAt(int): string", (text: string, at: bigint) => {
     const chars = Array.from(text);
     if (at < 0n || at > chars.length) return outOfRange(at);
     return chars[Number(at)] ?? "";
   }),
-  method("string.indexOf(string): int", indexOf, READS_FIRST),
-  method("string.indexOf(string, int): int", indexOf, READS_FIRST),
-  method("string.lastIndexOf(string): int", lastIndexOf, READS_FIRST),
-  method("string.lastIndexOf(string, int): int", lastIndexOf, READS_FIRST),
-  method("string.lowerAscii(): string", lower, READS_FIRST),
-  method("string.upperAscii(): string", upper, READS_FIRST),
-  method("string.replace(string, string): string", replace, replaced),
-  method("string.replace(string, string, int): string", replace, replaced),
-  method("string.split(string): list<string>", split, { ...twice, size: partsOfSplit }),
-  method("string.split(string, int): list<string>", split, { ...twice, size: partsOfSplit }),
-  method("string.substring(int): string", substring, READS_FIRST),
-  method("string.substring(int, int): string", substring, READS_FIRST),
-  method("string.trim(): string", (text: string) => text.replace(SPACE_AROUND, ""), READS_FIRST),
-  method("list<string>.join(): string", join, separated),
-  method("list<string>.join(string): string", join, separated),
-  func("strings.quote(string): string", quote, {
-    cost: (text = NO_EXTENT) => traversal(text.size),
+  declareMethod("string.indexOf(string): int", indexOf, READS_FIRST),
+  declareMethod("string.indexOf(string, int): int", indexOf, READS_FIRST),
+  declareMethod("string.lastIndexOf(string): int", lastIndexOf, READS_FIRST),
+  declareMethod("string.lastIndexOf(string, int): int", lastIndexOf, READS_FIRST),
+  declareMethod("string.lowerAscii(): string", lower, READS_FIRST),
+  declareMethod("string.upperAscii(): string", upper, READS_FIRST),
+  declareMethod("string.replace(string, string): string", replace, replaced),
+  declareMethod("string.replace(string, string, int): string", replace, replaced),
+  declareMethod("string.split(string): list<string>", split, { ...twice, size: partsOfSplit }),
+  declareMethod("string.split(string, int): list<string>", split, { ...twice, size: partsOfSplit }),
+  declareMethod("string.substring(int): string", substring, READS_FIRST),
+  declareMethod("string.substring(int, int): string", substring, READS_FIRST),
+  declareMethod(
+    "string.trim(): string",
+    (text: string) => text.replace(SPACE_AROUND, ""),
+    READS_FIRST,
+  ),
+  declareMethod("list<string>.join(): string", join, separated),
+  declareMethod("list<string>.join(string): string", join, separated),
+  declareFunction("strings.quote(string): string", quote, {
+    cost: (text = NO_EXTENT) => traversalCost(text.size),
     size: (text = NO_EXTENT) => text.size * 2 + 2,
   }),
 ];
 
-export const KUBERNETES_FORMAT: Overload = method(
+export const KUBERNETES_FORMAT: Overload = declareMethod(
   "string.format(list<dyn>): string",
   formatText(KUBERNETES_STYLE),
   formatted,
@@ -70,8 +74,8 @@ export const KUBERNETES_FORMAT: Overload = method(
 
 /** Functions of later versions of the extension than the one in Kubernetes. */
 export const LATER_STRINGS: readonly Overload[] = [
-  method("string.format(list<dyn>): string", formatText(SPECIFIED_STYLE), formatted),
-  method(
+  declareMethod("string.format(list<dyn>): string", formatText(SPECIFIED_STYLE), formatted),
+  declareMethod(
     "string.reverse(): string",
     (text: string) => Array.from(text).toReversed().join(""),
     READS_FIRST,

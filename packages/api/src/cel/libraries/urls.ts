@@ -1,6 +1,12 @@
 /** `url("https://example.com/a?b=c")`, with its methods (k8s.io/apiserver/pkg/cel/library/urls.go). */
 import { partsOfUri, requestUriError } from "../../meta/request-uri.js";
-import { func, method, ONE, type Overload, READS_FIRST } from "../language/functions.js";
+import {
+  declareFunction,
+  declareMethod,
+  ONE,
+  type Overload,
+  READS_FIRST,
+} from "../language/functions.js";
 import { type CelType, opaqueType } from "../language/types.js";
 import { CelError, OpaqueValue, PlainMap, type Value } from "../language/values.js";
 
@@ -38,21 +44,21 @@ function urlOf(text: string): Value {
 const PORT = /:(\d*)$/;
 
 export const URLS: readonly Overload[] = [
-  func("url(string): kubernetes.URL", urlOf, READS_FIRST),
-  func("isURL(string): bool", (text: string) => requestUriError(text) === undefined, {
+  declareFunction("url(string): kubernetes.URL", urlOf, READS_FIRST),
+  declareFunction("isURL(string): bool", (text: string) => requestUriError(text) === undefined, {
     ...READS_FIRST,
     estimate: ONE,
   }),
-  method("kubernetes.URL.getScheme(): string", ({ scheme }: Url) => scheme),
-  method("kubernetes.URL.getHost(): string", ({ host }: Url) => host),
-  method("kubernetes.URL.getHostname(): string", ({ host }: Url) =>
+  declareMethod("kubernetes.URL.getScheme(): string", ({ scheme }: Url) => scheme),
+  declareMethod("kubernetes.URL.getHost(): string", ({ host }: Url) => host),
+  declareMethod("kubernetes.URL.getHostname(): string", ({ host }: Url) =>
     host.replace(PORT, "").replace(/^\[(.*)\]$/, "$1"),
   ),
-  method("kubernetes.URL.getPort(): string", ({ host }: Url) => PORT.exec(host)?.[1] ?? ""),
-  method("kubernetes.URL.getEscapedPath(): string", ({ path }: Url) =>
+  declareMethod("kubernetes.URL.getPort(): string", ({ host }: Url) => PORT.exec(host)?.[1] ?? ""),
+  declareMethod("kubernetes.URL.getEscapedPath(): string", ({ path }: Url) =>
     path.replaceAll(/[^\w\-.~!$&'()*+,;=:@/%[\]]/gu, encodeURIComponent),
   ),
-  method("kubernetes.URL.getQuery(): map<string, list<string>>", ({ query }: Url) => {
+  declareMethod("kubernetes.URL.getQuery(): map<string, list<string>>", ({ query }: Url) => {
     const found = new Map<string, string[]>();
     for (const part of query.split("&")) {
       const [name = "", value = ""] = part.split(/=(.*)/s).map(decodeQueryPart);

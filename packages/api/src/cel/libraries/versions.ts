@@ -1,5 +1,10 @@
 /** `semver("1.2.3")`, with its methods (k8s.io/apiserver/pkg/cel/library/semverlib.go). */
-import { func, method, type Overload, READS_FIRST } from "../language/functions.js";
+import {
+  declareFunction,
+  declareMethod,
+  type Overload,
+  READS_FIRST,
+} from "../language/functions.js";
 import { type CelType, opaqueType } from "../language/types.js";
 import { CelError, OpaqueValue, type Value } from "../language/values.js";
 
@@ -51,16 +56,24 @@ function isSemver(text: string, isLoose = false): boolean {
 const SEMVER = "kubernetes.Semver";
 
 export const VERSIONS: readonly Overload[] = [
-  func(`semver(string): ${SEMVER}`, (text: string) => semverOf(text), READS_FIRST),
-  func(`semver(string, bool): ${SEMVER}`, semverOf, READS_FIRST),
-  func("isSemver(string): bool", (text: string) => isSemver(text), READS_FIRST),
-  func("isSemver(string, bool): bool", isSemver, READS_FIRST),
+  declareFunction(`semver(string): ${SEMVER}`, (text: string) => semverOf(text), READS_FIRST),
+  declareFunction(`semver(string, bool): ${SEMVER}`, semverOf, READS_FIRST),
+  declareFunction("isSemver(string): bool", (text: string) => isSemver(text), READS_FIRST),
+  declareFunction("isSemver(string, bool): bool", isSemver, READS_FIRST),
   ...["major", "minor", "patch"].map((name, i) =>
-    method(`${SEMVER}.${name}(): int`, ({ numbers }: Semver): Value => numbers[i] ?? 0n),
+    declareMethod(`${SEMVER}.${name}(): int`, ({ numbers }: Semver): Value => numbers[i] ?? 0n),
   ),
-  method(`${SEMVER}.isLessThan(${SEMVER}): bool`, (a: Semver, b: Semver) => compare(a, b) < 0),
-  method(`${SEMVER}.isGreaterThan(${SEMVER}): bool`, (a: Semver, b: Semver) => compare(a, b) > 0),
-  method(`${SEMVER}.compareTo(${SEMVER}): int`, (a: Semver, b: Semver) => BigInt(compare(a, b))),
+  declareMethod(
+    `${SEMVER}.isLessThan(${SEMVER}): bool`,
+    (a: Semver, b: Semver) => compare(a, b) < 0,
+  ),
+  declareMethod(
+    `${SEMVER}.isGreaterThan(${SEMVER}): bool`,
+    (a: Semver, b: Semver) => compare(a, b) > 0,
+  ),
+  declareMethod(`${SEMVER}.compareTo(${SEMVER}): int`, (a: Semver, b: Semver) =>
+    BigInt(compare(a, b)),
+  ),
 ];
 
 /**

@@ -1,6 +1,12 @@
 /** Conversion functions. Each is named after its result type. */
 import { decodeUtf8, encodeUtf8, equalBytes } from "@sagong/base";
-import { type Costs, func, NO_EXTENT, type Overload, READS_FIRST } from "../language/functions.js";
+import {
+  type Costs,
+  declareFunction,
+  NO_EXTENT,
+  type Overload,
+  READS_FIRST,
+} from "../language/functions.js";
 import { typeOf } from "../language/type-of.js";
 import {
   CelError,
@@ -16,10 +22,10 @@ import {
   parseDuration,
   parseTimestamp,
   SECOND,
-  timestamp,
+  toTimestamp,
   timestampText,
 } from "./times.js";
-import { int, intOfDouble, uint, uintOfDouble } from "./integers.js";
+import { checkedInt, intOfDouble, checkedUint, uintOfDouble } from "./integers.js";
 
 /**
  * The costs of conversions with a short result. No number, time or bool has more than 32
@@ -29,39 +35,39 @@ const SHORT: Costs = { size: () => 32 };
 
 export const CONVERSIONS: readonly Overload[] = [
   ...["bool", "bytes", "double", "duration", "int", "string", "timestamp", "uint"].map((type) =>
-    func(`${type}(${type}): ${type}`, identity),
+    declareFunction(`${type}(${type}): ${type}`, identity),
   ),
-  func("bool(string): bool", boolOf),
-  func("bytes(string): bytes", encodeUtf8, {
+  declareFunction("bool(string): bool", boolOf),
+  declareFunction("bytes(string): bytes", encodeUtf8, {
     ...READS_FIRST,
     size: (text = NO_EXTENT) => text.size * 4,
   }),
-  func("string(bytes): string", textOfBytes, READS_FIRST),
-  func("double(int): double", Number),
-  func("double(uint): double", ({ value }: Uint) => Number(value)),
-  func("double(string): double", doubleOf),
-  func("duration(string): duration", parseDuration),
-  func("int(uint): int", ({ value }: Uint) => int(value)),
-  func("int(double): int", intOfDouble),
-  func("int(string): int", (text: string) => wholeNumber(text, "ParseInt")),
-  func("int(timestamp): int", ({ nanos }: Timestamp) => floor(nanos)),
-  func("int(duration): int", ({ nanos }: Duration) => nanos),
-  func("uint(int): uint", uint),
-  func("uint(double): uint", uintOfDouble),
-  func("uint(string): uint", (text: string) => {
+  declareFunction("string(bytes): string", textOfBytes, READS_FIRST),
+  declareFunction("double(int): double", Number),
+  declareFunction("double(uint): double", ({ value }: Uint) => Number(value)),
+  declareFunction("double(string): double", doubleOf),
+  declareFunction("duration(string): duration", parseDuration),
+  declareFunction("int(uint): int", ({ value }: Uint) => checkedInt(value)),
+  declareFunction("int(double): int", intOfDouble),
+  declareFunction("int(string): int", (text: string) => wholeNumber(text, "ParseInt")),
+  declareFunction("int(timestamp): int", ({ nanos }: Timestamp) => floor(nanos)),
+  declareFunction("int(duration): int", ({ nanos }: Duration) => nanos),
+  declareFunction("uint(int): uint", checkedUint),
+  declareFunction("uint(double): uint", uintOfDouble),
+  declareFunction("uint(string): uint", (text: string) => {
     const value = wholeNumber(text, "ParseUint");
-    return value instanceof CelError ? value : uint(value);
+    return value instanceof CelError ? value : checkedUint(value);
   }),
-  func("string(bool): string", String, SHORT),
-  func("string(int): string", String, SHORT),
-  func("string(uint): string", ({ value }: Uint) => String(value), SHORT),
-  func("string(double): string", formatDouble, SHORT),
-  func("string(timestamp): string", timestampText, SHORT),
-  func("string(duration): string", durationText, SHORT),
-  func("timestamp(int): timestamp", (seconds: bigint) => timestamp(seconds * SECOND)),
-  func("timestamp(string): timestamp", parseTimestamp),
-  func("dyn(A): dyn", identity),
-  func("type(A): type<A>", (value: Value) => new TypeValue(typeOf(value))),
+  declareFunction("string(bool): string", String, SHORT),
+  declareFunction("string(int): string", String, SHORT),
+  declareFunction("string(uint): string", ({ value }: Uint) => String(value), SHORT),
+  declareFunction("string(double): string", formatDouble, SHORT),
+  declareFunction("string(timestamp): string", timestampText, SHORT),
+  declareFunction("string(duration): string", durationText, SHORT),
+  declareFunction("timestamp(int): timestamp", (seconds: bigint) => toTimestamp(seconds * SECOND)),
+  declareFunction("timestamp(string): timestamp", parseTimestamp),
+  declareFunction("dyn(A): dyn", identity),
+  declareFunction("type(A): type<A>", (value: Value) => new TypeValue(typeOf(value))),
 ];
 
 function identity(value: Value): Value {
@@ -91,7 +97,7 @@ function doubleOf(text: string): Value {
 
 function wholeNumber(text: string, parser: string): bigint | CelError {
   if (/^[+-]?\d+$/.test(text) && !(parser === "ParseUint" && /^[+-]/.test(text)))
-    return parser === "ParseInt" ? int(BigInt(text)) : BigInt(text);
+    return parser === "ParseInt" ? checkedInt(BigInt(text)) : BigInt(text);
   return new CelError(`strconv.${parser}: parsing ${JSON.stringify(text)}: invalid syntax`);
 }
 

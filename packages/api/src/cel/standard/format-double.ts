@@ -7,13 +7,13 @@ export function formatDouble(value: number): string {
   if (!Number.isFinite(value)) return value > 0 ? "+Inf" : "-Inf";
   const [digits = "", exponent = "0"] = value.toExponential().split("e");
   const power = Number(exponent);
-  if (power >= -4 && power < 6) return plainDouble(value);
+  if (power >= -4 && power < 6) return formatPlainDouble(value);
   const size = String(Math.abs(power)).padStart(2, "0");
   return `${digits}e${power < 0 ? "-" : "+"}${size}`;
 }
 
 /** Formats without an exponent, with as many digits as needed. */
-export function plainDouble(value: number): string {
+export function formatPlainDouble(value: number): string {
   if (Object.is(value, -0)) return "-0";
   const text = String(value);
   const [digits = "", exponent] = text.split("e");

@@ -4,11 +4,11 @@ import { CelError, Uint, type Value } from "../language/values.js";
 const INT_END = 1n << 63n;
 const UINT_END = 1n << 64n;
 
-export function int(value: bigint): bigint | CelError {
+export function checkedInt(value: bigint): bigint | CelError {
   return value < INT_END && value >= -INT_END ? value : new CelError("integer overflow");
 }
 
-export function uint(value: bigint): Uint | CelError {
+export function checkedUint(value: bigint): Uint | CelError {
   return value >= 0n && value < UINT_END
     ? new Uint(value)
     : new CelError("unsigned integer overflow");

@@ -1,14 +1,14 @@
 /** Operators: arithmetic, comparison and others (cel-go, common/stdlib/standard.go). */
 import { concatBytes } from "@sagong/base";
-import { isEqual, order, union } from "../language/compare.js";
+import { isEqual, compareValues, union } from "../language/compare.js";
 import {
   type Cost,
   type Costs,
-  func,
-  method,
+  declareFunction,
+  declareMethod,
   NO_EXTENT,
   type Overload,
-  traversal,
+  traversalCost,
 } from "../language/functions.js";
 import {
   CelError,
@@ -18,14 +18,14 @@ import {
   type Uint,
   type Value,
 } from "../language/values.js";
-import { int, uint } from "./integers.js";
+import { checkedInt, checkedUint } from "./integers.js";
 
 /** A comparison reads both values up to the length of the shorter one. */
 const compared: Costs = {
-  cost: (a = NO_EXTENT, b = NO_EXTENT) => traversal(Math.min(a.size, b.size)),
+  cost: (a = NO_EXTENT, b = NO_EXTENT) => traversalCost(Math.min(a.size, b.size)),
 };
 const together: Cost = (a = NO_EXTENT, b = NO_EXTENT) => a.size + b.size;
-const joined: Costs = { cost: (...parts) => traversal(together(...parts)), size: together };
+const joined: Costs = { cost: (...parts) => traversalCost(together(...parts)), size: together };
 
 const ORDERED = ["bool", "int", "uint", "double", "string", "bytes", "timestamp", "duration"];
 const NUMBERS = ["int", "uint", "double"];
@@ -41,14 +41,14 @@ const COMPARISONS: Readonly<Record<string, (order: number) => boolean>> = {
 };
 
 const COMPARING: readonly Overload[] = [
-  func("_==_(A, A): bool", isEqual, compared),
-  func("_!=_(A, A): bool", (a: Value, b: Value) => !isEqual(a, b), compared),
+  declareFunction("_==_(A, A): bool", isEqual, compared),
+  declareFunction("_!=_(A, A): bool", (a: Value, b: Value) => !isEqual(a, b), compared),
   ...Object.entries(COMPARISONS).flatMap(([name, holds]) =>
     PAIRS.map(([left, right]) =>
-      func(
+      declareFunction(
         `${name}(${left}, ${right}): bool`,
         (a: Value, b: Value) => {
-          const is = order(a, b);
+          const is = compareValues(a, b);
           return typeof is === "number" ? holds(is) : (is ?? NO_OVERLOAD);
         },
         left === "string" || left === "bytes" ? compared : {},
@@ -60,54 +60,62 @@ const COMPARING: readonly Overload[] = [
 type Pair = readonly [Uint, Uint];
 
 const ARITHMETIC: readonly Overload[] = [
-  func("_+_(int, int): int", (a: bigint, b: bigint) => int(a + b)),
-  func("_-_(int, int): int", (a: bigint, b: bigint) => int(a - b)),
-  func("_*_(int, int): int", (a: bigint, b: bigint) => int(a * b)),
-  func("_/_(int, int): int", (a: bigint, b: bigint) => (b === 0n ? BY_ZERO : int(a / b))),
-  func("_%_(int, int): int", (a: bigint, b: bigint) => (b === 0n ? MODULUS_BY_ZERO : a % b)),
-  func("-_(int): int", (a: bigint) => int(-a)),
-  func("_+_(uint, uint): uint", (...[a, b]: Pair) => uint(a.value + b.value)),
-  func("_-_(uint, uint): uint", (...[a, b]: Pair) => uint(a.value - b.value)),
-  func("_*_(uint, uint): uint", (...[a, b]: Pair) => uint(a.value * b.value)),
-  func("_/_(uint, uint): uint", (...[a, b]: Pair) =>
-    b.value === 0n ? BY_ZERO : uint(a.value / b.value),
+  declareFunction("_+_(int, int): int", (a: bigint, b: bigint) => checkedInt(a + b)),
+  declareFunction("_-_(int, int): int", (a: bigint, b: bigint) => checkedInt(a - b)),
+  declareFunction("_*_(int, int): int", (a: bigint, b: bigint) => checkedInt(a * b)),
+  declareFunction("_/_(int, int): int", (a: bigint, b: bigint) =>
+    b === 0n ? BY_ZERO : checkedInt(a / b),
   ),
-  func("_%_(uint, uint): uint", (...[a, b]: Pair) =>
-    b.value === 0n ? MODULUS_BY_ZERO : uint(a.value % b.value),
+  declareFunction("_%_(int, int): int", (a: bigint, b: bigint) =>
+    b === 0n ? MODULUS_BY_ZERO : a % b,
   ),
-  func("_+_(double, double): double", (a: number, b: number) => a + b),
-  func("_-_(double, double): double", (a: number, b: number) => a - b),
-  func("_*_(double, double): double", (a: number, b: number) => a * b),
-  func("_/_(double, double): double", (a: number, b: number) => a / b),
-  func("-_(double): double", (a: number) => -a),
+  declareFunction("-_(int): int", (a: bigint) => checkedInt(-a)),
+  declareFunction("_+_(uint, uint): uint", (...[a, b]: Pair) => checkedUint(a.value + b.value)),
+  declareFunction("_-_(uint, uint): uint", (...[a, b]: Pair) => checkedUint(a.value - b.value)),
+  declareFunction("_*_(uint, uint): uint", (...[a, b]: Pair) => checkedUint(a.value * b.value)),
+  declareFunction("_/_(uint, uint): uint", (...[a, b]: Pair) =>
+    b.value === 0n ? BY_ZERO : checkedUint(a.value / b.value),
+  ),
+  declareFunction("_%_(uint, uint): uint", (...[a, b]: Pair) =>
+    b.value === 0n ? MODULUS_BY_ZERO : checkedUint(a.value % b.value),
+  ),
+  declareFunction("_+_(double, double): double", (a: number, b: number) => a + b),
+  declareFunction("_-_(double, double): double", (a: number, b: number) => a - b),
+  declareFunction("_*_(double, double): double", (a: number, b: number) => a * b),
+  declareFunction("_/_(double, double): double", (a: number, b: number) => a / b),
+  declareFunction("-_(double): double", (a: number) => -a),
 ];
 
 const BY_ZERO = new CelError("division by zero");
 const MODULUS_BY_ZERO = new CelError("modulus by zero");
 
 const COLLECTIONS: readonly Overload[] = [
-  func("_+_(string, string): string", (a: string, b: string) => a + b, joined),
-  func("_+_(bytes, bytes): bytes", (a: Uint8Array, b: Uint8Array) => concatBytes([a, b]), joined),
-  func("_+_(list<A>, list<A>): list<A>", union, {
+  declareFunction("_+_(string, string): string", (a: string, b: string) => a + b, joined),
+  declareFunction(
+    "_+_(bytes, bytes): bytes",
+    (a: Uint8Array, b: Uint8Array) => concatBytes([a, b]),
+    joined,
+  ),
+  declareFunction("_+_(list<A>, list<A>): list<A>", union, {
     // Differs from the constant `ONE` on purpose: the lists are copied, so `spendOnItems` must
     // charge for long ones.
     cost: () => 1,
     size: together,
   }),
-  func(
+  declareFunction(
     "@in(A, list<A>): bool",
     (item: Value, list: readonly Value[]) => list.some((one) => isEqual(one, item)),
     { cost: (_, list = NO_EXTENT) => list.size },
   ),
-  func("@in(A, map<A, B>): bool", (key: Value, map: MapValue) => map.has(key)),
-  func("!_(bool): bool", (is: boolean) => !is),
+  declareFunction("@in(A, map<A, B>): bool", (key: Value, map: MapValue) => map.has(key)),
+  declareFunction("!_(bool): bool", (is: boolean) => !is),
   // Declared for the type checker only. The planner evaluates these operators itself.
-  func("_[_](list<A>, int): A", noOverload),
-  func("_[_](map<A, B>, A): B", noOverload),
-  func("_&&_(bool, bool): bool", noOverload),
-  func("_||_(bool, bool): bool", noOverload),
-  func("_?_:_(bool, A, A): A", noOverload),
-  func("@not_strictly_false(bool): bool", noOverload),
+  declareFunction("_[_](list<A>, int): A", noOverload),
+  declareFunction("_[_](map<A, B>, A): B", noOverload),
+  declareFunction("_&&_(bool, bool): bool", noOverload),
+  declareFunction("_||_(bool, bool): bool", noOverload),
+  declareFunction("_?_:_(bool, A, A): A", noOverload),
+  declareFunction("@not_strictly_false(bool): bool", noOverload),
 ];
 
 function noOverload(): Value {
@@ -115,8 +123,8 @@ function noOverload(): Value {
 }
 
 const SIZED: readonly Overload[] = ["string", "bytes", "list<A>", "map<A, B>"].flatMap((type) => [
-  func(`size(${type}): int`, sizeOf),
-  method(`${type}.size(): int`, sizeOf),
+  declareFunction(`size(${type}): int`, sizeOf),
+  declareMethod(`${type}.size(): int`, sizeOf),
 ]);
 
 function sizeOf(value: MapValue | Uint8Array | string | readonly Value[]): bigint {
@@ -133,14 +141,18 @@ export const OPERATORS: readonly Overload[] = [
 
 /** Adds entries to the map that a fold builds. The map is not shared yet, so it can grow in place. */
 export const MAP_GROWTH: readonly Overload[] = [
-  func("cel.@mapInsert(map<K, V>, K, V): map<K, V>", (map: PlainMap, key: Value, value: Value) =>
-    map.insert(key, value),
+  declareFunction(
+    "cel.@mapInsert(map<K, V>, K, V): map<K, V>",
+    (map: PlainMap, key: Value, value: Value) => map.insert(key, value),
   ),
-  func("cel.@mapInsert(map<K, V>, map<K, V>): map<K, V>", (map: PlainMap, added: MapValue) => {
-    for (const key of added.keys()) {
-      const grown = map.insert(key, added.get(key) ?? null);
-      if (grown instanceof CelError) return grown;
-    }
-    return map;
-  }),
+  declareFunction(
+    "cel.@mapInsert(map<K, V>, map<K, V>): map<K, V>",
+    (map: PlainMap, added: MapValue) => {
+      for (const key of added.keys()) {
+        const grown = map.insert(key, added.get(key) ?? null);
+        if (grown instanceof CelError) return grown;
+      }
+      return map;
+    },
+  ),
 ];

@@ -6,7 +6,7 @@ import { CelError } from "../language/values.js";
 const MAX_KEPT = 200;
 const kept = new Map<string, RE2JS>();
 
-export function pattern(text: string): RE2JS | CelError {
+export function compilePattern(text: string): RE2JS | CelError {
   const known = kept.get(text);
   if (known) return known;
   try {

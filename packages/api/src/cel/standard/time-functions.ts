@@ -1,8 +1,8 @@
 /** Accessors and arithmetic for times and durations. */
-import { func, method, type Overload } from "../language/functions.js";
+import { declareFunction, declareMethod, type Overload } from "../language/functions.js";
 import { CelError, type Duration, type Timestamp, type Value } from "../language/values.js";
-import { int } from "./integers.js";
-import { duration, localDate, SECOND, timestamp } from "./times.js";
+import { checkedInt } from "./integers.js";
+import { toDuration, localDate, SECOND, toTimestamp } from "./times.js";
 
 const DAY_MS = 86_400_000;
 
@@ -37,30 +37,30 @@ export const TIME_FUNCTIONS: readonly Overload[] = [
       return date instanceof CelError ? date : BigInt(part(date));
     };
     return [
-      method(`timestamp.${name}(): int`, (time: Timestamp) => inZone(time)),
-      method(`timestamp.${name}(string): int`, inZone),
+      declareMethod(`timestamp.${name}(): int`, (time: Timestamp) => inZone(time)),
+      declareMethod(`timestamp.${name}(string): int`, inZone),
     ];
   }),
   ...Object.entries(AMOUNTS).map(([name, amount]) =>
-    method(`duration.${name}(): int`, ({ nanos }: Duration) => int(amount(nanos))),
+    declareMethod(`duration.${name}(): int`, ({ nanos }: Duration) => checkedInt(amount(nanos))),
   ),
-  func("_+_(timestamp, duration): timestamp", addToTimestamp),
-  func("_+_(duration, timestamp): timestamp", addToTimestamp),
-  func("_+_(duration, duration): duration", (a: Duration, b: Duration) =>
-    duration(a.nanos + b.nanos),
+  declareFunction("_+_(timestamp, duration): timestamp", addToTimestamp),
+  declareFunction("_+_(duration, timestamp): timestamp", addToTimestamp),
+  declareFunction("_+_(duration, duration): duration", (a: Duration, b: Duration) =>
+    toDuration(a.nanos + b.nanos),
   ),
-  func("_-_(timestamp, timestamp): duration", (a: Timestamp, b: Timestamp) =>
-    duration(a.nanos - b.nanos),
+  declareFunction("_-_(timestamp, timestamp): duration", (a: Timestamp, b: Timestamp) =>
+    toDuration(a.nanos - b.nanos),
   ),
-  func("_-_(timestamp, duration): timestamp", (a: Timestamp, b: Duration) =>
-    timestamp(a.nanos - b.nanos),
+  declareFunction("_-_(timestamp, duration): timestamp", (a: Timestamp, b: Duration) =>
+    toTimestamp(a.nanos - b.nanos),
   ),
-  func("_-_(duration, duration): duration", (a: Duration, b: Duration) =>
-    duration(a.nanos - b.nanos),
+  declareFunction("_-_(duration, duration): duration", (a: Duration, b: Duration) =>
+    toDuration(a.nanos - b.nanos),
   ),
-  func("-_(duration): duration", ({ nanos }: Duration) => duration(-nanos)),
+  declareFunction("-_(duration): duration", ({ nanos }: Duration) => toDuration(-nanos)),
 ];
 
 function addToTimestamp(a: { readonly nanos: bigint }, b: { readonly nanos: bigint }): Value {
-  return timestamp(a.nanos + b.nanos);
+  return toTimestamp(a.nanos + b.nanos);
 }

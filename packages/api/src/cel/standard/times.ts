@@ -10,13 +10,13 @@ const INT_END = 1n << 63n;
 export const FIRST_TIME: bigint = -62_135_596_800n * SECOND;
 const LAST = 253_402_300_800n * SECOND - 1n;
 
-export function timestamp(nanos: bigint): Timestamp | CelError {
+export function toTimestamp(nanos: bigint): Timestamp | CelError {
   return nanos >= FIRST_TIME && nanos <= LAST
     ? new Timestamp(nanos)
     : new CelError("timestamp overflow");
 }
 
-export function duration(nanos: bigint): Duration | CelError {
+export function toDuration(nanos: bigint): Duration | CelError {
   return nanos < INT_END && nanos >= -INT_END
     ? new Duration(nanos)
     : new CelError("duration overflow");
@@ -34,7 +34,7 @@ export function parseTimestamp(text: string): Timestamp | CelError {
     return new CelError(`parsing time "${text}" as "2006-01-02T15:04:05Z07:00": cannot parse`);
   const offsetSeconds = BigInt((Number(hours) * 60 + Number(minutes)) * 60);
   const seconds = BigInt(ms / 1_000) + (sign === "-" ? offsetSeconds : -offsetSeconds);
-  return timestamp(seconds * SECOND + BigInt(fraction.padEnd(9, "0")));
+  return toTimestamp(seconds * SECOND + BigInt(fraction.padEnd(9, "0")));
 }
 
 export function timestampText({ nanos }: Timestamp): string {
@@ -69,7 +69,7 @@ export function parseDuration(text: string): Duration | CelError {
     if (scale === undefined || `${whole}${fraction}` === "") return invalidDurationError(text);
     total += BigInt(whole) * scale + (BigInt(fraction) * scale) / 10n ** BigInt(fraction.length);
   }
-  return amounts === "" ? invalidDurationError(text) : duration(sign === "-" ? -total : total);
+  return amounts === "" ? invalidDurationError(text) : toDuration(sign === "-" ? -total : total);
 }
 
 function invalidDurationError(text: string): CelError {

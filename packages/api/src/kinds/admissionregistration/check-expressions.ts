@@ -3,7 +3,11 @@
  * `load-expression-checks.ts`, because CEL is large.
  */
 import { compileMutation, mutationEnvironment } from "../../cel/mutations.js";
-import { compileForWrite, composed, writeEnvironment } from "../../cel/admission-expressions.js";
+import {
+  compileForWrite,
+  compileVariables,
+  writeEnvironment,
+} from "../../cel/admission-expressions.js";
 import type { Environment } from "../../cel/language/environment.js";
 import type {
   MatchCondition,
@@ -79,7 +83,7 @@ function checkVariables(
   errors: FieldErrors,
 ): Environment {
   const named = variables.map(({ name = "", expression = "" }) => ({ name, expression }));
-  const { environment, variables: compiled } = composed(base, named);
+  const { environment, variables: compiled } = compileVariables(base, named);
   for (const [i, { name, expression }] of named.entries()) {
     const found = compiled.get(name);
     if (expression.trim() !== "" && found && "error" in found)

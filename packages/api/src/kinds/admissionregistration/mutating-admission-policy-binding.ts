@@ -4,7 +4,7 @@ import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { completeBinding, validateMutatedOperations } from "./operation-rules.js";
 import { PARAM_REF, POLICY_NAME } from "./policy-columns.js";
@@ -24,7 +24,7 @@ export const MUTATING_ADMISSION_POLICY_BINDING: KindDefinition<MutatingAdmission
   storage: { folder: "mutatingadmissionpolicybindings" },
   defaults: completeBinding,
   strategy: {
-    ...plain<MutatingAdmissionPolicyBinding>(),
+    ...clientOwnedStrategy<MutatingAdmissionPolicyBinding>(),
     updatesUnconditionally: false,
     generationOf: ({ spec = {} }) => spec,
   },

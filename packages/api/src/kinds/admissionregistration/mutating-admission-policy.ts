@@ -4,7 +4,7 @@ import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { expressionChecks, loadExpressionChecks } from "./load-expression-checks.js";
 import { completePolicy, validateMutatedOperations } from "./operation-rules.js";
@@ -25,7 +25,7 @@ export const MUTATING_ADMISSION_POLICY: KindDefinition<MutatingAdmissionPolicy> 
   storage: { folder: "mutatingadmissionpolicies" },
   defaults: completePolicy,
   strategy: {
-    ...plain<MutatingAdmissionPolicy>(),
+    ...clientOwnedStrategy<MutatingAdmissionPolicy>(),
     updatesUnconditionally: false,
     generationOf: ({ spec = {} }) => spec,
   },

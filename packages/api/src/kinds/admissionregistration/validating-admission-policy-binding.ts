@@ -2,7 +2,7 @@
 import type { ValidatingAdmissionPolicyBinding } from "../../gen/admissionregistration-v1.js";
 import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { completeBinding } from "./operation-rules.js";
 import { PARAM_REF, POLICY_NAME } from "./policy-columns.js";
@@ -23,7 +23,7 @@ export const VALIDATING_ADMISSION_POLICY_BINDING: KindDefinition<ValidatingAdmis
     storage: { folder: "validatingadmissionpolicybindings" },
     defaults: completeBinding,
     strategy: {
-      ...plain<ValidatingAdmissionPolicyBinding>(),
+      ...clientOwnedStrategy<ValidatingAdmissionPolicyBinding>(),
       updatesUnconditionally: false,
       generationOf: ({ spec = {} }) => spec,
     },

@@ -3,8 +3,8 @@ import type { ValidatingAdmissionPolicy } from "../../gen/admissionregistration-
 import type { Resource } from "../../resource.js";
 import { AGE, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { loadExpressionChecks } from "./load-expression-checks.js";
 import { completePolicy } from "./operation-rules.js";
@@ -25,11 +25,11 @@ export const VALIDATING_ADMISSION_POLICY: KindDefinition<ValidatingAdmissionPoli
   shortNames: [],
   categories: ["api-extensions"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(POLICIES)],
+  subresources: [statusSubresource(POLICIES)],
   storage: { folder: "validatingadmissionpolicies" },
   defaults: completePolicy,
   strategy: {
-    ...workload<ValidatingAdmissionPolicy>(),
+    ...workloadStrategy<ValidatingAdmissionPolicy>(),
     updatesUnconditionally: false,
     prepareStatus: withMetadataOf,
   },

@@ -6,7 +6,7 @@ import type {
 import { withDefaults } from "../../validation/type-definition.js";
 import { AGE, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { loadExpressionChecks } from "./load-expression-checks.js";
 import { completeWebhook, validateWebhooks } from "./webhook-rules.js";
@@ -23,7 +23,7 @@ const SHARED = {
   verbs: COLLECTION_VERBS,
   subresources: [],
   strategy: {
-    ...plain<never>(),
+    ...clientOwnedStrategy<never>(),
     updatesUnconditionally: false,
     generationOf: ({ webhooks = [] }: Configuration) => webhooks,
   },

@@ -10,7 +10,7 @@ import type { Resource } from "../../resource.js";
 import { CREATED_AT, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { definitionCondition, withConditions } from "./definition-conditions.js";
 import { prepareSchemaChecks } from "./prepare-schema-checks.js";
@@ -33,7 +33,7 @@ export const CUSTOM_RESOURCE_DEFINITION: KindDefinition<CustomResourceDefinition
   shortNames: ["crd", "crds"],
   categories: ["api-extensions"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(CUSTOM_RESOURCE_DEFINITIONS)],
+  subresources: [statusSubresource(CUSTOM_RESOURCE_DEFINITIONS)],
   storage: { folder: "apiextensions.k8s.io/customresourcedefinitions" },
   defaults: (definition) => ({ ...definition, spec: withDefaults(definition.spec) }),
   strategy: {

@@ -11,7 +11,7 @@ import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 /** The condition of versions that this server answers for. */
@@ -36,7 +36,7 @@ export const API_SERVICE: KindDefinition<APIService> = {
   shortNames: [],
   categories: ["api-extensions"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(API_SERVICES)],
+  subresources: [statusSubresource(API_SERVICES)],
   storage: { folder: "apiregistration.k8s.io/apiservices" },
   defaults: (service) => {
     const { spec } = service;

@@ -2,10 +2,10 @@
 import { isRecord } from "@sagong/base";
 import type { ControllerRevision } from "../../gen/apps-v1.js";
 import { CONTROLLER_REVISIONS } from "../../resources.js";
-import { immutable, notNegative } from "../../validation/validate-amount.js";
+import { checkImmutable, checkNotNegative } from "../../validation/validate-amount.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const CONTROLLER_REVISION: KindDefinition<ControllerRevision> = {
@@ -17,16 +17,16 @@ export const CONTROLLER_REVISION: KindDefinition<ControllerRevision> = {
   subresources: [],
   storage: { folder: "controllerrevisions" },
   defaults: (revision) => revision,
-  strategy: plain<ControllerRevision>(),
+  strategy: clientOwnedStrategy<ControllerRevision>(),
   rules: {
     ...METADATA_ONLY,
-    always: ({ revision }, errors) => notNegative(revision, "revision", errors),
+    always: ({ revision }, errors) => checkNotNegative(revision, "revision", errors),
     create: ({ data }, errors) => {
       if (data === undefined || data === null) errors.required("data", "data is mandatory");
       else if (!isRecord(data)) errors.required("data", "data must be a valid JSON object");
     },
     update: (now, before, errors) =>
-      immutable("data", { now: now.data, before: before.data }, errors),
+      checkImmutable("data", { now: now.data, before: before.data }, errors),
   },
   warnings: NO_WARNINGS,
   columns: [

@@ -4,7 +4,7 @@ import { checkPodTemplate } from "../../types/pod-template.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import {
   isZero,
-  notNegative,
+  checkNotNegative,
   validateAmount,
   validateShare,
 } from "../../validation/validate-amount.js";
@@ -18,11 +18,11 @@ export function validateDaemonSet({ spec }: DaemonSet, errors: FieldErrors): voi
   validateSelection(spec, "daemonset", errors);
   checkPodTemplate(template ?? {}, "spec.template", errors);
   validateRunsOn(template, "DaemonSet", errors);
-  notNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
+  checkNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   if (strategy?.type !== undefined && !TYPES.includes(strategy.type))
     errors.notSupported("spec.updateStrategy", strategy, TYPES);
   else if (strategy?.type !== "OnDelete") validateRolling(strategy?.rollingUpdate, errors);
-  notNegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
+  checkNotNegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
 }
 
 type Rolling = NonNullable<NonNullable<DaemonSet["spec"]>["updateStrategy"]>["rollingUpdate"];

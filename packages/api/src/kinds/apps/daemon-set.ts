@@ -5,8 +5,8 @@ import type { DaemonSet } from "../../gen/apps-v1.js";
 import { DAEMON_SETS } from "../../resources.js";
 import { AGE, column, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition, Strategy } from "../kind-definition.js";
-import { METADATA_ONLY, templateWarnings, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, templateWarnings, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateDaemonSet } from "./daemon-set-rules.js";
 import { immutableSelector } from "./workload-rules.js";
@@ -15,7 +15,7 @@ import { validateDaemonSetStatus } from "./workload-status-rules.js";
 /** Annotation that counts the changes of the template. It was a field in the versions before v1. */
 const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
-const WORKLOAD = workload<DaemonSet>({
+const WORKLOAD = workloadStrategy<DaemonSet>({
   currentNumberScheduled: 0,
   desiredNumberScheduled: 0,
   numberMisscheduled: 0,
@@ -41,7 +41,7 @@ export const DAEMON_SET: KindDefinition<DaemonSet> = {
   shortNames: ["ds"],
   categories: ["all"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(DAEMON_SETS)],
+  subresources: [statusSubresource(DAEMON_SETS)],
   storage: { folder: "daemonsets" },
   defaults: completeDaemonSet,
   strategy: STRATEGY,

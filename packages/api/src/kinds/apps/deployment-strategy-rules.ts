@@ -4,7 +4,7 @@ import type { FieldErrors } from "../../validation/field-errors.js";
 import {
   type Amount,
   isZero,
-  notNegative,
+  checkNotNegative,
   validateAmount,
   validateShare,
 } from "../../validation/validate-amount.js";
@@ -22,8 +22,8 @@ export function validateStrategy(spec: Deployment["spec"], errors: FieldErrors):
     const type = "may not be specified when strategy `type` is 'Recreate'";
     errors.forbidden(AT, type);
   } else if (strategy.rollingUpdate) validateRolling(strategy.rollingUpdate, errors);
-  notNegative(revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
-  notNegative(progressDeadlineSeconds ?? 0, "spec.progressDeadlineSeconds", errors);
+  checkNotNegative(revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
+  checkNotNegative(progressDeadlineSeconds ?? 0, "spec.progressDeadlineSeconds", errors);
   if (progressDeadlineSeconds !== undefined && progressDeadlineSeconds <= minReadySeconds) {
     const why = "must be greater than minReadySeconds";
     errors.invalid("spec.progressDeadlineSeconds", progressDeadlineSeconds, why);

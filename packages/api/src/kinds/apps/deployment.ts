@@ -3,8 +3,8 @@ import type { Deployment } from "../../gen/apps-v1.js";
 import { DEPLOYMENTS } from "../../resources.js";
 import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workload, workloadWarnings } from "../strategies.js";
-import { scale, status } from "../subresources.js";
+import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
+import { scaleSubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateStrategy } from "./deployment-strategy-rules.js";
 import { immutableSelector, validateWorkload } from "./workload-rules.js";
@@ -16,11 +16,11 @@ export const DEPLOYMENT: KindDefinition<Deployment> = {
   shortNames: ["deploy"],
   categories: ["all"],
   verbs: COLLECTION_VERBS,
-  subresources: [scale<Deployment>(), status(DEPLOYMENTS)],
+  subresources: [scaleSubresource<Deployment>(), statusSubresource(DEPLOYMENTS)],
   storage: { folder: "deployments" },
   defaults: completeDeployment,
   strategy: {
-    ...workload<Deployment>(),
+    ...workloadStrategy<Deployment>(),
     generationOf: ({ spec, metadata }) => ({ spec, annotations: metadata.annotations }),
     prepareStatus: (now, { metadata }) => ({
       ...now,

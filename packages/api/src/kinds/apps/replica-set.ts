@@ -3,8 +3,8 @@ import type { ReplicaSet } from "../../gen/apps-v1.js";
 import { REPLICA_SETS } from "../../resources.js";
 import { AGE, integerColumn, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workload, workloadWarnings } from "../strategies.js";
-import { scale, status } from "../subresources.js";
+import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
+import { scaleSubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { immutableSelector, validateWorkload } from "./workload-rules.js";
 import { validateReplicaSetStatus } from "./workload-status-rules.js";
@@ -15,13 +15,13 @@ export const REPLICA_SET: KindDefinition<ReplicaSet> = {
   shortNames: ["rs"],
   categories: ["all"],
   verbs: COLLECTION_VERBS,
-  subresources: [scale<ReplicaSet>(), status(REPLICA_SETS)],
+  subresources: [scaleSubresource<ReplicaSet>(), statusSubresource(REPLICA_SETS)],
   storage: { folder: "replicasets" },
   defaults: (replicaSet) => {
     const { spec } = replicaSet;
     return spec ? { ...replicaSet, spec: { replicas: 1, ...spec } } : replicaSet;
   },
-  strategy: workload<ReplicaSet>({ replicas: 0 }),
+  strategy: workloadStrategy<ReplicaSet>({ replicas: 0 }),
   rules: {
     ...METADATA_ONLY,
     always: ({ spec }, errors) => validateWorkload(spec, errors),

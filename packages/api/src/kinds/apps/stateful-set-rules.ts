@@ -5,11 +5,11 @@ import type { Volume } from "../../gen/core-v1.js";
 import { dnsLabelErrors } from "../../meta/names.js";
 import { checkClaimSpec } from "../../types/persistent-volume-claim-spec.js";
 import { checkPodTemplate } from "../../types/pod-template.js";
-import { formed } from "../../validation/checks.js";
+import { checkFormat } from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import {
   isZero,
-  notNegative,
+  checkNotNegative,
   validateAmount,
   validateShare,
 } from "../../validation/validate-amount.js";
@@ -32,9 +32,9 @@ export function validateStatefulSet({ spec }: StatefulSet, errors: FieldErrors):
     if (policy !== undefined && !RETENTIONS.includes(policy))
       errors.notSupported(at, policy, RETENTIONS);
   }
-  notNegative(spec.replicas, "spec.replicas", errors);
-  notNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
-  notNegative(spec.ordinals?.start, "spec.ordinals.start", errors);
+  checkNotNegative(spec.replicas, "spec.replicas", errors);
+  checkNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
+  checkNotNegative(spec.ordinals?.start, "spec.ordinals.start", errors);
   validateSelection(spec, "statefulset", errors);
   validateTemplate(spec, errors);
   validateRunsOn(template, "StatefulSet", errors);
@@ -67,7 +67,7 @@ export function validateNewStatefulSet({ spec }: StatefulSet, errors: FieldError
   for (const [i, claim] of (spec?.volumeClaimTemplates ?? []).entries())
     checkClaimSpec(claim.spec ?? {}, `spec.volumeClaimTemplates[${i}].spec`, errors);
   const { serviceName = "" } = spec ?? {};
-  if (serviceName !== "") formed(dnsLabelErrors)(serviceName, "spec.serviceName", errors);
+  if (serviceName !== "") checkFormat(dnsLabelErrors)(serviceName, "spec.serviceName", errors);
 }
 
 function validateUpdateStrategy(strategy: Spec["updateStrategy"], errors: FieldErrors): void {
@@ -79,7 +79,7 @@ function validateUpdateStrategy(strategy: Spec["updateStrategy"], errors: FieldE
   } else if (type !== undefined && type !== "RollingUpdate") {
     errors.invalid(at, strategy, "must be 'RollingUpdate' or 'OnDelete'");
   } else if (rolling) {
-    notNegative(rolling.partition, `${at}.rollingUpdate.partition`, errors);
+    checkNotNegative(rolling.partition, `${at}.rollingUpdate.partition`, errors);
     const { maxUnavailable } = rolling;
     if (maxUnavailable === undefined) return;
     const place = `${at}.rollingUpdate.maxUnavailable`;

@@ -4,8 +4,13 @@ import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
 import { STATEFUL_SETS } from "../../resources.js";
 import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { historyWarnings, METADATA_ONLY, templateWarnings, workload } from "../strategies.js";
-import { scale, status } from "../subresources.js";
+import {
+  historyWarnings,
+  METADATA_ONLY,
+  templateWarnings,
+  workloadStrategy,
+} from "../strategies.js";
+import { scaleSubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import {
   validateNewStatefulSet,
@@ -20,10 +25,10 @@ export const STATEFUL_SET: KindDefinition<StatefulSet> = {
   shortNames: ["sts"],
   categories: ["all"],
   verbs: COLLECTION_VERBS,
-  subresources: [scale<StatefulSet>(), status(STATEFUL_SETS)],
+  subresources: [scaleSubresource<StatefulSet>(), statusSubresource(STATEFUL_SETS)],
   storage: { folder: "statefulsets" },
   defaults: completeStatefulSet,
-  strategy: workload<StatefulSet>({ replicas: 0, availableReplicas: 0 }),
+  strategy: workloadStrategy<StatefulSet>({ replicas: 0, availableReplicas: 0 }),
   rules: {
     ...METADATA_ONLY,
     // The name becomes part of the pods' host names.

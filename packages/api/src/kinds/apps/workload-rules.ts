@@ -6,7 +6,7 @@ import { matchesLabels } from "../../selectors/label-selector.js";
 import { checkPodTemplate } from "../../types/pod-template.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { checkLabelSelector } from "../../validation/label-selector.js";
-import { notNegative } from "../../validation/validate-amount.js";
+import { checkNotNegative } from "../../validation/validate-amount.js";
 
 const MISMATCH = "`selector` does not match template `labels`";
 
@@ -19,8 +19,8 @@ interface WorkloadSpec {
 
 export function validateWorkload(spec: WorkloadSpec | undefined, errors: FieldErrors): void {
   if (!spec) return errors.required("spec");
-  notNegative(spec.replicas, "spec.replicas", errors);
-  notNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
+  checkNotNegative(spec.replicas, "spec.replicas", errors);
+  checkNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
   const { template } = spec;
   validateSelection(spec, "deployment", errors);
   checkPodTemplate(template ?? {}, "spec.template", errors);

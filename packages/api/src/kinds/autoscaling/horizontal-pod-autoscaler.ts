@@ -6,7 +6,7 @@ import { HORIZONTAL_POD_AUTOSCALERS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateAutoscaler, validateAutoscalerStatus } from "./autoscaler-rules.js";
 import { autoscalerOf, cpuMetric, oldAutoscalerOf, withoutFields } from "./convert-autoscaler.js";
@@ -23,7 +23,7 @@ const FOLDER = "horizontalpodautoscalers";
 export const HORIZONTAL_POD_AUTOSCALER: KindDefinition<HorizontalPodAutoscaler> = {
   ...HORIZONTAL_POD_AUTOSCALERS,
   ...DISCOVERED,
-  subresources: [status(HORIZONTAL_POD_AUTOSCALERS)],
+  subresources: [statusSubresource(HORIZONTAL_POD_AUTOSCALERS)],
   storage: { folder: FOLDER },
   defaults: completeAutoscaler,
   strategy: specAndStatus<HorizontalPodAutoscaler>({ desiredReplicas: 0 }),
@@ -59,7 +59,7 @@ const OLD: Resource<Old> = {
 export const HORIZONTAL_POD_AUTOSCALER_V1: KindDefinition<Old, HorizontalPodAutoscaler> = {
   ...OLD,
   ...DISCOVERED,
-  subresources: [status(OLD)],
+  subresources: [statusSubresource(OLD)],
   storage: {
     folder: FOLDER,
     form: {

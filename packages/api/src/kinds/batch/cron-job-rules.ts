@@ -3,7 +3,7 @@ import type { CronJob } from "../../gen/batch-v1.js";
 import { CronError, parseCronSchedule } from "../../meta/cron-schedule.js";
 import { isTimeZone } from "../../meta/time-zones.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { noneNegative } from "../../validation/validate-amount.js";
+import { checkNoneNegative } from "../../validation/validate-amount.js";
 import { validateJobSpec } from "./job-rules.js";
 
 const POLICIES = ["Allow", "Forbid", "Replace"];
@@ -28,7 +28,7 @@ export function validateCronJob({ spec }: CronJob, errors: FieldErrors): void {
   const error = scheduleError(schedule ?? "");
   if (!schedule) errors.required("spec.schedule");
   else if (error !== undefined) errors.invalid("spec.schedule", schedule, error);
-  noneNegative(spec, COUNTS, { at: "spec", errors });
+  checkNoneNegative(spec, COUNTS, { at: "spec", errors });
   if (policy !== undefined && !POLICIES.includes(policy))
     errors.notSupported("spec.concurrencyPolicy", policy, POLICIES);
   const { spec: job } = jobTemplate ?? {};

@@ -4,8 +4,13 @@ import { ageOf } from "../../meta/duration.js";
 import { CRON_JOBS } from "../../resources.js";
 import { AGE, booleanColumn, column, integerColumn, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, podNameWarnings, templateWarnings, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import {
+  METADATA_ONLY,
+  podNameWarnings,
+  templateWarnings,
+  workloadStrategy,
+} from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateCronJob, validateCronJobUpdate, validateNewCronJob } from "./cron-job-rules.js";
 
@@ -15,10 +20,10 @@ export const CRON_JOB: KindDefinition<CronJob> = {
   shortNames: ["cj"],
   categories: ["all"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(CRON_JOBS)],
+  subresources: [statusSubresource(CRON_JOBS)],
   storage: { folder: "cronjobs" },
   defaults: completeCronJob,
-  strategy: workload<CronJob>(),
+  strategy: workloadStrategy<CronJob>(),
   rules: {
     ...METADATA_ONLY,
     always: validateCronJob,

@@ -6,7 +6,7 @@ import type { JobSpec, PodFailurePolicyRule, SuccessPolicyRule } from "../../gen
 import { findBy, indexIn } from "../../list-search.js";
 import { qualifiedNameError } from "../../meta/names.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { notNegative } from "../../validation/validate-amount.js";
+import { checkNotNegative } from "../../validation/validate-amount.js";
 import { countIndexes, indexesError } from "./job-indexes.js";
 
 const MAX_RULES = 20;
@@ -117,7 +117,7 @@ function validateSuccessRule(
     errors.invalid(`${at}.succeededIndexes`, indexes, why);
   }
   if (count === undefined) return;
-  notNegative(count, `${at}.succeededCount`, errors);
+  checkNotNegative(count, `${at}.succeededCount`, errors);
   const atMost = (limit: number, what: string): void => {
     if (count <= limit) return;
     const why = `must be less than or equal to ${limit} (${what})`;

@@ -4,7 +4,7 @@ import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
 import { matchesLabels } from "../../selectors/label-selector.js";
 import { checkPodTemplate } from "../../types/pod-template.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { noneNegative } from "../../validation/validate-amount.js";
+import { checkNoneNegative } from "../../validation/validate-amount.js";
 import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./job-labels.js";
 import { validateFailurePolicy, validateSuccessPolicy } from "./job-policy-rules.js";
 
@@ -61,7 +61,7 @@ const REPLACEMENTS = ["Failed", "TerminatingOrFailed"];
 /** Checks everything except the selector, which the template of a cron job does not have. */
 export function validateJobSpec(spec: JobSpec, at: string, errors: FieldErrors): void {
   const { completionMode: mode = "NonIndexed", podReplacementPolicy: replacement } = spec;
-  noneNegative(spec, COUNTS, { at, errors });
+  checkNoneNegative(spec, COUNTS, { at, errors });
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined)
     errors.required(`${at}.backoffLimitPerIndex`, "when maxFailedIndexes is specified");
   if (spec.managedBy !== undefined) validateManager(spec.managedBy, `${at}.managedBy`, errors);

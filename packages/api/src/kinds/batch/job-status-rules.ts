@@ -4,7 +4,7 @@
  */
 import type { Job, JobSpec, JobStatus } from "../../gen/batch-v1.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { noneNegative } from "../../validation/validate-amount.js";
+import { checkNoneNegative } from "../../validation/validate-amount.js";
 import { IndexError, indexesError, indexRanges } from "./job-indexes.js";
 
 export function hasCondition({ conditions = [] }: JobStatus, wanted: string): boolean {
@@ -15,7 +15,7 @@ const COUNTS = ["active", "succeeded", "failed", "ready", "terminating"];
 
 export function validateJobStatus(now: Job, before: Job, errors: FieldErrors): void {
   const { spec, status = {} } = now;
-  noneNegative(status, COUNTS, { at: "status", errors });
+  checkNoneNegative(status, COUNTS, { at: "status", errors });
   validateUncounted(status, errors);
   // A suspended job that needs no completions can finish without a start time.
   const isIdle = spec?.suspend === true && spec.completions === 0;

@@ -3,7 +3,7 @@ import { equalTrees } from "../../codec/json-tree.js";
 import type { Job, JobSpec } from "../../gen/batch-v1.js";
 import type { Container, PodTemplateSpec } from "../../gen/core-v1.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { immutable } from "../../validation/validate-amount.js";
+import { checkImmutable } from "../../validation/validate-amount.js";
 import { hasCondition } from "./job-status-rules.js";
 
 const FIXED = [
@@ -24,16 +24,20 @@ export function validateJobUpdate(now: Job, before: Job, errors: FieldErrors): v
     (!status?.startTime || hasCondition(status, "Suspended")) &&
     !status?.active;
   const template = isWaiting ? withAllowedChanges(spec.template, now.spec.template) : spec.template;
-  immutable("spec.template", { now: now.spec.template, before: template }, errors);
+  checkImmutable("spec.template", { now: now.spec.template, before: template }, errors);
   for (const field of FIXED)
-    immutable(`spec.${field}`, { now: now.spec[field], before: spec[field] }, errors);
+    checkImmutable(`spec.${field}`, { now: now.spec[field], before: spec[field] }, errors);
 }
 
 /** An indexed job can be scaled, but only completions and parallelism together. */
 function validateCompletions(now: JobSpec, before: JobSpec, errors: FieldErrors): void {
   const { completions, parallelism } = now;
   if (now.completionMode !== "Indexed")
-    return immutable("spec.completions", { now: completions, before: before.completions }, errors);
+    return checkImmutable(
+      "spec.completions",
+      { now: completions, before: before.completions },
+      errors,
+    );
   if (completions === before.completions || completions === undefined) return;
   if (completions === parallelism) return;
   const why = "can only be modified in tandem with spec.parallelism";

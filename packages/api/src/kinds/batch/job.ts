@@ -4,15 +4,15 @@ import { humanDuration } from "../../meta/duration.js";
 import { JOBS } from "../../resources.js";
 import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition, Strategy } from "../kind-definition.js";
-import { METADATA_ONLY, workload, workloadWarnings } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./job-labels.js";
 import { validateJob } from "./job-rules.js";
 import { hasCondition, validateJobStatus } from "./job-status-rules.js";
 import { validateJobUpdate } from "./job-update.js";
 
-const WORKLOAD = workload<Job>();
+const WORKLOAD = workloadStrategy<Job>();
 
 const STRATEGY: Strategy<Job> = {
   ...WORKLOAD,
@@ -29,7 +29,7 @@ export const JOB: KindDefinition<Job> = {
   shortNames: [],
   categories: ["all"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(JOBS)],
+  subresources: [statusSubresource(JOBS)],
   storage: { folder: "jobs" },
   defaults: completeJob,
   strategy: STRATEGY,

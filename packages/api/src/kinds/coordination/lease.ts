@@ -1,13 +1,16 @@
 import type { Lease, LeaseSpec } from "../../gen/coordination-v1.js";
 import { LEASES } from "../../resources.js";
-import { fields, positive } from "../../validation/checks.js";
-import { notNegative } from "../../validation/validate-amount.js";
+import { checkFields, checkPositive } from "../../validation/checks.js";
+import { checkNotNegative } from "../../validation/validate-amount.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
-const SPEC = fields<LeaseSpec>({ leaseDurationSeconds: positive, leaseTransitions: notNegative });
+const SPEC = checkFields<LeaseSpec>({
+  leaseDurationSeconds: checkPositive,
+  leaseTransitions: checkNotNegative,
+});
 
 export const LEASE: KindDefinition<Lease> = {
   ...LEASES,
@@ -19,7 +22,11 @@ export const LEASE: KindDefinition<Lease> = {
   storage: { folder: "leases" },
   defaults: (lease) => lease,
   // Updates need a resource version: a client that renews a lease must know that it still holds it.
-  strategy: { ...plain<Lease>(), createsOnUpdate: true, updatesUnconditionally: false },
+  strategy: {
+    ...clientOwnedStrategy<Lease>(),
+    createsOnUpdate: true,
+    updatesUnconditionally: false,
+  },
   rules: {
     ...METADATA_ONLY,
     anyFinalizer: true,

@@ -2,7 +2,7 @@
 import type { ComponentStatus } from "../../gen/core-v1.js";
 import { column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 
 export const COMPONENT_STATUS: KindDefinition<ComponentStatus> = {
   group: "",
@@ -18,7 +18,7 @@ export const COMPONENT_STATUS: KindDefinition<ComponentStatus> = {
   deprecation: "v1 ComponentStatus is deprecated in v1.19+",
   storage: { folder: "componentstatuses", isComputed: true },
   defaults: (component) => component,
-  strategy: plain<ComponentStatus>(),
+  strategy: clientOwnedStrategy<ComponentStatus>(),
   rules: METADATA_ONLY,
   warnings: NO_WARNINGS,
   columns: [

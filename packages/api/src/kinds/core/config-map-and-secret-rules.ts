@@ -5,12 +5,12 @@ import { equalTrees } from "../../codec/json-tree.js";
 import type { ConfigMap, Secret } from "../../gen/core-v1.js";
 import { isLonger } from "../../meta/byte-size.js";
 import { configKeyErrors } from "../../meta/formats.js";
-import { formed } from "../../validation/checks.js";
+import { checkFormat } from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
 /** Maximum size of an object's data: 1 MiB. */
 const MAX_BYTES = 1024 * 1024;
-const KEY = formed(configKeyErrors);
+const KEY = checkFormat(configKeyErrors);
 
 export function validateConfigMap(
   { data = {}, binaryData = {} }: ConfigMap,

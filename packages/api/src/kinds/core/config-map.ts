@@ -2,7 +2,7 @@ import type { ConfigMap } from "../../gen/core-v1.js";
 import { CONFIG_MAPS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateConfigMap, validateConfigMapUpdate } from "./config-map-and-secret-rules.js";
 
@@ -15,7 +15,7 @@ export const CONFIG_MAP: KindDefinition<ConfigMap> = {
   subresources: [],
   storage: { folder: "configmaps" },
   defaults: (map) => map,
-  strategy: plain<ConfigMap>(),
+  strategy: clientOwnedStrategy<ConfigMap>(),
   rules: { ...METADATA_ONLY, always: validateConfigMap, update: validateConfigMapUpdate },
   warnings: NO_WARNINGS,
   columns: [

@@ -12,24 +12,24 @@ import { checkPortReference, PROTOCOLS } from "../../types/container-port.js";
 import {
   all,
   type Check,
-  each,
-  fields,
-  formed,
+  checkEach,
+  checkFields,
+  checkFormat,
   isEmpty,
   oneOf,
-  whole,
+  evenIfMissing,
 } from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
-const ADDRESSES = each(
-  fields<EndpointAddress>({
-    ip: whole((ip = "", at, errors) => {
+const ADDRESSES = checkEach(
+  checkFields<EndpointAddress>({
+    ip: evenIfMissing((ip = "", at, errors) => {
       checkIp(ip, at, errors);
       if (ipFamilyOf(ip) === undefined) errors.invalid(at, ip, "must be a valid IP address");
       else checkEndpointIp(ip, at, errors);
     }),
-    hostname: formed(dnsLabelErrors),
-    nodeName: formed(dnsSubdomainErrors),
+    hostname: checkFormat(dnsLabelErrors),
+    nodeName: checkFormat(dnsSubdomainErrors),
   }),
 );
 
@@ -38,25 +38,29 @@ const PORTS: Check<readonly EndpointPort[]> = all(
     for (const [i, { name }] of ports.entries())
       if (ports.length > 1 && isEmpty(name)) errors.required(`${at}[${i}].name`);
   },
-  each(
-    fields<EndpointPort>({
+  checkEach(
+    checkFields<EndpointPort>({
       name: (name, ...to) => {
-        if (name !== "") formed(dnsLabelErrors)(name, ...to);
+        if (name !== "") checkFormat(dnsLabelErrors)(name, ...to);
       },
-      port: whole(checkPortReference),
+      port: evenIfMissing(checkPortReference),
       protocol: oneOf(...PROTOCOLS),
-      appProtocol: formed(qualifiedNameErrors),
+      appProtocol: checkFormat(qualifiedNameErrors),
     }),
   ),
 );
 
-const SUBSETS: Check<readonly EndpointSubset[]> = each(
+const SUBSETS: Check<readonly EndpointSubset[]> = checkEach(
   all(
     ({ addresses, notReadyAddresses }, at, errors) => {
       if (isEmpty(addresses ?? []) && isEmpty(notReadyAddresses ?? []))
         errors.required(at, "must specify `addresses` or `notReadyAddresses`");
     },
-    fields<EndpointSubset>({ addresses: ADDRESSES, notReadyAddresses: ADDRESSES, ports: PORTS }),
+    checkFields<EndpointSubset>({
+      addresses: ADDRESSES,
+      notReadyAddresses: ADDRESSES,
+      ports: PORTS,
+    }),
   ),
 );
 

@@ -3,7 +3,7 @@ import type { Endpoints } from "../../gen/core-v1.js";
 import { ENDPOINTS as RESOURCE } from "../../resources.js";
 import { AGE, column, firstOf, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateEndpoints } from "./endpoints-rules.js";
 
@@ -17,7 +17,7 @@ export const ENDPOINTS: KindDefinition<Endpoints> = {
   deprecation: "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
   storage: { folder: "services/endpoints" },
   defaults: (endpoints) => endpoints,
-  strategy: { ...plain<Endpoints>(), createsOnUpdate: true },
+  strategy: { ...clientOwnedStrategy<Endpoints>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, always: validateEndpoints },
   warnings: NO_WARNINGS,
   columns: [NAME, column("Endpoints", (endpoints) => firstOf(textsOf(endpoints), "<none>")), AGE],

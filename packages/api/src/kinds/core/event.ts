@@ -5,7 +5,7 @@ import { EVENTS } from "../../resources.js";
 import type { SelectableField } from "../../selectors/field-selector.js";
 import { column, wideColumn } from "../columns.js";
 import type { Column, KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateCoreEvent } from "./event-rules.js";
 
@@ -81,7 +81,7 @@ export const EVENT: KindDefinition<Event> = {
   subresources: [],
   storage: { folder: "events", ttlSeconds: EVENT_TTL_SECONDS },
   defaults: completeEvent,
-  strategy: { ...plain<Event>(), createsOnUpdate: true },
+  strategy: { ...clientOwnedStrategy<Event>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, nameForm: "path-segment", always: validateCoreEvent },
   warnings: NO_WARNINGS,
   columns: EVENT_COLUMNS,

@@ -3,7 +3,7 @@ import type { LimitRange, LimitRangeItem } from "../../gen/core-v1.js";
 import { LIMIT_RANGES } from "../../resources.js";
 import { CREATED_AT, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateLimits } from "./limit-range-rules.js";
 
@@ -22,7 +22,7 @@ export const LIMIT_RANGE: KindDefinition<LimitRange> = {
       : range;
   },
   strategy: {
-    ...plain<LimitRange>(),
+    ...clientOwnedStrategy<LimitRange>(),
     // LimitRange is the only kind whose name is optional.
     prepareCreate: (range) => {
       const { name, uid } = range.metadata;

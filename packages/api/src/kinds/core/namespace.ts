@@ -4,13 +4,13 @@ import type { Namespace } from "../../gen/core-v1.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
 import type { KubeObject } from "../../resource.js";
 import { NAMESPACES } from "../../resources.js";
-import { formed } from "../../validation/checks.js";
+import { checkFormat } from "../../validation/checks.js";
 import { FieldErrors } from "../../validation/field-errors.js";
 import { checkFinalizerDomain } from "../../validation/validate-meta.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition, Strategy, Subresource } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 const FINALIZERS = ["kubernetes"];
@@ -50,7 +50,7 @@ export const NAMESPACE: KindDefinition<Namespace> = {
   shortNames: ["ns"],
   categories: [],
   verbs: COLLECTION_VERBS.filter((verb) => verb !== "deletecollection"),
-  subresources: [FINALIZE, status(NAMESPACES)],
+  subresources: [FINALIZE, statusSubresource(NAMESPACES)],
   storage: { folder: "namespaces" },
   defaults: (namespace) => {
     const { status: { phase = "Active", ...report } = {} } = namespace;
@@ -95,7 +95,7 @@ function finalizersOf({ spec }: Namespace): readonly string[] | undefined {
 function checkFinalizers({ spec }: Namespace, errors: FieldErrors): void {
   const at = "spec.finalizers";
   for (const name of spec?.finalizers ?? []) {
-    formed(qualifiedNameErrors)(name, at, errors);
+    checkFormat(qualifiedNameErrors)(name, at, errors);
     checkFinalizerDomain(name, at, errors);
   }
 }

@@ -5,7 +5,7 @@ import { singularAndPlural } from "../../types/singular-and-plural-fields.js";
 import { AGE, column, listText, NAME, wideColumn } from "../columns.js";
 import type { Column, KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
-import { proxy, status } from "../subresources.js";
+import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateNode, validateNodeReport, validateNodeUpdate } from "./node-rules.js";
 
@@ -19,7 +19,7 @@ export const NODE: KindDefinition<Node> = {
   shortNames: ["no"],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [proxy(NODES), status(NODES)],
+  subresources: [proxySubresource(NODES), statusSubresource(NODES)],
   storage: { folder: "minions" },
   defaults: completeNode,
   // A new node keeps its status, because the agent registers it together with its status.

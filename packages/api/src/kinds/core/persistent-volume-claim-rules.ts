@@ -7,7 +7,7 @@ import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
 import { checkClaimSpec } from "../../types/persistent-volume-claim-spec.js";
 import { amountOf } from "../../types/resource-requirements.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { immutable } from "../../validation/validate-amount.js";
+import { checkImmutable } from "../../validation/validate-amount.js";
 
 export function validateClaim({ spec = {} }: PersistentVolumeClaim, errors: FieldErrors): void {
   checkClaimSpec(spec, "spec", errors);
@@ -50,7 +50,7 @@ export function validateClaimUpdate(
     const why = "field can not be less than status.capacity";
     errors.forbidden("spec.resources.requests.storage", why);
   }
-  immutable("volumeMode", { now: next.volumeMode, before: last.volumeMode }, errors);
+  checkImmutable("volumeMode", { now: next.volumeMode, before: last.volumeMode }, errors);
   if (last.volumeAttributesClassName === undefined || next.volumeAttributesClassName) return;
   const empty = next.volumeAttributesClassName === undefined ? "nil" : "an empty string";
   const why = `update from non-nil value to ${empty} is forbidden`;

@@ -5,7 +5,7 @@ import { classNameOf } from "../../types/storage-class-name.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { accessModesText } from "./access-modes.js";
 import { validateClaim, validateClaimUpdate } from "./persistent-volume-claim-rules.js";
@@ -16,7 +16,7 @@ export const PERSISTENT_VOLUME_CLAIM: KindDefinition<PersistentVolumeClaim> = {
   shortNames: ["pvc"],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(PERSISTENT_VOLUME_CLAIMS)],
+  subresources: [statusSubresource(PERSISTENT_VOLUME_CLAIMS)],
   storage: { folder: "persistentvolumeclaims" },
   defaults: (claim) => ({
     ...claim,

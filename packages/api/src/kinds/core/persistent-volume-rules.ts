@@ -16,14 +16,14 @@ import { checkCsiDriver, checkHostPath, checkNfs } from "../../types/volume-sour
 import {
   all,
   type Check,
-  fields,
-  formed,
+  checkFields,
+  checkFormat,
   oneOf,
   required,
-  source,
+  checkExactlyOne,
 } from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { immutable } from "../../validation/validate-amount.js";
+import { checkImmutable } from "../../validation/validate-amount.js";
 
 const ANY: Check<unknown> = () => {};
 
@@ -48,29 +48,29 @@ const SOURCES = {
   portworxVolume: ANY,
   azureDisk: ANY,
   scaleIO: ANY,
-  local: fields<LocalVolumeSource>({ path: required(formed(backstepErrors)) }),
+  local: checkFields<LocalVolumeSource>({ path: required(checkFormat(backstepErrors)) }),
   storageos: ANY,
-  csi: fields<CSIPersistentVolumeSource>({
+  csi: checkFields<CSIPersistentVolumeSource>({
     driver: required(checkCsiDriver),
     volumeHandle: required(),
   }),
 } as const;
 
 const SPEC: Check<PersistentVolumeSpec> = all(
-  fields<PersistentVolumeSpec>({ accessModes: required(checkAccessModes) }),
+  checkFields<PersistentVolumeSpec>({ accessModes: required(checkAccessModes) }),
   checkCapacity,
-  fields<PersistentVolumeSpec>({
+  checkFields<PersistentVolumeSpec>({
     persistentVolumeReclaimPolicy: oneOf("Delete", "Recycle", "Retain"),
-    nodeAffinity: fields<VolumeNodeAffinity>({ required: required(checkNodeSelector) }),
+    nodeAffinity: checkFields<VolumeNodeAffinity>({ required: required(checkNodeSelector) }),
   }),
-  source<PersistentVolumeSpec>(SOURCES, {
+  checkExactlyOne<PersistentVolumeSpec>(SOURCES, {
     none: "must specify a volume type",
     many: "may not specify more than 1 volume type",
   }),
-  fields<PersistentVolumeSpec>({
-    storageClassName: formed(dnsSubdomainErrors),
+  checkFields<PersistentVolumeSpec>({
+    storageClassName: checkFormat(dnsSubdomainErrors),
     volumeMode: oneOf("Block", "Filesystem"),
-    volumeAttributesClassName: formed(dnsSubdomainErrors),
+    volumeAttributesClassName: checkFormat(dnsSubdomainErrors),
   }),
 );
 
@@ -107,9 +107,9 @@ export function validateVolumeUpdate(
     const why = "spec.persistentvolumesource is immutable after creation";
     errors.forbidden("spec.persistentvolumesource", why);
   }
-  immutable("volumeMode", { now: now.volumeMode, before: before.volumeMode }, errors);
+  checkImmutable("volumeMode", { now: now.volumeMode, before: before.volumeMode }, errors);
   if (before.nodeAffinity)
-    immutable("nodeAffinity", { now: now.nodeAffinity, before: before.nodeAffinity }, errors);
+    checkImmutable("nodeAffinity", { now: now.nodeAffinity, before: before.nodeAffinity }, errors);
 }
 
 function sourceOf(spec: PersistentVolumeSpec, before: PersistentVolumeSpec): unknown {

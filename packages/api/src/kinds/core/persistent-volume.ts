@@ -6,7 +6,7 @@ import { classNameOf } from "../../types/storage-class-name.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition, Subresource } from "../kind-definition.js";
 import { METADATA_ONLY, specAndStatus } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { accessModesText } from "./access-modes.js";
 import { validateVolume, validateVolumeUpdate } from "./persistent-volume-rules.js";
@@ -15,7 +15,7 @@ import { validateVolume, validateVolumeUpdate } from "./persistent-volume-rules.
 const RECYCLED =
   "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.";
 
-const STATUS = status<PersistentVolume>(PERSISTENT_VOLUMES);
+const STATUS = statusSubresource<PersistentVolume>(PERSISTENT_VOLUMES);
 
 /** The server records when the phase of a volume changes. */
 const PHASED_STATUS: Subresource<PersistentVolume> = {

@@ -4,7 +4,7 @@ import { POD_TEMPLATES } from "../../resources.js";
 import { checkPodTemplate } from "../../types/pod-template.js";
 import { column, labelsText, listText, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, plain, templateWarnings } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy, templateWarnings } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const POD_TEMPLATE: KindDefinition<PodTemplate> = {
@@ -17,7 +17,7 @@ export const POD_TEMPLATE: KindDefinition<PodTemplate> = {
   storage: { folder: "podtemplates" },
   defaults: (template) => template,
   strategy: {
-    ...plain<PodTemplate>(),
+    ...clientOwnedStrategy<PodTemplate>(),
     returnsDeleted: true,
     generationOf: ({ template }) => template ?? {},
   },

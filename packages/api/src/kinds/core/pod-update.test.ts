@@ -14,7 +14,9 @@ const NOTHING_ELSE = expect.stringContaining(
 
 const toleration = { key: "a", operator: "Exists", effect: "NoExecute" };
 const gated = { schedulingGates: [{ name: "a.io/x" }, { name: "a.io/y" }] };
-const placed = (...terms: NonNullable<PodSpec["nodeSelector"]>[]): Partial<PodSpec> => ({
+const specWithNodeAffinity = (
+  ...terms: NonNullable<PodSpec["nodeSelector"]>[]
+): Partial<PodSpec> => ({
   affinity: {
     nodeAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: {
@@ -43,10 +45,10 @@ describe("an update of a pod", () => {
     [gated, { schedulingGates: [{ name: "a.io/y" }] }],
     [gated, {}],
     [gated, { ...gated, nodeSelector: { a: "b" } }],
-    [gated, { ...gated, ...placed({ a: "b" }) }],
+    [gated, { ...gated, ...specWithNodeAffinity({ a: "b" }) }],
     [
-      { ...gated, ...placed({ a: "b" }) },
-      { ...gated, ...placed({ a: "b", c: "d" }) },
+      { ...gated, ...specWithNodeAffinity({ a: "b" }) },
+      { ...gated, ...specWithNodeAffinity({ a: "b", c: "d" }) },
     ],
   ])("accepts %j, then %j", (before, now) => {
     expect(errorsOf(POD, pod(now), pod(before))).toEqual([]);

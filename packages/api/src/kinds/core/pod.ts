@@ -8,8 +8,8 @@ import { singularAndPlural } from "../../types/singular-and-plural-fields.js";
 import { withDefaults } from "../../validation/type-definition.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition, Strategy, Subresource } from "../kind-definition.js";
-import { METADATA_ONLY, workload } from "../strategies.js";
-import { proxy, status } from "../subresources.js";
+import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
+import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { withAppArmorFields } from "./app-armor-annotations.js";
 import { withMatchedLabels } from "./match-label-keys.js";
@@ -30,7 +30,7 @@ const GATED = {
 };
 
 const STRATEGY: Strategy<Pod> = {
-  ...workload<Pod>(),
+  ...workloadStrategy<Pod>(),
   returnsDeleted: true,
   prepareCreate: (pod) => {
     const created: Pod = {
@@ -76,9 +76,9 @@ export const POD: KindDefinition<Pod> = {
     streamSubresource("exec", "PodExecOptions"),
     { name: "log", group: "", version: "v1", kind: "Pod", verbs: ["get"], access: { type: "log" } },
     streamSubresource("portforward", "PodPortForwardOptions"),
-    proxy(PODS),
+    proxySubresource(PODS),
     RESIZE,
-    status(PODS),
+    statusSubresource(PODS),
   ],
   storage: { folder: "pods" },
   defaults: (pod) => withAddresses(completePod(pod)),

@@ -4,13 +4,13 @@ import { REPLICATION_CONTROLLERS } from "../../resources.js";
 import { matchesLabels, selectorText } from "../../selectors/label-selector.js";
 import { checkPodTemplate } from "../../types/pod-template.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { notNegative } from "../../validation/validate-amount.js";
+import { checkNotNegative } from "../../validation/validate-amount.js";
 import { validateReplicaSetStatus } from "../apps/workload-status-rules.js";
 import { validateRunsOn } from "../apps/workload-rules.js";
 import { AGE, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workload, workloadWarnings } from "../strategies.js";
-import { scaleOfPods, status } from "../subresources.js";
+import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
+import { scaleOfPods, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const REPLICATION_CONTROLLER: KindDefinition<ReplicationController> = {
@@ -21,11 +21,11 @@ export const REPLICATION_CONTROLLER: KindDefinition<ReplicationController> = {
   verbs: COLLECTION_VERBS,
   subresources: [
     scaleOfPods<ReplicationController>(({ spec }) => selectorText({ matchLabels: spec?.selector })),
-    status(REPLICATION_CONTROLLERS),
+    statusSubresource(REPLICATION_CONTROLLERS),
   ],
   storage: { folder: "controllers" },
   defaults: completeController,
-  strategy: { ...workload<ReplicationController>({ replicas: 0 }), orphans: {} },
+  strategy: { ...workloadStrategy<ReplicationController>({ replicas: 0 }), orphans: {} },
   rules: {
     ...METADATA_ONLY,
     always: validateController,
@@ -65,8 +65,8 @@ function completeController(controller: ReplicationController): ReplicationContr
 function validateController({ spec }: ReplicationController, errors: FieldErrors): void {
   if (!spec) return errors.required("spec");
   const { selector = {}, template } = spec;
-  notNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
-  notNegative(spec.replicas, "spec.replicas", errors);
+  checkNotNegative(spec.minReadySeconds, "spec.minReadySeconds", errors);
+  checkNotNegative(spec.replicas, "spec.replicas", errors);
   if (Object.keys(selector).length === 0) errors.required("spec.selector");
   if (!template) return errors.required("spec.template");
   const { labels } = template.metadata ?? {};

@@ -4,7 +4,7 @@ import { RESOURCE_QUOTAS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateQuota, validateQuotaStatus, validateQuotaUpdate } from "./resource-quota-rules.js";
 
@@ -14,7 +14,7 @@ export const RESOURCE_QUOTA: KindDefinition<ResourceQuota> = {
   shortNames: ["quota"],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(RESOURCE_QUOTAS)],
+  subresources: [statusSubresource(RESOURCE_QUOTAS)],
   storage: { folder: "resourcequotas" },
   defaults: (quota) => quota,
   strategy: { ...specAndStatus<ResourceQuota>(), returnsDeleted: true },

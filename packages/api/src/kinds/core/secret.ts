@@ -4,7 +4,7 @@ import type { Secret } from "../../gen/core-v1.js";
 import { SECRETS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateSecret, validateSecretUpdate } from "./config-map-and-secret-rules.js";
 
@@ -17,7 +17,7 @@ export const SECRET: KindDefinition<Secret> = {
   subresources: [],
   storage: { folder: "secrets" },
   defaults: completeSecret,
-  strategy: plain<Secret>(),
+  strategy: clientOwnedStrategy<Secret>(),
   rules: { ...METADATA_ONLY, always: validateSecret, update: validateSecretUpdate },
   warnings: NO_WARNINGS,
   columns: [

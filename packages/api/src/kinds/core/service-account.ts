@@ -2,7 +2,7 @@ import type { ServiceAccount } from "../../gen/core-v1.js";
 import { SERVICE_ACCOUNTS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const SERVICE_ACCOUNT: KindDefinition<ServiceAccount> = {
@@ -23,7 +23,7 @@ export const SERVICE_ACCOUNT: KindDefinition<ServiceAccount> = {
   ],
   storage: { folder: "serviceaccounts" },
   defaults: (account) => account,
-  strategy: { ...plain<ServiceAccount>(), returnsDeleted: true },
+  strategy: { ...clientOwnedStrategy<ServiceAccount>(), returnsDeleted: true },
   rules: METADATA_ONLY,
   warnings: NO_WARNINGS,
   columns: [NAME, column("Secrets", ({ secrets = [] }) => secrets.length), AGE],

@@ -5,7 +5,7 @@ import { DEFAULT_SERVICE_RANGES, familiesOf, type ServiceRanges } from "../../se
 import { AGE, column, labelsText, listText, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, specAndStatus } from "../strategies.js";
-import { proxy, status } from "../subresources.js";
+import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateServiceStatus } from "./service-address-rules.js";
 import { completeService, withFamilies } from "./service-defaults.js";
@@ -41,7 +41,7 @@ const KIND: Omit<KindDefinition<Service>, "storage" | "strategy" | "rules"> = {
   shortNames: ["svc"],
   categories: ["all"],
   verbs: COLLECTION_VERBS,
-  subresources: [proxy(SERVICES), status(SERVICES)],
+  subresources: [proxySubresource(SERVICES), statusSubresource(SERVICES)],
   defaults: completeService,
   warnings: serviceWarnings,
   columns: [

@@ -17,10 +17,10 @@ import { PROTOCOLS } from "../../types/container-port.js";
 import {
   all,
   type Check,
-  distinct,
-  each,
-  fields,
-  formed,
+  checkDistinct,
+  checkEach,
+  checkFields,
+  checkFormat,
   oneOf,
   required,
 } from "../../validation/checks.js";
@@ -44,17 +44,20 @@ function atMost<T>(most: number, check: Check<readonly T[]>): Check<readonly T[]
 const hints = (
   errorsOf: (name: string) => readonly string[],
 ): Check<readonly { readonly name: string }[]> =>
-  atMost(MAX_HINTS, all(distinct("name"), each(fields({ name: formed(errorsOf) }))));
+  atMost(
+    MAX_HINTS,
+    all(checkDistinct("name"), checkEach(checkFields({ name: checkFormat(errorsOf) }))),
+  );
 
-const ENDPOINT = fields<Endpoint>({
-  nodeName: formed(dnsSubdomainErrors),
+const ENDPOINT = checkFields<Endpoint>({
+  nodeName: checkFormat(dnsSubdomainErrors),
   deprecatedTopology: (labels, at, errors) => {
     const { length } = Object.keys(labels);
     if (length > MAX_TOPOLOGY_LABELS) errors.tooMany(at, length, MAX_TOPOLOGY_LABELS);
     checkLabels(labels, at, errors);
   },
-  hostname: formed(dnsLabelErrors),
-  hints: fields<EndpointHints>({
+  hostname: checkFormat(dnsLabelErrors),
+  hints: checkFields<EndpointHints>({
     forZones: hints(labelValueErrors),
     forNodes: hints(dnsSubdomainErrors),
   }),
@@ -63,13 +66,13 @@ const ENDPOINT = fields<Endpoint>({
 const PORTS: Check<readonly EndpointPort[]> = atMost(
   MAX_PORTS,
   all(
-    each(
-      fields<EndpointPort>({
+    checkEach(
+      checkFields<EndpointPort>({
         name: (name, ...to) => {
-          if (name !== "") formed(dnsLabelErrors)(name, ...to);
+          if (name !== "") checkFormat(dnsLabelErrors)(name, ...to);
         },
         protocol: oneOf(...PROTOCOLS),
-        appProtocol: formed(qualifiedNameErrors),
+        appProtocol: checkFormat(qualifiedNameErrors),
       }),
     ),
     (ports, at, errors) => {
@@ -82,7 +85,7 @@ const PORTS: Check<readonly EndpointPort[]> = atMost(
   ),
 );
 
-const SLICE = fields<EndpointSlice>({
+const SLICE = checkFields<EndpointSlice>({
   addressType: required(oneOf("FQDN", "IPv4", "IPv6")),
   ports: PORTS,
 });
@@ -92,7 +95,7 @@ export function validateEndpointSlice(slice: EndpointSlice, errors: FieldErrors)
   // The object is not validated yet, so required fields may be missing.
   const { addressType } = slice;
   const endpoints = slice.endpoints ?? [];
-  const checkAll = each<Endpoint>((endpoint, at, to) => {
+  const checkAll = checkEach<Endpoint>((endpoint, at, to) => {
     const addresses = endpoint.addresses ?? [];
     const field = `${at}.addresses`;
     if (addresses.length === 0) to.required(field, "must contain at least 1 address");

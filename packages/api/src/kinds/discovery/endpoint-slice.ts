@@ -2,7 +2,7 @@ import type { EndpointSlice } from "../../gen/discovery-v1.js";
 import { ENDPOINT_SLICES } from "../../resources.js";
 import { AGE, column, firstOf, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateEndpointSlice, validateEndpointSliceUpdate } from "./endpoint-slice-rules.js";
 
@@ -20,7 +20,7 @@ export const ENDPOINT_SLICE: KindDefinition<EndpointSlice> = {
   storage: { folder: "endpointslices" },
   defaults: (slice) => slice,
   strategy: {
-    ...plain<EndpointSlice>(),
+    ...clientOwnedStrategy<EndpointSlice>(),
     generationOf: ({ metadata: { labels }, ...slice }) => ({ ...slice, labels }),
   },
   rules: {

@@ -13,7 +13,7 @@ import {
   referenceFields,
 } from "../core/event.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { coreEventOf, eventsV1Of } from "./convert-event.js";
 
@@ -38,7 +38,7 @@ export const EVENT_OF_EVENTS: KindDefinition<Event, CoreEvent> = {
     },
   },
   defaults: completeEvent,
-  strategy: { ...plain<CoreEvent>(), createsOnUpdate: true },
+  strategy: { ...clientOwnedStrategy<CoreEvent>(), createsOnUpdate: true },
   rules: { ...METADATA_ONLY, create: validateNewEvent, update: validateEventUpdate },
   warnings: NO_WARNINGS,
   columns: EVENT_COLUMNS.map((column) => ({

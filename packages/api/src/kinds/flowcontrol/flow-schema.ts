@@ -3,8 +3,8 @@ import type { FlowSchema } from "../../gen/flowcontrol-v1.js";
 import type { Resource } from "../../resource.js";
 import { AGE, column, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateConditionTypes, validateFlowSchema } from "./flow-schema-rules.js";
 
@@ -24,14 +24,14 @@ export const FLOW_SCHEMA: KindDefinition<FlowSchema> = {
   shortNames: [],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(FLOW_SCHEMAS)],
+  subresources: [statusSubresource(FLOW_SCHEMAS)],
   storage: { folder: "flowschemas" },
   defaults: (schema) => {
     const { spec } = schema;
     if (!spec || spec.matchingPrecedence) return schema;
     return { ...schema, spec: { ...spec, matchingPrecedence: PRECEDENCE } };
   },
-  strategy: { ...workload<FlowSchema>(), prepareStatus: withMetadataOf },
+  strategy: { ...workloadStrategy<FlowSchema>(), prepareStatus: withMetadataOf },
   rules: { ...METADATA_ONLY, always: validateFlowSchema, status: validateConditionTypes },
   warnings: NO_WARNINGS,
   columns: [

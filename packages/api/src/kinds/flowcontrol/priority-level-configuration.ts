@@ -11,8 +11,8 @@ import type { FieldErrors } from "../../validation/field-errors.js";
 import { withDefaults } from "../../validation/type-definition.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateConditionTypes } from "./flow-schema-rules.js";
 
@@ -30,10 +30,10 @@ export const PRIORITY_LEVEL_CONFIGURATION: KindDefinition<PriorityLevelConfigura
   shortNames: [],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(PRIORITY_LEVELS)],
+  subresources: [statusSubresource(PRIORITY_LEVELS)],
   storage: { folder: "prioritylevelconfigurations" },
   defaults: (level) => (level.spec ? { ...level, spec: completeSpec(level.spec) } : level),
-  strategy: { ...workload<PriorityLevelConfiguration>(), prepareStatus: withMetadataOf },
+  strategy: { ...workloadStrategy<PriorityLevelConfiguration>(), prepareStatus: withMetadataOf },
   rules: { ...METADATA_ONLY, always: validateLevel, status: validateConditionTypes },
   warnings: NO_WARNINGS,
   columns: [

@@ -3,8 +3,8 @@ import type { GatewayClass } from "../../gen/gateway-v1.js";
 import { GATEWAY_CLASSES } from "../../resources.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { conditionText, waitingConditions } from "./conditions.js";
 
@@ -17,10 +17,10 @@ export const GATEWAY_CLASS: KindDefinition<GatewayClass> = {
   shortNames: ["gc"],
   categories: ["gateway-api"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(GATEWAY_CLASSES)],
+  subresources: [statusSubresource(GATEWAY_CLASSES)],
   storage: { folder: "gateway.networking.k8s.io/gatewayclasses" },
   defaults: (gatewayClass) => gatewayClass,
-  strategy: workload<GatewayClass>({ conditions: waitingConditions("Accepted") }),
+  strategy: workloadStrategy<GatewayClass>({ conditions: waitingConditions("Accepted") }),
   rules: {
     ...METADATA_ONLY,
     anyFinalizer: true,

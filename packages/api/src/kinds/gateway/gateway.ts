@@ -7,8 +7,8 @@ import { validatePort } from "../../types/validate-port.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { conditionText, waitingConditions } from "./conditions.js";
 
@@ -18,7 +18,7 @@ export const GATEWAY: KindDefinition<Gateway> = {
   shortNames: ["gtw"],
   categories: ["gateway-api"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(GATEWAYS)],
+  subresources: [statusSubresource(GATEWAYS)],
   storage: { folder: "gateway.networking.k8s.io/gateways" },
   defaults: (gateway) =>
     gateway.spec?.listeners
@@ -27,7 +27,7 @@ export const GATEWAY: KindDefinition<Gateway> = {
           spec: { ...gateway.spec, listeners: gateway.spec.listeners.map(completeListener) },
         }
       : gateway,
-  strategy: workload<Gateway>({ conditions: waitingConditions("Accepted", "Programmed") }),
+  strategy: workloadStrategy<Gateway>({ conditions: waitingConditions("Accepted", "Programmed") }),
   rules: { ...METADATA_ONLY, anyFinalizer: true, always: validateGateway },
   warnings: NO_WARNINGS,
   columns: [

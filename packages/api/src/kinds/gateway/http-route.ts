@@ -3,8 +3,8 @@ import type { HTTPRoute, HTTPRouteRule } from "../../gen/gateway-v1.js";
 import { HTTP_ROUTES } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateHttpRoute } from "./http-route-rules.js";
 
@@ -14,10 +14,10 @@ export const HTTP_ROUTE: KindDefinition<HTTPRoute> = {
   shortNames: [],
   categories: ["gateway-api"],
   verbs: COLLECTION_VERBS,
-  subresources: [status(HTTP_ROUTES)],
+  subresources: [statusSubresource(HTTP_ROUTES)],
   storage: { folder: "gateway.networking.k8s.io/httproutes" },
   defaults: completeRoute,
-  strategy: workload<HTTPRoute>({ parents: [] }),
+  strategy: workloadStrategy<HTTPRoute>({ parents: [] }),
   rules: { ...METADATA_ONLY, anyFinalizer: true, always: validateHttpRoute },
   warnings: NO_WARNINGS,
   columns: [

@@ -4,7 +4,7 @@ import type { Given } from "../../resource.js";
 import { REFERENCE_GRANTS } from "../../resources.js";
 import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const REFERENCE_GRANT: KindDefinition<ReferenceGrant> = {
@@ -16,7 +16,7 @@ export const REFERENCE_GRANT: KindDefinition<ReferenceGrant> = {
   subresources: [],
   storage: { folder: "gateway.networking.k8s.io/referencegrants" },
   defaults: (grant) => grant,
-  strategy: { ...plain<ReferenceGrant>(), generationOf: ({ spec }) => spec },
+  strategy: { ...clientOwnedStrategy<ReferenceGrant>(), generationOf: ({ spec }) => spec },
   rules: {
     ...METADATA_ONLY,
     anyFinalizer: true,

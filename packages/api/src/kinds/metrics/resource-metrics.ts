@@ -5,7 +5,7 @@
 import type { KubeObject } from "../../resource.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 
 /** CPU and memory as quantities. */
 export interface ResourceUsage {
@@ -54,7 +54,7 @@ function metricsKind<T extends Measured>(
     subresources: [],
     storage: { folder: `metrics.k8s.io/${resource}`, isComputed: true },
     defaults: (object) => object,
-    strategy: plain<T>(),
+    strategy: clientOwnedStrategy<T>(),
     rules: METADATA_ONLY,
     warnings: NO_WARNINGS,
     columns: [NAME, column("Window", ({ window }) => window), AGE],

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { foreignSettings } from "./foreign-annotations.js";
+import { findForeignSettings } from "./foreign-annotations.js";
 
 const NGINX = "nginx.ingress.kubernetes.io";
 const TRAEFIK = "traefik.ingress.kubernetes.io";
 
 function effect(key: string, value: string): string {
-  const settings = foreignSettings({ metadata: { annotations: { [key]: value } }, spec: {} });
+  const settings = findForeignSettings({ metadata: { annotations: { [key]: value } }, spec: {} });
   const found = Object.entries(settings).filter(([, one]) => one === true || one.length > 0);
   return found.map(([name]) => name).join() || "nothing";
 }
@@ -41,6 +41,6 @@ it.each([
   ["kubernetes.io/ingress.class", "sagong", "nothing"],
   ["cert-manager.io/cluster-issuer", "auth", "nothing"],
   ["example.com/author", "shop", "nothing"],
-])("foreignSettings() reads %s: %s as %s", (key, value, expected) => {
+])("findForeignSettings() reads %s: %s as %s", (key, value, expected) => {
   expect(effect(key, value)).toBe(expected);
 });

@@ -51,7 +51,7 @@ const SWITCHED_OFF = /^(?:false|off|no|none|)$/i;
 /** Syntax of regular expressions, which some controllers read in paths. */
 export const EXPRESSION_SYNTAX: RegExp = /[()[{*+?|^$\\]/;
 
-export function foreignSettings(ingress: Ingress): ForeignSettings {
+export function findForeignSettings(ingress: Ingress): ForeignSettings {
   const found = Object.entries(ingress.metadata.annotations ?? {})
     .filter(([key]) => key !== CLASS_ANNOTATION && FOREIGN.test(key))
     .map(([key, value]) => ({ key, ...effectOf(key.toLowerCase(), value.trim(), ingress) }));

@@ -11,7 +11,7 @@ import { INGRESS_CLASSES } from "../../resources.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { CLASS_ANNOTATION } from "./ingress-rules.js";
 import { validateTypedReference } from "./typed-reference.js";
@@ -69,7 +69,7 @@ export const INGRESS_CLASS: KindDefinition<IngressClass> = {
     const parameters = { ...spec.parameters, scope: "Cluster" };
     return { ...ingressClass, spec: { ...spec, parameters } };
   },
-  strategy: { ...plain<IngressClass>(), generationOf: ({ spec = {} }) => spec },
+  strategy: { ...clientOwnedStrategy<IngressClass>(), generationOf: ({ spec = {} }) => spec },
   rules: {
     ...METADATA_ONLY,
     always: ({ spec }, errors) => {

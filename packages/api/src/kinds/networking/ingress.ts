@@ -3,8 +3,8 @@ import type { Ingress, IngressRule } from "../../gen/networking-v1.js";
 import { INGRESSES } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import {
   CLASS_ANNOTATION,
@@ -19,11 +19,11 @@ export const INGRESS: KindDefinition<Ingress> = {
   shortNames: ["ing"],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(INGRESSES)],
+  subresources: [statusSubresource(INGRESSES)],
   storage: { folder: "ingress" },
   defaults: (ingress) => ingress,
   strategy: {
-    ...workload<Ingress>(),
+    ...workloadStrategy<Ingress>(),
     prepareCreate: (ingress) => ({ ...ingress, status: { loadBalancer: {} } }),
   },
   rules: {

@@ -6,7 +6,7 @@ import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateSegment } from "./typed-reference.js";
 
@@ -24,7 +24,7 @@ export const IP_ADDRESS: KindDefinition<IPAddress> = {
   unattended: "addresses of services are taken and given back without them",
   storage: { folder: "ipaddresses" },
   defaults: (address) => address,
-  strategy: plain<IPAddress>(),
+  strategy: clientOwnedStrategy<IPAddress>(),
   rules: {
     ...METADATA_ONLY,
     nameForm: "ip-address",

@@ -3,7 +3,7 @@ import type { NetworkPolicy, NetworkPolicyPort } from "../../gen/networking-v1.j
 import { AGE, column, NAME } from "../columns.js";
 import { selectorText } from "../../selectors/label-selector.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, plain } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { networkPolicyWarnings, validateNetworkPolicy } from "./network-policy-rules.js";
 
@@ -25,7 +25,7 @@ export const NETWORK_POLICY: KindDefinition<NetworkPolicy> = {
   },
   storage: { folder: "networkpolicies" },
   defaults: completePolicy,
-  strategy: { ...plain<NetworkPolicy>(), generationOf: ({ spec }) => spec },
+  strategy: { ...clientOwnedStrategy<NetworkPolicy>(), generationOf: ({ spec }) => spec },
   rules: {
     ...METADATA_ONLY,
     create: (policy, errors) => validateNetworkPolicy(policy, undefined, errors),

@@ -6,7 +6,7 @@ import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const SERVICE_CIDRS: Resource<ServiceCIDR> = {
@@ -23,7 +23,7 @@ export const SERVICE_CIDR: KindDefinition<ServiceCIDR> = {
   shortNames: [],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(SERVICE_CIDRS)],
+  subresources: [statusSubresource(SERVICE_CIDRS)],
   unattended: "services get their addresses from the server's own range only",
   storage: { folder: "servicecidrs" },
   defaults: (range) => ({ ...range, status: range.status ?? {} }),

@@ -5,11 +5,11 @@ import { dnsLabelError } from "../../meta/names.js";
 import { RUNTIME_CLASSES } from "../../resources.js";
 import { checkTolerations } from "../../types/toleration.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { immutable } from "../../validation/validate-amount.js";
+import { checkImmutable } from "../../validation/validate-amount.js";
 import { validateLabels } from "../../validation/validate-meta.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const RUNTIME_CLASS: KindDefinition<RuntimeClass> = {
@@ -21,12 +21,12 @@ export const RUNTIME_CLASS: KindDefinition<RuntimeClass> = {
   subresources: [],
   storage: { folder: "runtimeclasses" },
   defaults: (runtime) => runtime,
-  strategy: { ...plain<RuntimeClass>(), updatesUnconditionally: false },
+  strategy: { ...clientOwnedStrategy<RuntimeClass>(), updatesUnconditionally: false },
   rules: {
     ...METADATA_ONLY,
     always: validateRuntimeClass,
     update: (now, before, errors) =>
-      immutable("handler", { now: now.handler, before: before.handler }, errors),
+      checkImmutable("handler", { now: now.handler, before: before.handler }, errors),
   },
   warnings: NO_WARNINGS,
   columns: [NAME, column("Handler", ({ handler }) => handler), AGE],

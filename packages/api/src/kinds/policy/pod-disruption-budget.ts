@@ -2,11 +2,15 @@
 import type { PodDisruptionBudget } from "../../gen/policy-v1.js";
 import { POD_DISRUPTION_BUDGETS } from "../../resources.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { noneNegative, validateAmount, validateShare } from "../../validation/validate-amount.js";
+import {
+  checkNoneNegative,
+  validateAmount,
+  validateShare,
+} from "../../validation/validate-amount.js";
 import { AGE, column, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workload } from "../strategies.js";
-import { status } from "../subresources.js";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 const COUNTS = ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"] as const;
@@ -18,11 +22,11 @@ export const POD_DISRUPTION_BUDGET: KindDefinition<PodDisruptionBudget> = {
   shortNames: ["pdb"],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(POD_DISRUPTION_BUDGETS)],
+  subresources: [statusSubresource(POD_DISRUPTION_BUDGETS)],
   storage: { folder: "poddisruptionbudgets" },
   defaults: (budget) => budget,
   strategy: {
-    ...workload<PodDisruptionBudget>({
+    ...workloadStrategy<PodDisruptionBudget>({
       currentHealthy: 0,
       desiredHealthy: 0,
       disruptionsAllowed: 0,
@@ -34,7 +38,8 @@ export const POD_DISRUPTION_BUDGET: KindDefinition<PodDisruptionBudget> = {
     ...METADATA_ONLY,
     nameForm: "path-segment",
     always: validateBudget,
-    status: (now, _before, errors) => noneNegative(now.status, COUNTS, { at: "status", errors }),
+    status: (now, _before, errors) =>
+      checkNoneNegative(now.status, COUNTS, { at: "status", errors }),
   },
   warnings: NO_WARNINGS,
   columns: [

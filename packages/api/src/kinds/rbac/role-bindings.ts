@@ -6,7 +6,7 @@ import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";
 import type { Column, KindDefinition, Rules } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { RBAC } from "./rbac-group.js";
 
@@ -34,7 +34,7 @@ export const ROLE_BINDING: KindDefinition<RoleBinding> = {
   subresources: [],
   storage: { folder: "rolebindings" },
   defaults: completeBinding,
-  strategy: plain<RoleBinding>(),
+  strategy: clientOwnedStrategy<RoleBinding>(),
   rules: bindingRules({ roles: ["Role", "ClusterRole"], isNamespaced: true }),
   warnings: NO_WARNINGS,
   columns: COLUMNS,
@@ -53,7 +53,7 @@ export const CLUSTER_ROLE_BINDING: KindDefinition<ClusterRoleBinding> = {
   subresources: [],
   storage: { folder: "clusterrolebindings" },
   defaults: completeBinding,
-  strategy: plain<ClusterRoleBinding>(),
+  strategy: clientOwnedStrategy<ClusterRoleBinding>(),
   rules: bindingRules({ roles: ["ClusterRole"], isNamespaced: false }),
   warnings: NO_WARNINGS,
   columns: COLUMNS,

@@ -5,7 +5,7 @@ import type { FieldErrors } from "../../validation/field-errors.js";
 import { validateSelector } from "../../validation/validate-selector.js";
 import { CREATED_AT, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { RBAC } from "./rbac-group.js";
 
@@ -21,7 +21,7 @@ export const ROLE: KindDefinition<Role> = {
   subresources: [],
   storage: { folder: "roles" },
   defaults: withRules,
-  strategy: plain<Role>(),
+  strategy: clientOwnedStrategy<Role>(),
   rules: {
     ...METADATA_ONLY,
     nameForm: "path-segment",
@@ -44,7 +44,7 @@ export const CLUSTER_ROLE: KindDefinition<ClusterRole> = {
   subresources: [],
   storage: { folder: "clusterroles" },
   defaults: withRules,
-  strategy: plain<ClusterRole>(),
+  strategy: clientOwnedStrategy<ClusterRole>(),
   rules: {
     ...METADATA_ONLY,
     nameForm: "path-segment",

@@ -7,7 +7,7 @@ import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import {
   validateConditions,
@@ -31,7 +31,7 @@ export const DEVICE_CLASS: KindDefinition<DeviceClass> = {
   subresources: [],
   storage: { folder: "deviceclasses" },
   defaults: (deviceClass) => (deviceClass.spec ? deviceClass : { ...deviceClass, spec: {} }),
-  strategy: { ...plain<DeviceClass>(), generationOf: ({ spec }) => spec },
+  strategy: { ...clientOwnedStrategy<DeviceClass>(), generationOf: ({ spec }) => spec },
   rules: {
     ...METADATA_ONLY,
     load: loadDeviceSelectors,

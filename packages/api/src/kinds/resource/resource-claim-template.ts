@@ -5,7 +5,7 @@ import type { ResourceClaimTemplate } from "../../gen/resource-v1.js";
 import { validateLabels } from "../../validation/validate-meta.js";
 import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { completeClaimSpec, validateClaimSpec } from "./device-request-rules.js";
 
@@ -25,7 +25,7 @@ export const RESOURCE_CLAIM_TEMPLATE: KindDefinition<ResourceClaimTemplate> = {
     ...template,
     spec: { ...template.spec, spec: completeClaimSpec(template.spec?.spec ?? {}) },
   }),
-  strategy: plain<ResourceClaimTemplate>(),
+  strategy: clientOwnedStrategy<ResourceClaimTemplate>(),
   rules: {
     ...METADATA_ONLY,
     load: loadDeviceSelectors,

@@ -6,7 +6,7 @@ import type { Resource } from "../../resource.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateClaimStatus } from "./claim-status-rules.js";
 import { completeClaimSpec, validateClaimSpec } from "./device-request-rules.js";
@@ -25,7 +25,7 @@ export const RESOURCE_CLAIM: KindDefinition<ResourceClaim> = {
   shortNames: [],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(CLAIMS)],
+  subresources: [statusSubresource(CLAIMS)],
   storage: { folder: "resourceclaims" },
   defaults: (claim) => ({ ...claim, spec: completeClaimSpec(claim.spec ?? {}) }),
   strategy: { ...specAndStatus<ResourceClaim>(), prepareStatus: withMetadataOf },

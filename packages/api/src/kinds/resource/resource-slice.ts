@@ -2,7 +2,7 @@
 import type { ResourceSlice } from "../../gen/resource-v1.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateSlice } from "./slice-rules.js";
 
@@ -19,7 +19,7 @@ export const RESOURCE_SLICE: KindDefinition<ResourceSlice> = {
   subresources: [],
   storage: { folder: "resourceslices" },
   defaults: (slice) => slice,
-  strategy: { ...plain<ResourceSlice>(), generationOf: ({ spec }) => spec },
+  strategy: { ...clientOwnedStrategy<ResourceSlice>(), generationOf: ({ spec }) => spec },
   rules: {
     ...METADATA_ONLY,
     always: validateSlice,

@@ -2,10 +2,10 @@
 import type { PriorityClass } from "../../gen/scheduling-v1.js";
 import { PRIORITY_CLASSES } from "../../resources.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { immutable } from "../../validation/validate-amount.js";
+import { checkImmutable } from "../../validation/validate-amount.js";
 import { AGE, booleanColumn, column, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { MAX_USER_PRIORITY, SYSTEM_PREFIX, SYSTEM_PRIORITY_CLASSES } from "./system-priorities.js";
 
@@ -24,7 +24,7 @@ export const PRIORITY_CLASS: KindDefinition<PriorityClass> = {
       ? { ...priority, preemptionPolicy: "PreemptLowerPriority" }
       : priority,
   // The generation never changes, because all important fields are immutable.
-  strategy: { ...plain<PriorityClass>(), generationOf: () => "" },
+  strategy: { ...clientOwnedStrategy<PriorityClass>(), generationOf: () => "" },
   rules: {
     ...METADATA_ONLY,
     always: ({ preemptionPolicy: policy }, errors) => {
@@ -35,7 +35,7 @@ export const PRIORITY_CLASS: KindDefinition<PriorityClass> = {
     update: (now, before, errors) => {
       if (now.value !== before.value) errors.forbidden("value", "may not be changed in an update.");
       const policies = { now: now.preemptionPolicy, before: before.preemptionPolicy };
-      immutable("preemptionPolicy", policies, errors);
+      checkImmutable("preemptionPolicy", policies, errors);
     },
   },
   warnings: NO_WARNINGS,

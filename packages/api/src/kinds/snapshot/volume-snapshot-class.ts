@@ -3,7 +3,7 @@ import type { VolumeSnapshotClass } from "../../gen/snapshot-v1.js";
 import { VOLUME_SNAPSHOT_CLASSES } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateDeletionPolicy, validateDriver } from "./snapshot-rules.js";
 
@@ -17,7 +17,7 @@ export const VOLUME_SNAPSHOT_CLASS: KindDefinition<VolumeSnapshotClass> = {
   storage: { folder: "snapshot.storage.k8s.io/volumesnapshotclasses" },
   defaults: (snapshotClass) => snapshotClass,
   strategy: {
-    ...plain<VolumeSnapshotClass>(),
+    ...clientOwnedStrategy<VolumeSnapshotClass>(),
     generationOf: ({ metadata: _metadata, ...rest }) => rest,
   },
   rules: {

@@ -4,7 +4,7 @@ import { VOLUME_SNAPSHOT_CONTENTS } from "../../resources.js";
 import { AGE, booleanColumn, column, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import {
   keepSource,
@@ -12,7 +12,7 @@ import {
   validateDriver,
   validateSource,
 } from "./snapshot-rules.js";
-import { reported } from "./strategy.js";
+import { reportedStatusStrategy } from "./strategy.js";
 
 const SOURCES = ["volumeHandle", "snapshotHandle"] as const;
 
@@ -22,10 +22,10 @@ export const VOLUME_SNAPSHOT_CONTENT: KindDefinition<VolumeSnapshotContent> = {
   shortNames: ["vsc", "vscs"],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(VOLUME_SNAPSHOT_CONTENTS)],
+  subresources: [statusSubresource(VOLUME_SNAPSHOT_CONTENTS)],
   storage: { folder: "snapshot.storage.k8s.io/volumesnapshotcontents" },
   defaults: (content) => content,
-  strategy: reported<VolumeSnapshotContent>(),
+  strategy: reportedStatusStrategy<VolumeSnapshotContent>(),
   rules: {
     ...METADATA_ONLY,
     anyFinalizer: true,

@@ -5,10 +5,10 @@ import { VOLUME_SNAPSHOTS } from "../../resources.js";
 import { AGE, booleanColumn, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { keepSource, validateSource } from "./snapshot-rules.js";
-import { reported } from "./strategy.js";
+import { reportedStatusStrategy } from "./strategy.js";
 
 const SOURCES = ["volumeSnapshotContentName", "persistentVolumeClaimName"] as const;
 
@@ -18,10 +18,10 @@ export const VOLUME_SNAPSHOT: KindDefinition<VolumeSnapshot> = {
   shortNames: ["vs"],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(VOLUME_SNAPSHOTS)],
+  subresources: [statusSubresource(VOLUME_SNAPSHOTS)],
   storage: { folder: "snapshot.storage.k8s.io/volumesnapshots" },
   defaults: (snapshot) => snapshot,
-  strategy: reported<VolumeSnapshot>(),
+  strategy: reportedStatusStrategy<VolumeSnapshot>(),
   rules: {
     ...METADATA_ONLY,
     anyFinalizer: true,

@@ -7,7 +7,7 @@ import type { FieldErrors } from "../../validation/field-errors.js";
 import { withDefaults } from "../../validation/type-definition.js";
 import { AGE, booleanColumn, column, listText, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, plain } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 const DEFAULTS: CSIDriverSpec = {
@@ -30,7 +30,7 @@ export const CSI_DRIVER: KindDefinition<CSIDriver> = {
   storage: { folder: "csidrivers" },
   defaults: (driver) => ({ ...driver, spec: withDefaults(driver.spec ?? {}, DEFAULTS) }),
   strategy: {
-    ...plain<CSIDriver>(),
+    ...clientOwnedStrategy<CSIDriver>(),
     updatesUnconditionally: false,
     generationOf: ({ spec }) => spec,
   },

@@ -7,7 +7,7 @@ import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateCsiDriverName } from "./driver-parameters.js";
 
@@ -24,7 +24,7 @@ export const CSI_NODE: KindDefinition<CSINode> = {
   subresources: [],
   storage: { folder: "csinodes" },
   defaults: (node) => (node.spec?.drivers ? node : { ...node, spec: { drivers: [] } }),
-  strategy: { ...plain<CSINode>(), updatesUnconditionally: false },
+  strategy: { ...clientOwnedStrategy<CSINode>(), updatesUnconditionally: false },
   rules: { ...METADATA_ONLY, always: validateDrivers, update: validateKnownDrivers },
   warnings: NO_WARNINGS,
   columns: [NAME, integerColumn("Drivers", ({ spec }) => spec.drivers.length), AGE],

@@ -9,7 +9,7 @@ import type { FieldErrors } from "../../validation/field-errors.js";
 import { validateSelector } from "../../validation/validate-selector.js";
 import { column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, plain } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
 export const CSI_STORAGE_CAPACITY: KindDefinition<CSIStorageCapacity> = {
@@ -26,7 +26,7 @@ export const CSI_STORAGE_CAPACITY: KindDefinition<CSIStorageCapacity> = {
   unattended: true,
   storage: { folder: "csistoragecapacities" },
   defaults: (capacity) => capacity,
-  strategy: { ...plain<CSIStorageCapacity>(), updatesUnconditionally: false },
+  strategy: { ...clientOwnedStrategy<CSIStorageCapacity>(), updatesUnconditionally: false },
   rules: {
     ...METADATA_ONLY,
     always: validateCapacity,

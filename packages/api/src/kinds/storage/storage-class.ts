@@ -10,7 +10,7 @@ import { deprecatedNodeLabel } from "../../types/deprecated-node-labels.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, booleanColumn, column } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, plain } from "../strategies.js";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { forbidChanges, validateDriverName, validateParameters } from "./driver-parameters.js";
 
@@ -46,7 +46,7 @@ export const STORAGE_CLASS: KindDefinition<StorageClass> = {
     reclaimPolicy: storageClass.reclaimPolicy ?? "Delete",
     volumeBindingMode: storageClass.volumeBindingMode ?? "Immediate",
   }),
-  strategy: plain<StorageClass>(),
+  strategy: clientOwnedStrategy<StorageClass>(),
   rules: {
     ...METADATA_ONLY,
     always: validateClass,

@@ -12,7 +12,7 @@ import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, booleanColumn, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../strategies.js";
-import { status } from "../subresources.js";
+import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { bytesOf, validateCsiDriverName } from "./driver-parameters.js";
 
@@ -30,7 +30,7 @@ export const VOLUME_ATTACHMENT: KindDefinition<VolumeAttachment> = {
   shortNames: [],
   categories: [],
   verbs: COLLECTION_VERBS,
-  subresources: [status(VOLUME_ATTACHMENTS)],
+  subresources: [statusSubresource(VOLUME_ATTACHMENTS)],
   storage: { folder: "volumeattachments" },
   defaults: (attachment) => attachment,
   strategy: {

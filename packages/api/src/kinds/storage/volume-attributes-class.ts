@@ -2,7 +2,7 @@
 import type { VolumeAttributesClass } from "../../gen/storage-v1.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { forbidChanges, validateDriverName, validateParameters } from "./driver-parameters.js";
 
@@ -20,7 +20,7 @@ export const VOLUME_ATTRIBUTES_CLASS: KindDefinition<VolumeAttributesClass> = {
   unattended: true,
   storage: { folder: "volumeattributesclasses" },
   defaults: (attributes) => attributes,
-  strategy: plain<VolumeAttributesClass>(),
+  strategy: clientOwnedStrategy<VolumeAttributesClass>(),
   rules: {
     ...METADATA_ONLY,
     always: ({ driverName, parameters = {} }, errors) => {

@@ -18,7 +18,7 @@ export interface ChangedView {
  * Resolves with the object in its stored form, with defaults. Rejects with `ApiError` if it is
  * invalid or has another identity.
  */
-export async function mutatedObject(
+export async function finishMutation(
   request: AdmissionRequest,
   { view, tree }: ChangedView,
   { schema, clock }: AdmissionReader,

@@ -23,7 +23,7 @@ export class Reinvocation {
     reinvocation.#requestReinvocation = rounds.requestReinvocation;
     reinvocation.#isSecond = rounds.isSecond;
     // Other plug-ins have changed the object between the rounds.
-    if (rounds.isSecond && !equalTrees(object, reinvocation.#left)) reinvocation.changed();
+    if (rounds.isSecond && !equalTrees(object, reinvocation.#left)) reinvocation.recordChange();
     return reinvocation;
   }
 
@@ -35,13 +35,13 @@ export class Reinvocation {
     return !this.#isSecond || this.#due.has(id);
   }
 
-  changed(): void {
+  recordChange(): void {
     for (const id of this.#satisfied) this.#due.add(id);
     this.#satisfied = new Set();
     this.#requestReinvocation();
   }
 
-  called(id: string): void {
+  recordCall(id: string): void {
     this.#satisfied.add(id);
   }
 

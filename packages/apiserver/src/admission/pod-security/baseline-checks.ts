@@ -5,12 +5,12 @@ import {
   type Check,
   containersText,
   contextsOf,
-  counted,
+  pluralize,
   namesWhere,
   type PodShape,
-  quoted,
+  quoteAll,
   settersOf,
-  sorted,
+  sortUnique,
 } from "./violation.js";
 
 const APP_ARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
@@ -28,14 +28,14 @@ export const appArmorProfile: Check = (pod) => {
     .map(([key, value]) => `${key}=${JSON.stringify(value)}`);
   const who = [
     setters,
-    annotations.length > 0 ? counted("annotation", "annotations", annotations) : "",
+    annotations.length > 0 ? pluralize("annotation", "annotations", annotations) : "",
   ];
   const said = who.filter((one) => one !== "").join(" and ");
   if (said === "") return undefined;
-  const values = [...sorted(types.filter(isFreeAppArmor)), ...sorted(annotations)];
+  const values = [...sortUnique(types.filter(isFreeAppArmor)), ...sortUnique(annotations)];
   return {
-    reason: counted("forbidden AppArmor profile", "forbidden AppArmor profiles", values),
-    detail: `${said} must not set AppArmor profile type to ${quoted(values)}`,
+    reason: pluralize("forbidden AppArmor profile", "forbidden AppArmor profiles", values),
+    detail: `${said} must not set AppArmor profile type to ${quoteAll(values)}`,
   };
 };
 
@@ -56,7 +56,7 @@ const CAPABILITIES: readonly string[] = [
   "SYS_CHROOT",
 ];
 
-export const capabilities: Check = (pod) => {
+export const checkCapabilities: Check = (pod) => {
   const beyond = (added: readonly string[] = []): string[] =>
     added.filter((one) => !CAPABILITIES.includes(one));
   const names = namesWhere(pod, ({ capabilities: given }) => beyond(given?.add).length > 0);
@@ -64,7 +64,7 @@ export const capabilities: Check = (pod) => {
   const found = allContainers(pod).flatMap(({ securityContext }) =>
     beyond(securityContext?.capabilities?.add),
   );
-  const detail = `${containersText(names)} must not include ${quoted(sorted(found))} in securityContext.capabilities.add`;
+  const detail = `${containersText(names)} must not include ${quoteAll(sortUnique(found))} in securityContext.capabilities.add`;
   return { reason: "non-default capabilities", detail };
 };
 
@@ -77,7 +77,7 @@ export const hostNamespaces: Check = ({ spec }) => {
 export const hostPathVolumes: Check = ({ spec: { volumes = [] } }) => {
   const names = volumes.filter(({ hostPath }) => hostPath).map(({ name }) => name);
   if (names.length === 0) return undefined;
-  const detail = `${counted("volume", "volumes", names)} ${quoted(names)}`;
+  const detail = `${pluralize("volume", "volumes", names)} ${quoteAll(names)}`;
   return { reason: "hostPath volumes", detail };
 };
 
@@ -86,8 +86,8 @@ export const hostPorts: Check = (pod) => {
     ports.flatMap(({ hostPort }) => (hostPort ? String(hostPort) : []));
   const names = namesWhere(pod, (_, container) => portsOf(container).length > 0);
   if (names.length === 0) return undefined;
-  const ports = sorted(allContainers(pod).flatMap(portsOf));
-  const detail = `${containersText(names)} ${counted("uses", "use", names)} ${counted("hostPort", "hostPorts", ports)} ${ports.join(", ")}`;
+  const ports = sortUnique(allContainers(pod).flatMap(portsOf));
+  const detail = `${containersText(names)} ${pluralize("uses", "use", names)} ${pluralize("hostPort", "hostPorts", ports)} ${ports.join(", ")}`;
   return { reason: "hostPort", detail };
 };
 
@@ -104,15 +104,15 @@ export const hostProbes: Check = (pod) => {
       [asker?.httpGet?.host, asker?.tcpSocket?.host].flatMap((host) => host || []),
     );
   };
-  const names = sorted(namesWhere(pod, (_, container) => hostsOf(container).length > 0));
+  const names = sortUnique(namesWhere(pod, (_, container) => hostsOf(container).length > 0));
   if (names.length === 0) return undefined;
-  const hosts = sorted(allContainers(pod).flatMap(hostsOf));
-  const what = counted("probe or lifecycle host", "probe or lifecycle hosts", hosts);
-  const detail = `${containersText(names)} ${counted("uses", "use", names)} ${what} ${quoted(hosts)}`;
+  const hosts = sortUnique(allContainers(pod).flatMap(hostsOf));
+  const what = pluralize("probe or lifecycle host", "probe or lifecycle hosts", hosts);
+  const detail = `${containersText(names)} ${pluralize("uses", "use", names)} ${what} ${quoteAll(hosts)}`;
   return { reason: "probe or lifecycle host", detail };
 };
 
-export const privileged: Check = (pod) => {
+export const checkPrivileged: Check = (pod) => {
   const names = namesWhere(pod, (security) => security.privileged === true);
   if (names.length === 0) return undefined;
   const detail = `${containersText(names)} must not set securityContext.privileged=true`;
@@ -126,7 +126,7 @@ export const procMount: Check = (pod) => {
   const types = allContainers(pod).flatMap(
     ({ securityContext }) => securityContext?.procMount ?? [],
   );
-  const found = quoted(sorted(types.filter(isOther)));
+  const found = quoteAll(sortUnique(types.filter(isOther)));
   return {
     reason: "procMount",
     detail: `${containersText(names)} must not set securityContext.procMount to ${found}`,
@@ -150,9 +150,11 @@ export const seLinuxOptions =
     );
     if (setters === "") return undefined;
     const options = contextsOf(pod).flatMap(({ seLinuxOptions: own }) => own ?? []);
-    const types = sorted(options.flatMap(({ type = "" }) => (allowed.includes(type) ? [] : type)));
+    const types = sortUnique(
+      options.flatMap(({ type = "" }) => (allowed.includes(type) ? [] : type)),
+    );
     const errors = [
-      ...(types.length > 0 ? [`${counted("type", "types", types)} ${quoted(types)}`] : []),
+      ...(types.length > 0 ? [`${pluralize("type", "types", types)} ${quoteAll(types)}`] : []),
       ...(options.some(({ user }) => user) ? ["user may not be set"] : []),
       ...(options.some(({ role }) => role) ? ["role may not be set"] : []),
     ];
@@ -174,8 +176,8 @@ export const seccompAnnotations: Check = (pod) => {
     return isFine ? [] : `${key}=${JSON.stringify(value)}`;
   });
   if (found.length === 0) return undefined;
-  const what = counted("annotation", "annotations", sorted(found));
-  return { reason: "seccompProfile", detail: `forbidden ${what} ${sorted(found).join(", ")}` };
+  const what = pluralize("annotation", "annotations", sortUnique(found));
+  return { reason: "seccompProfile", detail: `forbidden ${what} ${sortUnique(found).join(", ")}` };
 };
 
 const isFreeSeccomp = (type: string | undefined): boolean =>
@@ -185,7 +187,7 @@ export const seccompProfile: Check = (pod: PodShape) => {
   const setters = settersOf(pod, ({ seccompProfile: profile }) => isFreeSeccomp(profile?.type));
   if (setters === "") return undefined;
   const types = contextsOf(pod).flatMap(({ seccompProfile: profile }) => profile?.type ?? []);
-  const found = quoted(sorted(types.filter(isFreeSeccomp)));
+  const found = quoteAll(sortUnique(types.filter(isFreeSeccomp)));
   return {
     reason: "seccompProfile",
     detail: `${setters} must not set securityContext.seccompProfile.type to ${found}`,
@@ -200,7 +202,7 @@ const SYSCTLS = [
   "net.ipv4.ip_unprivileged_port_start",
 ];
 
-export const sysctls =
+export const createSysctlCheck =
   (...more: readonly string[]): Check =>
   ({ spec }) => {
     const allowed = [...SYSCTLS, ...more];

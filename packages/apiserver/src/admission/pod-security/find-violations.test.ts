@@ -13,7 +13,11 @@ const container = (
   ...more,
 });
 
-function told(spec: Partial<PodSpec>, level: LevelVersion["level"], version = "latest"): string {
+function describeViolations(
+  spec: Partial<PodSpec>,
+  level: LevelVersion["level"],
+  version = "latest",
+): string {
   const pod = { spec: { containers: [container()], ...spec } };
   return violationText(findViolations(pod, { level, version }));
 }
@@ -27,18 +31,18 @@ const GOOD: SecurityContext = {
 
 describe("findViolations()", () => {
   it("reports the same violations as kubectl shows for a typical pod at level restricted", () => {
-    expect(told({}, "restricted")).toBe(
+    expect(describeViolations({}, "restricted")).toBe(
       'allowPrivilegeEscalation != false (container "a" must set securityContext.allowPrivilegeEscalation=false), ' +
         'unrestricted capabilities (container "a" must set securityContext.capabilities.drop=["ALL"]), ' +
         'runAsNonRoot != true (pod or container "a" must set securityContext.runAsNonRoot=true), ' +
         'seccompProfile (pod or container "a" must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost")',
     );
-    expect(told({}, "baseline")).toBe("");
-    expect(told({ containers: [container(GOOD)] }, "restricted")).toBe("");
+    expect(describeViolations({}, "baseline")).toBe("");
+    expect(describeViolations({ containers: [container(GOOD)] }, "restricted")).toBe("");
   });
 
   it("allows everything at level privileged", () => {
-    expect(told({ hostPID: true }, "privileged")).toBe("");
+    expect(describeViolations({ hostPID: true }, "privileged")).toBe("");
   });
 
   it.each<[Partial<PodSpec>, string]>([
@@ -86,18 +90,18 @@ describe("findViolations()", () => {
       'forbidden AppArmor profile (pod must not set AppArmor profile type to "Unconfined")',
     ],
   ])("baseline forbids %j", (spec, expected) => {
-    expect(told(spec, "baseline")).toBe(expected);
+    expect(describeViolations(spec, "baseline")).toBe(expected);
   });
 
   it("uses the requested policy version", () => {
     const sysctls = [{ name: "net.ipv4.tcp_rmem", value: "1" }];
-    expect(told({ securityContext: { sysctls } }, "baseline", "v1.31")).toBe(
+    expect(describeViolations({ securityContext: { sysctls } }, "baseline", "v1.31")).toBe(
       "forbidden sysctls (net.ipv4.tcp_rmem)",
     );
-    expect(told({ securityContext: { sysctls } }, "baseline", "v1.32")).toBe("");
+    expect(describeViolations({ securityContext: { sysctls } }, "baseline", "v1.32")).toBe("");
     const root = { containers: [container({ ...GOOD, runAsNonRoot: false })], hostUsers: false };
-    expect(told(root, "restricted", "v1.34")).toContain("runAsNonRoot");
-    expect(told(root, "restricted")).toBe("");
+    expect(describeViolations(root, "restricted", "v1.34")).toContain("runAsNonRoot");
+    expect(describeViolations(root, "restricted")).toBe("");
   });
 
   it("names the volume type that restricted forbids", () => {
@@ -105,7 +109,7 @@ describe("findViolations()", () => {
       { name: "v", nfs: { server: "a", path: "/" } },
       { name: "c", emptyDir: {} },
     ];
-    expect(told({ containers: [container(GOOD)], volumes }, "restricted")).toBe(
+    expect(describeViolations({ containers: [container(GOOD)], volumes }, "restricted")).toBe(
       'restricted volume types (volume "v" uses restricted volume type "nfs")',
     );
   });

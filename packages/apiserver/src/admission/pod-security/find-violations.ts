@@ -1,17 +1,17 @@
 /** The checks of each level and version of Kubernetes (k8s.io/pod-security-admission, policy/registry.go). */
 import {
   appArmorProfile,
-  capabilities,
+  checkCapabilities,
   hostNamespaces,
   hostPathVolumes,
   hostPorts,
   hostProbes,
-  privileged,
+  checkPrivileged,
   procMount,
   seccompAnnotations,
   seccompProfile,
   seLinuxOptions,
-  sysctls,
+  createSysctlCheck,
   unlessInUserNamespace,
   windowsHostProcess,
 } from "./baseline-checks.js";
@@ -20,7 +20,7 @@ import type { LevelVersion } from "./pod-policy.js";
 import {
   allowPrivilegeEscalation,
   fewCapabilities,
-  restrictedVolumes,
+  checkRestrictedVolumes,
   runAsNonRoot,
   runAsUser,
   seccompDemanded,
@@ -42,13 +42,13 @@ const BUFFERS = ["net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"];
 
 const BASELINE: ReadonlyMap<string, Forms> = new Map<string, Forms>([
   ["appArmorProfile", [[0, appArmorProfile]]],
-  ["capabilities", [[0, capabilities]]],
+  ["capabilities", [[0, checkCapabilities]]],
   ["hostNamespaces", [[0, hostNamespaces]]],
   ["hostPathVolumes", [[0, hostPathVolumes]]],
   ["hostPorts", [[0, hostPorts]]],
   ["hostProbes", [[34, hostProbes]]],
   ["hostProcesses", [[0, hostProcesses]]],
-  ["privileged", [[0, privileged]]],
+  ["privileged", [[0, checkPrivileged]]],
   [
     "procMount",
     [
@@ -73,10 +73,10 @@ const BASELINE: ReadonlyMap<string, Forms> = new Map<string, Forms>([
   [
     "sysctls",
     [
-      [0, sysctls()],
-      [27, sysctls(RESERVED_PORTS)],
-      [29, sysctls(RESERVED_PORTS, ...KEEPALIVE)],
-      [32, sysctls(RESERVED_PORTS, ...KEEPALIVE, ...BUFFERS)],
+      [0, createSysctlCheck()],
+      [27, createSysctlCheck(RESERVED_PORTS)],
+      [29, createSysctlCheck(RESERVED_PORTS, ...KEEPALIVE)],
+      [32, createSysctlCheck(RESERVED_PORTS, ...KEEPALIVE, ...BUFFERS)],
     ],
   ],
   ["windowsHostProcess", [[0, windowsHostProcess]]],
@@ -103,7 +103,7 @@ const RESTRICTED: readonly RestrictedCheck[] = [
     replaces: "capabilities",
   },
   { forms: [[35, procMount]], replaces: "procMount" },
-  { forms: [[0, restrictedVolumes]], replaces: "hostPathVolumes" },
+  { forms: [[0, checkRestrictedVolumes]], replaces: "hostPathVolumes" },
   {
     forms: [
       [0, runAsNonRoot],

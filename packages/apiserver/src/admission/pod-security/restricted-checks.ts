@@ -5,11 +5,11 @@ import { seccompProfile } from "./baseline-checks.js";
 import {
   type Check,
   containersText,
-  counted,
+  pluralize,
   namesWhere,
-  quoted,
+  quoteAll,
   settersOf,
-  sorted,
+  sortUnique,
 } from "./violation.js";
 
 /** Skips the check for Windows pods. Windows has no such settings, and validation refuses them there. */
@@ -39,7 +39,7 @@ export const fewCapabilities: Check = (pod) => {
       : []),
     ...(adding.length > 0
       ? [
-          `${containersText(adding)} must not include ${quoted(sorted(added))} in securityContext.capabilities.add`,
+          `${containersText(adding)} must not include ${quoteAll(sortUnique(added))} in securityContext.capabilities.add`,
         ]
       : []),
   ];
@@ -59,7 +59,7 @@ const VOLUME_TYPES: readonly string[] = [
   "secret",
 ];
 
-export const restrictedVolumes: Check = ({ spec: { volumes = [] } }) => {
+export const checkRestrictedVolumes: Check = ({ spec: { volumes = [] } }) => {
   const typesOf = ({ name: _, ...sources }: Volume): string[] =>
     Object.entries(sources).flatMap(([type, source]) => (source === undefined ? [] : type));
   const bad = volumes.filter(
@@ -67,9 +67,9 @@ export const restrictedVolumes: Check = ({ spec: { volumes = [] } }) => {
   );
   if (bad.length === 0) return undefined;
   const names = bad.map(({ name }) => name);
-  const types = sorted(bad.map((volume) => typesOf(volume)[0] ?? "unknown"));
-  const what = counted("restricted volume type", "restricted volume types", types);
-  const detail = `${counted("volume", "volumes", names)} ${quoted(names)} ${counted("uses", "use", names)} ${what} ${quoted(types)}`;
+  const types = sortUnique(bad.map((volume) => typesOf(volume)[0] ?? "unknown"));
+  const what = pluralize("restricted volume type", "restricted volume types", types);
+  const detail = `${pluralize("volume", "volumes", names)} ${quoteAll(names)} ${pluralize("uses", "use", names)} ${what} ${quoteAll(types)}`;
   return { reason: "restricted volume types", detail };
 };
 

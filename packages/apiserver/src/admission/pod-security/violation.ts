@@ -23,11 +23,11 @@ export interface Violation {
 
 export type Check = (pod: PodShape) => Violation | undefined;
 
-export function quoted(items: Iterable<string>): string {
+export function quoteAll(items: Iterable<string>): string {
   return [...items].map((item) => `"${item}"`).join(", ");
 }
 
-export function counted(
+export function pluralize(
   one: string,
   several: string,
   { length }: { readonly length: number },
@@ -37,7 +37,7 @@ export function counted(
 
 /** Formats container names, for example `container "a"` or `containers "a", "b"`. */
 export function containersText(names: readonly string[]): string {
-  return `${counted("container", "containers", names)} ${quoted(names)}`;
+  return `${pluralize("container", "containers", names)} ${quoteAll(names)}`;
 }
 
 export function namesWhere(
@@ -50,7 +50,7 @@ export function namesWhere(
 }
 
 /** Sorts the values and removes duplicates. */
-export function sorted(values: Iterable<string>): string[] {
+export function sortUnique(values: Iterable<string>): string[] {
   return [...new Set(values)].toSorted();
 }
 

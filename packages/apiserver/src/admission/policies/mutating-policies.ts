@@ -12,7 +12,7 @@ import { MUTATING_ADMISSION_POLICY, MUTATING_ADMISSION_POLICY_BINDING } from "@s
 import { errorText } from "@sagong/base";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
 import { FinalRefusal } from "../final-refusal.js";
-import { mutatedObject } from "../matching/mutated-object.js";
+import { finishMutation } from "../matching/mutated-object.js";
 import { Reinvocation } from "../matching/reinvocation.js";
 import { VersionedAttributes } from "../matching/versioned-attributes.js";
 import { findParams } from "./find-params.js";
@@ -68,9 +68,9 @@ async function change(
         attributes,
         reader,
       );
-      if (!equalTrees(next, object)) reinvocation.changed();
+      if (!equalTrees(next, object)) reinvocation.recordChange();
       object = next;
-      if (policy.spec?.reinvocationPolicy === "IfNeeded") reinvocation.called(id);
+      if (policy.spec?.reinvocationPolicy === "IfNeeded") reinvocation.recordCall(id);
     }
   }
   reinvocation.leave(object);
@@ -106,7 +106,7 @@ async function applyMutations(
       if (!(await access.of(() => mutations.isFor(seen())))) continue;
       for (let i = 0; i < mutations.count; i++) {
         const tree = await access.of(() => mutations.after(i, seen()));
-        const object = await mutatedObject(attributes.request, { view, tree }, reader);
+        const object = await finishMutation(attributes.request, { view, tree }, reader);
         attributes = new VersionedAttributes({ ...first.request, object }, reader);
         await attributes.convertTo(view);
       }

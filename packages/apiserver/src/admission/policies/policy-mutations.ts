@@ -6,8 +6,8 @@ import {
   type Compiled,
   type CompiledMutation,
   compileMutation,
-  composed,
-  madeJson,
+  compileVariables,
+  toCheckedJson,
   mutationEnvironment,
 } from "@sagong/api/cel";
 import type { MutatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
@@ -29,7 +29,7 @@ export class PolicyMutations {
   constructor({ spec = {} }: MutatingAdmissionPolicy, schema: Schema) {
     const hasParams = spec.paramKind !== undefined;
     const base = mutationEnvironment(hasParams);
-    const { environment, variables } = composed(base, spec.variables ?? []);
+    const { environment, variables } = compileVariables(base, spec.variables ?? []);
     this.#conditions = new MatchConditions(spec.matchConditions ?? [], base);
     this.#variables = variables;
     this.#schema = schema;
@@ -52,8 +52,8 @@ export class PolicyMutations {
     if (!step || !object) return object;
     const evaluation = new Evaluation(inputsOf(seen), POLICY_BUDGET, this.#variables);
     const value = evaluation.valueOf(step.text, step.compiled);
-    if (step.isPatch) return jsonPatch(object, madeJson(value));
-    const applied = madeJson(value, "Object") as object; // The expression was compiled for the type Object.
+    if (step.isPatch) return jsonPatch(object, toCheckedJson(value));
+    const applied = toCheckedJson(value, "Object") as object; // The expression was compiled for the type Object.
     return mergeApplied(this.#shapes.ofObject(this.#schema.typeNameOf(seen.view)), object, applied);
   }
 }

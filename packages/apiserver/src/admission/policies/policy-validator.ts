@@ -3,7 +3,12 @@
  * (plugin/policy/validating/validator.go). Loaded with the first policy, because CEL is a large
  * module.
  */
-import { type Compiled, compileForWrite, composed, writeEnvironment } from "@sagong/api/cel";
+import {
+  type Compiled,
+  compileForWrite,
+  compileVariables,
+  writeEnvironment,
+} from "@sagong/api/cel";
 import type {
   ValidatingAdmissionPolicy,
   Validation,
@@ -51,7 +56,7 @@ export class PolicyValidator {
 
   constructor({ spec = {} }: ValidatingAdmissionPolicy) {
     const base = writeEnvironment({ hasParams: spec.paramKind !== undefined });
-    const { environment, variables } = composed(base, spec.variables ?? []);
+    const { environment, variables } = compileVariables(base, spec.variables ?? []);
     this.#conditions = new MatchConditions(spec.matchConditions ?? [], base);
     this.#variables = variables;
     this.#validations = (spec.validations ?? []).map((validation) => ({

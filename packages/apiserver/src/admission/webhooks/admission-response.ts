@@ -83,7 +83,7 @@ function quoted(value: unknown): string {
 }
 
 /** Throws `ApiError` InternalError if the patch is not valid JSON. */
-export function decodedPatch(patch: string): unknown {
+export function decodePatch(patch: string): unknown {
   try {
     return readJson(Buffer.from(patch, "base64").toString("utf8"));
   } catch (error) {

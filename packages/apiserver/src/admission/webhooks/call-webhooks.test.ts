@@ -35,7 +35,7 @@ interface Answering extends WebhookServer {
 }
 
 /** A webhook whose responses come from `respond`. By default it allows the request. */
-async function answering(
+async function startWebhook(
   respond: (request: AskedRequest, path: string) => object | undefined = () => ({}),
 ): Promise<Answering> {
   const questions: AskedRequest[] = [];
@@ -103,7 +103,7 @@ const create = (client: InProcessClient, name: string, labels?: Record<string, s
 describe("a mutating webhook", () => {
   it("changes an object, and its changes are validated like the request", async () => {
     const { client, register } = await cluster();
-    const server = await answering(() =>
+    const server = await startWebhook(() =>
       patchTo({ op: "add", path: "/data", value: { by: "hook" } }),
     );
     await register(MUTATING_WEBHOOK_CONFIGURATION, "adds", server);
@@ -122,7 +122,9 @@ describe("a mutating webhook", () => {
         options: { kind: "CreateOptions" },
       },
     ]);
-    const bad = await answering(() => patchTo({ op: "add", path: "/data", value: { "a b": "" } }));
+    const bad = await startWebhook(() =>
+      patchTo({ op: "add", path: "/data", value: { "a b": "" } }),
+    );
     await register(MUTATING_WEBHOOK_CONFIGURATION, "spoils", bad);
     await expect(create(client, "b")).rejects.toThrow("data[a b]: Invalid value");
   });
@@ -134,7 +136,7 @@ describe("a mutating webhook", () => {
       if (seen.endsWith(letter)) return {};
       return patchTo({ op: "add", path: "/metadata/labels", value: { seen: seen + letter } });
     };
-    const [a, b] = [await answering(append("a")), await answering(append("b"))];
+    const [a, b] = [await startWebhook(append("a")), await startWebhook(append("b"))];
     await register(MUTATING_WEBHOOK_CONFIGURATION, "b", b);
     await register(MUTATING_WEBHOOK_CONFIGURATION, "a", a, { reinvocationPolicy: "IfNeeded" });
     expect((await create(client, "x")).metadata.labels).toEqual({ seen: "aba" });
@@ -144,7 +146,7 @@ describe("a mutating webhook", () => {
   it("receives and returns 64-bit integers without losing digits", async () => {
     const { client, register } = await cluster();
     const path = "/spec/tolerations/0/tolerationSeconds";
-    const server = await answering(() =>
+    const server = await startWebhook(() =>
       patchTo(
         { op: "test", path, value: 9007199254740993n },
         { op: "replace", path, value: 9007199254740995n },
@@ -172,7 +174,7 @@ describe("a mutating webhook", () => {
   it("cannot change an object's namespace", async () => {
     const { client, register } = await cluster();
     const path = "/metadata/namespace";
-    const server = await answering(() => patchTo({ op: "replace", path, value: "kube-system" }));
+    const server = await startWebhook(() => patchTo({ op: "replace", path, value: "kube-system" }));
     await register(MUTATING_WEBHOOK_CONFIGURATION, "moves", server);
     await expect(create(client, "a")).rejects.toThrow("the namespace of the provided object");
   });
@@ -182,7 +184,7 @@ describe("a validating webhook", () => {
   it("rejects with its own message, and is called once", async () => {
     const { client, register } = await cluster();
     const status = { code: 403, reason: "Forbidden", message: "not today" };
-    const server = await answering(() => ({ allowed: false, status }));
+    const server = await startWebhook(() => ({ allowed: false, status }));
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "refuses", server);
     await expect(create(client, "a")).rejects.toMatchObject({
       code: 403,
@@ -194,7 +196,7 @@ describe("a validating webhook", () => {
 
   it("sees deletions, and the old object of an update", async () => {
     const { client, register } = await cluster();
-    const server = await answering();
+    const server = await startWebhook();
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "sees", server);
     const { metadata } = await create(client, "a");
     await client.update(CONFIG_MAPS, { metadata, data: { a: "1" } });
@@ -213,7 +215,7 @@ describe("a validating webhook", () => {
 
   it("sees the number of replicas in a scale request", async () => {
     const { client, register } = await cluster();
-    const server = await answering();
+    const server = await startWebhook();
     const rule = { ...RULE, apiGroups: ["apps"], resources: ["deployments/scale"] };
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "scales", server, { rules: [rule] });
     const labels = { app: "web" };
@@ -236,7 +238,7 @@ describe("a validating webhook", () => {
 
   it("sees the body of a subresource request, not the resulting object", async () => {
     const { client, register, registry } = await cluster();
-    const server = await answering();
+    const server = await startWebhook();
     const rules = [{ ...RULE, resources: ["pods/binding", "pods/exec"] }];
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "parts", server, { rules });
     const key = { namespace: "default", name: "p" };
@@ -254,7 +256,7 @@ describe("a validating webhook", () => {
 
   it("is not called if its selectors exclude the write", async () => {
     const { client, register } = await cluster();
-    const server = await answering();
+    const server = await startWebhook();
     const objectSelector = { matchLabels: { watched: "yes" } };
     const namespaceSelector = { matchLabels: { team: "red" } };
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "a", server, { objectSelector });
@@ -269,7 +271,7 @@ describe("a validating webhook", () => {
 
   it("is called only for requests that meet its match conditions", async () => {
     const { client, register } = await cluster();
-    const server = await answering();
+    const server = await startWebhook();
     const expression = "has(object.data) && size(object.data) > 1 && request.name != 'b'";
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "picks", server, {
       matchConditions: [{ name: "large", expression }],
@@ -283,13 +285,13 @@ describe("a validating webhook", () => {
 
   it("blocks writes when broken if its failure policy is Fail, but never its own removal", async () => {
     const { client, register } = await cluster();
-    const silent = await answering(() => undefined);
+    const silent = await startWebhook(() => undefined);
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "ignored", silent, {
       failurePolicy: "Ignore",
       timeoutSeconds: 1,
     });
     await create(client, "a");
-    const odd = await answering(() => ({ uid: "another" }));
+    const odd = await startWebhook(() => ({ uid: "another" }));
     const rules = [{ ...RULE, apiGroups: ["*"], resources: ["*/*"] }];
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "odd", odd, { rules });
     await expect(create(client, "b")).rejects.toThrow(
@@ -300,7 +302,7 @@ describe("a validating webhook", () => {
 
   it("is told that a write is a dry run", async () => {
     const { client, register } = await cluster();
-    const server = await answering();
+    const server = await startWebhook();
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "tells", server, {
       sideEffects: "NoneOnDryRun",
     });

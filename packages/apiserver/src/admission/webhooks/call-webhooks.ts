@@ -20,7 +20,7 @@ import { jsonPatch } from "@sagong/api/patch";
 import { errorText, type Logger } from "@sagong/base";
 import type { WebhookClient } from "../../webhook/webhook-client.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
-import { mutatedObject } from "../matching/mutated-object.js";
+import { finishMutation } from "../matching/mutated-object.js";
 import { Reinvocation } from "../matching/reinvocation.js";
 import { isConsequence } from "../matching/subresource.js";
 import { VersionedAttributes, kindOfWrite } from "../matching/versioned-attributes.js";
@@ -132,10 +132,10 @@ async function callMutatingWebhooks(
       patch === undefined
         ? object
         : await applyWebhookPatch(hook, { attributes, view, patch }, reader);
-    if (!equalTrees(next, object)) reinvocation.changed();
+    if (!equalTrees(next, object)) reinvocation.recordChange();
     object = next;
     if ("reinvocationPolicy" in hook.webhook && hook.webhook.reinvocationPolicy === "IfNeeded")
-      reinvocation.called(hook.id);
+      reinvocation.recordCall(hook.id);
   }
   reinvocation.leave(object);
   return object;
@@ -165,7 +165,7 @@ async function applyWebhookPatch(
   } catch (error) {
     throw internalError(errorText(error)); // An internal error, because the invalid patch is not the user's.
   }
-  return mutatedObject(request, { view, tree }, reader);
+  return finishMutation(request, { view, tree }, reader);
 }
 
 async function callValidatingWebhooks(

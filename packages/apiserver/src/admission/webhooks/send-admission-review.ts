@@ -6,7 +6,7 @@ import { errorText } from "@sagong/base";
 import type { WebhookClient } from "../../webhook/webhook-client.js";
 import type { VersionedAttributes } from "../matching/versioned-attributes.js";
 import {
-  decodedPatch,
+  decodePatch,
   refusalBy,
   REVIEW_GROUP,
   type AdmissionResponse,
@@ -73,5 +73,5 @@ export async function sendAdmissionReview(
   for (const text of answer.warnings) notes?.warn(text);
   for (const [key, value] of answer.annotations) notes?.annotate(`${name}/${key}`, value);
   if (!answer.isAllowed) throw refusalBy(name, answer);
-  return answer.patch === "" ? undefined : decodedPatch(answer.patch);
+  return answer.patch === "" ? undefined : decodePatch(answer.patch);
 }

@@ -30,7 +30,10 @@ export class Issuer {
   }
 
   /** The claims of a token, after its signature was verified. Rejects with `AuthenticationError`. */
-  async verified(token: string, algorithms: readonly string[]): Promise<Record<string, unknown>> {
+  async verifyToken(
+    token: string,
+    algorithms: readonly string[],
+  ): Promise<Record<string, unknown>> {
     const { compactVerify, errors } = await import("jose"); // Loaded with the first token.
     const keys = await this.#openKeys();
     const verify = () => compactVerify(token, keys, { algorithms: [...algorithms] });

@@ -30,7 +30,7 @@ export class JwtTokens implements ApiTokens {
     const { rules, algorithms } = this.#options;
     // Ignore tokens of other issuers.
     if (issuerOf(token) !== rules.issuer.url) return undefined;
-    const claims = await this.#issuer.verified(token, algorithms);
+    const claims = await this.#issuer.verifyToken(token, algorithms);
     this.#check(claims);
     return mapClaims(claims, rules);
   }

@@ -11,7 +11,7 @@ export interface SentParts {
   readonly isUpgrade?: boolean;
 }
 
-export function sentRequest(parts: SentParts = {}): SentRequest {
+export function createSentRequest(parts: SentParts = {}): SentRequest {
   const { url = "/api", headers = {}, peerIdentity, shownCertificate, isUpgrade } = parts;
   const joined = Object.entries(headers).map(([name, value]) => [name, [value].flat().join(", ")]);
   return {

@@ -4,19 +4,19 @@
  */
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
 import type { NamespaceRole } from "./namespace-roles.js";
-import { may } from "./rules.js";
-import { group, user } from "./subjects.js";
+import { resourceRule } from "./rules.js";
+import { groupSubject, userSubject } from "./subjects.js";
 
 /** kubeadm's group for bootstrap tokens. */
 export const JOINING_NODES = "system:bootstrappers:kubeadm:default-node-token";
 /** Group of tokens with which machines may join the control plane. They give access to the cluster's keys. */
 export const JOINING_CONTROL_PLANES = "system:bootstrappers:sagong:control-plane";
 
-const JOINING = group(JOINING_NODES);
-const NODES = group("system:nodes");
+const JOINING = groupSubject(JOINING_NODES);
+const NODES = groupSubject("system:nodes");
 
 export const JOINING_CLUSTER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> = {
-  "kubeadm:get-nodes": [may("get", "nodes")],
+  "kubeadm:get-nodes": [resourceRule("get", "nodes")],
 };
 
 /** Cluster role and subject by binding name. */
@@ -37,19 +37,19 @@ export const BOOTSTRAP_TOKEN_ROLES: readonly NamespaceRole[] = [
   {
     namespace: "kube-public",
     name: "kubeadm:bootstrap-signer-clusterinfo",
-    rules: [may("get", "configmaps", "core", "cluster-info")],
-    to: [user("system:anonymous")],
+    rules: [resourceRule("get", "configmaps", "core", "cluster-info")],
+    to: [userSubject("system:anonymous")],
   },
   {
     namespace: "kube-system",
     name: "kubeadm:kubelet-config",
-    rules: [may("get", "configmaps", "core", "kubelet-config")],
+    rules: [resourceRule("get", "configmaps", "core", "kubelet-config")],
     to: [JOINING, NODES],
   },
   {
     namespace: "kube-system",
     name: "kubeadm:nodes-kubeadm-config",
-    rules: [may("get", "configmaps", "core", "kubeadm-config")],
+    rules: [resourceRule("get", "configmaps", "core", "kubeadm-config")],
     to: [JOINING, NODES],
   },
 ];

@@ -1,24 +1,24 @@
 /** Roles of the controllers' service accounts. Pure. */
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { CONTROLLER_ROLES } from "./controller-roles.js";
-import { may } from "./rules.js";
+import { resourceRule } from "./rules.js";
 
 /** Additional rights of Sagong's controllers. */
 const OWN_RULES: Partial<Readonly<Record<string, readonly PolicyRule[]>>> = {
   // This controller also approves serving certificates of nodes, if no other node or service has
   // the addresses.
   "certificate-controller": [
-    may("list", "nodes"),
-    may("get", "services", "core", "kubernetes"),
-    may("get", "endpointslices", "discovery.k8s.io", "kubernetes"),
-    may("approve", "signers", "certificates.k8s.io", "kubernetes.io/kubelet-serving"),
+    resourceRule("list", "nodes"),
+    resourceRule("get", "services", "core", "kubernetes"),
+    resourceRule("get", "endpointslices", "discovery.k8s.io", "kubernetes"),
+    resourceRule("approve", "signers", "certificates.k8s.io", "kubernetes.io/kubelet-serving"),
   ],
   // Reads the workloads that it scales.
   "horizontal-pod-autoscaler": [
-    may("get", "replicationcontrollers"),
-    may("get", "deployments replicasets statefulsets", "apps"),
+    resourceRule("get", "replicationcontrollers"),
+    resourceRule("get", "deployments replicasets statefulsets", "apps"),
     // Marks the Services of workloads that may stop.
-    may("patch", "services"),
+    resourceRule("patch", "services"),
   ],
 };
 

@@ -7,7 +7,7 @@ import type {
   RoleBinding,
   Subject,
 } from "@sagong/api/gen/rbac-v1";
-import { aggregatedRules } from "@sagong/api/types";
+import { aggregateRules } from "@sagong/api/types";
 import {
   JOINING_BINDINGS,
   JOINING_CLUSTER_ROLES,
@@ -19,7 +19,7 @@ import { COMPONENT_NAMESPACE_ROLES, COMPONENT_ROLES } from "./component-roles.js
 import { controllerRules } from "./controller-rules.js";
 import { NAMESPACE_ROLES } from "./namespace-roles.js";
 import { AUTO_UPDATE } from "./reconcile-role.js";
-import { account } from "./subjects.js";
+import { serviceAccountSubject } from "./subjects.js";
 
 export interface DefaultPolicy {
   readonly clusterRoles: readonly ClusterRole[];
@@ -57,7 +57,9 @@ export function defaultPolicy(): DefaultPolicy {
     ],
     clusterRoleBindings: [
       ...Object.entries(CLUSTER_BINDINGS).map(([name, to]) => clusterBinding(name, to)),
-      ...controllers.map(([name]) => clusterBinding(`${CONTROLLER}${name}`, [account(name)])),
+      ...controllers.map(([name]) =>
+        clusterBinding(`${CONTROLLER}${name}`, [serviceAccountSubject(name)]),
+      ),
       ...components.map(([name, { to }]) => clusterBinding(name, to)),
       ...Object.entries(JOINING_BINDINGS).map(([name, [role, to]]) =>
         clusterBinding(name, [to], role),
@@ -103,7 +105,7 @@ function aggregatedRoles(general: readonly ClusterRole[]): readonly ClusterRole[
       metadata: metadataOf({ name }, labelFor(to)),
       aggregationRule: { clusterRoleSelectors },
     };
-    made.push({ ...role, rules: aggregatedRules(role, [...general, ...made]) });
+    made.push({ ...role, rules: aggregateRules(role, [...general, ...made]) });
   }
   return made;
 }

@@ -3,8 +3,8 @@
  * plugin/pkg/auth/authorizer/rbac/bootstrappolicy/namespace_policy.go). Pure.
  */
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
-import { EVENTS, may, READ } from "./rules.js";
-import { account, user } from "./subjects.js";
+import { EVENTS, resourceRule, READ } from "./rules.js";
+import { serviceAccountSubject, userSubject } from "./subjects.js";
 
 export interface NamespaceRole {
   readonly namespace: string;
@@ -16,18 +16,18 @@ export interface NamespaceRole {
 }
 
 const [SYSTEM, PUBLIC] = ["kube-system", "kube-public"] as const;
-const MANAGER = user("system:kube-controller-manager");
-const SCHEDULER = user("system:kube-scheduler");
+const MANAGER = userSubject("system:kube-controller-manager");
+const SCHEDULER = userSubject("system:kube-scheduler");
 const LOCKING = [
-  may("create get list update watch", "leases", "coordination.k8s.io"),
-  may("create get list update watch", "leasecandidates", "coordination.k8s.io"),
+  resourceRule("create get list update watch", "leases", "coordination.k8s.io"),
+  resourceRule("create get list update watch", "leasecandidates", "coordination.k8s.io"),
 ];
 
 export const NAMESPACE_ROLES: readonly NamespaceRole[] = [
   {
     namespace: SYSTEM,
     name: "extension-apiserver-authentication-reader",
-    rules: [may(READ, "configmaps", "core", "extension-apiserver-authentication")],
+    rules: [resourceRule(READ, "configmaps", "core", "extension-apiserver-authentication")],
     bindingName: "system::extension-apiserver-authentication-reader",
     to: [MANAGER, SCHEDULER],
   },
@@ -35,36 +35,40 @@ export const NAMESPACE_ROLES: readonly NamespaceRole[] = [
     namespace: SYSTEM,
     name: "system::leader-locking-kube-controller-manager",
     rules: LOCKING,
-    to: [MANAGER, account("kube-controller-manager")],
+    to: [MANAGER, serviceAccountSubject("kube-controller-manager")],
   },
   {
     namespace: SYSTEM,
     name: "system::leader-locking-kube-scheduler",
     rules: LOCKING,
-    to: [SCHEDULER, account("kube-scheduler")],
+    to: [SCHEDULER, serviceAccountSubject("kube-scheduler")],
   },
   {
     namespace: SYSTEM,
     name: "system:controller:bootstrap-signer",
-    rules: [may(READ, "secrets")],
-    to: [account("bootstrap-signer")],
+    rules: [resourceRule(READ, "secrets")],
+    to: [serviceAccountSubject("bootstrap-signer")],
   },
   {
     namespace: SYSTEM,
     name: "system:controller:cloud-provider",
-    rules: [may("create get list watch", "configmaps")],
-    to: [account("cloud-provider")],
+    rules: [resourceRule("create get list watch", "configmaps")],
+    to: [serviceAccountSubject("cloud-provider")],
   },
   {
     namespace: SYSTEM,
     name: "system:controller:token-cleaner",
-    rules: [may("delete get list watch", "secrets"), EVENTS],
-    to: [account("token-cleaner")],
+    rules: [resourceRule("delete get list watch", "secrets"), EVENTS],
+    to: [serviceAccountSubject("token-cleaner")],
   },
   {
     namespace: PUBLIC,
     name: "system:controller:bootstrap-signer",
-    rules: [may(READ, "configmaps"), may("update", "configmaps", "core", "cluster-info"), EVENTS],
-    to: [account("bootstrap-signer")],
+    rules: [
+      resourceRule(READ, "configmaps"),
+      resourceRule("update", "configmaps", "core", "cluster-info"),
+      EVENTS,
+    ],
+    to: [serviceAccountSubject("bootstrap-signer")],
   },
 ];

@@ -11,13 +11,13 @@ import type {
   PolicyRule,
   RoleBinding,
 } from "@sagong/api/gen/rbac-v1";
-import { uncovered } from "../rbac/rule-coverage.js";
+import { findUncoveredRules } from "../rbac/rule-coverage.js";
 
 /** If this annotation is `false`, the object is not reconciled with the defaults. */
 export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
 /** The completed role; undefined if nothing is missing or the role is protected. */
-export function completedRole(stored: ClusterRole, wanted: ClusterRole): ClusterRole | undefined {
+export function completeRole(stored: ClusterRole, wanted: ClusterRole): ClusterRole | undefined {
   const { aggregationRule, rules = [], ...rest } = withMarks(stored, wanted);
   const selectors = aggregationRule?.clusterRoleSelectors ?? [];
   const lacking = (wanted.aggregationRule?.clusterRoleSelectors ?? []).filter(
@@ -26,7 +26,7 @@ export function completedRole(stored: ClusterRole, wanted: ClusterRole): Cluster
   // The rules of an aggregated role come from other roles.
   const missing: readonly PolicyRule[] = wanted.aggregationRule
     ? []
-    : uncovered(wanted.rules ?? [], rules);
+    : findUncoveredRules(wanted.rules ?? [], rules);
   const completed = {
     ...rest,
     ...(wanted.aggregationRule
@@ -37,8 +37,8 @@ export function completedRole(stored: ClusterRole, wanted: ClusterRole): Cluster
   return pickObjectToWrite(stored, completed);
 }
 
-/** Like `completedRole()`. Returns "other-role" if the binding refers to another role and must be replaced. */
-export function completedBinding<T extends ClusterRoleBinding | RoleBinding>(
+/** Like `completeRole()`. Returns "other-role" if the binding refers to another role and must be replaced. */
+export function completeBinding<T extends ClusterRoleBinding | RoleBinding>(
   stored: T,
   wanted: T,
 ): T | "other-role" | undefined {

@@ -7,7 +7,12 @@ export const READ_AND_WRITE: string = `${READ} ${WRITE}`;
 export const READ_AND_UPDATE: string = `${READ} patch update`;
 
 /** A rule for resources. `core` stands for the API group with an empty name. */
-export function may(verbs: string, resources: string, groups = "core", names = ""): PolicyRule {
+export function resourceRule(
+  verbs: string,
+  resources: string,
+  groups = "core",
+  names = "",
+): PolicyRule {
   return {
     verbs: sorted(verbs),
     apiGroups: sorted(groups).map((group) => (group === "core" ? "" : group)),
@@ -16,12 +21,16 @@ export function may(verbs: string, resources: string, groups = "core", names = "
   };
 }
 
-export function paths(verbs: string, urls: string): PolicyRule {
+export function nonResourceRule(verbs: string, urls: string): PolicyRule {
   return { verbs: sorted(verbs), nonResourceURLs: sorted(urls) };
 }
 
 /** The right to write events, which most components need. */
-export const EVENTS: PolicyRule = may("create patch update", "events", "core events.k8s.io");
+export const EVENTS: PolicyRule = resourceRule(
+  "create patch update",
+  "events",
+  "core events.k8s.io",
+);
 
 function sorted(text: string): readonly string[] {
   return text.split(" ").toSorted();

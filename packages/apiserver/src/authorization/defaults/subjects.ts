@@ -3,15 +3,15 @@ import type { Subject } from "@sagong/api/gen/rbac-v1";
 
 const apiGroup = "rbac.authorization.k8s.io";
 
-export function user(name: string): Subject {
+export function userSubject(name: string): Subject {
   return { kind: "User", apiGroup, name };
 }
 
-export function group(name: string): Subject {
+export function groupSubject(name: string): Subject {
   return { kind: "Group", apiGroup, name };
 }
 
 /** The service account with this name in kube-system. */
-export function account(name: string): Subject {
+export function serviceAccountSubject(name: string): Subject {
   return { kind: "ServiceAccount", name, namespace: "kube-system" };
 }

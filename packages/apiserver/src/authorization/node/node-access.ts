@@ -6,7 +6,7 @@
 import { type AccessAttributes, qualifiedResource, type User } from "@sagong/api";
 import { type AccessRules, type Authorizer, type Decision, nodeNameOf } from "@sagong/api/access";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import { selectedValue } from "@sagong/api/selectors";
+import { requiredValueOf } from "@sagong/api/selectors";
 import { ruleAllows } from "../rbac/rule-matches.js";
 import type { NodeGraph } from "./node-graph.js";
 
@@ -88,7 +88,8 @@ export class NodeAccess implements Authorizer {
         if (verb === "create") return ALLOWED; // NodeRestriction checks the created object.
         if (["get", "update", "patch", "delete"].includes(verb))
           return this.#decideRelated(node, attributes, resource);
-        if (selectedValue(attributes.fieldSelector ?? "", "spec.nodeName") === node) return ALLOWED;
+        if (requiredValueOf(attributes.fieldSelector ?? "", "spec.nodeName") === node)
+          return ALLOWED;
         return noOpinion(
           "can only list/watch/deletecollection resourceslices with nodeName field selector",
         );
@@ -101,7 +102,7 @@ export class NodeAccess implements Authorizer {
         if (subresource || !READS.includes(verb)) break;
         if (
           verb !== "get" &&
-          selectedValue(attributes.fieldSelector ?? "", "spec.nodeName") === node
+          requiredValueOf(attributes.fieldSelector ?? "", "spec.nodeName") === node
         )
           return ALLOWED;
         if (name !== "") return this.#decideRelated(node, attributes, resource);

@@ -88,7 +88,7 @@ export class RbacPolicy implements Authorizer {
   }
 
   rulesOf(user: User, namespace: string): AccessRules {
-    const { rules, missing } = this.heldBy(user, namespace);
+    const { rules, missing } = this.rulesHeldBy(user, namespace);
     return {
       resourceRules: rules.flatMap(({ verbs, apiGroups = [], resources = [], resourceNames }) =>
         resources.length === 0
@@ -104,7 +104,7 @@ export class RbacPolicy implements Authorizer {
   }
 
   /** All rules that apply in the namespace, or in the whole cluster if it is empty. */
-  heldBy(user: User, namespace: string = CLUSTER): HeldRules {
+  rulesHeldBy(user: User, namespace: string = CLUSTER): HeldRules {
     const rules: PolicyRule[] = [];
     const missing = new Set<string>();
     for (const scope of scopesOf(namespace)) {

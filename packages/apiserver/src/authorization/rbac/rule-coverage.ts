@@ -11,14 +11,14 @@ import { ALL, pathCovers } from "./rule-matches.js";
 type SingleRule = PolicyRule;
 
 /** The missing rules, combined by resource. */
-export function uncovered(
+export function findUncoveredRules(
   wanted: readonly PolicyRule[],
   held: readonly PolicyRule[],
 ): readonly PolicyRule[] {
   return runAtOnce(uncoveredInSteps(wanted, held));
 }
 
-/** Like `uncovered()`, with a step for each action. */
+/** Like `findUncoveredRules()`, with a step for each action. */
 export function* uncoveredInSteps(
   wanted: readonly PolicyRule[],
   held: readonly PolicyRule[],

@@ -13,9 +13,9 @@ import {
   COLLECTION_VERBS,
   type CustomForm,
   type KindDefinition,
-  plain,
+  clientOwnedStrategy,
   type Rules,
-  status,
+  statusSubresource,
   type StoredVersions,
   type Strategy,
   type Subresource,
@@ -95,7 +95,7 @@ function subresourcesOf(
   custom: CustomForm,
 ): readonly Subresource<WithParts>[] {
   return [
-    ...(subresources?.status ? [{ ...status<WithParts>(identity), custom }] : []),
+    ...(subresources?.status ? [{ ...statusSubresource<WithParts>(identity), custom }] : []),
     ...(subresources?.scale ? [customScale(subresources.scale)] : []),
   ];
 }
@@ -103,7 +103,7 @@ function subresourcesOf(
 function strategyOf({ version, isEnding }: CustomVersion): Strategy<WithParts> {
   const hasStatus = version.subresources?.status !== undefined;
   return {
-    ...plain<WithParts>(),
+    ...clientOwnedStrategy<WithParts>(),
     updatesUnconditionally: false,
     generationOf: ({ metadata: _metadata, ...rest }) => rest,
     prepareCreate: (object) => {

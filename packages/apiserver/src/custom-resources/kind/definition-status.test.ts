@@ -10,7 +10,7 @@ const LATER = "2026-01-01T00:01:00Z";
 
 beforeAll(() => loadSchemaRules());
 
-function converting(caBundle: string): CustomResourceDefinition {
+function definitionWithConversion(caBundle: string): CustomResourceDefinition {
   const { metadata, spec } = openDefinition("widgets", "Widget");
   const clientConfig = { url: "https://example.com", caBundle: btoa(caBundle) };
   const webhook = { clientConfig, conversionReviewVersions: ["v1"] };
@@ -18,12 +18,12 @@ function converting(caBundle: string): CustomResourceDefinition {
 }
 
 it("a definition is not established until its webhook has a valid CA bundle", () => {
-  const waiting = withStatus(converting("\n"), [], NOW);
+  const waiting = withStatus(definitionWithConversion("\n"), [], NOW);
   expect(definitionCondition(waiting, "Established")).toMatchObject({
     status: "False",
     reason: "InvalidCABundle",
   });
-  const { spec } = converting("-----BEGIN CERTIFICATE-----\n");
+  const { spec } = definitionWithConversion("-----BEGIN CERTIFICATE-----\n");
   const filled = withStatus({ ...waiting, spec }, [], LATER);
   expect(definitionCondition(filled, "Established")).toMatchObject({
     status: "True",

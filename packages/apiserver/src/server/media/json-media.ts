@@ -1,5 +1,11 @@
 /** JSON, and formats for people that are derived from it: indented JSON and YAML. */
-import { escaped, KUBERNETES_YAML, type ObjectType, readJson, writeJson } from "@sagong/api/codec";
+import {
+  escapeHtmlCharacters,
+  KUBERNETES_YAML,
+  type ObjectType,
+  readJson,
+  writeJson,
+} from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
 import type { ListParts, Media, Parts, StreamMedia, Tree } from "./media.js";
@@ -17,7 +23,7 @@ export const JSON_MEDIA: StreamMedia = {
   contentType: "application/json",
   streamContentType: "application/json",
   bodyName: "json",
-  body: (_type, value) => encodeUtf8(escaped(writeJson(value))),
+  body: (_type, value) => encodeUtf8(escapeHtmlCharacters(writeJson(value))),
   object: objectParts,
   event: (type, object) => [
     headOf(`{"type":${JSON.stringify(type)},"object":`),

@@ -83,7 +83,7 @@ export class RequestMetrics {
   }
 
   /** Records the remaining lifetime of the certificate with which a request was sent. */
-  authenticated(seconds: number): void {
+  recordCertificateLifetime(seconds: number): void {
     this.#certificates.observe(seconds);
   }
 

@@ -35,7 +35,7 @@ export interface ShownCertificate extends KeyPair {
  * Returns a function like `current` that also trusts the CAs in `trustedCa`. After a renewal, the
  * new CA is trusted in addition to these.
  */
-export function trusting(
+export function addTrustedCa(
   trustedCa: string,
   { current }: Pick<ServerCertificates, "current">,
 ): () => ShownCertificate {

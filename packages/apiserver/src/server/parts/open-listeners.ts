@@ -9,7 +9,7 @@ import { serveObjectService } from "../serve-object-service.js";
 import type { ApiServerDependencies } from "../server-parts.js";
 import type { PartDependencies } from "./closers.js";
 import type { InProcessClients } from "./in-process-clients.js";
-import { type ServerCertificates, trusting } from "./open-certificates.js";
+import { type ServerCertificates, addTrustedCa } from "./open-certificates.js";
 import type { ServerNetwork } from "./server-network.js";
 
 export interface ListenerDependencies
@@ -47,7 +47,7 @@ export async function openListeners(
       advertised: network.advertised,
       port: options.securePort,
       extraPort: options.extraSecurePort,
-      tls: { ...pki.apiServer, ca: trustedCa, current: trusting(trustedCa, certificates) },
+      tls: { ...pki.apiServer, ca: trustedCa, current: addTrustedCa(trustedCa, certificates) },
       version: options.version,
       flags: options.flags,
       transport: options.transport,

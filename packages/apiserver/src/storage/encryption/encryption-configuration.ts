@@ -3,7 +3,7 @@
  * providers per resource. The first provider is used for writing, all of them for reading.
  */
 import { parseKubernetesYaml } from "@sagong/api/codec";
-import { aesCbc, aesGcm, secretbox, type ValueCipher } from "./value-cipher.js";
+import { aesCbc, aesGcm, createSecretboxCipher, type ValueCipher } from "./value-cipher.js";
 
 /** An invalid configuration. The message names the field, but never contains a key's secret. */
 export class EncryptionConfigurationError extends Error {
@@ -34,7 +34,7 @@ const AES_KEY_BYTES = [16, 24, 32];
 const PROVIDERS: Readonly<Record<string, ProviderType>> = {
   aesgcm: { keyBytes: AES_KEY_BYTES, cipher: aesGcm },
   aescbc: { keyBytes: AES_KEY_BYTES, cipher: aesCbc },
-  secretbox: { keyBytes: [32], cipher: secretbox },
+  secretbox: { keyBytes: [32], cipher: createSecretboxCipher },
 };
 const IDENTITY: Provider = { prefix: "", keys: [] };
 

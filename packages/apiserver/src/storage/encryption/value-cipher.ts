@@ -58,7 +58,7 @@ export function aesCbc(secret: Uint8Array): ValueCipher {
 }
 
 /** XSalsa20 with Poly1305, which Node.js does not provide. */
-export async function secretbox(secret: Uint8Array): Promise<ValueCipher> {
+export async function createSecretboxCipher(secret: Uint8Array): Promise<ValueCipher> {
   const { xsalsa20poly1305 } = await import("@noble/ciphers/salsa");
   return {
     seal: (plain) => {

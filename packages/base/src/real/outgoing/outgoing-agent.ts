@@ -37,7 +37,7 @@ export class OutgoingAgent extends Agent {
     const { host, port = 443 } = options;
     const authority = `${host?.includes(":") ? `[${host}]` : host}:${port}`;
     try {
-      const secured = settings.trusting(options);
+      const secured = settings.withTrustedCas(options);
       const proxy = settings.proxyFor(new URL(`https://${authority}`));
       if (!proxy) return super.createConnection(secured, callback);
       openTunnel(proxy, { authority, settings, msMax: this.#proxyMsMax }).then(
@@ -83,7 +83,7 @@ function openTunnel(
   } as const;
   return new Promise((resolve, reject) => {
     const request = isSecure
-      ? httpsRequest({ ...options, ...settings.trusting({}) })
+      ? httpsRequest({ ...options, ...settings.withTrustedCas({}) })
       : httpRequest(options);
     const refuse = (why: string): void => {
       // Callers recognize a failure to connect by the name of the system call.

@@ -35,7 +35,7 @@ export class OutgoingSettings {
   }
 
   /** Adds the trusted authorities to options that name none. */
-  trusting<Options extends Trust>(options: Options): Options & Trust {
+  withTrustedCas<Options extends Trust>(options: Options): Options & Trust {
     const { ca, secureContext, cert, pfx, rejectUnauthorized } = options;
     if (ca !== undefined || secureContext || rejectUnauthorized === false) return options;
     // Creating a context is slow, so one is shared. A context with a client certificate cannot be

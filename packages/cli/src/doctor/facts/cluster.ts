@@ -4,7 +4,7 @@ import { errorText } from "@sagong/base";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
 import { askPodCheck, readFromCluster } from "../cluster-api.js";
 import type { ClusterFacts, NodeCheck } from "../rules/cluster.js";
-import { ownNode, type Target } from "../target.js";
+import { firstNodeName, type Target } from "../target.js";
 
 const API_LIMIT_MS = 5_000;
 const CHECKED_NODES_MAX = 10;
@@ -34,7 +34,7 @@ export async function readClusterFacts(
         ),
       ),
     ];
-    const own = ownNode(target);
+    const own = firstNodeName(target);
     // The nodes of `sagong start` share this machine, so checking one of them is enough.
     const others = states.filter(
       ({ kind, name, fault }) =>

@@ -10,7 +10,7 @@ import {
   privilegedPortCommand,
   recordedNetwork,
   takenIngressPorts,
-  takenPorts,
+  findTakenPorts,
 } from "@sagong/orchestrator/parts";
 import type { MachineFacts } from "../rules/machine-facts.js";
 import type { FirewallFacts, PodNetworkFacts, PortFacts } from "../rules/network.js";
@@ -48,7 +48,7 @@ export async function readPortFacts(target: Target): Promise<PortFacts> {
   // A cluster that runs uses its ports itself.
   if (target.process || target.unreadable) return { lowPortsFix };
   const layout = layoutOf(target, target.portOffset);
-  const taken = await takenPorts(layout);
+  const taken = await findTakenPorts(layout);
   const ingress = await takenIngressPorts(layout);
   const isMovable = taken.length + ingress.length > 0 && target.machine === undefined;
   const freeOffset = isMovable ? await findFreeOffset(target) : undefined;
@@ -58,7 +58,7 @@ export async function readPortFacts(target: Target): Promise<PortFacts> {
 async function findFreeOffset(target: Target): Promise<number | undefined> {
   for (let offset = 0; offset <= OFFSET_MAX; offset += OFFSET_STEP) {
     const layout = layoutOf(target, offset);
-    const uses = [...(await takenPorts(layout)), ...(await takenIngressPorts(layout))];
+    const uses = [...(await findTakenPorts(layout)), ...(await takenIngressPorts(layout))];
     if (uses.length === 0) return offset;
   }
   return undefined;

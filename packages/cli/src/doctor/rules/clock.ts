@@ -1,7 +1,14 @@
 /** Judges the machine's clock by the cluster's certificates and by the time of registries. Pure. */
 import { humanDuration } from "@sagong/api/meta";
 import type { ListedCertificate } from "@sagong/client/pki";
-import { asRoot, type Finding, ok, problem, skipped, warning } from "../finding.js";
+import {
+  asRoot,
+  type Finding,
+  okFinding,
+  problemFinding,
+  skippedFinding,
+  warningFinding,
+} from "../finding.js";
 import { commandFor, type Target } from "../target.js";
 import type { MachineFacts } from "./machine-facts.js";
 
@@ -29,13 +36,13 @@ export function judgeClock(
     const [side, limit] = isEarly ? ["behind the start", startMs] : ["past the end", endMs];
     const found = `The clock (${timeText(nowMs)}) is ${side} of the certificate ${name} (${timeText(limit)})`;
     if (isEarly && !isRight)
-      return problem(
+      return problemFinding(
         "clock",
         `${found}. If the clock is right, the next start renews the certificate`,
         fix,
       );
     const start = commandFor(target, target.machine === undefined ? "start" : "init");
-    return problem(
+    return problemFinding(
       "clock",
       `${found}. A start renews it`,
       target.process ? `${commandFor(target, "stop")} && ${start}` : start,
@@ -45,15 +52,15 @@ export function judgeClock(
     const { host, aheadMs } = registry;
     const side = aheadMs > 0 ? "ahead of" : "behind";
     const message = `The clock is ${humanDuration(Math.abs(aheadMs))} ${side} that of ${host}, so tokens and certificates may be refused`;
-    return warning("clock", message, fix);
+    return warningFinding("clock", message, fix);
   }
   const witnesses = [
     ...(registry ? [registry.host] : []),
     ...(certificates.length > 0 ? ["the cluster's certificates"] : []),
   ];
   return witnesses.length > 0
-    ? ok("clock", `The clock agrees with ${witnesses.join(" and ")}`)
-    : skipped(
+    ? okFinding("clock", `The clock agrees with ${witnesses.join(" and ")}`)
+    : skippedFinding(
         "clock",
         "There is neither a certificate nor an answer of a registry to compare the clock with",
       );

@@ -2,7 +2,14 @@
 import { join } from "node:path";
 import type { PodCheckResult } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
-import { asRoot, type Finding, ok, problem, skipped, warning } from "../finding.js";
+import {
+  asRoot,
+  type Finding,
+  okFinding,
+  problemFinding,
+  skippedFinding,
+  warningFinding,
+} from "../finding.js";
 import { commandFor, type Target } from "../target.js";
 
 export interface NodeCheck {
@@ -31,26 +38,26 @@ export type ClusterFacts =
 export function judgeFolder(target: Target): Finding | undefined {
   const { dataDir, unreadable, process, exists } = target;
   if (unreadable?.isForbidden)
-    return skipped(
+    return skippedFinding(
       "cluster",
       `This user may not read ${dataDir}`,
       `sudo ${commandFor(target, "doctor")}`,
     );
   if (unreadable)
-    return problem(
+    return problemFinding(
       "cluster",
       unreadable.error,
       "sagong start --data-dir NEW-FOLDER --restore-from BACKUP",
     );
-  if (!process) return skipped("cluster", `No cluster runs in ${dataDir}`);
+  if (!process) return skippedFinding("cluster", `No cluster runs in ${dataDir}`);
   if (!exists)
-    return skipped(
+    return skippedFinding(
       "cluster",
       `${dataDir} belongs to a node. To check its pods, run the doctor on a machine of the control plane`,
     );
   if (process.isReady && !process.isStopping) return undefined;
   const does = process.isStopping ? "stopping" : "still starting";
-  return warning(
+  return warningFinding(
     "cluster",
     `Process ${process.pid} is ${does} the cluster in ${dataDir}`,
     logsCommand(target),
@@ -60,21 +67,27 @@ export function judgeFolder(target: Target): Finding | undefined {
 export function judgeCluster(facts: ClusterFacts, target: Target): readonly Finding[] {
   if ("error" in facts)
     return [
-      problem("cluster", `The API server does not answer: ${facts.error}`, logsCommand(target)),
+      problemFinding(
+        "cluster",
+        `The API server does not answer: ${facts.error}`,
+        logsCommand(target),
+      ),
     ];
   const why = `sagong why --kubeconfig ${shellWord(join(target.dataDir, "kubeconfig"))}`;
   const faults = facts.states.flatMap(({ kind, name, fault }) =>
     fault === undefined
       ? []
-      : problem("cluster", `The ${kind} ${name} is not ready: ${fault}`, why),
+      : problemFinding("cluster", `The ${kind} ${name} is not ready: ${fault}`, why),
   );
   const { length } = facts.states.filter(({ kind }) => kind === "node");
-  const ready = ok(
+  const ready = okFinding(
     "cluster",
     `The control plane and ${length === 1 ? "its node" : `${length} nodes`} are ready`,
   );
   const more =
-    facts.unchecked > 0 ? [skipped("pods", `${facts.unchecked} more nodes were not checked`)] : [];
+    facts.unchecked > 0
+      ? [skippedFinding("pods", `${facts.unchecked} more nodes were not checked`)]
+      : [];
   return [...(faults.length === 0 ? [ready] : faults), ...more];
 }
 
@@ -83,17 +96,22 @@ export function judgePodCheck(
   { node, isOwn, result, error }: NodeCheck,
   { isRoot, fix: found }: { readonly isRoot: boolean; readonly fix: string | undefined },
 ): readonly Finding[] {
-  if (!result) return [skipped("pods", `${node} has not run the pod check: ${error}`)];
+  if (!result) return [skippedFinding("pods", `${node} has not run the pod check: ${error}`)];
   const [cause] = result.causes;
   const here = isOwn ? found : `ssh ${shellWord(node)} sagong doctor`;
   return result.steps.map(({ name, outcome, message }) => {
     const text = `${node}: ${message}`;
-    if (outcome !== "failed") return (outcome === "passed" ? ok : skipped)("pods", text);
+    if (outcome !== "failed")
+      return (outcome === "passed" ? okFinding : skippedFinding)("pods", text);
     if (!isOwn && cause)
-      return problem("pods", `${text}. ${cause.cause}. Run the fix there as root`, cause.fix);
-    if (here !== undefined) return problem("pods", text, here);
+      return problemFinding(
+        "pods",
+        `${text}. ${cause.cause}. Run the fix there as root`,
+        cause.fix,
+      );
+    if (here !== undefined) return problemFinding("pods", text, here);
     const look = name === "container" ? "dmesg | tail -n 20" : "nft list ruleset";
-    return problem(
+    return problemFinding(
       "pods",
       `${text}. No cause was found; the command may show one`,
       asRoot(look, { isRoot }),

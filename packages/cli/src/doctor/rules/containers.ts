@@ -5,13 +5,13 @@ import { shellWord } from "@sagong/base";
 import type { RootlessObstacle } from "@sagong/node/runtime";
 import {
   asRoot,
-  capitalized,
+  capitalize,
   type Finding,
   isProblem,
-  ok,
-  problem,
-  skipped,
-  warning,
+  okFinding,
+  problemFinding,
+  skippedFinding,
+  warningFinding,
 } from "../finding.js";
 import type { MachineFacts } from "./machine-facts.js";
 
@@ -61,7 +61,7 @@ function judgeRuntime(
   isExplained: boolean,
 ): Finding {
   if (!runc)
-    return problem("runtime", "runc is not installed, so no image can run", install("runc"));
+    return problemFinding("runtime", "runc is not installed, so no image can run", install("runc"));
   const again = install("runc")
     .replace("apt-get install", "$& --reinstall")
     .replace("dnf install", "dnf reinstall");
@@ -70,13 +70,19 @@ function judgeRuntime(
   const fix = isOfPackage
     ? again
     : `mv ${shellWord(runc.path)} ${shellWord(`${runc.path}.broken`)}`;
-  if (runc.error !== undefined) return problem("runtime", `The runtime fails: ${runc.error}`, fix);
+  if (runc.error !== undefined)
+    return problemFinding("runtime", `The runtime fails: ${runc.error}`, fix);
   if (!hasMonitor)
-    return problem("runtime", "perl is not installed, which watches containers", install("perl"));
+    return problemFinding(
+      "runtime",
+      "perl is not installed, which watches containers",
+      install("perl"),
+    );
   const name = `${basename(runc.path)} ${runc.version} (${runc.path})`;
-  if (container?.outcome === "passed") return ok("runtime", `${name} starts a container`);
-  if (container && !isExplained) return problem("runtime", `${name}: ${container.message}`, fix);
-  return skipped(
+  if (container?.outcome === "passed") return okFinding("runtime", `${name} starts a container`);
+  if (container && !isExplained)
+    return problemFinding("runtime", `${name}: ${container.message}`, fix);
+  return skippedFinding(
     "runtime",
     `${name} is installed, but another finding keeps it from starting a container`,
   );
@@ -86,19 +92,20 @@ function judgeOverlay(
   { overlay, untried, folder }: ContainerFacts,
   machine: MachineFacts,
 ): Finding {
-  if (overlay === undefined) return skipped("overlayfs", `No overlay was mounted: ${untried}`);
+  if (overlay === undefined)
+    return skippedFinding("overlayfs", `No overlay was mounted: ${untried}`);
   switch (overlay) {
     case "works":
-      return ok("overlayfs", `Overlays work in ${folder}`);
+      return okFinding("overlayfs", `Overlays work in ${folder}`);
     case "missing":
-      return problem(
+      return problemFinding(
         "overlayfs",
         "The kernel has no overlayfs",
         asRoot("modprobe overlay", machine),
       );
     case "refused": {
       const users = machine.mayMount ? "" : " Without root, overlays also need Linux 5.11.";
-      return problem(
+      return problemFinding(
         "overlayfs",
         `The file system of ${folder} cannot hold the overlays of containers. Use a folder on ext4, XFS or Btrfs, not on NFS or another overlay.${users}`,
         `sagong start --data-dir ${machine.isRoot ? "/var/lib/sagong" : "/var/tmp/sagong"}`,
@@ -113,20 +120,21 @@ function judgeUserNamespaces(
 ): readonly Finding[] {
   const check = "user-namespaces";
   if (machine.mayMount) {
-    if (hasOwnUsers) return [ok(check, "Pods can have users of their own (hostUsers: false)")];
+    if (hasOwnUsers)
+      return [okFinding(check, "Pods can have users of their own (hostUsers: false)")];
     const message = "Pods cannot have users of their own (hostUsers: false)";
-    return [warning(check, message, "sysctl -w user.max_user_namespaces=15000")];
+    return [warningFinding(check, message, "sysctl -w user.max_user_namespaces=15000")];
   }
   const refusal = namespaceObstacle(machine);
   if (refusal) {
     const effect = "so this user can run neither images nor pod networks";
-    return [problem(check, `${capitalized(refusal.cause)}, ${effect}`, refusal.fix)];
+    return [problemFinding(check, `${capitalize(refusal.cause)}, ${effect}`, refusal.fix)];
   }
   const limits = machine.obstacles.filter(({ blocks }) => blocks === "users");
   if (limits.length === 0)
-    return [ok(check, "This user may create user namespaces, with many ids")];
+    return [okFinding(check, "This user may create user namespaces, with many ids")];
   return limits.map(({ cause, fix }) =>
-    warning(check, `${capitalized(cause)}, so containers can run only as their root`, fix),
+    warningFinding(check, `${capitalize(cause)}, so containers can run only as their root`, fix),
   );
 }
 
@@ -135,23 +143,23 @@ function judgeGroups({ groups, container }: ContainerFacts, machine: MachineFact
   const { isMounted, isUnified, readOnly, obstacle } = groups;
   if (!isMounted) {
     const fix = asRoot("mount -t cgroup2 cgroup2 /sys/fs/cgroup", machine);
-    return problem(check, "Control groups are not mounted, so no image can run", fix);
+    return problemFinding(check, "Control groups are not mounted, so no image can run", fix);
   }
   if (obstacle === undefined)
-    return ok(check, `Control groups of version ${isUnified ? 2 : 1} enforce limits`);
+    return okFinding(check, `Control groups of version ${isUnified ? 2 : 1} enforce limits`);
   const unlimited = `Limits of CPU and memory are not enforced: ${obstacle}`;
   if (!machine.mayMount) {
     // Version 1 cannot be delegated to a user.
     const fix = isUnified
       ? "systemd-run --user --scope -p Delegate=yes sagong start"
       : "sudo sagong start";
-    return warning(check, unlimited, fix);
+    return warningFinding(check, unlimited, fix);
   }
   const fix =
     readOnly.length > 0
       ? readOnly.map((folder) => `mount -o remount,bind,rw ${shellWord(folder)}`).join(" && ")
       : "echo 'GRUB_CMDLINE_LINUX=\"$GRUB_CMDLINE_LINUX cgroup_enable=memory systemd.unified_cgroup_hierarchy=1\"' >> /etc/default/grub && update-grub";
   return container?.outcome === "failed" && container.message.includes("cgroup")
-    ? problem(check, `No container starts: ${obstacle}`, fix)
-    : warning(check, unlimited, fix);
+    ? problemFinding(check, `No container starts: ${obstacle}`, fix)
+    : warningFinding(check, unlimited, fix);
 }

@@ -1,6 +1,6 @@
 /** Judges the disk of the data folder, by the limits at which the store refuses writes. Pure. */
 import { type DiskReserve, neededBytesOf, shellWord } from "@sagong/base";
-import { asRoot, type Finding, ok, problem, warning } from "../finding.js";
+import { asRoot, type Finding, okFinding, problemFinding, warningFinding } from "../finding.js";
 import type { MachineFacts } from "./machine-facts.js";
 
 export interface DiskFacts extends DiskReserve {
@@ -20,11 +20,11 @@ export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
   const mountPoint = shellWord(facts.mountPoint);
   const elsewhere = "sagong start --data-dir ~/.sagong";
   if (access === "no folder")
-    return problem("disk", `${folder} is a file, expected a folder`, elsewhere);
+    return problemFinding("disk", `${folder} is a file, expected a folder`, elsewhere);
   if (access === "forbidden")
-    return problem("disk", `This user may not write to ${folder}`, elsewhere);
+    return problemFinding("disk", `This user may not write to ${folder}`, elsewhere);
   if (access === "read-only")
-    return problem(
+    return problemFinding(
       "disk",
       `The disk of ${folder} is read-only`,
       asRoot(`mount -o remount,rw ${mountPoint}`, machine),
@@ -33,7 +33,7 @@ export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
     `du -x ${unit} -d 2 ${mountPoint} | sort -n | tail`;
   const advice = "Delete files in the largest folders";
   if (!hasInodes)
-    return problem(
+    return problemFinding(
       "disk",
       `The disk of ${folder} has no inodes left. ${advice}`,
       largestFoldersCommand("--inodes"),
@@ -41,15 +41,15 @@ export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
   const free = `${Math.floor(freeBytes / MEBIBYTE)} MiB free`;
   if (freeBytes < neededBytesOf(facts)) {
     const needed = `${Math.ceil(neededBytesOf(facts) / MEBIBYTE)} MiB`;
-    return problem(
+    return problemFinding(
       "disk",
       `The disk of ${folder} is full (${free}), and the store needs ${needed}. ${advice}`,
       largestFoldersCommand("-m"),
     );
   }
   const message = `The disk of ${folder} has ${free}`;
-  if (freeBytes >= ROOMY_BYTES) return ok("disk", message);
-  return warning(
+  if (freeBytes >= ROOMY_BYTES) return okFinding("disk", message);
+  return warningFinding(
     "disk",
     `${message}, which is little for images. ${advice}`,
     largestFoldersCommand("-m"),

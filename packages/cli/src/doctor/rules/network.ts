@@ -1,7 +1,15 @@
 /** Judges pod networks, the firewall and ports. Pure. */
 import type { FirewallBlock } from "@sagong/node";
 import type { RootlessObstacle } from "@sagong/node/runtime";
-import { asRoot, capitalized, type Finding, ok, problem, warning, skipped } from "../finding.js";
+import {
+  asRoot,
+  capitalize,
+  type Finding,
+  okFinding,
+  problemFinding,
+  warningFinding,
+  skippedFinding,
+} from "../finding.js";
 import { commandFor, type Target } from "../target.js";
 import { namespaceObstacle } from "./containers.js";
 import type { MachineFacts } from "./machine-facts.js";
@@ -32,16 +40,16 @@ export function judgePodNetwork(
 ): readonly Finding[] {
   const check = "pod-network";
   const own = obstacles.filter(({ blocks }) => blocks !== "users");
-  if (own.length === 0) return [ok(check, "Pods can have networks of their own")];
+  if (own.length === 0) return [okFinding(check, "Pods can have networks of their own")];
   return own.map((obstacle) => {
     const { blocks, cause, fix } = obstacle;
     if (obstacle === namespaceObstacle(machine))
-      return skipped(check, "No network was created: this user has no user namespace");
+      return skippedFinding(check, "No network was created: this user has no user namespace");
     const effect =
       blocks === "networks"
         ? "cannot have networks of their own"
         : "with networks of their own reach no other machine";
-    return problem(check, `${capitalized(cause)}, so pods ${effect}`, fix);
+    return problemFinding(check, `${capitalize(cause)}, so pods ${effect}`, fix);
   });
 }
 
@@ -50,17 +58,17 @@ export function judgeFirewall(
   { blocks }: FirewallFacts,
   podsWork: boolean | undefined,
 ): readonly Finding[] {
-  if (blocks.length === 0) return [ok("firewall", "No rule drops the traffic of pods")];
+  if (blocks.length === 0) return [okFinding("firewall", "No rule drops the traffic of pods")];
   return blocks.map(({ cause, fix, isOpenedByNode }) => {
     if (isOpenedByNode && podsWork !== false)
-      return ok(
+      return okFinding(
         "firewall",
         `${cause.replace(/, so .*$/, "")}. A node adds rules that let its pods through`,
       );
     // An earlier rule that is not understood may accept the packets.
     if (podsWork)
-      return warning("firewall", `${cause}. The pod check has passed all the same`, fix);
-    return problem("firewall", cause, fix);
+      return warningFinding("firewall", `${cause}. The pod check has passed all the same`, fix);
+    return problemFinding("firewall", cause, fix);
   });
 }
 
@@ -71,8 +79,9 @@ export function judgePorts(
   const low =
     "This user may not listen at low ports, so neither DNS nor services at such ports answer pods. A new cluster with --network pods needs no setting";
   const lowPorts =
-    lowPortsFix === undefined ? [] : [warning("ports", low, asRoot(lowPortsFix, machine))];
-  if (!ports) return [skipped("ports", "The cluster may be using its ports itself"), ...lowPorts];
+    lowPortsFix === undefined ? [] : [warningFinding("ports", low, asRoot(lowPortsFix, machine))];
+  if (!ports)
+    return [skippedFinding("ports", "The cluster may be using its ports itself"), ...lowPorts];
   const { taken, ingress, freeOffset } = ports;
   const fix =
     freeOffset === undefined
@@ -82,11 +91,11 @@ export function judgePorts(
   const found = [
     ...(taken.length === 0
       ? []
-      : [problem("ports", `Other programs use ports that the cluster needs: ${list}`, fix)]),
-    ...ingress.map((sentence) => warning("ports", sentence, fix)),
+      : [problemFinding("ports", `Other programs use ports that the cluster needs: ${list}`, fix)]),
+    ...ingress.map((sentence) => warningFinding("ports", sentence, fix)),
   ];
   return [
-    ...(found.length === 0 ? [ok("ports", "The cluster's ports are free")] : found),
+    ...(found.length === 0 ? [okFinding("ports", "The cluster's ports are free")] : found),
     ...lowPorts,
   ];
 }

@@ -1,6 +1,13 @@
 /** Judges name servers and registries. Pure. */
 import { shellWord } from "@sagong/base";
-import { asRoot, type Finding, ok, problem, skipped, warning } from "../finding.js";
+import {
+  asRoot,
+  type Finding,
+  okFinding,
+  problemFinding,
+  skippedFinding,
+  warningFinding,
+} from "../finding.js";
 import { SET_CLOCK } from "./clock.js";
 import type { MachineFacts } from "./machine-facts.js";
 
@@ -43,17 +50,23 @@ export function judgeDns(
       machine,
     );
     const message = `No name server of /etc/resolv.conf answers for ${name}, so pods resolve only the cluster's names: ${list}`;
-    return [(isNeeded ? problem : warning)("dns", message, fix)];
+    return [(isNeeded ? problemFinding : warningFinding)("dns", message, fix)];
   }
   if (dead.length === 0)
-    return [ok("dns", `The name servers answer: ${servers.map(({ host }) => host).join(", ")}`)];
+    return [
+      okFinding("dns", `The name servers answer: ${servers.map(({ host }) => host).join(", ")}`),
+    ];
   const scripts = dead.map(
     ({ host }) =>
       `-e ${shellWord(`/^nameserver[[:space:]]*${host.replaceAll(".", "\\.")}[[:space:]]*$/d`)}`,
   );
   const fix = asRoot(`sed -i --follow-symlinks ${scripts.join(" ")} /etc/resolv.conf`, machine);
   return [
-    warning("dns", `Some name servers do not answer, which slows down lookups: ${list}`, fix),
+    warningFinding(
+      "dns",
+      `Some name servers do not answer, which slows down lookups: ${list}`,
+      fix,
+    ),
   ];
 }
 
@@ -66,11 +79,11 @@ export function judgeRegistry(
     const { host } = endpoint;
     const isMirror = at < endpoints.length - 1;
     const title = isMirror ? `${host}, a mirror of ${name},` : name;
-    if (endpoint.outcome === "answered") return ok("registries", `${title} answers`);
+    if (endpoint.outcome === "answered") return okFinding("registries", `${title} answers`);
     if (endpoint.outcome === "unasked")
-      return skipped("registries", `${title} was not asked, because no name server answers`);
+      return skippedFinding("registries", `${title} was not asked, because no name server answers`);
     const { advice, fix } = remedyOf(endpoint, { name, machine });
-    const level = isChosen && !isUsable ? problem : warning;
+    const level = isChosen && !isUsable ? problemFinding : warningFinding;
     return level(
       "registries",
       `No image can be pulled from ${title.replace(/,$/, "")}: ${endpoint.error.trim()}. ${advice}`,

@@ -56,7 +56,7 @@ export function expectWords(words: readonly string[], count: number, otherwise: 
 }
 
 /** Returns the only word. Throws `KvError` with the message `otherwise` if there are more or none. */
-export function onlyWord(words: readonly string[], otherwise: string): string {
+export function requireOneWord(words: readonly string[], otherwise: string): string {
   expectWords(words, 1, otherwise);
   return words[0] ?? "";
 }

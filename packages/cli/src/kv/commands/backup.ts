@@ -5,7 +5,7 @@ import type { Command as Program } from "commander";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { parsePeriodMs } from "../text/period.js";
-import { addCommand, onlyWord } from "./add-command.js";
+import { addCommand, requireOneWord } from "./add-command.js";
 
 interface BackupFlags {
   readonly keep: string;
@@ -47,7 +47,7 @@ async function backup(
   words: readonly string[],
   flags: BackupFlags,
 ): Promise<void> {
-  const dir = onlyWord(words, "backup requires exactly one argument");
+  const dir = requireOneWord(words, "backup requires exactly one argument");
   const keepMs = periodFlag("keep", flags.keep);
   const snapshotMs = periodFlag("snapshot-every", flags.snapshotEvery);
   if (snapshotMs < SNAPSHOT_EVERY_MIN_MS) {

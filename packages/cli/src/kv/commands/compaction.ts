@@ -2,7 +2,7 @@ import type { Command as Program } from "commander";
 import { KV_EXIT, KvError } from "../kv-error.js";
 import type { WithSession } from "../session.js";
 import { parseSafeInteger } from "../text/integer.js";
-import { onlyWord } from "./add-command.js";
+import { requireOneWord } from "./add-command.js";
 
 export function addCompactionCommand(program: Program, withSession: WithSession): void {
   program
@@ -16,7 +16,7 @@ export function addCompactionCommand(program: Program, withSession: WithSession)
     .addHelpText("after", EXAMPLES)
     .action((words: readonly string[], { physical = false }: { physical?: boolean }) =>
       withSession(async (session) => {
-        const word = onlyWord(words, "compaction command needs 1 argument");
+        const word = requireOneWord(words, "compaction command needs 1 argument");
         const parsed = parseSafeInteger(word);
         if (parsed.kind === "error") throw new KvError(KV_EXIT.failure, parsed.error);
         const revision = parsed.value;

@@ -6,7 +6,7 @@ import { errorMessage } from "../error-message.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { hexId, leaseId, parseSafeInteger } from "../text/integer.js";
-import { onlyWord } from "./add-command.js";
+import { requireOneWord } from "./add-command.js";
 import { asGroup } from "./group.js";
 
 /** Renewals per TTL, as in clientv3. */
@@ -44,7 +44,7 @@ export function addLeaseCommands(program: Program, withSession: WithSession): vo
 }
 
 async function grant(session: Session, words: readonly string[]): Promise<void> {
-  const ttl = parseSafeInteger(onlyWord(words, "lease grant command needs TTL argument"));
+  const ttl = parseSafeInteger(requireOneWord(words, "lease grant command needs TTL argument"));
   if (ttl.kind === "error") refuseArguments(`bad TTL (${ttl.error})`);
   const print = session.printer("lease grant");
   const client = await session.client();
@@ -116,7 +116,7 @@ async function keepAlive(
 }
 
 function oneLease(words: readonly string[], otherwise: string): bigint {
-  return leaseId(onlyWord(words, otherwise), "lease ID arg");
+  return leaseId(requireOneWord(words, otherwise), "lease ID arg");
 }
 
 /** Converts errors of `call` to the form `what (why)`. */

@@ -13,7 +13,7 @@ import { errorMessage } from "../error-message.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { parseUint64Hex, unpaddedHex } from "../text/integer.js";
-import { addCommand, addGroup, expectWords, onlyWord } from "./add-command.js";
+import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.js";
 import { addClusterFlag, type EndpointFlags, endpointsOf } from "./endpoint.js";
 
 const { methods } = MaintenanceService;
@@ -140,7 +140,7 @@ async function defragment(
 }
 
 async function moveLeader(session: Session, words: readonly string[]): Promise<void> {
-  const target = parseUint64Hex(onlyWord(words, "move-leader command needs 1 argument"));
+  const target = parseUint64Hex(requireOneWord(words, "move-leader command needs 1 argument"));
   if (target.kind === "error") refuseArguments(target.error);
   const { value: targetId } = target;
   const print = session.printer("done");

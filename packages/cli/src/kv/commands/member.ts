@@ -16,7 +16,7 @@ import { isSerializable } from "../requests/range-request.js";
 import type { Session, WithSession } from "../session.js";
 import { memberId } from "../text/integer.js";
 import { quote } from "../text/quote.js";
-import { addCommand, addGroup, expectWords, onlyWord } from "./add-command.js";
+import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.js";
 
 const EXAMPLES: readonly string[] = [
   "member list -w table",
@@ -159,7 +159,7 @@ async function change(
   what: string,
   call: (id: bigint) => Promise<MemberChange["response"]>,
 ): Promise<void> {
-  const id = memberId(onlyWord(words, "member ID is not provided"));
+  const id = memberId(requireOneWord(words, "member ID is not provided"));
   const print = session.printer("member change");
   print({ id, change: what, response: await call(id) });
 }

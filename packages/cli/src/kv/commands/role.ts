@@ -16,7 +16,7 @@ import { refuseArguments } from "../kv-error.js";
 import { isOpenEnd } from "../printers/simple-administration.js";
 import { type KeyRange, prefixRange } from "../requests/key-range.js";
 import type { Session, WithSession } from "../session.js";
-import { addCommand, addGroup, expectWords, onlyWord } from "./add-command.js";
+import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.js";
 
 const EXAMPLES: readonly string[] = [
   "role add reader",
@@ -45,7 +45,7 @@ export function addRoleCommands(program: Program, withSession: WithSession): voi
       description,
       usage: "<role>",
       examples,
-      run: (session, words) => run(session, onlyWord(words, otherwise)),
+      run: (session, words) => run(session, requireOneWord(words, otherwise)),
     });
   };
   addRoleNameCommand("add", "Create a role without permissions.", (session, name) =>

@@ -7,7 +7,7 @@ import type { Command as Program } from "commander";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { humanBytes } from "../text/human-bytes.js";
-import { onlyWord } from "./add-command.js";
+import { requireOneWord } from "./add-command.js";
 import { asGroup } from "./group.js";
 import { isFolder, withFile } from "./backup-source.js";
 import { addRestoreFlags, restore, type RestoreFlags } from "./restore.js";
@@ -32,7 +32,7 @@ export function addSnapshotCommands(
     .argument("[words...]")
     .action((words: readonly string[]) =>
       withSession((session) =>
-        save(session, onlyWord(words, "snapshot save expects one argument"), namesEndpoints),
+        save(session, requireOneWord(words, "snapshot save expects one argument"), namesEndpoints),
       ),
     );
   group
@@ -45,7 +45,7 @@ export function addSnapshotCommands(
     .argument("[words...]")
     .action((words: readonly string[]) =>
       withSession(async (session) => {
-        const path = onlyWord(words, "snapshot status requires exactly one argument");
+        const path = requireOneWord(words, "snapshot status requires exactly one argument");
         if (await isFolder(path)) return await showBackup(session, path);
         const print = session.printer("snapshot status");
         const { statusOf } = await import("@sagong/kv/backup");
@@ -63,7 +63,7 @@ export function addSnapshotCommands(
     .argument("[words...]")
     .action((words: readonly string[], flags: RestoreFlags, command: Program) =>
       withSession((session) =>
-        restore(session, onlyWord(words, "snapshot restore requires exactly one argument"), {
+        restore(session, requireOneWord(words, "snapshot restore requires exactly one argument"), {
           flags,
           isGiven: (flag) => command.getOptionValueSource(flag) === "cli",
         }),

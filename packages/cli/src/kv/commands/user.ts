@@ -16,7 +16,7 @@ import { refuseArguments } from "../kv-error.js";
 import { askNewPassword } from "../password-prompt.js";
 import type { Session, WithSession } from "../session.js";
 import { byteStringText } from "../text/byte-string.js";
-import { addCommand, addGroup, expectWords, onlyWord } from "./add-command.js";
+import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.js";
 
 const EXAMPLES: readonly string[] = [
   "user add alice",
@@ -57,7 +57,7 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     usage: "<name>",
     examples: ["user delete alice"],
     run: async (session, words) => {
-      const name = onlyWord(words, "user delete command requires user name as its argument");
+      const name = requireOneWord(words, "user delete command requires user name as its argument");
       const request = AuthUserDeleteRequest.create({ name });
       await session.do(`User ${name} deleted`, methods.userDelete, request);
     },
@@ -87,7 +87,7 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     examples,
     addFlags: addInteractive,
     run: async (session, words, flags) => {
-      const name = onlyWord(words, "user passwd command requires user name as its argument");
+      const name = requireOneWord(words, "user passwd command requires user name as its argument");
       const password = await newPassword(session, name, flags);
       const request = AuthUserChangePasswordRequest.create({ name, password });
       await session.do("Password updated", methods.userChangePassword, request);
@@ -144,7 +144,7 @@ function addInteractive(command: Program): Program {
 }
 
 async function add(session: Session, words: readonly string[], flags: AddFlags): Promise<void> {
-  const word = onlyWord(words, "user add command requires user name as its argument");
+  const word = requireOneWord(words, "user add command requires user name as its argument");
   const { newUserPassword = "" } = flags;
   const colon = word.indexOf(":");
   const isSplit = flags.password && newUserPassword === "" && colon >= 0;
@@ -175,7 +175,7 @@ async function get(
   words: readonly string[],
   { detail = false }: { readonly detail?: boolean },
 ): Promise<void> {
-  const name = onlyWord(words, "user get command requires user name as its argument");
+  const name = requireOneWord(words, "user get command requires user name as its argument");
   const print = detail ? undefined : session.printer("user get");
   const printRole = session.printer("role get");
   const response = await session.call(methods.userGet, AuthUserGetRequest.create({ name }));

@@ -37,7 +37,7 @@ const foo = KeyValue.create({
 const FOO_JSON =
   '{"key":"Zm9v","create_revision":2,"mod_revision":7,"version":4,"value":"eGpzb24="}';
 
-function printed<Kind extends keyof Results>(
+function printToText<Kind extends keyof Results>(
   kind: Kind,
   result: Results[Kind],
   { format = "simple", isHex = false }: { format?: OutputFormat; isHex?: boolean } = {},
@@ -52,26 +52,26 @@ describe("get", () => {
   const response = RangeResponse.create({ header, kvs: [foo], count: 1 });
 
   it("prints keys and values, only values, or the count", () => {
-    expect(printed("get", { response })).toBe("foo\nxjson\n");
-    expect(printed("get", { response, show: "values" })).toBe("xjson\n");
-    expect(printed("get", { response, show: "count" })).toBe("1\n");
-    expect(printed("get", { response }, { isHex: true })).toBe(
+    expect(printToText("get", { response })).toBe("foo\nxjson\n");
+    expect(printToText("get", { response, show: "values" })).toBe("xjson\n");
+    expect(printToText("get", { response, show: "count" })).toBe("1\n");
+    expect(printToText("get", { response }, { isHex: true })).toBe(
       "\\x66\\x6f\\x6f\n\\x78\\x6a\\x73\\x6f\\x6e\n",
     );
   });
 
   it("omits empty fields from JSON", () => {
-    expect(printed("get", { response }, { format: "json" })).toBe(
+    expect(printToText("get", { response }, { format: "json" })).toBe(
       `{"header":${HEADER_JSON},"kvs":[${FOO_JSON}],"count":1}\n`,
     );
     const empty = RangeResponse.create({ header });
-    expect(printed("get", { response: empty }, { format: "json" })).toBe(
+    expect(printToText("get", { response: empty }, { format: "json" })).toBe(
       `{"header":${HEADER_JSON}}\n`,
     );
   });
 
   it("prints fields", () => {
-    expect(printed("get", { response }, { format: "fields" })).toBe(
+    expect(printToText("get", { response }, { format: "fields" })).toBe(
       `${HEADER_FIELDS}"Key" : "foo"\n"CreateRevision" : 2\n"ModRevision" : 7\n` +
         '"Version" : 4\n"Value" : "xjson"\n"Lease" : 0\n"More" : false\n"Count" : 1\n',
     );
@@ -109,11 +109,11 @@ describe("txn", () => {
   });
 
   it("prints an empty line before each response", () => {
-    expect(printed("txn", response)).toBe("SUCCESS\n\nOK\n\nfoo\nxjson\n\nFAILURE\n");
+    expect(printToText("txn", response)).toBe("SUCCESS\n\nOK\n\nfoo\nxjson\n\nFAILURE\n");
   });
 
   it("prints JSON with Go's names for the response types", () => {
-    expect(printed("txn", response, { format: "json" })).toBe(
+    expect(printToText("txn", response, { format: "json" })).toBe(
       `{"header":${HEADER_JSON},"succeeded":true,"responses":[` +
         '{"Response":{"ResponsePut":{"header":{"revision":7}}}},' +
         `{"Response":{"ResponseRange":{"header":{"revision":7},"kvs":[${FOO_JSON}],"count":1}}},` +
@@ -131,11 +131,11 @@ describe("watch", () => {
   const batch = { revision: 57, header, events: [deletion] };
 
   it("prints the event type, the previous entry and the current one", () => {
-    expect(printed("watch", batch)).toBe("DELETE\nfoo\nxjson\nwk\n\n");
+    expect(printToText("watch", batch)).toBe("DELETE\nfoo\nxjson\nwk\n\n");
   });
 
   it("prints JSON with the client library's names", () => {
-    expect(printed("watch", batch, { format: "json" })).toBe(
+    expect(printToText("watch", batch, { format: "json" })).toBe(
       `{"Header":${HEADER_JSON},"Events":[{"type":1,"kv":{"key":"d2s=","mod_revision":57},` +
         `"prev_kv":${FOO_JSON}}],"CompactRevision":0,"Canceled":false,"Created":false}\n`,
     );
@@ -155,11 +155,11 @@ describe("lease", () => {
 
   it("prints the TTL, and the attached keys on request", () => {
     const line = "lease 0000000000001234 granted with TTL(100s), remaining(99s)";
-    expect(printed("lease timetolive", { response: alive, withKeys: false })).toBe(`${line}\n`);
-    expect(printed("lease timetolive", { response: alive, withKeys: true })).toBe(
+    expect(printToText("lease timetolive", { response: alive, withKeys: false })).toBe(`${line}\n`);
+    expect(printToText("lease timetolive", { response: alive, withKeys: true })).toBe(
       `${line}, attached keys([lk1 lk2])\n`,
     );
-    expect(printed("lease timetolive", { response: dead, withKeys: true })).toBe(
+    expect(printToText("lease timetolive", { response: dead, withKeys: true })).toBe(
       "lease 0000000000001234 already expired\n",
     );
   });
@@ -167,10 +167,10 @@ describe("lease", () => {
   it("prints JSON with the header's fields inlined", () => {
     const start = HEADER_JSON.slice(0, -1);
     expect(
-      printed("lease timetolive", { response: alive, withKeys: true }, { format: "json" }),
+      printToText("lease timetolive", { response: alive, withKeys: true }, { format: "json" }),
     ).toBe(`${start},"id":4660,"ttl":99,"granted-ttl":100,"keys":["bGsx","bGsy"]}\n`);
     expect(
-      printed("lease timetolive", { response: dead, withKeys: true }, { format: "json" }),
+      printToText("lease timetolive", { response: dead, withKeys: true }, { format: "json" }),
     ).toBe(`${start},"id":4660,"ttl":-1,"granted-ttl":0,"keys":null}\n`);
   });
 });
@@ -181,7 +181,7 @@ describe("alarms", () => {
       { memberId: 2428082293068948524n, alarm: AlarmType.NOSPACE },
       { memberId: 0n, alarm: AlarmType.CORRUPT },
     ];
-    expect(printed("alarms", { header, alarms })).toBe(
+    expect(printToText("alarms", { header, alarms })).toBe(
       "memberID:2428082293068948524 alarm:NOSPACE \nalarm:CORRUPT \n",
     );
   });
@@ -201,7 +201,7 @@ describe("tables", () => {
         },
       ],
     });
-    expect(printed("member list", response, { format: "table" })).toBe(
+    expect(printToText("member list", response, { format: "table" })).toBe(
       [
         "+------------------+---------+---------+------------------------+------------------------+------------+",
         "|        ID        | STATUS  |  NAME   |       PEER ADDRS       |      CLIENT ADDRS      | IS LEARNER |",
@@ -211,7 +211,7 @@ describe("tables", () => {
         "",
       ].join("\n"),
     );
-    expect(printed("member list", response)).toBe(
+    expect(printToText("member list", response)).toBe(
       "886b03c4ae679a15, started, default, http://127.0.0.1:24800, http://127.0.0.1:24790, false\n",
     );
   });
@@ -230,18 +230,18 @@ describe("endpoints", () => {
   ];
 
   it("prints health as JSON with Go's escaping", () => {
-    expect(printed("endpoint health", healths, { format: "json" })).toBe(
+    expect(printToText("endpoint health", healths, { format: "json" })).toBe(
       '[{"endpoint":"a:1","health":true,"took":"864.765µs"},' +
         '{"endpoint":"b:1","health":false,"took":"5.0005s","error":"no \\u003cleader\\u003e"}]\n',
     );
   });
 
   it("prints health as lines and as fields", () => {
-    expect(printed("endpoint health", healths)).toBe(
+    expect(printToText("endpoint health", healths)).toBe(
       "a:1 is healthy: successfully committed proposal: took = 864.765µs\n" +
         "b:1 is unhealthy: failed to commit proposal: no <leader>\n",
     );
-    expect(printed("endpoint health", healths.slice(0, 1), { format: "fields" })).toBe(
+    expect(printToText("endpoint health", healths.slice(0, 1), { format: "fields" })).toBe(
       '"Endpoint" : "a:1"\n"Health" : true\n"Took" : 864.765µs\n"Error" : \n\n',
     );
   });

@@ -1,6 +1,6 @@
 /** Generators for services and ingresses. */
 import type { Option } from "commander";
-import { collect, collectWhole, integer, option } from "../session/kubectl-flags.js";
+import { collect, collectWhole, parseSignedInteger, option } from "../session/kubectl-flags.js";
 import { CommandError } from "../session/errors.js";
 import { type Generator, objectOf } from "./generator.js";
 import { numberOrText, pairsOf } from "./key-values.js";
@@ -61,7 +61,7 @@ export const SERVICES: readonly Generator<ServiceFlags>[] = [
   serviceGenerator(
     "NodePort",
     "a service with a port on every node",
-    option("--node-port <port>", "port on the nodes", integer),
+    option("--node-port <port>", "port on the nodes", parseSignedInteger),
   ),
   serviceGenerator("LoadBalancer", "a service with an address outside the cluster"),
   serviceGenerator(

@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import { CommandError } from "../session/errors.js";
-import { collect, integer, option, switchOption } from "../session/kubectl-flags.js";
+import { collect, parseSignedInteger, option, switchOption } from "../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { keyValues, numberOrText } from "./key-values.js";
 
@@ -20,8 +20,8 @@ export const DEPLOYMENT: Generator<DeploymentFlags> = {
   example: "sagong create deployment web --image=node:20 --replicas=2 -- node server.js",
   options: [
     option("--image <image>", "container image; repeat the flag for several containers", collect),
-    option("-r, --replicas <n>", "number of pods", integer, 1),
-    option("--port <port>", "port on which the container listens", integer),
+    option("-r, --replicas <n>", "number of pods", parseSignedInteger, 1),
+    option("--port <port>", "port on which the container listens", parseSignedInteger),
   ],
   make: ({ name, flags: { image: images = [], replicas, port }, command }) => {
     if (images.length === 0) throw new CommandError('required flag(s) "image" not set');
@@ -175,7 +175,12 @@ export const PRIORITY_CLASS: Generator<PriorityFlags> = {
   usage: "--value=N [--global-default] [--description=TEXT]",
   example: "sagong create priorityclass high --value=1000 --description='placed first'",
   options: [
-    option("--value <n>", "priority; pods with a higher value are more important", integer, 0),
+    option(
+      "--value <n>",
+      "priority; pods with a higher value are more important",
+      parseSignedInteger,
+      0,
+    ),
     option("--description <text>", "description of when to use this class"),
     option(
       "--preemption-policy <policy>",

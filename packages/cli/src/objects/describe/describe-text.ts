@@ -70,7 +70,7 @@ export class DescribeText {
   }
 
   /** The text with its tabs. */
-  raw(): string {
+  textWithTabs(): string {
     return this.#text;
   }
 

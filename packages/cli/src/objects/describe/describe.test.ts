@@ -305,7 +305,7 @@ interface Case {
   readonly events?: readonly Event[];
 }
 
-function describing<T extends KubeObject>(
+function describerCase<T extends KubeObject>(
   name: string,
   [describer, object]: readonly [Describer<T>, T],
   more: Omit<Case, "name" | "write"> = {},
@@ -315,8 +315,8 @@ function describing<T extends KubeObject>(
 
 describe("describers", () => {
   it.each([
-    describing("pod", [describePod, POD], { events: EVENTS }),
-    describing("pod-terminating", [
+    describerCase("pod", [describePod, POD], { events: EVENTS }),
+    describerCase("pod-terminating", [
       describePod,
       {
         metadata: {
@@ -329,13 +329,13 @@ describe("describers", () => {
         status: { reason: "Evicted", message: "The node was low on memory" },
       },
     ]),
-    describing("deployment", [describeDeployment, DEPLOYMENT], {
+    describerCase("deployment", [describeDeployment, DEPLOYMENT], {
       events: EVENTS,
       related: {
         replicaSets: [replicaSet("web-old", "node:18", 2), replicaSet("web-new", "node:20", 2)],
       },
     }),
-    describing("replica-set", [describeReplicaSet, replicaSet("web-x", "node:20", 1)], {
+    describerCase("replica-set", [describeReplicaSet, replicaSet("web-x", "node:20", 1)], {
       related: {
         pods: [
           {
@@ -356,18 +356,18 @@ describe("describers", () => {
         ],
       },
     }),
-    describing("service", [describeService, SERVICE], { related: { endpointSlices: [SLICE] } }),
-    describing("endpoint-slice", [describeEndpointSlice, SLICE]),
-    describing("endpoints", [describeEndpoints, ENDPOINTS]),
-    describing("node", [describeNode, NODE], { related: { pods: [POD] }, events: EVENTS }),
-    describing("namespace", [
+    describerCase("service", [describeService, SERVICE], { related: { endpointSlices: [SLICE] } }),
+    describerCase("endpoint-slice", [describeEndpointSlice, SLICE]),
+    describerCase("endpoints", [describeEndpoints, ENDPOINTS]),
+    describerCase("node", [describeNode, NODE], { related: { pods: [POD] }, events: EVENTS }),
+    describerCase("namespace", [
       describeNamespace,
       { metadata: { name: "n", labels: { a: "b" } }, status: { phase: "Active" } },
     ]),
-    describing("config-map", [describeConfigMap, CONFIG_MAP]),
-    describing("secret", [describeSecret, SECRET]),
-    describing("service-account", [describeServiceAccount, ACCOUNT]),
-    describing("anything", [describeAnything, ANYTHING]),
+    describerCase("config-map", [describeConfigMap, CONFIG_MAP]),
+    describerCase("secret", [describeSecret, SECRET]),
+    describerCase("service-account", [describeServiceAccount, ACCOUNT]),
+    describerCase("anything", [describeAnything, ANYTHING]),
   ])("describe $name", async ({ name, write, related = {}, events = [] }) => {
     const text = new DescribeText();
     write(text, { events, nowMs: NOW_MS, related });

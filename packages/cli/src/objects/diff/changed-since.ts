@@ -3,12 +3,12 @@
  * server manages.
  */
 import { type ApiError, ifFound, isApiError, type KubeObject } from "@sagong/api";
-import { type ApiCalls, keyIn, pastSession, type ServerResource } from "@sagong/client/objects";
+import { type ApiCalls, keyIn, openPastSession, type ServerResource } from "@sagong/client/objects";
 import { type FileFlags, readTargets } from "../manifests/read-manifests.js";
 import { parseTargets } from "../session/resource-arguments.js";
 import type { Session } from "../session/session.js";
 import { compareTexts, type Sides } from "./compare-folders.js";
-import { comparedTexts } from "./compared-texts.js";
+import { toComparableTexts } from "./compared-texts.js";
 import { fileName } from "./file-name.js";
 
 export interface SinceFlags extends FileFlags {
@@ -24,12 +24,12 @@ interface Place {
 }
 
 /** Resolves with the exit code of the diff program. */
-export async function changedSince(
+export async function diffSince(
   session: Session,
   words: readonly string[],
   flags: SinceFlags,
 ): Promise<number> {
-  const past = await pastSession(session, flags.at);
+  const past = await openPastSession(session, flags.at);
   return compareTexts(session.io, ["THEN", "NOW"], async (write) => {
     const places = await placesOf(session, words, flags);
     const refusals: ApiError[] = [];
@@ -82,7 +82,7 @@ function bothTexts(
 ): Sides<string> {
   const [merged, live] = after ? [after, before] : [before, undefined];
   if (!merged) return { before: undefined, after: undefined };
-  const texts = comparedTexts({ live, merged }, showManagedFields);
+  const texts = toComparableTexts({ live, merged }, showManagedFields);
   return after
     ? { before: texts.live, after: texts.merged }
     : { before: texts.merged, after: undefined };

@@ -13,7 +13,7 @@ export interface ComparedTexts {
   readonly merged: string;
 }
 
-export function comparedTexts(
+export function toComparableTexts(
   { live, merged }: ObjectStates,
   showManagedFields: boolean,
 ): ComparedTexts {

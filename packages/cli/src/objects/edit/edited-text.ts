@@ -31,7 +31,7 @@ export function withoutComments(text: string): string {
 }
 
 /** Throws `ObjectError` if the text is not a valid object. */
-export function editedObjects(text: string): readonly Manifest[] {
+export function parseEditedObjects(text: string): readonly Manifest[] {
   return parseManifests(text, "the edited file").map((parsed) => {
     if (parsed instanceof ObjectError) throw parsed;
     return parsed;

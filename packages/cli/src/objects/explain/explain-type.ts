@@ -3,7 +3,7 @@ import { apiVersionOf } from "@sagong/api";
 import {
   elementOf,
   type GroupVersionKind,
-  resolved,
+  resolveReference,
   schemaOfKind,
   type TypeDocument,
   type TypeSchema,
@@ -33,7 +33,7 @@ export function explainType(
   const root = schemaOfKind(document, kind);
   if (!root) throw new CommandError(`GVR (${apiVersionOf(kind)}) not found in OpenAPI schema`);
   const found = fieldAt(document, root, path);
-  const { description } = resolved(document, found);
+  const { description } = resolveReference(document, found);
   const fields = Object.entries(elementOf(document, found).properties ?? {});
   const required = elementOf(document, found).required ?? [];
   const name = path.at(-1);
@@ -43,7 +43,7 @@ export function explainType(
     `VERSION:    ${kind.version}`,
     "",
     ...(name === undefined ? [] : [`FIELD: ${name} <${typeText(document, found)}>`]),
-    ...enumLines(resolved(document, found)),
+    ...enumLines(resolveReference(document, found)),
     ...(name === undefined ? [] : ["", ""]),
     "DESCRIPTION:",
     ...(description === undefined ? [`${INDENT}<empty>`] : [...wrapText(description), INDENT]),
@@ -52,8 +52,8 @@ export function explainType(
       ? tree(document, found, { depth: 1, within: [] })
       : fields.flatMap(([field, schema]) => [
           fieldLine(document, { field, schema, required, depth: 1 }),
-          ...enumLine(resolved(document, schema)),
-          ...wrapText(resolved(document, schema).description ?? NO_DESCRIPTION),
+          ...enumLine(resolveReference(document, schema)),
+          ...wrapText(resolveReference(document, schema).description ?? NO_DESCRIPTION),
           "",
         ])),
     "",

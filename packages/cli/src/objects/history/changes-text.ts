@@ -1,7 +1,7 @@
 /** The changes of an object as rows of a table. Pure. */
 import { fieldChangeText } from "@sagong/api/patch";
 import { authorText, type ToldChange } from "@sagong/client/objects";
-import { alignedTable } from "../output/align-tabs.js";
+import { formatTable } from "../output/align-tabs.js";
 
 export interface ChangesView {
   readonly hasStatus: boolean;
@@ -21,7 +21,7 @@ export function changesText(changes: readonly ToldChange[], view: ChangesView): 
       ...more.map((line) => ["", "", "", line]),
     ];
   });
-  return alignedTable([["REVISION", "TIME", "BY", "CHANGE"], ...rows]);
+  return formatTable([["REVISION", "TIME", "BY", "CHANGE"], ...rows]);
 }
 
 function whatLines(

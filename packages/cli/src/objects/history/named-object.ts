@@ -4,7 +4,7 @@ import { CommandError } from "../session/errors.js";
 import { parseTargets, type Target } from "../session/resource-arguments.js";
 
 /** Accepts `TYPE/NAME` or `TYPE NAME`. Throws `CommandError`. */
-export function namedObject(
+export function parseNamedObject(
   { resources }: ObjectSession,
   words: readonly string[],
   verb: string,

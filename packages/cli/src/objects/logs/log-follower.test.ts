@@ -21,7 +21,7 @@ const podWith = (name: string, ...runs: readonly string[]): Pod => ({
 });
 
 /** Logs by query, each of which ends at once. */
-function followed(answer: (path: string) => string) {
+function followLogs(answer: (path: string) => string) {
   const shown: string[] = [];
   const errors: unknown[] = [];
   const calls = {
@@ -40,7 +40,7 @@ function followed(answer: (path: string) => string) {
 }
 
 it("LogFollower shows each container run once, including those of new pods", async () => {
-  const { follower, shown, errors } = followed((path) => `${path.split("?")[1]}\n`);
+  const { follower, shown, errors } = followLogs((path) => `${path.split("?")[1]}\n`);
   follower.update([podWith("a", "run-1"), podWith("waiting")]);
   follower.update([podWith("a", "run-1")]);
   await follower.ended();
@@ -58,7 +58,7 @@ it("LogFollower shows each container run once, including those of new pods", asy
 });
 
 it("LogFollower continues with the other logs if one cannot be read", async () => {
-  const { follower, shown, errors } = followed((path) => {
+  const { follower, shown, errors } = followLogs((path) => {
     if (path.includes("/pods/a/")) throw new Error("gone");
     return "fine\n";
   });

@@ -12,7 +12,7 @@ import {
   parseManifests,
 } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
-import { CommandError, throwAll, unexpectedWords } from "../session/errors.js";
+import { CommandError, throwAll, unexpectedArgumentsError } from "../session/errors.js";
 import type { Session } from "../session/session.js";
 
 export interface FileFlags {
@@ -34,7 +34,7 @@ const MAX_FILE_BYTES = 64 * 1024 * 1024;
 
 /** Checks the command line of a command that takes only files. Throws `CommandError`. */
 export function requireFiles(words: readonly string[], { filename }: FileFlags): void {
-  if (words.length > 0) throw unexpectedWords(words);
+  if (words.length > 0) throw unexpectedArgumentsError(words);
   if (!filename) throw new CommandError("must specify -f with a file, a folder or -");
 }
 

@@ -2,7 +2,7 @@
 import { hideSecretValues, type KubeObject } from "@sagong/api";
 import { mergePatch } from "@sagong/api/patch";
 import { escapeLine } from "@sagong/base";
-import { keyIn, shownName } from "@sagong/client/objects";
+import { keyIn, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
 import {
   checkChoice,
@@ -102,7 +102,11 @@ async function change(
   const dryRun = parseDryRun(flags.dryRun);
   const key = keyIn(namespace, { resource, name });
   const before = await calls.get(resource, key);
-  const { patch, missing } = changedPairs(before.metadata[field] ?? {}, changes, flags.overwrite);
+  const { patch, missing } = computePairChanges(
+    before.metadata[field] ?? {},
+    changes,
+    flags.overwrite,
+  );
   for (const one of missing) io.err(`${noun} "${one}" not found.\n`);
   const isSame = Object.keys(patch).length === 0;
   const metadata = { [field]: patch, resourceVersion: flags.resourceVersion };
@@ -126,7 +130,7 @@ async function change(
       isSingle: true,
       revealsSecrets: true,
     });
-  } else io.out(`${shownName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
+  } else io.out(`${formatObjectName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
 }
 
 async function list(
@@ -139,7 +143,7 @@ async function list(
   const lines = Object.entries(metadata[command.field] ?? {}).map(([key, value]) =>
     escapeLine(`${key}=${value}`),
   );
-  if (!isOne) io.out(`Listing ${command.noun}s for ${shownName(resource, name)}:\n`);
+  if (!isOne) io.out(`Listing ${command.noun}s for ${formatObjectName(resource, name)}:\n`);
   io.out(lines.map((line) => `${isOne ? "" : " "}${line}\n`).join(""));
 }
 
@@ -151,7 +155,7 @@ export interface ChangedPairs {
 }
 
 /** Computes the changes. Throws `CommandError` if a value would be overwritten without --overwrite. */
-export function changedPairs(
+export function computePairChanges(
   present: Readonly<Record<string, string>>,
   { set, removed }: PairChanges,
   overwrites: boolean,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { changedPairs } from "./change-metadata.js";
+import { computePairChanges } from "./change-metadata.js";
 import { parsePairs } from "./pair-arguments.js";
 
 describe("parsePairs", () => {
@@ -19,12 +19,12 @@ describe("parsePairs", () => {
   });
 });
 
-describe("changedPairs", () => {
+describe("computePairChanges", () => {
   const present = { a: "1", b: "2" };
 
   it("omits values that are already set", () => {
     const changes = { set: { a: "1", c: "3" }, removed: ["b", "x"] };
-    expect(changedPairs(present, changes, false)).toEqual({
+    expect(computePairChanges(present, changes, false)).toEqual({
       patch: { c: "3", b: null },
       missing: ["x"],
     });
@@ -32,9 +32,9 @@ describe("changedPairs", () => {
 
   it("overwrites only on request", () => {
     const changes = { set: { a: "9" }, removed: [] };
-    expect(() => changedPairs(present, changes, false)).toThrow(
+    expect(() => computePairChanges(present, changes, false)).toThrow(
       "'a' already has a value (1), and --overwrite is false",
     );
-    expect(changedPairs(present, changes, true).patch).toEqual({ a: "9" });
+    expect(computePairChanges(present, changes, true).patch).toEqual({ a: "9" });
   });
 });

@@ -21,7 +21,7 @@ export const DESCRIBE_STYLE: TabStyle = { minWidth: 0, padding: 2 };
 export type Row = readonly string[];
 
 /** A table with a final newline; empty without rows. No cell can add a row or a column. */
-export function alignedTable(rows: readonly Row[], style: TabStyle = TABLE_STYLE): string {
+export function formatTable(rows: readonly Row[], style: TabStyle = TABLE_STYLE): string {
   return alignTabs(rows.map((row) => `${row.map(escapeLine).join("\t")}\n`).join(""), style);
 }
 

@@ -4,13 +4,13 @@ import { prettyJson } from "@sagong/api/codec";
 import { evaluatePath, renderTemplate, valueText } from "@sagong/api/json-path";
 import {
   type ServerResource,
-  shownName,
+  formatObjectName,
   withoutManagedFields,
   yamlText,
 } from "@sagong/client/objects";
 import { EXEMPT } from "../../escaped-output.js";
 import type { Io } from "../../terminal.js";
-import { alignedTable } from "./align-tabs.js";
+import { formatTable } from "./align-tabs.js";
 import type { CustomColumn, ObjectFormat, OutputFormat } from "./output-format.js";
 
 export interface FoundObject {
@@ -63,7 +63,9 @@ function objectsText(found: readonly FoundObject[], options: PrintOptions): stri
       return renderTemplate(format.template, whole);
     case "name":
       return found
-        .map(({ resource, object }) => `${shownName(resource, object.metadata.name ?? "")}\n`)
+        .map(
+          ({ resource, object }) => `${formatObjectName(resource, object.metadata.name ?? "")}\n`,
+        )
         .join("");
     case "columns":
       return columnsText(format.columns, objects, options.noHeaders ?? false);
@@ -82,5 +84,5 @@ function columnsText(
     }),
   );
   const header = columns.map((column) => column.header);
-  return alignedTable(noHeaders ? rows : [header, ...rows]);
+  return formatTable(noHeaders ? rows : [header, ...rows]);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { alignedTable } from "./align-tabs.js";
+import { formatTable } from "./align-tabs.js";
 import { StreamedTable, tableLines, type TableView } from "./print-table.js";
 
 const COLUMNS = [{ name: "Name" }, { name: "Status" }, { name: "Note", priority: 1 }];
@@ -18,7 +18,7 @@ const VIEW: TableView = {
   showLabels: false,
 };
 const text = (view: Partial<TableView>): string =>
-  alignedTable(tableLines(COLUMNS, ROWS, { ...VIEW, ...view }));
+  formatTable(tableLines(COLUMNS, ROWS, { ...VIEW, ...view }));
 
 describe("tableLines()", () => {
   it("shows upper-case headings, and omits wide columns", () => {
@@ -68,6 +68,6 @@ it("a cell cannot add rows or columns, and its escapes count towards the width",
     ["d", "2"],
   ];
   const printed = "a\\nb\\tc\\u001b   1\nd               2\n";
-  expect(alignedTable(rows)).toBe(printed);
+  expect(formatTable(rows)).toBe(printed);
   expect(new StreamedTable().addAll(rows)).toBe(printed);
 });

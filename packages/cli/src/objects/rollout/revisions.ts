@@ -6,7 +6,7 @@ import { selectorText } from "@sagong/api/selectors";
 import { revisionOf } from "@sagong/api/types";
 import { DescribeText } from "../describe/describe-text.js";
 import { describePodTemplate } from "../describe/pod-spec.js";
-import { alignedTable, DESCRIBE_STYLE } from "../output/align-tabs.js";
+import { formatTable, DESCRIBE_STYLE } from "../output/align-tabs.js";
 import { CommandError } from "../session/errors.js";
 import type { Session } from "../session/session.js";
 
@@ -51,7 +51,7 @@ export function historyText(revisions: readonly (readonly [Integer, ReplicaSet])
     `${revision}`,
     metadata.annotations?.[CHANGE_CAUSE] ?? "<none>",
   ]);
-  return `${alignedTable([["REVISION", "CHANGE-CAUSE"], ...rows], DESCRIBE_STYLE)}\n`;
+  return `${formatTable([["REVISION", "CHANGE-CAUSE"], ...rows], DESCRIBE_STYLE)}\n`;
 }
 
 /** The pod template of one revision. Like kubectl, this does not align the tabs. */
@@ -67,5 +67,5 @@ export function revisionText(replicaSet: ReplicaSet): string {
     text,
     template && { ...template, metadata: { ...template.metadata, annotations } },
   );
-  return text.raw();
+  return text.textWithTabs();
 }

@@ -1,6 +1,6 @@
 /** `sagong rollout restart`, `pause` and `resume`: each sends one small patch. */
 import { isRecord } from "@sagong/base";
-import { keyIn, shownName } from "@sagong/client/objects";
+import { keyIn, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
@@ -9,7 +9,7 @@ import {
   CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
-  quoted,
+  formatQuotedName,
   type RolledObject,
 } from "./rollout-objects.js";
 
@@ -79,7 +79,7 @@ async function sendChange(
     patch,
     fieldManager: FIELD_MANAGER,
   });
-  io.out(`${shownName(resource, name)} ${WORDS[change].done}\n`);
+  io.out(`${formatObjectName(resource, name)} ${WORDS[change].done}\n`);
 }
 
 function checkPossible(rolled: RolledObject, change: RolloutChange): void {
@@ -89,15 +89,17 @@ function checkPossible(rolled: RolledObject, change: RolloutChange): void {
       ? resource.group === "apps" && RESTARTABLE.includes(resource.resource)
       : isDeployment(resource);
   if (!isPossible) {
-    throw new CommandError(`${quoted(rolled)} ${WORDS[change].doing} is not supported`);
+    throw new CommandError(`${formatQuotedName(rolled)} ${WORDS[change].doing} is not supported`);
   }
   const spec: unknown = isRecord(object) ? object["spec"] : undefined;
   const isPaused = isRecord(spec) && spec["paused"] === true;
   if (change === "restart" && isPaused) {
     throw new CommandError(
-      `${quoted(rolled)} can't restart paused deployment (run rollout resume first)`,
+      `${formatQuotedName(rolled)} can't restart paused deployment (run rollout resume first)`,
     );
   }
-  if (change === "pause" && isPaused) throw new CommandError(`${quoted(rolled)} is already paused`);
-  if (change === "resume" && !isPaused) throw new CommandError(`${quoted(rolled)} is not paused`);
+  if (change === "pause" && isPaused)
+    throw new CommandError(`${formatQuotedName(rolled)} is already paused`);
+  if (change === "resume" && !isPaused)
+    throw new CommandError(`${formatQuotedName(rolled)} is not paused`);
 }

@@ -1,7 +1,7 @@
 /** `sagong rollout history`: shows the revisions of a deployment, or one of them. */
 import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
-import { shownName } from "@sagong/client/objects";
+import { formatObjectName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import { parseResultFormat } from "../output/output-format.js";
@@ -57,7 +57,7 @@ async function showHistory(
   const { io, resources } = session;
   if (!isDeployment(resource)) {
     throw new CommandError(
-      `cannot show the history of ${shownName(resource, name)}: only deployments are supported`,
+      `cannot show the history of ${formatObjectName(resource, name)}: only deployments are supported`,
     );
   }
   const revisions = await revisionsOf(session, object as Deployment); // The resource determines the type.
@@ -70,7 +70,7 @@ async function showHistory(
     printObjects(io, found, { format, isSingle: revision > 0 });
     return;
   }
-  const shown = shownName(resource, name);
+  const shown = formatObjectName(resource, name);
   io.out(
     revision === 0
       ? `${shown} \n${historyText(revisions)}`

@@ -36,6 +36,6 @@ export function isDeployment({ group, resource }: ServerResource): boolean {
 }
 
 /** Formats the resource and the name, for example `deployments.apps "web"`. */
-export function quoted({ resource, name }: ChosenObject): string {
+export function formatQuotedName({ resource, name }: ChosenObject): string {
   return `${qualifiedResource(resource)} "${name}"`;
 }

@@ -1,7 +1,7 @@
 /** `sagong rollout undo`: returns to an earlier revision. */
 import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
-import { keyIn, shownName } from "@sagong/client/objects";
+import { keyIn, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import * as common from "../session/common-options.js";
@@ -57,7 +57,7 @@ async function undo(
   flags: UndoFlags,
 ): Promise<void> {
   const { calls, io } = session;
-  const shown = shownName(resource, name);
+  const shown = formatObjectName(resource, name);
   if (!isDeployment(resource)) {
     throw new CommandError(`cannot undo ${shown}: only deployments are supported`);
   }

@@ -2,7 +2,7 @@ import { ApiError } from "@sagong/api";
 import { withContext } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { describe, expect, it } from "vitest";
-import { CommandError, CommandErrors, errorLine, unexpectedWords } from "./errors.js";
+import { CommandError, CommandErrors, errorLine, unexpectedArgumentsError } from "./errors.js";
 
 const invalid = (...fields: string[]): ApiError =>
   ApiError.fromStatus({
@@ -20,12 +20,12 @@ describe("errorLine()", () => {
   it.each([
     [new CommandError("no"), "error: no"],
     [
-      unexpectedWords(["a", "web.yaml"]),
+      unexpectedArgumentsError(["a", "web.yaml"]),
       "error: Unexpected args: [a web.yaml] (did you mean -f web.yaml?)",
     ],
-    [unexpectedWords(["a"]), "error: Unexpected args: [a]"],
+    [unexpectedArgumentsError(["a"]), "error: Unexpected args: [a]"],
     [
-      unexpectedWords(["web.json"], "sagong plan -f"),
+      unexpectedArgumentsError(["web.json"], "sagong plan -f"),
       "error: Unexpected args: [web.json] (did you mean sagong plan -f web.json?)",
     ],
     [

@@ -18,7 +18,10 @@ export class CommandError extends ObjectError {
  * The error for arguments of a command that accepts none. Files need a flag: `-f`, or `flag` for
  * other commands.
  */
-export function unexpectedWords(words: readonly string[], flag: string = "-f"): CommandError {
+export function unexpectedArgumentsError(
+  words: readonly string[],
+  flag: string = "-f",
+): CommandError {
   const file = words.find((word) => /\.(?:ya?ml|json)$/i.test(word));
   const advice = file === undefined ? "" : ` (did you mean ${flag} ${file}?)`;
   return new CommandError(`Unexpected args: [${words.join(" ")}]${advice}`);

@@ -102,7 +102,7 @@ export function revisionNumber(text: string): Integer {
 }
 
 /** Like `wholeNumber`, but allows a sign. */
-export function integer(text: string): number {
+export function parseSignedInteger(text: string): number {
   const value = /^[-+]?\d+$/.test(text) ? Number(text) : Number.NaN;
   if (Number.isSafeInteger(value)) return value;
   throw new InvalidArgumentError("Expected a whole number.");

@@ -1,4 +1,4 @@
-import { ResourceMap, type ServerResource, shownName } from "@sagong/client/objects";
+import { ResourceMap, type ServerResource, formatObjectName } from "@sagong/client/objects";
 import { describe, expect, it } from "vitest";
 import { parseTargets } from "./resource-arguments.js";
 
@@ -83,8 +83,8 @@ describe("parseTargets()", () => {
   });
 });
 
-it("shownName() is the singular, with its group", () => {
-  expect(shownName(RESOURCES.find("po"), "a")).toBe("pod/a");
-  expect(shownName(RESOURCES.find("deploy"), "a")).toBe("deployment.apps/a");
-  expect(shownName(RESOURCES.find("rafts"), "a")).toBe("raft.example.com/a");
+it("formatObjectName() is the singular, with its group", () => {
+  expect(formatObjectName(RESOURCES.find("po"), "a")).toBe("pod/a");
+  expect(formatObjectName(RESOURCES.find("deploy"), "a")).toBe("deployment.apps/a");
+  expect(formatObjectName(RESOURCES.find("rafts"), "a")).toBe("raft.example.com/a");
 });

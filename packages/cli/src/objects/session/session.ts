@@ -5,10 +5,10 @@
 import { realClock } from "@sagong/base/real";
 import {
   ApiCalls,
-  deadline,
+  startDeadline,
   discover,
   type ObjectSession,
-  pastSession,
+  openPastSession,
 } from "@sagong/client/objects";
 import {
   ConnectionError,
@@ -148,7 +148,7 @@ async function connectAndRun<F>(
 ): Promise<number> {
   const { kubeconfig, context } = flags;
   const config = withImpersonation(findKubeconfig({ kubeconfig, context, env: io.env }), flags);
-  const limit = deadline(realClock(), { ms: flags.requestTimeout, signal: io.signal });
+  const limit = startDeadline(realClock(), { ms: flags.requestTimeout, signal: io.signal });
   const connection = new RestConnection(config);
   try {
     const session = await openSession(connection, config, {
@@ -157,12 +157,12 @@ async function connectAndRun<F>(
       namespace: flags.namespace,
     });
     const isPast = command.hasPast === true && flags.at !== undefined;
-    await command.run(isPast ? await pastSession(session, flags.at) : session, words, flags);
+    await command.run(isPast ? await openPastSession(session, flags.at) : session, words, flags);
     return EXIT_OK;
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error;
-    const { stoppedCluster } = await import("./stopped-cluster.js");
-    throw stoppedCluster(error, config, io.env) ?? error;
+    const { explainStoppedCluster } = await import("./stopped-cluster.js");
+    throw explainStoppedCluster(error, config, io.env) ?? error;
   } finally {
     limit.cancel();
     connection.close();

@@ -6,7 +6,7 @@ import { writeKubeconfig } from "@sagong/client/pki";
 import { ConnectionError, findKubeconfig } from "@sagong/client/rest";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { errorLine } from "./errors.js";
-import { startCommand, stoppedCluster } from "./stopped-cluster.js";
+import { startCommand, explainStoppedCluster } from "./stopped-cluster.js";
 
 const server = "https://127.0.0.1:6443";
 const refusal = (code: string) =>
@@ -32,7 +32,7 @@ const configOf = () =>
   findKubeconfig({ kubeconfig: `${folder}/kubeconfig`, context: undefined, env: {} });
 
 it("reports that the kubeconfig's cluster is not running, and how to start it", () => {
-  expect(errorLine(stoppedCluster(refused, configOf()))).toBe(
+  expect(errorLine(explainStoppedCluster(refused, configOf()))).toBe(
     `error: the cluster in ${folder} is not running: no process listens at ${server}. Start it with: sagong start --data-dir '${folder}'`,
   );
 });
@@ -49,17 +49,19 @@ it("suggests no flag for the default folder of sagong start", () => {
 
 it("ignores other failures, other servers and other kubeconfigs", () => {
   const config = configOf();
-  expect(stoppedCluster(refusal("ECONNRESET"), config)).toBeUndefined();
-  expect(stoppedCluster(new Error("no"), config)).toBeUndefined();
-  expect(stoppedCluster(refused, { ...config, server: "https://10.0.0.1:6443" })).toBeUndefined();
+  expect(explainStoppedCluster(refusal("ECONNRESET"), config)).toBeUndefined();
+  expect(explainStoppedCluster(new Error("no"), config)).toBeUndefined();
+  expect(
+    explainStoppedCluster(refused, { ...config, server: "https://10.0.0.1:6443" }),
+  ).toBeUndefined();
   rmSync(`${folder}/env`);
-  expect(stoppedCluster(refused, config)).toBeUndefined();
+  expect(explainStoppedCluster(refused, config)).toBeUndefined();
 });
 
 it("prints nothing while the cluster is starting or stopping", () => {
   const own = identifyProcess(process.pid);
   writeFileSync(`${folder}/lock`, JSON.stringify(own));
-  expect(stoppedCluster(refused, configOf())).toBeUndefined();
+  expect(explainStoppedCluster(refused, configOf())).toBeUndefined();
   rmSync(`${folder}/lock`);
-  expect(stoppedCluster(refused, configOf())).toBeDefined();
+  expect(explainStoppedCluster(refused, configOf())).toBeDefined();
 });

@@ -14,7 +14,7 @@ import {
 } from "@sagong/client/rest";
 import { isInUse, lastPortOffset, readEnvironmentFile } from "@sagong/orchestrator/parts";
 import type { Io } from "../../terminal.js";
-import { typedCommands } from "../../typed-commands.js";
+import { rewriteCommandHints } from "../../typed-commands.js";
 import { CommandError } from "./errors.js";
 
 /** Default data directory of `sagong start`. */
@@ -24,7 +24,7 @@ const CLUSTER_FOLDER = ".sagong";
  * The error with the command that starts the cluster. Undefined if the cause is different, the
  * server belongs to another cluster, or the cluster is starting or stopping.
  */
-export function stoppedCluster(
+export function explainStoppedCluster(
   error: unknown,
   { path, server }: Pick<Kubeconfig, "path" | "server">,
   env: Io["env"] = {},
@@ -35,7 +35,7 @@ export function stoppedCluster(
   const folder = dirname(path);
   if (isInUse(folder)) return undefined;
   return new CommandError(
-    `the cluster in ${folder} is not running: no process listens at ${server}. Start it with: ${typedCommands(startCommand(folder), env)}`,
+    `the cluster in ${folder} is not running: no process listens at ${server}. Start it with: ${rewriteCommandHints(startCommand(folder), env)}`,
   );
 }
 

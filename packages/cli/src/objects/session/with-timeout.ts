@@ -1,4 +1,4 @@
-import { deadline } from "@sagong/client/objects";
+import { startDeadline } from "@sagong/client/objects";
 import { CommandError } from "./errors.js";
 import type { Session } from "./session.js";
 
@@ -8,7 +8,7 @@ export async function withTimeout(
   { ms, message }: { readonly ms: number; readonly message: () => string },
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
-  const limit = deadline(clock, { ms, signal });
+  const limit = startDeadline(clock, { ms, signal });
   try {
     await work(limit.signal);
   } catch (error) {

@@ -2,7 +2,7 @@
 import { humanDuration } from "@sagong/api/meta";
 import type { NodeOutcome, Outcome, PlacedPod, WorkloadOutcome } from "@sagong/insight/fork";
 import { amountText } from "@sagong/insight/why";
-import { alignedTable } from "../output/align-tabs.js";
+import { formatTable } from "../output/align-tabs.js";
 import { explanationText } from "../why/explanation-text.js";
 
 /** Events that a simulation cannot predict. */
@@ -77,7 +77,7 @@ function nodesText(nodes: readonly NodeOutcome[]): string {
     return [label, between(`${before["pods"] ?? 0}`, `${after["pods"] ?? 0}`), ...amounts];
   });
   const more = changed.length > MAX_ROWS ? `and ${changed.length - MAX_ROWS} more nodes\n` : "";
-  return `${alignedTable([["NODE", "PODS", "CPU ASKED FOR", "MEMORY ASKED FOR"], ...rows])}${more}`;
+  return `${formatTable([["NODE", "PODS", "CPU ASKED FOR", "MEMORY ASKED FOR"], ...rows])}${more}`;
 }
 
 function between(before: string, after: string): string {

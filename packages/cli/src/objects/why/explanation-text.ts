@@ -1,8 +1,8 @@
 /** Prints answers: first the object and its problem, then the causes, and finally what helps. Pure. */
 import { escapeLine } from "@sagong/base";
 import { allHelp, type Answer, type NodeFit } from "@sagong/insight/why";
-import { typedCommands } from "../../typed-commands.js";
-import { alignedTable } from "../output/align-tabs.js";
+import { rewriteCommandHints } from "../../typed-commands.js";
+import { formatTable } from "../output/align-tabs.js";
 
 const INDENT = "  ";
 
@@ -14,7 +14,7 @@ export interface ExplanationView {
 }
 
 export function explanationText(answer: Answer, { nodes, env = {} }: ExplanationView): string {
-  const help = allHelp(answer).map((one) => typedCommands(one, env));
+  const help = allHelp(answer).map((one) => rewriteCommandHints(one, env));
   const fits = nodes ? findNodeFits(answer) : undefined;
   return [
     ...linesOf(answer, ""),
@@ -62,5 +62,5 @@ export function nodesText(nodes: readonly NodeFit[]): string {
         ? [node, "yes", ""]
         : [node, "no", obstacles.map(({ text }) => text).join("; ")],
     );
-  return alignedTable([["NODE", "FITS", "REASON"], ...rows]);
+  return formatTable([["NODE", "FITS", "REASON"], ...rows]);
 }

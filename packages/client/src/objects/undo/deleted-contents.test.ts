@@ -13,7 +13,7 @@ import {
   SERVICES,
 } from "@sagong/api";
 import { expect, it } from "vitest";
-import { deletedContents } from "./deleted-contents.js";
+import { listDeletedContents } from "./deleted-contents.js";
 
 const object = (name: string, rest: { metadata?: object; [field: string]: unknown } = {}) => ({
   ...rest,
@@ -29,11 +29,11 @@ async function contents(objects: readonly (readonly [Resource, readonly object[]
     return { items };
   };
   const resources = [...objects.map(([resource]) => resource), LEASES] as never;
-  const found = await deletedContents({ calls: { list } } as never, resources, "shop");
+  const found = await listDeletedContents({ calls: { list } } as never, resources, "shop");
   return { names: found.objects.map((one) => one.object.metadata.name), notes: found.notes };
 }
 
-it("deletedContents() skips objects that controllers create", async () => {
+it("listDeletedContents() skips objects that controllers create", async () => {
   const ownerReferences = [{ kind: "Deployment", name: "web", uid: "web", controller: true }];
   const { names } = await contents([
     [EVENTS, [object("an-event")]],
@@ -46,7 +46,7 @@ it("deletedContents() skips objects that controllers create", async () => {
   expect(names).toEqual(["settings", "web", "outside", "outside", "web"]);
 });
 
-it("deletedContents() puts owners first and quotas last", async () => {
+it("listDeletedContents() puts owners first and quotas last", async () => {
   const ownerReferences = [{ kind: "Deployment", name: "web", uid: "web" }];
   const { names } = await contents([
     [RESOURCE_QUOTAS, [object("quota")]],
@@ -57,7 +57,7 @@ it("deletedContents() puts owners first and quotas last", async () => {
   expect(names).toEqual(["web", "settings", "pod", "quota"]);
 });
 
-it("deletedContents() does not rerun finished workloads, and reports that", async () => {
+it("listDeletedContents() does not rerun finished workloads, and reports that", async () => {
   const conditions = [{ type: "Complete", status: "True" }];
   const { names, notes } = await contents([
     [JOBS, [object("migrate", { status: { conditions } })]],
@@ -70,7 +70,7 @@ it("deletedContents() does not rerun finished workloads, and reports that", asyn
   ]);
 });
 
-it("deletedContents() refuses more than undo can hold", async () => {
+it("listDeletedContents() refuses more than undo can hold", async () => {
   const many = Array.from({ length: 5_001 }, (_, at) => object(`c${at}`));
   await expect(contents([[CONFIG_MAPS, many]])).rejects.toThrow("at most 5000");
 });

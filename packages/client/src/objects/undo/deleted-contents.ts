@@ -31,7 +31,7 @@ const MAX_OBJECTS = 5_000;
 const MOMENTARY: ReadonlySet<string> = new Set(["events", "leases"]);
 
 /** `past` is a session at the time before the deletion. Rejects with `ObjectError` above the limit. */
-export async function deletedContents(
+export async function listDeletedContents(
   past: ObjectSession,
   resources: readonly ServerResource[],
   namespace: string | undefined,

@@ -45,7 +45,7 @@ export async function restoreObject(
   then: KubeObject,
   present: CurrentObjects,
 ): Promise<RestoredObject> {
-  const { owners, notes } = await livingOwners(then, present);
+  const { owners, notes } = await findExistingOwners(then, present);
   const finalizers = then.metadata.finalizers?.filter((one) => !OF_DELETION.has(one));
   const metadata = { ...then.metadata, finalizers, ownerReferences: owners };
   const remake = BY_RESOURCE[qualifiedResource(resource)];
@@ -62,7 +62,7 @@ export async function restoreObject(
 type Owners = ObjectMeta["ownerReferences"];
 
 /** The owners that still exist. If an object has only missing owners, the garbage collector deletes it. */
-export async function livingOwners(
+export async function findExistingOwners(
   { metadata: { namespace, ownerReferences = [] } }: KubeObject,
   present: CurrentObjects,
 ): Promise<{ readonly owners: Owners; readonly notes: readonly string[] }> {

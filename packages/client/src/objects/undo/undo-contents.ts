@@ -5,8 +5,8 @@ import { errorText } from "@sagong/base";
 import { waitUntilReady } from "../wait-until-ready.js";
 import type { ServerResource } from "../discovery.js";
 import type { ObjectSession } from "../object-session.js";
-import { pastSession } from "../past-session.js";
-import { deletedContents, type FormerObject } from "./deleted-contents.js";
+import { openPastSession } from "../past-session.js";
+import { listDeletedContents, type FormerObject } from "./deleted-contents.js";
 import { CurrentObjects } from "./current-objects.js";
 import { restoreObject } from "./restore-object.js";
 import type { Undoing } from "./undo-object.js";
@@ -46,9 +46,9 @@ export async function undoContents(
     const definition = { resource: undoing.resource, namespace: "", name: undoing.key.name };
     await waitUntilReady(session, definition, { timeoutMs: DEFINITION_TIMEOUT_MS, signal });
   }
-  const past = await pastSession(session, String(contentsAt));
+  const past = await openPastSession(session, String(contentsAt));
   const namespace = isNamespace ? object.metadata.name : undefined;
-  const { objects, notes } = await deletedContents(past, resources, namespace);
+  const { objects, notes } = await listDeletedContents(past, resources, namespace);
   return { objects: recreateObjects(session, objects, dryRun), notes };
 }
 

@@ -12,15 +12,15 @@ import {
 import type { Tree } from "@sagong/api/codec";
 import { changedFields, type FieldChange } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";
-import { type ServerResource, shownName } from "../discovery.js";
+import { type ServerResource, formatObjectName } from "../discovery.js";
 import { ObjectError } from "../object-error.js";
 import type { ToldChange } from "../object-history-types.js";
-import { historyOf, toldChanges } from "../object-history.js";
+import { historyOf, describeChanges } from "../object-history.js";
 import type { ObjectSession } from "../object-session.js";
-import { momentOf, pastSession } from "../past-session.js";
+import { momentOf, openPastSession } from "../past-session.js";
 import { CurrentObjects } from "./current-objects.js";
 import { restoreFields } from "./restore-fields.js";
-import { livingOwners, restoreObject } from "./restore-object.js";
+import { findExistingOwners, restoreObject } from "./restore-object.js";
 import type { RestoredObject } from "./restored-object.js";
 import { UNDO_MANAGER, writeRestored } from "./write-restored.js";
 
@@ -69,7 +69,7 @@ export async function planUndo(
     const contentsAt = HAS_CONTENTS.has(qualifiedResource(resource)) ? revision : undefined;
     return { ...target, undone, ...remade, isNew: true, changes: [], contentsAt };
   }
-  const { owners, notes } = await livingOwners(former, present);
+  const { owners, notes } = await findExistingOwners(former, present);
   const metadata = { ...former.metadata, ownerReferences: owners };
   const object = restoreFields(now, withAssigned(resource, { ...former, metadata }, now));
   return { ...target, undone, object, isNew: false, changes: changedFields(now, object), notes };
@@ -89,7 +89,7 @@ function noEarlierStateError(
   { resource, key }: Pick<Undoing, "resource" | "key">,
   { isThere, isLast }: { readonly isThere: boolean; readonly isLast: boolean },
 ): ObjectError {
-  const name = shownName(resource, key.name);
+  const name = formatObjectName(resource, key.name);
   if (!isThere) {
     return new ObjectError(
       `${name} did not exist then either: expected a time at which it existed`,
@@ -131,11 +131,11 @@ async function chooseState(
   const when = at ?? (to === undefined ? undefined : String(to));
   if (when !== undefined) {
     const { revision } = await momentOf(session.calls, when);
-    const { calls } = await pastSession(session, String(revision));
+    const { calls } = await openPastSession(session, String(revision));
     return { former: await ifFound(calls.get(resource, key)), revision };
   }
   const history = await historyOf(session.calls, resource, key);
-  const changes = toldChanges(history);
+  const changes = describeChanges(history);
   const before = (index: number): KubeObject | undefined =>
     index === 0 ? history.first : changes[index - 1]?.object;
   const isWanted = ({ field }: FieldChange): boolean => !isAssigned(resource, field);

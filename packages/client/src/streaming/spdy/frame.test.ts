@@ -47,7 +47,9 @@ describe("FrameReader", () => {
           for (let at = 0; at < wire.length; at += size) {
             frames.push(...reader.read(wire.subarray(at, at + size)));
           }
-          expect(joined(frames)).toEqual(joined(all.map(({ frame }) => frame as Frame)));
+          expect(joinDataFrames(frames)).toEqual(
+            joinDataFrames(all.map(({ frame }) => frame as Frame)),
+          );
         },
       ),
       { numRuns: 200 },
@@ -65,7 +67,7 @@ describe("FrameReader", () => {
 });
 
 /** Combines the parts of each data frame. */
-function joined(frames: readonly Frame[]): Frame[] {
+function joinDataFrames(frames: readonly Frame[]): Frame[] {
   const all: Frame[] = [];
   let open = false;
   for (const frame of frames) {

@@ -8,7 +8,7 @@ afterEach(() => {
   for (const socket of open.splice(0)) socket.destroy();
 });
 
-async function connected(
+async function connectPair(
   server: Partial<SpdyOptions>,
 ): Promise<{ readonly client: SpdyConnection; readonly sockets: readonly [Socket, Socket] }> {
   const listener = createServer({ allowHalfOpen: true, noDelay: true }).listen(0, "127.0.0.1");
@@ -34,7 +34,7 @@ async function textOf(stream: SpdyStream): Promise<string> {
 
 describe("SpdyConnection", () => {
   it("carries many concurrent streams, each with its own half-close", async () => {
-    const { client } = await connected({
+    const { client } = await connectPair({
       onStream: (stream) => {
         void textOf(stream).then((text) => stream.end(`${stream.headers.get("name")}:${text}`));
       },
@@ -50,7 +50,7 @@ describe("SpdyConnection", () => {
 
   it("blocks a writer until the peer reads, and loses no data", async () => {
     let theirs: SpdyStream | undefined;
-    const { client } = await connected({
+    const { client } = await connectPair({
       onStream: (stream) => {
         theirs = stream;
       },
@@ -78,7 +78,7 @@ describe("SpdyConnection", () => {
 
   it("refuses streams that are not accepted, and reports cancelled ones", async () => {
     const streams: SpdyStream[] = [];
-    const { client } = await connected({
+    const { client } = await connectPair({
       accepts: (headers) => headers.has("good"),
       onStream: (stream) => streams.push(stream.resume()),
     });
@@ -91,7 +91,7 @@ describe("SpdyConnection", () => {
   });
 
   it("a paused reader still gets the end of its stream after the connection has closed", async () => {
-    const { client, sockets } = await connected({
+    const { client, sockets } = await connectPair({
       onStream: (stream) => stream.end("all of it"),
     });
     const stream = client.open(new Map());
@@ -108,7 +108,7 @@ describe("SpdyConnection", () => {
 
   it("ends all streams with the connection, and closes it on invalid SPDY", async () => {
     const streams: SpdyStream[] = [];
-    const { client, sockets } = await connected({
+    const { client, sockets } = await connectPair({
       onStream: (stream) => streams.push(stream.resume()),
     });
     const mine = client.open(new Map()).resume();

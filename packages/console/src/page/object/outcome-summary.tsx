@@ -1,7 +1,7 @@
 /** The effects of a change: changed fields, pods of each workload, and obstacles. */
 import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import type { Outcome } from "@sagong/insight/fork";
-import { counted } from "@sagong/base";
+import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
 import { HealthMark } from "../health-mark.js";
 import { Cause } from "./explanation.js";
@@ -30,7 +30,7 @@ export function OutcomeSummary({ changes = [], outcome }: OutcomeSummaryProps): 
         {workloads.map(({ about, namespace, created, removed, ready, wanted }) => (
           <li key={`${namespace}/${about}`}>
             <HealthMark health={ready.after < wanted.after ? "bad" : "ok"} />
-            <strong>{about}</strong>: {counted(created.length, "new pod")}, {removed.length}{" "}
+            <strong>{about}</strong>: {formatCount(created.length, "new pod")}, {removed.length}{" "}
             deleted; ready {ready.before} → {ready.after} of {wanted.after}
             {ready.least < Math.min(ready.before, ready.after) && `, ${ready.least} at the lowest`}
           </li>

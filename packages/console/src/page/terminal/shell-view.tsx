@@ -73,7 +73,7 @@ class ShellConnection {
   }
 
   type(text: string): void {
-    if (!this.#next) return this.#part.tell((id) => ({ kind: "input", id, text }));
+    if (!this.#next) return this.#part.sendOnce((id) => ({ kind: "input", id, text }));
     if (text !== "\r") return;
     this.#part.close();
     this.#terminal.write("\r\n");
@@ -82,7 +82,7 @@ class ShellConnection {
 
   resize(columns: number, rows: number): void {
     this.#size = [columns, rows];
-    if (!this.#next) this.#part.tell((id) => ({ kind: "size", id, columns, rows }));
+    if (!this.#next) this.#part.sendOnce((id) => ({ kind: "size", id, columns, rows }));
   }
 
   close(): void {
@@ -99,7 +99,7 @@ class ShellConnection {
       },
     );
     const [columns, rows] = this.#size;
-    part.tell((id) => ({ kind: "size", id, columns, rows }));
+    part.sendOnce((id) => ({ kind: "size", id, columns, rows }));
     return part;
   }
 

@@ -86,7 +86,7 @@ async function listOwned(
   const resource = await cluster.resource(type);
   const { source, release } = cluster.tables.use({ resource, namespace });
   try {
-    await source.loaded();
+    await source.waitUntilLoaded();
     const desired = source.columns.findIndex(({ name }) => name === "Desired");
     return [...source.rows.values()]
       .filter(({ owners, cells }) => owners.length > 0 && cells[desired] !== 0)

@@ -1,5 +1,5 @@
 import type { KubeObject } from "@sagong/api";
-import { toldChanges } from "@sagong/client/objects";
+import { describeChanges } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { findRollout } from "./find-rollout.js";
 
@@ -16,7 +16,7 @@ const web = (image: string, generation: number, updated: number) => ({
 });
 const timeOf = (second: number): string => new Date(second * 1_000).toISOString();
 const changesOf = (objects: readonly KubeObject[]) =>
-  toldChanges({
+  describeChanges({
     first: web("a", 1, 2),
     changes: objects.map((object, index) => ({ revision: index, time: timeOf(index), object })),
   });

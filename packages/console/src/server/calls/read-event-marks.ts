@@ -5,7 +5,7 @@
  */
 import { EVENTS, isApiError, PODS, qualifiedResource } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
-import { historyOf, type ObjectSession, pastSession } from "@sagong/client/objects";
+import { historyOf, type ObjectSession, openPastSession } from "@sagong/client/objects";
 import type { MarkedObject, RestartMark, WarningMark } from "../../protocol/timeline.js";
 import { findRestarts } from "../../timeline/find-restarts.js";
 import type { ClusterAccess } from "../cluster-access.js";
@@ -96,7 +96,7 @@ async function readPastEvents(
   namespace: string | undefined,
 ): Promise<ReadEvents> {
   try {
-    const past = await pastSession(session, new Date(atMs).toISOString());
+    const past = await openPastSession(session, new Date(atMs).toISOString());
     return await readEvents(past, session, namespace);
   } catch (error) {
     if (isApiError(error, "Expired")) return NO_EVENTS;

@@ -11,7 +11,7 @@ import {
   historyOf,
   type ObjectHistory,
   type ServerResource,
-  toldChanges,
+  describeChanges,
 } from "@sagong/client/objects";
 import type { ChangeMark, Timeline, TimelineQuery, TimelineRow } from "../../protocol/timeline.js";
 import { addMarks } from "../../timeline/add-marks.js";
@@ -247,7 +247,7 @@ export function marksOf(
   { toMs }: Pick<Range, "toMs">,
 ): readonly ChangeMark[] {
   const { kind } = resource;
-  const changes = mergeDeletions(history.first, toldChanges(history));
+  const changes = mergeDeletions(history.first, describeChanges(history));
   return changes.flatMap((change, index) => {
     const { what, fields, revision, time = "" } = change;
     if (what === "changed" && fields.length === 0) return []; // Only the status has changed.

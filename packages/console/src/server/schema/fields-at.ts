@@ -1,7 +1,7 @@
 /** Finds the possible fields at a place of an object in an OpenAPI v3 document. Pure. */
 import {
   type GroupVersionKind,
-  resolved,
+  resolveReference,
   schemaOfKind,
   type TypeDocument,
   type TypeSchema,
@@ -20,9 +20,9 @@ export function fieldsAt(
   path: readonly string[],
 ): FieldList {
   let found = schemaOfKind(document, kind);
-  for (const step of path) found = found && stepInto(resolved(document, found), step);
+  for (const step of path) found = found && stepInto(resolveReference(document, found), step);
   if (!found) return NOTHING;
-  const schema = resolved(document, found);
+  const schema = resolveReference(document, found);
   const { properties = {}, required = [], additionalProperties } = schema;
   return {
     fields: Object.entries(properties).map(([name, field]) =>
@@ -49,7 +49,7 @@ function describe(
   field: TypeSchema,
   named: Pick<FieldHelp, "name" | "isRequired">,
 ): FieldHelp {
-  const schema = resolved(document, field);
+  const schema = resolveReference(document, field);
   const isIntOrString =
     schema["x-kubernetes-int-or-string"] === true || schema.format === "int-or-string";
   return {

@@ -69,7 +69,7 @@ export class TableReflector {
   }
 
   /** Resolves when all objects are there, or if they cannot be read. */
-  async loaded(): Promise<void> {
+  async waitUntilLoaded(): Promise<void> {
     while (this.#state.kind === "loading") {
       await new Promise<void>((resolve) => {
         const stop = this.onChange((key) => {

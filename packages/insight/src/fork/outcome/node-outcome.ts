@@ -2,7 +2,7 @@
 import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import { type Amounts, amountsOf, plus, podRequests } from "@sagong/scheduler/framework";
+import { type Amounts, amountsOf, addAmounts, podRequests } from "@sagong/scheduler/framework";
 
 export interface NodeOutcome {
   readonly node: string;
@@ -39,8 +39,8 @@ function requestsOf(pods: Iterable<Pod>): ReadonlyMap<string, Amounts> {
   for (const pod of pods) {
     const { nodeName } = pod.spec ?? {};
     if (!nodeName || hasEnded(pod)) continue;
-    const sum = plus(sums.get(nodeName) ?? {}, podRequests(pod));
-    sums.set(nodeName, plus(sum, { pods: 1 }));
+    const sum = addAmounts(sums.get(nodeName) ?? {}, podRequests(pod));
+    sums.set(nodeName, addAmounts(sum, { pods: 1 }));
   }
   return sums;
 }

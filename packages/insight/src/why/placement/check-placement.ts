@@ -13,7 +13,7 @@ import {
   portsConflict,
   type Refusal,
 } from "@sagong/scheduler/framework";
-import { untolerated } from "@sagong/scheduler/plugins";
+import { findUntoleratedTaints } from "@sagong/scheduler/plugins";
 import { taintHelp, taintText, uncordonHelp } from "../taint-help.js";
 import { amountText } from "./amount-text.js";
 import { rulesOf, withoutAffinity } from "./pod-rules.js";
@@ -114,7 +114,7 @@ const DESCRIBERS: Readonly<
     },
   ],
   TaintToleration: ({ pod }, { node }) =>
-    untolerated(pod, node, ["NoSchedule", "NoExecute"])
+    findUntoleratedTaints(pod, node, ["NoSchedule", "NoExecute"])
       // Cordoned nodes are already reported by another plugin.
       .filter(({ key }) => key !== CORDONED || node.spec?.unschedulable !== true)
       .map((found) => {

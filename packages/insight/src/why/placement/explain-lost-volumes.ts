@@ -2,7 +2,7 @@
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
 import { volumeClaimName, volumeClaimNames } from "@sagong/api/types";
-import { type Answer, trouble } from "../answer.js";
+import { type Answer, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 
 const HOSTNAME = "kubernetes.io/hostname";
@@ -22,7 +22,7 @@ export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
       .list(NODES)
       ?.every(({ metadata }) => metadata.name !== lost && metadata.labels?.[HOSTNAME] !== lost);
     if (isLost !== true) return [];
-    return trouble(
+    return problemAnswer(
       `persistentvolumeclaim/${claimName}`,
       `has its files on the machine ${lost}, which is no longer part of the cluster`,
       {

@@ -3,7 +3,7 @@ import type { Node, PodSpec } from "@sagong/api/gen/core-v1";
 import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
 import { nodeOf, type NodeParts, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { whyOf, whyPod } from "../testing/why-of.js";
+import { whyOf, explainGivenPod } from "../testing/why-of.js";
 
 const node = (name: string, parts: NodeParts = {}): Node => ({
   apiVersion: "v1",
@@ -27,7 +27,7 @@ describe("explainPlacement()", () => {
     const full = onNode("other", "a", {
       containers: [{ name: "c", resources: { requests: { cpu: "1" } } }],
     });
-    const answer = whyPod([pod, node("a"), node("b"), full]);
+    const answer = explainGivenPod([pod, node("a"), node("b"), full]);
     expect(answer.causes).toEqual([
       {
         about: "node/b",
@@ -59,7 +59,7 @@ describe("explainPlacement()", () => {
     const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
     const { metadata, ...others } = podOf("db", { spec: { volumes } });
     const pod = { ...others, metadata: { ...metadata, namespace: "shop" } };
-    expect(whyPod([pod, node("b"), claim, volume]).causes?.at(-1)).toMatchObject({
+    expect(explainGivenPod([pod, node("b"), claim, volume]).causes?.at(-1)).toMatchObject({
       about: "persistentvolumeclaim/data",
       text: "has its files on the machine a, which is no longer part of the cluster",
       help: [
@@ -67,7 +67,12 @@ describe("explainPlacement()", () => {
         "if the files are lost, begin with an empty volume: kubectl delete pvc data -n shop --wait=false; kubectl delete pod db -n shop",
       ],
     });
-    const there = whyPod([pod, node("a", { spec: { unschedulable: true } }), claim, volume]);
+    const there = explainGivenPod([
+      pod,
+      node("a", { spec: { unschedulable: true } }),
+      claim,
+      volume,
+    ]);
     expect(JSON.stringify(there)).not.toContain("no longer part");
   });
 
@@ -122,7 +127,7 @@ describe("explainPlacement()", () => {
       "a node with node.kubernetes.io/instance-type=big",
     ],
   ])("reports %s that blocks the pod, and suggests a safe fix", (_, parts, spec, text, help) => {
-    const answer = whyPod([podOf("web", { spec }), node("a", parts)]);
+    const answer = explainGivenPod([podOf("web", { spec }), node("a", parts)]);
     expect(answer.causes?.map((cause) => cause.text)).toEqual([text]);
     expect(answer.help).toEqual([help]);
   });
@@ -134,7 +139,7 @@ describe("explainPlacement()", () => {
     ];
     const owned = { ...pod, metadata: { ...pod.metadata, ownerReferences } };
     const tainted = node("a", { spec: { taints: [{ key: "x", effect: "NoSchedule" }] } });
-    expect(whyPod([owned, tainted]).help).toEqual([
+    expect(explainGivenPod([owned, tainted]).help).toEqual([
       "a toleration of x:NoSchedule in the template that the pod is made of if it belongs there; if a is for all pods: kubectl taint nodes a x:NoSchedule-",
     ]);
   });
@@ -162,7 +167,11 @@ describe("explainPlacement()", () => {
     const [second] = apartFrom("y").podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution;
     const terms = [first, second].filter((term) => term !== undefined);
     const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
-    const answer = whyPod([podOf("web", { spec: { affinity } }), node("a"), onNode("y", "a")]);
+    const answer = explainGivenPod([
+      podOf("web", { spec: { affinity } }),
+      node("a"),
+      onNode("y", "a"),
+    ]);
     expect(answer.causes?.map(({ field }) => field)).toEqual([
       "spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[1]",
     ]);
@@ -170,17 +179,19 @@ describe("explainPlacement()", () => {
 
   it("names the pod whose anti-affinity blocks this one", () => {
     const jealous = onNode("old", "a", { affinity: apartFrom("web") });
-    const answer = whyPod([podOf("web", { labels: { app: "web" } }), node("a"), jealous]);
+    const answer = explainGivenPod([podOf("web", { labels: { app: "web" } }), node("a"), jealous]);
     expect(answer.causes?.[0]?.text).toBe("is excluded by the anti-affinity of pod/old");
   });
 
   it("reports that a preempting pod waits for lower-priority pods to terminate", () => {
     const pod = { ...podOf("web"), status: { nominatedNodeName: "a" } };
-    expect(whyPod([pod, node("a")]).text).toBe("waits for pods of lower priority to leave node/a");
+    expect(explainGivenPod([pod, node("a")]).text).toBe(
+      "waits for pods of lower priority to leave node/a",
+    );
   });
 
   it("reports that a node fits if only the scheduler is missing", () => {
-    expect(whyPod([podOf("web"), node("a")]).text).toBe(
+    expect(explainGivenPod([podOf("web"), node("a")]).text).toBe(
       "waits for the scheduler: a would accept it, but default-scheduler has not assigned it yet",
     );
   });

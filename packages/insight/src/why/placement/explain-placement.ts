@@ -7,7 +7,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { groupBy } from "@sagong/base";
 import type { Plugins } from "@sagong/scheduler/framework";
 import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
-import { type Answer, nameOf, trouble } from "../answer.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { amountText } from "./amount-text.js";
 import { clusterOf } from "./build-cluster-view.js";
@@ -22,31 +22,33 @@ export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
   const { nominatedNodeName: nominated } = pod.status ?? {};
   if (nominated) {
     const text = `waits for pods of lower priority to leave node/${nominated}`;
-    return trouble(about, text, { field: "status.nominatedNodeName" });
+    return problemAnswer(about, text, { field: "status.nominatedNodeName" });
   }
   const cluster = clusterOf(facts, pod);
   const { plugins, told: rules } = rulesFor(pod, facts);
   const placement = cluster && checkPlacement(pod, cluster, plugins.filters);
   const told = pod.status?.conditions?.find(({ type }) => type === "PodScheduled")?.message;
   if (!placement) {
-    return trouble(about, `waits for a node${told ? `: ${told}` : ""}`, { field: "spec.nodeName" });
+    return problemAnswer(about, `waits for a node${told ? `: ${told}` : ""}`, {
+      field: "spec.nodeName",
+    });
   }
   const { rejection, nodes } = placement;
-  if (rejection !== undefined) return trouble(about, `waits for a node: ${rejection}`);
+  if (rejection !== undefined) return problemAnswer(about, `waits for a node: ${rejection}`);
   if (nodes.length === 0) {
-    return trouble(about, "waits for a node: the cluster has none", { help: ["a node"] });
+    return problemAnswer(about, "waits for a node: the cluster has none", { help: ["a node"] });
   }
   const takers = nodes.filter(({ obstacles }) => obstacles.length === 0);
   if (takers.length > 0) {
     const by = pod.spec?.schedulerName || DEFAULT_NAME;
-    return trouble(
+    return problemAnswer(
       about,
       `waits for the scheduler: ${takers[0]?.node ?? ""} would accept it, but ${by} has not assigned it yet`,
       { field: "spec.schedulerName", help: [`check that ${by} is running`], ...rules, nodes },
     );
   }
   const lost = explainLostVolumes(facts, pod);
-  return trouble(
+  return problemAnswer(
     about,
     `waits for a node: ${nodes.length === 1 ? "the only node does not accept" : `none of ${nodes.length} nodes accepts`} it`,
     { causes: [...obstacleAnswers(nodes), ...lost], help: waysOut(nodes), ...rules, nodes },
@@ -83,7 +85,10 @@ export function obstacleAnswers(nodes: readonly NodeFit[]): readonly Answer[] {
     if (!nearest) return [];
     const { text, field } = nearest.obstacle;
     const alike = others.map(({ node }) => `node/${node}`);
-    return trouble(`node/${nearest.node}`, text, { field, ...(alike.length > 0 ? { alike } : {}) });
+    return problemAnswer(`node/${nearest.node}`, text, {
+      field,
+      ...(alike.length > 0 ? { alike } : {}),
+    });
   });
 }
 

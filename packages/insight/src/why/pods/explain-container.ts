@@ -10,7 +10,7 @@ import type {
 import { ageOf } from "@sagong/api/meta";
 import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { causeLines } from "@sagong/base";
-import { withNamespace, type Answer, nameOf, trouble, withoutHelp } from "../answer.js";
+import { withNamespace, type Answer, nameOf, problemAnswer, withoutHelp } from "../answer.js";
 import type { Facts, LogRun } from "../facts.js";
 import {
   eventsAbout,
@@ -19,7 +19,7 @@ import {
   reasonsSince,
   timeOf,
 } from "./container-events.js";
-import { hostProcessHelp, refusedFallback } from "./host-process-help.js";
+import { hostProcessHelp, explainRefusedFallback } from "./host-process-help.js";
 import { imageHelp, isUnanswered } from "./image-help.js";
 import { templateHelp } from "./pod-template.js";
 import { canEndContainer, portHelp } from "./port-help.js";
@@ -100,7 +100,7 @@ function explainNotStarted(
   const { reason = "", message: told = "" } = waiting;
   // Removes the prefix of our own runtimes.
   const message = told.replace(/^Cannot start container: /, "");
-  return trouble(
+  return problemAnswer(
     nameOf("pod", placed.pod),
     `cannot start ${called(placed)}: ${message || reason}`,
     {
@@ -168,9 +168,9 @@ function imageTrouble(facts: Facts, placed: PlacedContainer, message = ""): Answ
   const { container, pod, place } = placed;
   const isNever = container.imagePullPolicy === "Never";
   const image = container.image ?? "";
-  const evidence = [...(message ? [message] : []), ...refusedFallback(facts, pod)];
+  const evidence = [...(message ? [message] : []), ...explainRefusedFallback(facts, pod)];
   const why = isUnanswered(message) ? ": its registry cannot be reached" : "";
-  return trouble(
+  return problemAnswer(
     nameOf("pod", pod),
     isNever
       ? `cannot start ${called(placed)}: its node does not have the image ${image}, and the pull policy is Never`
@@ -213,7 +213,7 @@ function explainCrash(
   const reasons = reasonsSince(events, last.startedAt).filter(canEndContainer);
   const change = recentChange(facts, pod, crashTimes(last, events));
   const ofPort = killed === undefined ? portHelp(facts, pod, reasons) : undefined;
-  return trouble(nameOf("pod", pod), `does not stay up: ${called(placed)} ${why}${again}`, {
+  return problemAnswer(nameOf("pod", pod), `does not stay up: ${called(placed)} ${why}${again}`, {
     field: killed === undefined ? endField(last, place) : `${place}.livenessProbe`,
     evidence: [...(killed === undefined ? [] : [killed]), ...reasons, ...said],
     // A port conflict is a known cause, so do not suggest a rollback. It could even bring back a
@@ -290,16 +290,20 @@ function explainUnready(
   const reasons = reasonsSince(events, status?.state?.running?.startedAt);
   if (!probe) {
     const again = last ? `: it was started again after it ${endText(last, container)}` : " yet";
-    return trouble(nameOf("pod", pod), `is running, but ${called(placed)} is not ready${again}`, {
-      field: place,
-      ...(reasons.length > 0 ? { evidence: reasons } : {}),
-      help: portHelp(facts, pod, reasons) ?? [],
-    });
+    return problemAnswer(
+      nameOf("pod", pod),
+      `is running, but ${called(placed)} is not ready${again}`,
+      {
+        field: place,
+        ...(reasons.length > 0 ? { evidence: reasons } : {}),
+        help: portHelp(facts, pod, reasons) ?? [],
+      },
+    );
   }
   const since = ageOf(status?.state?.running?.startedAt, facts.nowMs);
   const text = `has been running for ${since}, but ${called(placed)} does not pass its ${kind === "startupProbe" ? "startup" : "readiness"} probe, ${probeText(probe)}${answerText(failure)}`;
   const evidence = [...reasons, ...(failure === undefined ? [] : [failure])];
-  return trouble(nameOf("pod", pod), text, {
+  return problemAnswer(nameOf("pod", pod), text, {
     field: `${place}.${kind}`,
     evidence,
     ...changeBefore(facts, placed, status?.state?.running?.startedAt),

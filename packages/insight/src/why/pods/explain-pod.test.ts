@@ -2,7 +2,7 @@ import type { Container, ContainerStatus, Event, Pod, PodSpec } from "@sagong/ap
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import type { Answer } from "../answer.js";
-import { whyPod } from "../testing/why-of.js";
+import { explainGivenPod } from "../testing/why-of.js";
 
 const NODE = {
   apiVersion: "v1",
@@ -11,9 +11,11 @@ const NODE = {
   status: { conditions: [{ type: "Ready", status: "True" }] },
 };
 const running = { running: { startedAt: "2026-01-01T00:09:00Z" } };
-const ended = (exitCode: number, reason = "Error") => ({ terminated: { exitCode, reason } });
+const terminatedState = (exitCode: number, reason = "Error") => ({
+  terminated: { exitCode, reason },
+});
 
-function placed(
+function scheduledPod(
   container: Partial<Container>,
   status: Partial<ContainerStatus>,
   spec: Partial<PodSpec> = {},
@@ -48,15 +50,15 @@ const lineOf = ({ text, field, help = [] }: Answer) => [text, field, ...help];
 
 describe("explainPod()", () => {
   it("shows the exit status and last log lines of a crashing container", () => {
-    const pod = placed(
+    const pod = scheduledPod(
       {},
       {
         restartCount: 3,
         state: { waiting: { reason: "CrashLoopBackOff" } },
-        lastState: ended(3),
+        lastState: terminatedState(3),
       },
     );
-    const answer = whyPod([pod, NODE], ["cannot open the database"]);
+    const answer = explainGivenPod([pod, NODE], ["cannot open the database"]);
     expect(answer.text).toBe(
       "does not stay up: its container ended with exit code 3; restarted 3 times",
     );
@@ -64,9 +66,9 @@ describe("explainPod()", () => {
   });
 
   it("shows a crashed program's error without the stack trace", () => {
-    const pod = placed({}, { state: ended(1) });
+    const pod = scheduledPod({}, { state: terminatedState(1) });
     const log = ["Error: no database", "    at main (/app/a.js:1:2)", "", "Node.js v20.20.2"];
-    expect(whyPod([pod, NODE], log).evidence).toEqual(["Error: no database"]);
+    expect(explainGivenPod([pod, NODE], log).evidence).toEqual(["Error: no database"]);
   });
 
   it("reports the start error instead of the exit status", () => {
@@ -75,7 +77,7 @@ describe("explainPod()", () => {
     const last = { terminated: { exitCode: 128, reason: "StartError", message } };
     const waiting = { state: { waiting: { reason: "CrashLoopBackOff" } }, lastState: last };
     for (const status of [waiting, { state: last }]) {
-      expect(lineOf(whyPod([placed({}, status), NODE])).slice(0, 2)).toEqual([
+      expect(lineOf(explainGivenPod([scheduledPod({}, status), NODE])).slice(0, 2)).toEqual([
         `cannot start its container: ${error}`,
         "spec.containers[0].command",
       ]);
@@ -85,21 +87,21 @@ describe("explainPod()", () => {
   it("does not blame the command when the runtime fails for another reason", () => {
     const message = 'error mounting "overlay" to rootfs at "/": no such file or directory';
     const state = { terminated: { exitCode: 128, reason: "StartError", message } };
-    const answer = whyPod([placed({}, { state }), NODE]);
+    const answer = explainGivenPod([scheduledPod({}, { state }), NODE]);
     expect(lineOf(answer)[1]).toBe("spec.containers[0]");
     expect(JSON.stringify(answer)).not.toContain("correct the command");
   });
 
   it("names the memory limit when a container was killed for it", () => {
-    const pod = placed(
+    const pod = scheduledPod(
       { resources: { limits: { memory: "64Mi" } } },
       {
         restartCount: 1,
         state: { waiting: { reason: "CrashLoopBackOff" } },
-        lastState: ended(137, "OOMKilled"),
+        lastState: terminatedState(137, "OOMKilled"),
       },
     );
-    expect(lineOf(whyPod([pod, NODE]))).toEqual([
+    expect(lineOf(explainGivenPod([pod, NODE]))).toEqual([
       "does not stay up: its container needed more memory than its limit of 64Mi; restarted once",
       "spec.containers[0].resources.limits.memory",
       "a higher memory limit for main, or a program that needs less",
@@ -107,15 +109,15 @@ describe("explainPod()", () => {
   });
 
   it("names the liveness probe when it has killed the container", () => {
-    const pod = placed(
+    const pod = scheduledPod(
       { livenessProbe: { tcpSocket: { port: 80 } } },
       {
         restartCount: 2,
         state: { waiting: { reason: "CrashLoopBackOff" } },
-        lastState: ended(143),
+        lastState: terminatedState(143),
       },
     );
-    const answer = whyPod([
+    const answer = explainGivenPod([
       pod,
       NODE,
       event("Unhealthy", "Liveness probe failed: refused"),
@@ -126,11 +128,11 @@ describe("explainPod()", () => {
   });
 
   it("names the probe that a running container fails", () => {
-    const pod = placed(
+    const pod = scheduledPod(
       { readinessProbe: { httpGet: { port: 80, path: "/up" } } },
       { state: running },
     );
-    expect(lineOf(whyPod([pod, NODE]))).toEqual([
+    expect(lineOf(explainGivenPod([pod, NODE]))).toEqual([
       "has been running for 60s, but its container does not pass its readiness probe, GET port 80, path /up",
       "spec.containers[0].readinessProbe",
       "check that the program listens on port 80 and answers within 1s, or correct the probe",
@@ -138,10 +140,10 @@ describe("explainPod()", () => {
   });
 
   it("shows the actual and the expected response of a probe", () => {
-    const pod = placed({ readinessProbe: { httpGet: { port: 80 } } }, { state: running });
+    const pod = scheduledPod({ readinessProbe: { httpGet: { port: 80 } } }, { state: running });
     const failure = "Readiness probe failed: HTTP probe failed with statuscode: 502";
     const other = event("Unhealthy", "Liveness probe failed: refused");
-    const answer = whyPod([pod, NODE, event("Unhealthy", failure), other]);
+    const answer = explainGivenPod([pod, NODE, event("Unhealthy", failure), other]);
     expect(lineOf(answer)).toEqual([
       "has been running for 60s, but its container does not pass its readiness probe, GET port 80, path / (it answered 502, expected a status from 200 to 399)",
       "spec.containers[0].readinessProbe",
@@ -151,10 +153,10 @@ describe("explainPod()", () => {
   });
 
   it("recognizes a probe failure in a combined event", () => {
-    const pod = placed({ readinessProbe: { httpGet: { port: 80 } } }, { state: running });
+    const pod = scheduledPod({ readinessProbe: { httpGet: { port: 80 } } }, { state: running });
     const failure = "Readiness probe failed: HTTP probe failed with statuscode: 502";
     const combined = event("Unhealthy", `(combined from similar events): ${failure}`);
-    expect(whyPod([pod, NODE, combined]).evidence).toEqual([failure]);
+    expect(explainGivenPod([pod, NODE, combined]).evidence).toEqual([failure]);
   });
 
   it("shows the event for this container's exit before the log, and no other events", () => {
@@ -165,7 +167,8 @@ describe("explainPod()", () => {
     });
     const late = "2026-01-01T00:08:01Z";
     const evidence = (...events: readonly Event[]) =>
-      whyPod([placed({}, { state: { terminated } }), NODE, ...events], ["in use"]).evidence;
+      explainGivenPod([scheduledPod({}, { state: { terminated } }), NODE, ...events], ["in use"])
+        .evidence;
     expect(evidence(taken("taken by a", "main", late), taken("x", "other", late))).toEqual([
       "taken by a",
       "in use",
@@ -191,16 +194,16 @@ describe("explainPod()", () => {
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
     const taken = { ...event("PortConflict", message), ...isOf("main", "2026-01-01T00:08:01Z") };
     const namesake = podOf("web");
-    const pod = placed({}, { state: { terminated } });
-    expect(whyPod([pod, NODE, taken, namesake]).help).toEqual([help]);
+    const pod = scheduledPod({}, { state: { terminated } });
+    expect(explainGivenPod([pod, NODE, taken, namesake]).help).toEqual([help]);
   });
 
   it("does not blame a container's exit on another pod that answers on its port", () => {
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
     const answered =
       "Port 80 of this pod is answered by pod default/a, which listens on 0.0.0.0:80, so the pod is not ready.";
-    const answer = whyPod(
-      [placed({}, { state: { terminated } }), NODE, event("PortConflict", answered)],
+    const answer = explainGivenPod(
+      [scheduledPod({}, { state: { terminated } }), NODE, event("PortConflict", answered)],
       ["Error: no settings"],
     );
     expect(answer.evidence).toEqual(["Error: no settings"]);
@@ -229,8 +232,11 @@ describe("explainPod()", () => {
   ])("says where a process finds its volume when %s", (_, container, line, help) => {
     const volumeMounts = [{ name: "code", mountPath: "/app" }];
     const of = (containerID: string) =>
-      whyPod(
-        [placed({ ...container, volumeMounts }, { containerID, state: ended(1) }), NODE],
+      explainGivenPod(
+        [
+          scheduledPod({ ...container, volumeMounts }, { containerID, state: terminatedState(1) }),
+          NODE,
+        ],
         [line],
       ).help;
     const why = "containers that run as processes have their volumes below $SAGONG_ROOT";
@@ -241,11 +247,11 @@ describe("explainPod()", () => {
   });
 
   it("names the image that cannot be pulled", () => {
-    const pod = placed(
+    const pod = scheduledPod(
       {},
       { state: { waiting: { reason: "ImagePullBackOff", message: "not found" } } },
     );
-    const answer = whyPod([pod, NODE]);
+    const answer = explainGivenPod([pod, NODE]);
     expect(answer.text).toBe("cannot start its container: the image shop:2 cannot be pulled");
     expect(answer.field).toBe("spec.containers[0].image");
   });
@@ -267,7 +273,10 @@ describe("explainPod()", () => {
     "reports that the registry of %s is unreachable when a pull fails with %s",
     (image, message) => {
       const waiting = { reason: "ErrImagePull", message };
-      const { text, help = [] } = whyPod([placed({ image }, { state: { waiting } }), NODE]);
+      const { text, help = [] } = explainGivenPod([
+        scheduledPod({ image }, { state: { waiting } }),
+        NODE,
+      ]);
       expect(text).toBe(
         `cannot start its container: the image ${image} cannot be pulled: its registry cannot be reached`,
       );
@@ -282,7 +291,7 @@ describe("explainPod()", () => {
     "example.com refuses access to shop:2 without credentials",
   ])("suspects the image name and the pull secret when the registry says: %s", (message) => {
     const waiting = { reason: "ErrImagePull", message };
-    const { help } = whyPod([placed({}, { state: { waiting } }), NODE]);
+    const { help } = explainGivenPod([scheduledPod({}, { state: { waiting } }), NODE]);
     expect(help).toEqual([expect.stringContaining("spec.imagePullSecrets")]);
   });
 
@@ -319,26 +328,28 @@ describe("explainPod()", () => {
       "add colour to configmap/settings, or name a key that it has",
     ],
   ])("explains an unresolved environment variable when %s", (_, others, text, help) => {
-    const pod = placed(
+    const pod = scheduledPod(
       { env: [{ name: "A", valueFrom: { configMapKeyRef: { name: "settings", key: "colour" } } }] },
       { state: { waiting: { reason: "CreateContainerConfigError", message: "no" } } },
     );
-    const answer = whyPod([pod, NODE, ...others]);
+    const answer = explainGivenPod([pod, NODE, ...others]);
     expect(lineOf(answer)).toEqual([text, "spec.containers[0].env[0].valueFrom", help]);
   });
 
   it("names the secret that a volume needs", () => {
-    const pod = placed(
+    const pod = scheduledPod(
       {},
       { state: { waiting: { reason: "ContainerCreating" } } },
       { volumes: [{ name: "tls", secret: { secretName: "web-tls" } }] },
     );
-    expect(whyPod([pod, NODE]).text).toBe("needs secret/web-tls, which does not exist in default");
+    expect(explainGivenPod([pod, NODE]).text).toBe(
+      "needs secret/web-tls, which does not exist in default",
+    );
   });
 
   it("points to the node if it is not ready", () => {
     const lost = { ...NODE, status: { conditions: [{ type: "Ready", status: "Unknown" }] } };
-    const answer = whyPod([placed({}, { ready: true, state: running }), lost]);
+    const answer = explainGivenPod([scheduledPod({}, { ready: true, state: running }), lost]);
     expect(answer.text).toBe("is on node/node-1, which is not ready");
     expect(answer.causes?.[0]?.about).toBe("node/node-1");
   });
@@ -350,19 +361,19 @@ describe("explainPod()", () => {
       deletionTimestamp: "2026-01-01T00:09:00Z",
       finalizers: ["example.com/x"],
     };
-    expect(whyPod([{ ...pod, metadata }]).text).toBe(
+    expect(explainGivenPod([{ ...pod, metadata }]).text).toBe(
       "was deleted 60s ago, but is blocked by the finalizer example.com/x, which the program that added it must remove",
     );
   });
 
   it("reports the remaining grace period of a terminating pod", () => {
-    const pod = placed({}, { state: running });
+    const pod = scheduledPod({}, { state: running });
     const metadata = {
       ...pod.metadata,
       deletionTimestamp: "2026-01-01T00:10:20Z",
       deletionGracePeriodSeconds: 30,
     };
-    expect(whyPod([{ ...pod, metadata }, NODE]).text).toBe(
+    expect(explainGivenPod([{ ...pod, metadata }, NODE]).text).toBe(
       "was deleted and is ending: it has 20s left of 30s",
     );
   });
@@ -370,15 +381,15 @@ describe("explainPod()", () => {
   it("treats a pod that is ready between two crashes as unhealthy", () => {
     const finishedAt = "2026-01-01T00:08:00Z";
     const lastState = { terminated: { exitCode: 1, finishedAt } };
-    const pod = placed({}, { ready: true, state: running, restartCount: 4, lastState });
-    expect(whyPod([pod, NODE]).text).toBe(
+    const pod = scheduledPod({}, { ready: true, state: running, restartCount: 4, lastState });
+    expect(explainGivenPod([pod, NODE]).text).toBe(
       "does not stay up: its container ended with exit code 1; restarted 4 times",
     );
   });
 
   it("treats a pod as healthy if its container only stopped with its node", () => {
     const lastState = { terminated: { exitCode: 143, finishedAt: "2026-01-01T00:08:59Z" } };
-    const pod = placed({}, { ready: true, state: running, restartCount: 2, lastState });
+    const pod = scheduledPod({}, { ready: true, state: running, restartCount: 2, lastState });
     const conditions = [{ type: "Ready", status: "True" }];
     const ready = { ...pod, status: { ...pod.status, conditions } };
     const startOf = (lastTimestamp: string): Event => ({
@@ -386,8 +397,10 @@ describe("explainPod()", () => {
       involvedObject: { name: "node-1", uid: "node-1" },
       lastTimestamp,
     });
-    expect(whyPod([ready, NODE, startOf("2026-01-01T00:09:00Z")]).text).toMatch(/^is ready; /);
-    expect(whyPod([ready, NODE, startOf("2026-01-01T00:01:00Z")]).text).toMatch(
+    expect(explainGivenPod([ready, NODE, startOf("2026-01-01T00:09:00Z")]).text).toMatch(
+      /^is ready; /,
+    );
+    expect(explainGivenPod([ready, NODE, startOf("2026-01-01T00:01:00Z")]).text).toMatch(
       /^does not stay up/,
     );
   });
@@ -400,21 +413,25 @@ describe("explainPod()", () => {
     };
     const state = { restartCount: 4, lastState: { terminated } };
     const textAfter = (startedAt: string): string => {
-      const pod = placed({}, { ready: true, state: { running: { startedAt } }, ...state });
+      const pod = scheduledPod({}, { ready: true, state: { running: { startedAt } }, ...state });
       const conditions = [{ type: "Ready", status: "True" }];
       const ready = { ...pod, status: { ...pod.status, conditions } };
-      return whyPod([ready, NODE]).text;
+      return explainGivenPod([ready, NODE]).text;
     };
     expect(textAfter("2026-01-01T00:09:58Z")).toMatch(/^does not stay up: /);
     expect(textAfter("2026-01-01T00:09:50Z")).toMatch(/^is ready; its container main was /);
   });
 
   it("finds no problem with a ready pod", () => {
-    const pod = placed({}, { ready: true, state: running });
+    const pod = scheduledPod({}, { ready: true, state: running });
     const ready = {
       ...pod,
       status: { ...pod.status, conditions: [{ type: "Ready", status: "True" }] },
     };
-    expect(whyPod([ready, NODE])).toEqual({ about: "pod/web", isWell: true, text: "is ready" });
+    expect(explainGivenPod([ready, NODE])).toEqual({
+      about: "pod/web",
+      isWell: true,
+      text: "is ready",
+    });
   });
 });

@@ -5,10 +5,17 @@ import { NODES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, HOST_PROCESS_FORBIDDEN, volumeClaimName, WAIT_FOR } from "@sagong/api/types";
-import { withNamespace, type Answer, nameOf, trouble, well, withoutHelp } from "../answer.js";
+import {
+  withNamespace,
+  type Answer,
+  nameOf,
+  problemAnswer,
+  healthyAnswer,
+  withoutHelp,
+} from "../answer.js";
 import { explainClaim } from "../explain-claim.js";
 import { explainFinalizers } from "../explain-deletion.js";
-import { readiness } from "../explain-node.js";
+import { explainNodeReadiness } from "../explain-node.js";
 import { policiesOf } from "../explain-policy.js";
 import { explainPressure } from "../explain-pressure.js";
 import type { Facts } from "../facts.js";
@@ -19,7 +26,7 @@ import { explainContainer, type PlacedContainer } from "./explain-container.js";
 import { hostProcessHelp } from "./host-process-help.js";
 import { withMissingImages } from "./missing-image.js";
 import { explainMissingPath } from "./missing-path.js";
-import { missingReferences } from "./missing-references.js";
+import { explainMissingReferences } from "./missing-references.js";
 import { podTemplate } from "./pod-template.js";
 
 export function explainPod(facts: Facts, pod: Stored<Pod>): Answer {
@@ -44,7 +51,7 @@ function explainOldTemplate(facts: Facts, pod: Stored<Pod>, answer: Answer): Ans
 
 function explainStaying(facts: Facts, pod: Stored<Pod>): Answer {
   const { spec, status } = pod;
-  if (status?.phase === "Succeeded") return well(nameOf("pod", pod), "has completed");
+  if (status?.phase === "Succeeded") return healthyAnswer(nameOf("pod", pod), "has completed");
   if (status?.phase === "Failed") return explainFailure(facts, pod);
   if (!spec?.nodeName) return explainWaiting(facts, pod);
   const answer = withMissingImages(facts, explainPlaced(facts, pod), [pod]);
@@ -73,10 +80,10 @@ function explainReady(facts: Facts, pod: Stored<Pod>): Answer {
     ({ restartCount }) => restartCount > 0,
   );
   const end = restarted?.lastState?.terminated;
-  if (!restarted || !end) return well(about, "is ready");
+  if (!restarted || !end) return healthyAnswer(about, "is ready");
   const ago = end.finishedAt === undefined ? "" : ` ${ageOf(end.finishedAt, facts.nowMs)} ago`;
   const count = restarted.restartCount === 1 ? "once" : `${restarted.restartCount} times`;
-  return well(
+  return healthyAnswer(
     about,
     `is ready; its container ${restarted.name} was restarted ${count}, last${ago} after ${end.reason ?? "its end"} (exit code ${end.exitCode})`,
   );
@@ -90,12 +97,16 @@ function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
     return missingClaims(facts, pod) ?? unboundClaims(facts, pod) ?? explainPlacement(facts, pod);
   const awaited = gate.name === WAIT_FOR ? pod.metadata.annotations?.[WAIT_FOR] : undefined;
   if (awaited !== undefined) {
-    return trouble(nameOf("pod", pod), `waits until other workloads have started: ${awaited}`, {
-      field: `metadata.annotations[${WAIT_FOR}]`,
-    });
+    return problemAnswer(
+      nameOf("pod", pod),
+      `waits until other workloads have started: ${awaited}`,
+      {
+        field: `metadata.annotations[${WAIT_FOR}]`,
+      },
+    );
   }
   const text = `waits for a node: its scheduling gate ${gate.name} is closed`;
-  return trouble(nameOf("pod", pod), text, {
+  return problemAnswer(nameOf("pod", pod), text, {
     field: "spec.schedulingGates[0]",
     help: [`the program that added ${gate.name} removes it when the pod may start`],
   });
@@ -104,7 +115,9 @@ function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
 function missingClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const hasClaims = pod.spec?.volumes?.some((volume) => volume.persistentVolumeClaim);
   if (!hasClaims) return undefined;
-  return missingReferences(facts, pod).find(({ text }) => text.includes("persistentvolumeclaim/"));
+  return explainMissingReferences(facts, pod).find(({ text }) =>
+    text.includes("persistentvolumeclaim/"),
+  );
 }
 
 /** Claims that need a volume before the scheduler looks for a node. */
@@ -116,7 +129,7 @@ function unboundClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
       name === undefined ? undefined : facts.get(PERSISTENT_VOLUME_CLAIMS, { namespace, name });
     const why = claim && explainClaim(facts, claim);
     if (!why || why.isWell) continue;
-    return trouble(nameOf("pod", pod), `waits for ${why.about}`, {
+    return problemAnswer(nameOf("pod", pod), `waits for ${why.about}`, {
       field: `spec.volumes[${i}].${volume.ephemeral ? "ephemeral" : "persistentVolumeClaim"}`,
       causes: [why],
     });
@@ -132,15 +145,15 @@ function nodeTrouble(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   if (node === undefined) return undefined;
   const about = nameOf("pod", pod);
   if (node === "absent") {
-    return trouble(about, `is on node/${name}, which does not exist`, {
+    return problemAnswer(about, `is on node/${name}, which does not exist`, {
       field: "spec.nodeName",
       help: [forceHelp(about, pod)],
     });
   }
-  const why = readiness(facts, node);
+  const why = explainNodeReadiness(facts, node);
   return (
     why &&
-    trouble(about, `is on node/${name}, which is not ready`, {
+    problemAnswer(about, `is on node/${name}, which is not ready`, {
       field: "spec.nodeName",
       causes: [why],
     })
@@ -183,7 +196,7 @@ function containerTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const found = (spec?.containers ?? []).flatMap(explained("containers"));
   const config = found.filter(({ field }) => field?.endsWith(".env"));
   if (config.length === 0) return found;
-  const missing = missingReferences(facts, pod);
+  const missing = explainMissingReferences(facts, pod);
   return missing.length === 0
     ? found
     : [...missing, ...found.filter((one) => !config.includes(one))];
@@ -197,7 +210,7 @@ function explainRunningInitContainer(
 ): Answer {
   const { namespace = "", name } = pod.metadata;
   const since = ageOf(status?.state?.running?.startedAt, facts.nowMs);
-  return trouble(
+  return problemAnswer(
     nameOf("pod", pod),
     `is starting: its init container ${container.name} has been running for ${since}, and must end first`,
     {
@@ -217,7 +230,7 @@ const START_EVENTS = [
 ];
 
 function startTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
-  const missing = missingReferences(facts, pod);
+  const missing = explainMissingReferences(facts, pod);
   if (missing.length > 0) return missing;
   const about = nameOf("pod", pod);
   const failed = facts.events(pod).findLast(({ reason = "" }) => START_EVENTS.includes(reason));
@@ -229,7 +242,7 @@ function startTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
     const message = messageOf(failed);
     const help = missingFolderHelp(pod, message);
     return [
-      trouble(about, `cannot start: its ${what} cannot be set up`, {
+      problemAnswer(about, `cannot start: its ${what} cannot be set up`, {
         evidence: [message],
         ...(help.length > 0 ? { help } : {}),
       }),
@@ -251,7 +264,7 @@ function explainGates(facts: Facts, pod: Stored<Pod>): Answer {
   );
   if (gate >= 0) {
     const type = pod.spec?.readinessGates?.[gate]?.conditionType ?? "";
-    return trouble(about, `is not ready: its condition ${type} is not True`, {
+    return problemAnswer(about, `is not ready: its condition ${type} is not True`, {
       field: `spec.readinessGates[${gate}]`,
       help: [`the program that sets ${type}`],
     });
@@ -259,7 +272,7 @@ function explainGates(facts: Facts, pod: Stored<Pod>): Answer {
   const scheduled = conditions.find(({ type }) => type === "PodScheduled")?.lastTransitionTime;
   const since =
     scheduled === undefined ? "" : `, ${ageOf(scheduled, facts.nowMs)} after it was assigned to it`;
-  return trouble(about, `is being started by node/${pod.spec?.nodeName ?? ""}${since}`);
+  return problemAnswer(about, `is being started by node/${pod.spec?.nodeName ?? ""}${since}`);
 }
 
 // ── At its end ─────────────────────────────────────────────────────────────────────────────────
@@ -269,11 +282,11 @@ function explainFailure(facts: Facts, pod: Stored<Pod>): Answer {
   const about = nameOf("pod", pod);
   const text = `has failed${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
   if (reason === HOST_PROCESS_FORBIDDEN)
-    return trouble(about, text, { help: hostProcessHelp(facts, pod) });
+    return problemAnswer(about, text, { help: hostProcessHelp(facts, pod) });
   // The containers of an evicted pod ended because of their node, not by themselves.
   const causes = reason === "Evicted" ? nodePressure(facts, pod) : containerTroubles(facts, pod);
   const [first] = causes;
-  return reason === undefined && first ? first : trouble(about, text, { causes });
+  return reason === undefined && first ? first : problemAnswer(about, text, { causes });
 }
 
 /** Reasons why the pod's node evicts pods now. Empty if it has enough of everything again. */
@@ -293,14 +306,14 @@ function explainLeaving(facts: Facts, pod: Stored<Pod>): Answer {
   const leftMs = Date.parse(deletionTimestamp) - facts.nowMs;
   const lost = nodeTrouble(facts, pod);
   if (lost) {
-    return trouble(about, `was deleted, but its node cannot confirm that it has ended`, {
+    return problemAnswer(about, `was deleted, but its node cannot confirm that it has ended`, {
       field: "spec.nodeName",
       causes: [lost],
       help: [forceHelp(about, pod)],
     });
   }
   if (leftMs > 0) {
-    return trouble(
+    return problemAnswer(
       about,
       `was deleted and is ending: it has ${humanDuration(leftMs)} left of ${grace}s`,
       {
@@ -310,7 +323,7 @@ function explainLeaving(facts: Facts, pod: Stored<Pod>): Answer {
   }
   return (
     held ??
-    trouble(
+    problemAnswer(
       about,
       `should have ended ${agoText(-leftMs)}: node/${pod.spec?.nodeName ?? ""} has not ended it yet`,
       {

@@ -1,7 +1,7 @@
 import type { KubeObject } from "@sagong/api";
 import { podOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
-import { whyPod } from "../testing/why-of.js";
+import { explainGivenPod } from "../testing/why-of.js";
 
 const reason = "HostProcessForbidden";
 const message = "The pod may not run as processes of the machine: its namespace forbids it";
@@ -14,14 +14,14 @@ const node = {
   },
 };
 
-function waiting(image: string, state: object): KubeObject {
+function waitingPod(image: string, state: object): KubeObject {
   const pod = podOf("web", { spec: { nodeName: "a", containers: [{ name: "c", image }] } });
   const containerStatuses = [{ name: "c", image, restartCount: 0, state: { waiting: state } }];
   return { ...pod, status: { phase: "Pending", containerStatuses } } as KubeObject;
 }
 
 it("explains a container that is not allowed to run as a host process", () => {
-  expect(whyPod([waiting("host", { reason, message }), node])).toMatchObject({
+  expect(explainGivenPod([waitingPod("host", { reason, message }), node])).toMatchObject({
     text: `cannot start its container: ${message}`,
     help: [
       "replace the image host by one that contains the program",
@@ -32,9 +32,9 @@ it("explains a container that is not allowed to run as a host process", () => {
 });
 
 it("explains why a pod without its image does not run as a host process", () => {
-  const pod = waiting("shop:1", { reason: "ErrImagePull", message: "no such host" });
+  const pod = waitingPod("shop:1", { reason: "ErrImagePull", message: "no such host" });
   const involvedObject = { kind: "Pod", ...pod.metadata };
   const metadata = { namespace: "default", name: "e" };
   const event = { kind: "Event", metadata, involvedObject, reason, message };
-  expect(whyPod([pod, node, event]).evidence).toEqual(["no such host", message]);
+  expect(explainGivenPod([pod, node, event]).evidence).toEqual(["no such host", message]);
 });

@@ -25,7 +25,7 @@ export function hostProcessHelp(facts: Facts, { spec }: Pod): readonly string[] 
 }
 
 /** The node's reason for not falling back to host processes when the pod's image is missing. */
-export function refusedFallback(facts: Facts, pod: Pod): readonly string[] {
+export function explainRefusedFallback(facts: Facts, pod: Pod): readonly string[] {
   const event = facts.events(pod).findLast(({ reason }) => reason === HOST_PROCESS_FORBIDDEN);
   return event?.message === undefined ? [] : [event.message];
 }

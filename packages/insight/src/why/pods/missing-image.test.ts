@@ -2,7 +2,7 @@ import { DAEMON_SETS, type KubeObject, REPLICA_SETS } from "@sagong/api";
 import type { PodSpec } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { whyOf, whyPod } from "../testing/why-of.js";
+import { whyOf, explainGivenPod } from "../testing/why-of.js";
 
 const owner = { apiVersion: "apps/v1", name: "shop", uid: "uid-of-shop", controller: true };
 const LOST = "runs as a process of its machine, because its image is not available: shop:2";
@@ -51,13 +51,14 @@ interface PodParts {
 
 describe("withMissingImages()", () => {
   it("says that a ready pod runs without its image", () => {
-    expect(whyPod([pod("web"), node()])).toEqual({
+    expect(explainGivenPod([pod("web"), node()])).toEqual({
       about: "pod/web",
       isWell: true,
       text: "is ready",
       causes: [{ about: "pod/web", isWell: true, text: LOST }],
     });
-    const [several] = whyPod([pod("web", { images: ["host", "a", "b"] }), node()]).causes ?? [];
+    const [several] =
+      explainGivenPod([pod("web", { images: ["host", "a", "b"] }), node()]).causes ?? [];
     expect(several?.text).toContain("because one of its images is not available: a, b");
   });
 
@@ -67,7 +68,11 @@ describe("withMissingImages()", () => {
     ["has a RuntimeClass", pod("web", { spec: { runtimeClassName: "process" } }), node()],
     ["is on a node without images", pod("web"), node("process://v24.0.0")],
   ])("says nothing about a pod that %s", (_, one, on) => {
-    expect(whyPod([one, on])).toEqual({ about: "pod/web", isWell: true, text: "is ready" });
+    expect(explainGivenPod([one, on])).toEqual({
+      about: "pod/web",
+      isWell: true,
+      text: "is ready",
+    });
   });
 
   it("lists the affected pods of a workload even if all of them are ready", () => {

@@ -5,9 +5,9 @@
 import { NODES, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
-import { type Answer, nameOf, well } from "../answer.js";
+import { type Answer, nameOf, healthyAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
-import { together } from "../similar-answers.js";
+import { mergeSimilarAnswers } from "../similar-answers.js";
 
 /** Prefix of the ids and versions of Sagong's runtime for processes of the machine. */
 const PROCESS = `${PROCESS_HANDLER}://`;
@@ -18,7 +18,7 @@ export function withMissingImages(
   answer: Answer,
   pods: readonly Stored<Pod>[],
 ): Answer {
-  const found = together(pods.flatMap((pod) => explainMissingImage(facts, pod) ?? []));
+  const found = mergeSimilarAnswers(pods.flatMap((pod) => explainMissingImage(facts, pod) ?? []));
   return found.length === 0 ? answer : { ...answer, causes: [...(answer.causes ?? []), ...found] };
 }
 
@@ -33,7 +33,7 @@ function explainMissingImage(facts: Facts, pod: Stored<Pod>): Answer | undefined
   const version = node?.status?.nodeInfo?.containerRuntimeVersion ?? PROCESS;
   if (version.startsWith(PROCESS)) return undefined;
   const which = images.size === 1 ? "its image" : "one of its images";
-  return well(
+  return healthyAnswer(
     nameOf("pod", pod),
     `runs as a process of its machine, because ${which} is not available: ${[...images].join(", ")}`,
   );

@@ -3,7 +3,7 @@ import type { Event, PersistentVolumeSpec, Volume } from "@sagong/api/gen/core-v
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import type { Answer } from "../answer.js";
-import { whyPod } from "../testing/why-of.js";
+import { explainGivenPod } from "../testing/why-of.js";
 
 const NODE = {
   apiVersion: "v1",
@@ -14,7 +14,11 @@ const NODE = {
 const CLAIMED = { name: "data", persistentVolumeClaim: { claimName: "orders" } };
 
 /** Answer for a pod whose second volume failed with this message. */
-function whyVolume(volume: Volume, message: string, others: readonly KubeObject[] = []): Answer {
+function explainFailedVolume(
+  volume: Volume,
+  message: string,
+  others: readonly KubeObject[] = [],
+): Answer {
   const pod = podOf("web", {
     spec: {
       nodeName: "node-1",
@@ -30,7 +34,7 @@ function whyVolume(volume: Volume, message: string, others: readonly KubeObject[
     reason: "FailedMount",
     message: `MountVolume.SetUp failed for volume "data" : ${message}`,
   } as Event;
-  return whyPod([pod, NODE, failed, ...others]);
+  return explainGivenPod([pod, NODE, failed, ...others]);
 }
 
 function claimWith(spec: PersistentVolumeSpec): readonly KubeObject[] {
@@ -50,7 +54,7 @@ describe("explainMissingPath()", () => {
   it("names the volume, the folder, the node and both solutions", () => {
     const volume = { name: "data", hostPath: { path: "/srv/shop data", type: "Directory" } };
     const message = "hostPath type check failed: /srv/shop data is not a directory";
-    expect(whyVolume(volume, message)).toEqual({
+    expect(explainFailedVolume(volume, message)).toEqual({
       about: "pod/web",
       isWell: false,
       text: "cannot start: its volume data needs the directory /srv/shop data, which node/node-1 does not have",
@@ -65,7 +69,7 @@ describe("explainMissingPath()", () => {
   it("does not suggest creating a socket or a device", () => {
     const volume = { name: "data", hostPath: { path: "/run/docker.sock", type: "Socket" } };
     const message = "hostPath type check failed: /run/docker.sock is not a socket file";
-    expect(whyVolume(volume, message).help).toEqual([
+    expect(explainFailedVolume(volume, message).help).toEqual([
       "provide /run/docker.sock on node-1, or let the pod run on a node that has it",
     ]);
   });
@@ -74,7 +78,7 @@ describe("explainMissingPath()", () => {
     ["our node", 'persistentvolume "pv-1": path "/srv/a" is not a directory'],
     ["the kubelet", 'path "/srv/a" does not exist'],
   ])("finds the claim whose volume folder %s reports as missing", (_, message) => {
-    const answer = whyVolume(CLAIMED, message, claimWith({ local: { path: "/srv/a" } }));
+    const answer = explainFailedVolume(CLAIMED, message, claimWith({ local: { path: "/srv/a" } }));
     expect([answer.text, answer.field, answer.help]).toEqual([
       "cannot start: its volume data (persistentvolume/pv-1) needs the directory /srv/a, which node/node-1 does not have",
       "spec.volumes[1].persistentVolumeClaim",
@@ -85,7 +89,7 @@ describe("explainMissingPath()", () => {
   });
 
   it("shows the node's message for any other reason", () => {
-    const answer = whyVolume(CLAIMED, "mount.nfs: Connection timed out", claimWith({}));
+    const answer = explainFailedVolume(CLAIMED, "mount.nfs: Connection timed out", claimWith({}));
     expect(answer.text).toBe("cannot start: its volumes cannot be set up");
     expect(answer.evidence?.[0]).toContain("mount.nfs: Connection timed out");
   });

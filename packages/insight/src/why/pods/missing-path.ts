@@ -6,7 +6,7 @@ import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Stored } from "@sago
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
-import { type Answer, nameOf, trouble } from "../answer.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 
 /** Messages of the kubelet (`hostPath type check failed: PATH is not a directory`), and of our node. */
@@ -43,7 +43,7 @@ export function explainMissingPath(
   const volume = persistentVolume === undefined ? "" : ` (persistentvolume/${persistentVolume})`;
   const text = `cannot start: its volume ${name}${volume} needs the ${kind} ${path}, which node/${node} does not have`;
   const created = persistentVolume === undefined ? CREATED[kind] : undefined;
-  return trouble(nameOf("pod", pod), text, {
+  return problemAnswer(nameOf("pod", pod), text, {
     field,
     help: [
       kind === "directory"

@@ -15,7 +15,7 @@ import type {
   Volume,
 } from "@sagong/api/gen/core-v1";
 import { shellWord, similarNames } from "@sagong/base";
-import { type Answer, nameOf, trouble } from "../answer.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";
 
@@ -33,7 +33,7 @@ interface Reference {
   readonly optional?: boolean | undefined;
 }
 
-export function missingReferences(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
+export function explainMissingReferences(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const namespace = pod.metadata.namespace ?? "";
   const seen = new Set<string>();
   return referencesOf(pod).flatMap((reference): readonly Answer[] => {
@@ -51,7 +51,7 @@ export function missingReferences(facts: Facts, pod: Stored<Pod>): readonly Answ
       if (end?.what === "deleted") {
         const text = `needs ${kind}/${name}, which ${end.author} deleted ${agoText(facts.nowMs - end.ms)}`;
         return [
-          trouble(about, text, {
+          problemAnswer(about, text, {
             field,
             help: [`sagong undo ${kind}/${shellWord(name)} -n ${namespace}`],
           }),
@@ -61,7 +61,7 @@ export function missingReferences(facts: Facts, pod: Stored<Pod>): readonly Answ
       const all = (facts.list(resource, namespace) ?? []).map((one) => one.metadata.name);
       const meant = similarNames(name, all).map((one) => `use ${kind}/${one}, which exists`);
       return [
-        trouble(about, text, {
+        problemAnswer(about, text, {
           field,
           help: meant.length > 0 ? meant : [createHelp(reference, namespace)],
         }),
@@ -77,7 +77,7 @@ export function missingReferences(facts: Facts, pod: Stored<Pod>): readonly Answ
         const known = Object.keys(has);
         const text = `needs the key ${one} of ${kind}/${name}, which has ${known.length === 0 ? "none" : `only ${known.join(", ")}`}`;
         const help = [`add ${one} to ${kind}/${name}, or name a key that it has`];
-        return trouble(about, text, { field, help });
+        return problemAnswer(about, text, { field, help });
       });
   });
 }

@@ -22,7 +22,7 @@ import {
   UPDATED_FILES,
 } from "@sagong/api/types";
 import { isRecord } from "@sagong/base";
-import { type Answer, listed, nameOf, trouble, withNamespace } from "../answer.js";
+import { type Answer, formatList, nameOf, problemAnswer, withNamespace } from "../answer.js";
 import type { Facts, PastChange } from "../facts.js";
 import { agoText, beforeText } from "../moment-text.js";
 import { timeOf } from "./container-events.js";
@@ -79,14 +79,17 @@ export function recentChange(
   const update = latestUpdate(pod, sinceMs);
   if (update && update.atMs > (suspect?.change.ms ?? 0)) {
     const when = beforeText(sinceMs - update.atMs);
-    return trouble(nameOf("pod", pod), `got new files from sagong dev ${when}: ${update.files}`);
+    return problemAnswer(
+      nameOf("pod", pod),
+      `got new files from sagong dev ${when}: ${update.files}`,
+    );
   }
   if (!suspect) return undefined;
   const { about, change, correction } = suspect;
   const text = `was changed ${beforeText(sinceMs - change.ms)} by ${change.author}: ${fieldsText(suspect)}`;
-  if (!correction || correction.ms < triedMs) return trouble(about, text, undoOf(suspect));
+  if (!correction || correction.ms < triedMs) return problemAnswer(about, text, undoOf(suspect));
   const since = agoText(facts.nowMs - correction.ms);
-  return trouble(
+  return problemAnswer(
     about,
     `${text}; ${correction.author} changed it again ${since}, and the container has not started since`,
     { help: restartHelp(pod, isRunning) },
@@ -110,7 +113,7 @@ export function rolloutChange(facts: Facts, object: SuspectedObject): Answer | u
   if (!suspect) return undefined;
   const { about, change } = suspect;
   const text = `was changed ${agoText(facts.nowMs - change.ms)} by ${change.author}: ${fieldsText(suspect)}`;
-  return trouble(about, text, undoOf(suspect));
+  return problemAnswer(about, text, undoOf(suspect));
 }
 
 /** Maximum wait of the kubelet between two starts of a container. */
@@ -137,13 +140,13 @@ export function latestChange(facts: Facts, object: SuspectedObject): Answer | un
   if (!change || change.what === "deleted") return undefined;
   const { about } = object;
   const text = `was ${change.what} ${agoText(facts.nowMs - change.ms)} by ${change.author}`;
-  if (change.what === "created") return trouble(about, text);
+  if (change.what === "created") return problemAnswer(about, text);
   const suspect = { ...object, change, isLast: true };
-  return trouble(about, `${text}: ${fieldsText(suspect)}`, undoOf(suspect));
+  return problemAnswer(about, `${text}: ${fieldsText(suspect)}`, undoOf(suspect));
 }
 
 function fieldsText({ change }: Suspect): string {
-  return listed(
+  return formatList(
     change.fields.map((one) => (one.isHidden ? one.field : fieldChangeText(one))),
     MAX_FIELDS,
   );

@@ -26,7 +26,7 @@ export function object(
   } as KubeObject;
 }
 
-export const ownedBy = (owner: string): Pick<KubeObject["metadata"], "ownerReferences"> => ({
+export const ownerMetadata = (owner: string): Pick<KubeObject["metadata"], "ownerReferences"> => ({
   ownerReferences: [
     { apiVersion: "v1", kind: "X", name: owner, uid: `uid-of-${owner}`, controller: true },
   ],
@@ -55,7 +55,11 @@ export const CRASHING: PodStatus = {
 
 export function pod(name: string, owner: string, status: object = CRASHING): KubeObject {
   const one: Pod = podOf(name, { labels: { app: "web" }, spec: { nodeName: "a" } });
-  return object(PODS, name, { ...one, metadata: { ...one.metadata, ...ownedBy(owner) }, status });
+  return object(PODS, name, {
+    ...one,
+    metadata: { ...one.metadata, ...ownerMetadata(owner) },
+    status,
+  });
 }
 
 export const READY: PodStatus = {
@@ -64,7 +68,7 @@ export const READY: PodStatus = {
 };
 
 /** The sentences of an answer and all its causes. */
-export function told({ about, alike = [], text, causes = [] }: Answer): readonly string[] {
+export function sentencesOf({ about, alike = [], text, causes = [] }: Answer): readonly string[] {
   const more = alike.length > 0 ? ` +${alike.length}` : "";
-  return [`${about}${more} ${text}`, ...causes.flatMap(told)];
+  return [`${about}${more} ${text}`, ...causes.flatMap(sentencesOf)];
 }

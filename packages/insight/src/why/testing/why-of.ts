@@ -52,7 +52,7 @@ export function whyOf(resource: Resource, cluster: GivenCluster): Answer {
   }
 }
 
-export function whyPod(objects: readonly KubeObject[], log?: readonly string[]): Answer {
+export function explainGivenPod(objects: readonly KubeObject[], log?: readonly string[]): Answer {
   const typed = objects.map((object) => ({ apiVersion: "v1", kind: "Pod", ...object }));
   return whyOf(PODS, { objects: typed, ...(log ? { log } : {}) });
 }

@@ -2,9 +2,9 @@
 import type { Stored } from "@sagong/api";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { counted } from "@sagong/base";
+import { formatCount } from "@sagong/base";
 import { nodeAffinity, taintToleration } from "@sagong/scheduler/plugins";
-import { type Answer, nameOf, trouble, well } from "../answer.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { clusterOf } from "../placement/build-cluster-view.js";
@@ -12,7 +12,7 @@ import { checkPlacement } from "../placement/check-placement.js";
 import { obstacleAnswers, waysOut } from "../placement/explain-placement.js";
 import { withMissingImages } from "../pods/missing-image.js";
 import { explainUnseen } from "./explain-replicas.js";
-import { creationFailure, podsOf, troubledPods } from "./owned-pods.js";
+import { creationFailure, podsOf, explainPodProblems } from "./owned-pods.js";
 
 export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
   const about = nameOf("daemonset", set);
@@ -36,7 +36,7 @@ export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
     const nodes = cluster
       ? checkPlacement(pod, cluster, [taintToleration, nodeAffinity]).nodes
       : [];
-    return trouble(about, "has no pods: no node matches its template", {
+    return problemAnswer(about, "has no pods: no node matches its template", {
       field: "spec.template.spec",
       causes: obstacleAnswers(nodes),
       help: waysOut(nodes),
@@ -44,11 +44,15 @@ export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
   }
   if (numberAvailable >= wanted && updatedNumberScheduled >= wanted) {
     const place = wanted === 1 ? "its node" : `each of its ${wanted} nodes`;
-    return withMissingImages(facts, well(about, `has a pod ready on ${place}`), podsOf(facts, set));
+    return withMissingImages(
+      facts,
+      healthyAnswer(about, `has a pod ready on ${place}`),
+      podsOf(facts, set),
+    );
   }
   const pods = podsOf(facts, set);
   const refused = pods.length < wanted ? creationFailure(facts, set, about) : [];
-  return trouble(about, `has ${numberAvailable} of ${counted(wanted, "pod")} available`, {
-    causes: [...refused, ...troubledPods(facts, pods)],
+  return problemAnswer(about, `has ${numberAvailable} of ${formatCount(wanted, "pod")} available`, {
+    causes: [...refused, ...explainPodProblems(facts, pods)],
   });
 }

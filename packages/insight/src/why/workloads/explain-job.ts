@@ -3,11 +3,11 @@ import { CRON_JOBS, JOBS, type Stored } from "@sagong/api";
 import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { cronTimes, humanDuration } from "@sagong/api/meta";
-import { counted } from "@sagong/base";
-import { withNamespace, type Answer, nameOf, trouble, well } from "../answer.js";
+import { formatCount } from "@sagong/base";
+import { withNamespace, type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
-import { creationFailure, ownedBy, podsOf, troubledPods } from "./owned-pods.js";
+import { creationFailure, filterOwnedBy, podsOf, explainPodProblems } from "./owned-pods.js";
 
 export function explainJob(facts: Facts, job: Stored<Job>): Answer {
   const about = nameOf("job", job);
@@ -16,19 +16,19 @@ export function explainJob(facts: Facts, job: Stored<Job>): Answer {
   const { conditions = [], active = 0, succeeded = 0, failed = 0 } = job.status ?? {};
   const isTrue = (type: string) =>
     conditions.find((one) => one.type === type && one.status === "True");
-  if (isTrue("Complete")) return well(about, "has completed");
+  if (isTrue("Complete")) return healthyAnswer(about, "has completed");
   const pods = podsOf(facts, job);
   const failure = isTrue("Failed");
   if (failure) {
     const last = pods.filter(({ status }) => status?.phase === "Failed").slice(-1);
-    return trouble(about, `has failed: ${failure.message || failure.reason || ""}`, {
+    return problemAnswer(about, `has failed: ${failure.message || failure.reason || ""}`, {
       field: FIELDS[failure.reason ?? ""] ?? "spec.backoffLimit",
-      causes: troubledPods(facts, last),
+      causes: explainPodProblems(facts, last),
       help: failureHelp(job),
     });
   }
   if (job.spec?.suspend) {
-    return trouble(about, "is suspended", {
+    return problemAnswer(about, "is suspended", {
       field: "spec.suspend",
       help: [
         `kubectl patch ${withNamespace(about, job)} -p '{"spec":{"suspend":false}}'`,
@@ -36,15 +36,15 @@ export function explainJob(facts: Facts, job: Stored<Job>): Answer {
       ],
     });
   }
-  const troubles = troubledPods(facts, pods);
+  const troubles = explainPodProblems(facts, pods);
   const refused = active === 0 ? creationFailure(facts, job, about) : [];
   const done = `${succeeded} of ${job.spec?.completions ?? 1} done`;
   if (troubles.length + refused.length === 0)
-    return well(about, `is running: ${done}, ${counted(active, "pod")} running`);
+    return healthyAnswer(about, `is running: ${done}, ${formatCount(active, "pod")} running`);
   const { backoffLimit = 6, backoffLimitPerIndex: ofIndex } = job.spec ?? {};
   const allowed = ofIndex === undefined ? `${backoffLimit} may` : `${ofIndex} may for each index`;
-  const fails = failed === 0 ? "" : `, ${counted(failed, "pod")} failed where ${allowed}`;
-  return trouble(about, `is not done: ${done}${fails}`, {
+  const fails = failed === 0 ? "" : `, ${formatCount(failed, "pod")} failed where ${allowed}`;
+  return problemAnswer(about, `is not done: ${done}${fails}`, {
     field: ofIndex === undefined ? "spec.backoffLimit" : "spec.backoffLimitPerIndex",
     causes: [...refused, ...troubles],
   });
@@ -95,28 +95,28 @@ export function explainCronJob(facts: Facts, cron: Stored<CronJob>): Answer {
   if (held) return held;
   const { schedule = "", timeZone, suspend, concurrencyPolicy } = cron.spec ?? {};
   if (suspend) {
-    return trouble(about, "is suspended: it creates no jobs", {
+    return problemAnswer(about, "is suspended: it creates no jobs", {
       field: "spec.suspend",
       help: [`kubectl patch ${withNamespace(about, cron)} -p '{"spec":{"suspend":false}}'`],
     });
   }
   const [running] = cron.status?.active ?? [];
   if (running && concurrencyPolicy === "Forbid") {
-    const job = ownedBy(facts.list(JOBS, cron.metadata.namespace) ?? [], cron).find(
+    const job = filterOwnedBy(facts.list(JOBS, cron.metadata.namespace) ?? [], cron).find(
       ({ metadata }) => metadata.name === running.name,
     );
-    return trouble(about, `creates no new job while job/${running.name ?? ""} is running`, {
+    return problemAnswer(about, `creates no new job while job/${running.name ?? ""} is running`, {
       field: "spec.concurrencyPolicy",
       causes: job ? [explainJob(facts, job)] : [],
     });
   }
-  const jobs = ownedBy(facts.list(JOBS, cron.metadata.namespace) ?? [], cron);
+  const jobs = filterOwnedBy(facts.list(JOBS, cron.metadata.namespace) ?? [], cron);
   const last = jobs.toSorted((a, b) => startOf(a) - startOf(b)).at(-1);
   const why = last && explainJob(facts, last);
   const next = nextText(facts, schedule, timeZone);
   if (why && !why.isWell)
-    return trouble(about, `has a failing last job; ${next}`, { causes: [why] });
-  return well(about, `waits for its time: ${next}`);
+    return problemAnswer(about, `has a failing last job; ${next}`, { causes: [why] });
+  return healthyAnswer(about, `waits for its time: ${next}`);
 }
 
 function nextText(facts: Facts, schedule: string, timeZone: string | undefined): string {

@@ -3,14 +3,14 @@ import { DEPLOYMENTS, type KubeObject, REPLICA_SETS, type Stored } from "@sagong
 import type { Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod, ReplicationController } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
-import { counted } from "@sagong/base";
-import { withNamespace, type Answer, nameOf, trouble, well } from "../answer.js";
+import { formatCount } from "@sagong/base";
+import { withNamespace, type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { withMissingImages } from "../pods/missing-image.js";
 import { ordinalOf } from "../pods/pod-template.js";
 import { rolloutChange } from "../pods/recent-change.js";
-import { creationFailure, ownedBy, podsOf, troubledPods } from "./owned-pods.js";
+import { creationFailure, filterOwnedBy, podsOf, explainPodProblems } from "./owned-pods.js";
 
 export function explainDeployment(facts: Facts, deployment: Stored<Deployment>): Answer {
   const about = nameOf("deployment", deployment);
@@ -26,9 +26,12 @@ export function explainDeployment(facts: Facts, deployment: Stored<Deployment>):
     conditions = [],
   } = status ?? {};
   const isComplete = updatedReplicas >= wanted && replicas === updatedReplicas;
-  const state = `${availableReplicas} of ${counted(wanted, "pod")} available`;
+  const state = `${availableReplicas} of ${formatCount(wanted, "pod")} available`;
   if (isComplete && availableReplicas >= wanted) {
-    const sets = ownedBy(facts.list(REPLICA_SETS, deployment.metadata.namespace) ?? [], deployment);
+    const sets = filterOwnedBy(
+      facts.list(REPLICA_SETS, deployment.metadata.namespace) ?? [],
+      deployment,
+    );
     return explainReady(facts, {
       about,
       wanted,
@@ -36,16 +39,19 @@ export function explainDeployment(facts: Facts, deployment: Stored<Deployment>):
     });
   }
   if (spec?.paused && !isComplete) {
-    return trouble(
+    return problemAnswer(
       about,
-      `is paused with ${updatedReplicas} of ${counted(wanted, "pod")} changed`,
+      `is paused with ${updatedReplicas} of ${formatCount(wanted, "pod")} changed`,
       {
         field: "spec.paused",
         help: [`kubectl rollout resume ${withNamespace(about, deployment)}`],
       },
     );
   }
-  const owned = ownedBy(facts.list(REPLICA_SETS, deployment.metadata.namespace) ?? [], deployment);
+  const owned = filterOwnedBy(
+    facts.list(REPLICA_SETS, deployment.metadata.namespace) ?? [],
+    deployment,
+  );
   const causes = owned
     .filter((set) => (set.spec?.replicas ?? 0) > 0 || (set.status?.replicas ?? 0) > 0)
     .map((set) => explainReplicaSet(facts, set))
@@ -63,7 +69,7 @@ export function explainDeployment(facts: Facts, deployment: Stored<Deployment>):
     ? undefined
     : rolloutChange(facts, { about, resource: DEPLOYMENTS, key: { namespace, name } });
   const isNamed = causes.some((cause) => mentionsChange(cause, change?.change));
-  return trouble(about, `${text}${late}`, {
+  return problemAnswer(about, `${text}${late}`, {
     causes: change && !isNamed ? [...causes, change] : causes,
   });
 }
@@ -94,11 +100,11 @@ export function explainReplicaSet(
   const missing = wanted - pods.length;
   const text =
     missing > 0
-      ? `has ${pods.length} of ${counted(wanted, "pod")}, ${ready} ready`
-      : `has ${ready} of ${counted(wanted, "pod")} ready`;
+      ? `has ${pods.length} of ${formatCount(wanted, "pod")}, ${ready} ready`
+      : `has ${ready} of ${formatCount(wanted, "pod")} ready`;
   const refused = missing > 0 ? creationFailure(facts, set, about) : [];
-  return trouble(about, text, {
-    causes: [...refused, ...troubledPods(facts, pods)],
+  return problemAnswer(about, text, {
+    causes: [...refused, ...explainPodProblems(facts, pods)],
   });
 }
 
@@ -130,13 +136,17 @@ export function explainStatefulSet(facts: Facts, set: Stored<StatefulSet>): Answ
       : "";
   const refused = waiting > 0 && !first ? creationFailure(facts, set, about) : [];
   if (ready === wanted && set.spec?.updateStrategy?.type === "OnDelete") {
-    return trouble(about, "has pods of an older template, which change when they are deleted", {
-      field: "spec.updateStrategy.type",
-    });
+    return problemAnswer(
+      about,
+      "has pods of an older template, which change when they are deleted",
+      {
+        field: "spec.updateStrategy.type",
+      },
+    );
   }
-  return trouble(about, `has ${ready} of ${counted(wanted, "pod")} ready${next}`, {
+  return problemAnswer(about, `has ${ready} of ${formatCount(wanted, "pod")} ready${next}`, {
     ...(next === "" ? {} : { field: "spec.podManagementPolicy" }),
-    causes: [...refused, ...troubledPods(facts, pods)],
+    causes: [...refused, ...explainPodProblems(facts, pods)],
   });
 }
 
@@ -155,7 +165,7 @@ export function explainUnseen(
   observed: number | undefined,
 ): Answer | undefined {
   if ((metadata.generation ?? 0) <= (observed ?? 0)) return undefined;
-  return trouble(about, "has a change that no controller has processed yet", {
+  return problemAnswer(about, "has a change that no controller has processed yet", {
     field: "status.observedGeneration",
     help: ["check that the controller manager is running (in Sagong: sagong controller-manager)"],
   });
@@ -167,10 +177,11 @@ function explainReady(
   of: { readonly about: string; readonly wanted: number; readonly pods: readonly Stored<Pod>[] },
 ): Answer {
   const { about, wanted, pods } = of;
-  const causes = wanted === 0 ? [] : troubledPods(facts, pods);
-  if (causes.length === 0) return withMissingImages(facts, well(about, readyText(wanted)), pods);
+  const causes = wanted === 0 ? [] : explainPodProblems(facts, pods);
+  if (causes.length === 0)
+    return withMissingImages(facts, healthyAnswer(about, readyText(wanted)), pods);
   const problem = wanted === 1 ? "it does not stay ready" : "they do not stay ready";
-  return trouble(about, `${readyText(wanted)} at this moment, but ${problem}`, { causes });
+  return problemAnswer(about, `${readyText(wanted)} at this moment, but ${problem}`, { causes });
 }
 
 function readyText(wanted: number): string {

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import type { Answer } from "../answer.js";
 import { whyOf } from "../testing/why-of.js";
 
-const ownedBy = (kind: string, name: string) => ({
+const ownerMetadata = (kind: string, name: string) => ({
   ownerReferences: [{ apiVersion: "apps/v1", kind, name, uid: `uid-of-${name}`, controller: true }],
 });
 const workload = (kind: string, name: string, parts: object = {}): KubeObject => ({
@@ -70,7 +70,11 @@ const helpOf = ({ help = [], causes = [] }: Answer): readonly string[] => [
 describe("explainPod()", () => {
   const replicaSet = (name: string, number: number): KubeObject => {
     const set = workload("ReplicaSet", name, { spec: { replicas: 1 } });
-    const metadata = { ...set.metadata, ...ownedBy("Deployment", "web"), ...revision(number) };
+    const metadata = {
+      ...set.metadata,
+      ...ownerMetadata("Deployment", "web"),
+      ...revision(number),
+    };
     return { ...set, metadata };
   };
   const web = workload("Deployment", "web", {
@@ -78,11 +82,11 @@ describe("explainPod()", () => {
     status: { replicas: 2, updatedReplicas: 1, availableReplicas: 1 },
   });
   const deployment = { ...web, metadata: { ...web.metadata, ...revision(2) } };
-  const fresh = pod("web-2-x", ownedBy("ReplicaSet", "web-2"), CRASHED);
+  const fresh = pod("web-2-x", ownerMetadata("ReplicaSet", "web-2"), CRASHED);
   const rollout = [deployment, replicaSet("web-1", 1), replicaSet("web-2", 2), fresh, NODE];
 
   it("says how to remove the old pod that holds the port of a rollout's new pod", () => {
-    const old = pod("web-1-x", ownedBy("ReplicaSet", "web-1"), READY);
+    const old = pod("web-1-x", ownerMetadata("ReplicaSet", "web-1"), READY);
     const event = taken("web-2-x", "default/web-1-x, which listens on 0.0.0.0:80");
     expect(helpOf(whyOf(DEPLOYMENTS, { objects: [...rollout, old, event] }))).toEqual([
       "so that the new pod gets port 80, which pod/web-1-x of the older template uses on all addresses (until then no pod answers): kubectl scale replicaset/web-1 -n default --replicas=0",
@@ -112,7 +116,7 @@ describe("explainPod()", () => {
     ],
   ])("says how to free the port when %s", (_, by, help) => {
     const others = [
-      pod("web-2-y", ownedBy("ReplicaSet", "web-2"), READY),
+      pod("web-2-y", ownerMetadata("ReplicaSet", "web-2"), READY),
       pod("other", {}, READY),
       taken("web-2-x", by),
     ];
@@ -124,7 +128,7 @@ describe("explainPod()", () => {
     const state = { waiting: { reason: "ImagePullBackOff", message: "not found" } };
     const containerStatuses = CRASHED.containerStatuses.map((one) => ({ ...one, state }));
     const status = { ...CRASHED, containerStatuses };
-    const broken = pod("web-2-x", ownedBy("ReplicaSet", "web-2"), status);
+    const broken = pod("web-2-x", ownerMetadata("ReplicaSet", "web-2"), status);
     const objects = [broken, ...rollout.filter((one) => one !== fresh)];
     expect(whyOf(PODS, { objects }).help?.at(-1)).toBe(
       "kubectl edit deployment/web -n default: the pod is created from its template",
@@ -138,7 +142,7 @@ describe("explainPod()", () => {
     });
   const first = (hash: string, name = "db-0"): KubeObject => {
     const labels = { "controller-revision-hash": hash };
-    return pod(name, { labels, ...ownedBy("StatefulSet", "db") }, CRASHED);
+    return pod(name, { labels, ...ownerMetadata("StatefulSet", "db") }, CRASHED);
   };
   const LOGS = "kubectl logs pod/db-0 -n default -c main, for the whole log";
 
@@ -177,10 +181,10 @@ describe("explainPod()", () => {
     const revisions = [1, 2].map((number): KubeObject => {
       const one = workload("ControllerRevision", `db-${number}`, { revision: number });
       const labels = { "controller-revision-hash": `db-${number}` };
-      return { ...one, metadata: { ...one.metadata, labels, ...ownedBy("DaemonSet", "db") } };
+      return { ...one, metadata: { ...one.metadata, labels, ...ownerMetadata("DaemonSet", "db") } };
     });
     const labels = { "controller-revision-hash": "db-1" };
-    const old = pod("db-x", { labels, ...ownedBy("DaemonSet", "db") }, CRASHED);
+    const old = pod("db-x", { labels, ...ownerMetadata("DaemonSet", "db") }, CRASHED);
     expect(whyOf(PODS, { objects: [old, set, ...revisions, NODE] }).help).toEqual([
       "to get a pod of the new template: kubectl delete pod/db-x -n default",
     ]);

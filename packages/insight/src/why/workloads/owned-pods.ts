@@ -3,11 +3,11 @@ import { type KubeObject, PODS, RESOURCE_QUOTAS, type Stored } from "@sagong/api
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
-import { withNamespace, type Answer, trouble } from "../answer.js";
+import { withNamespace, type Answer, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { explainPod } from "../pods/explain-pod.js";
 import { latestChange } from "../pods/recent-change.js";
-import { together } from "../similar-answers.js";
+import { mergeSimilarAnswers } from "../similar-answers.js";
 
 /**
  * Maximum number of pods whose logs and events are read. The pods of one owner usually have the
@@ -15,21 +15,24 @@ import { together } from "../similar-answers.js";
  */
 const MAX_EXPLAINED = 8;
 
-export function ownedBy<T extends KubeObject>(all: readonly T[], { metadata }: KubeObject): T[] {
+export function filterOwnedBy<T extends KubeObject>(
+  all: readonly T[],
+  { metadata }: KubeObject,
+): T[] {
   return all.filter((one) =>
     one.metadata.ownerReferences?.some(({ uid, controller }) => uid === metadata.uid && controller),
   );
 }
 
 export function podsOf(facts: Facts, owner: KubeObject): readonly Stored<Pod>[] {
-  return ownedBy(facts.list(PODS, owner.metadata.namespace) ?? [], owner);
+  return filterOwnedBy(facts.list(PODS, owner.metadata.namespace) ?? [], owner);
 }
 
 /** Problems of the unready pods. If all pods are ready, their other problems. */
-export function troubledPods(facts: Facts, pods: readonly Stored<Pod>[]): readonly Answer[] {
+export function explainPodProblems(facts: Facts, pods: readonly Stored<Pod>[]): readonly Answer[] {
   const unready = pods.filter((pod) => !isReady(pod));
   const looked = (unready.length > 0 ? unready : pods).slice(0, MAX_EXPLAINED);
-  const answers = together(
+  const answers = mergeSimilarAnswers(
     looked.map((pod) => explainPod(facts, pod)).filter(({ isWell }) => !isWell),
   );
   const left = unready.slice(MAX_EXPLAINED).map(({ metadata }) => `pod/${metadata.name}`);
@@ -37,7 +40,7 @@ export function troubledPods(facts: Facts, pods: readonly Stored<Pod>[]): readon
   if (!first || left.length === 0) return answers;
   if (others.length === 0) return [{ ...first, alike: [...(first.alike ?? []), ...left] }];
   const [next = "", ...rest] = left;
-  return [...answers, trouble(next, "is not ready either", { alike: rest })];
+  return [...answers, problemAnswer(next, "is not ready either", { alike: rest })];
 }
 
 /**
@@ -58,7 +61,7 @@ export function creationFailure(facts: Facts, owner: KubeObject, about: string):
           key: place,
         });
   return [
-    trouble(about, "cannot create its pods", {
+    problemAnswer(about, "cannot create its pods", {
       evidence: [refused],
       ...(limited ? { causes: [limited] } : {}),
       help: refusalHelp(refused, owner),

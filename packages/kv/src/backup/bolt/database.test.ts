@@ -7,10 +7,10 @@ import { type BucketSource, type Pair, planDatabase, writeDatabase } from "./wri
 
 describe("writeDatabase()", () => {
   it("makes a file that BoltDatabase reads, with thousands of pairs and values of many pages", async () => {
-    const many = numbered(20_000, (i) => new Uint8Array(i % 97));
-    const large = numbered(3, (i) => new Uint8Array(10_000 * i).fill(i));
+    const many = numberedPairs(20_000, (i) => new Uint8Array(i % 97));
+    const large = numberedPairs(3, (i) => new Uint8Array(10_000 * i).fill(i));
     const database = new BoltDatabase(
-      fileOf(await written([bucket("empty"), bucket("large", large), bucket("many", many)])),
+      fileOf(await encodeDatabase([bucket("empty"), bucket("large", large), bucket("many", many)])),
     );
     expect(database.bucketNames).toEqual(["empty", "large", "many"]);
     expect([...database.pairs("empty")]).toEqual([]);
@@ -20,11 +20,11 @@ describe("writeDatabase()", () => {
   });
 
   it("makes a file of pairs whose keys are longer than a page", async () => {
-    const long = numbered(9, () => new Uint8Array(1)).map(([key, value]): Pair => [
+    const long = numberedPairs(9, () => new Uint8Array(1)).map(([key, value]): Pair => [
       concatBytes([key, new Uint8Array(3 * PAGE_BYTES)]),
       value,
     ]);
-    const database = new BoltDatabase(fileOf(await written([bucket("long", long)])));
+    const database = new BoltDatabase(fileOf(await encodeDatabase([bucket("long", long)])));
     expect([...database.pairs("long")].map(text)).toEqual(long.map(text));
   });
 
@@ -32,21 +32,21 @@ describe("writeDatabase()", () => {
     const buckets = [
       bucket(
         "a",
-        numbered(500, () => new Uint8Array(300)),
+        numberedPairs(500, () => new Uint8Array(300)),
       ),
     ];
     const { sizeBytes } = await planDatabase(buckets);
-    expect(bytesOf([await written(buckets)])).toBe(sizeBytes);
+    expect(bytesOf([await encodeDatabase(buckets)])).toBe(sizeBytes);
   });
 });
 
 describe("BoltDatabase", () => {
   it("rejects branches that repeatedly point to the same empty page", async () => {
     const bytes = Buffer.from(
-      await written([
+      await encodeDatabase([
         bucket(
           "a",
-          numbered(40, () => new Uint8Array(2_000)),
+          numberedPairs(40, () => new Uint8Array(2_000)),
         ),
       ]),
     );
@@ -61,10 +61,10 @@ describe("BoltDatabase", () => {
   });
 
   it("rejects a truncated file, and reports the offset", async () => {
-    const bytes = await written([
+    const bytes = await encodeDatabase([
       bucket(
         "a",
-        numbered(500, () => new Uint8Array(300)),
+        numberedPairs(500, () => new Uint8Array(300)),
       ),
     ]);
     const cut = bytes.subarray(0, bytes.length - 4096);
@@ -81,17 +81,17 @@ describe("BoltDatabase", () => {
   });
 
   it("uses the second meta page if the first is damaged", async () => {
-    const pairs = numbered(10, () => new Uint8Array(3));
-    const bytes = await written([bucket("a", pairs)]);
+    const pairs = numberedPairs(10, () => new Uint8Array(3));
+    const bytes = await encodeDatabase([bucket("a", pairs)]);
     bytes.fill(0xff, 16, 80);
     expect([...new BoltDatabase(fileOf(bytes)).pairs("a")].map(text)).toEqual(pairs.map(text));
   });
 
   it("rejects any page whose ID does not match its position", async () => {
-    const bytes = await written([
+    const bytes = await encodeDatabase([
       bucket(
         "a",
-        numbered(500, () => new Uint8Array(300)),
+        numberedPairs(500, () => new Uint8Array(300)),
       ),
     ]);
     for (let offset = 3 * 4096; offset < bytes.length; offset += 4096) {
@@ -110,7 +110,7 @@ it("fnv1a() is FNV-1a with 64 bits", () => {
   expect(fnv1a(encodeUtf8("foobar"))).toBe(0x85944171f73967e8n);
 });
 
-function numbered(count: number, value: (i: number) => Uint8Array): Pair[] {
+function numberedPairs(count: number, value: (i: number) => Uint8Array): Pair[] {
   return Array.from({ length: count }, (_, i) => [
     encodeUtf8(String(i).padStart(8, "0")),
     value(i),
@@ -126,7 +126,7 @@ function text([key, value]: Pair | FoundPair): string {
   return `${decodeUtf8(key)} ${value.length} ${crc32c(value)}`;
 }
 
-async function written(buckets: readonly BucketSource[]): Promise<Uint8Array> {
+async function encodeDatabase(buckets: readonly BucketSource[]): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const part of writeDatabase(buckets, await planDatabase(buckets))) parts.push(part);
   return concatBytes(parts);

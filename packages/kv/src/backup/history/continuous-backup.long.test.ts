@@ -87,11 +87,11 @@ function stateOf(contents: StoreContents): Map<string, string> {
   return state;
 }
 
-const restored = (wanted: Wanted): Promise<Map<string, string>> =>
+const readRestoredState = (wanted: Wanted): Promise<Map<string, string>> =>
   withBackup(dir, wanted, (contents) => Promise.resolve(stateOf(contents)));
 
 /** Like `stateOf()`, but reads from the running store. */
-async function served(revision: number): Promise<Map<string, string>> {
+async function readServedState(revision: number): Promise<Map<string, string>> {
   const { kvs } = await client.range({ ...EVERYTHING, revision });
   return new Map(
     kvs.map(({ key, value, version, createRevision, modRevision, lease }) => [
@@ -136,7 +136,9 @@ it("restores any revision after arbitrary writes and restarts of the backup", as
   const [{ from, to }] = revisions as [(typeof revisions)[0]];
   for (let i = 0; i < 20; i++) {
     const revision = from + randomBelow(random, to - from + 1);
-    expect(await restored({ revision }), `revision ${revision}`).toEqual(await served(revision));
+    expect(await readRestoredState({ revision }), `revision ${revision}`).toEqual(
+      await readServedState(revision),
+    );
   }
 });
 
@@ -149,13 +151,13 @@ it("restores a requested time, and rejects an unknown time with the available ra
   await reach(header?.revision ?? 0);
   const { periods } = await readBackup(dir);
   const atMs = periods.at(-1)?.toMs ?? 0;
-  expect(await restored({ atMs })).toEqual(await served(0));
+  expect(await readRestoredState({ atMs })).toEqual(await readServedState(0));
   const leases = await withBackup(dir, {}, (contents) => Promise.resolve(contents.leases()));
   expect(leases).toEqual([{ id, ttl: 500 }]);
-  await expect(restored({ atMs: atMs + 3_600_000 })).rejects.toThrow(
+  await expect(readRestoredState({ atMs: atMs + 3_600_000 })).rejects.toThrow(
     /expected a time from 20.* to 20/,
   );
-  await expect(restored({ revision: 99 })).rejects.toThrow(
+  await expect(readRestoredState({ revision: 99 })).rejects.toThrow(
     /has no revision 99, expected one from \d to 3$/,
   );
 });
@@ -175,7 +177,7 @@ it("starts over with a snapshot if the store has compacted the missing revisions
     { from: 2, to: 2 },
     { from: 12, to: 12 },
   ]);
-  await expect(restored({ revision: 5 })).rejects.toThrow(
+  await expect(readRestoredState({ revision: 5 })).rejects.toThrow(
     "expected one from 2 to 2, or from 12 to 12",
   );
 });
@@ -187,8 +189,8 @@ it("rejects a snapshot older than the recorded changes, because the history diff
   const { signal } = new AbortController();
   const tell = (text: string): void => void told.push(text);
   const series = new SnapshotSeries({ dir, client, clock, snapshotMs: 1, keepMs: 0, signal, tell });
-  await series.maybe(9);
-  await series.over();
+  await series.beginIfDue(9);
+  await series.waitUntilIdle();
   expect(told.join()).toContain("is at revision 2, and the changes go up to 9");
   expect((await readdir(dir)).filter((name) => name.endsWith(".db"))).toEqual([]);
 });

@@ -97,7 +97,7 @@ class Backup {
         }
       }
     } finally {
-      await this.#snapshots.over();
+      await this.#snapshots.waitUntilIdle();
       await changes.close();
     }
   }
@@ -109,7 +109,7 @@ class Backup {
     // answer to progress requests.
     const startRevision = changes.lastRevision ?? 1;
     this.#revisionAtWatchStart = (await this.#fetchHeader()).revision;
-    await this.#snapshots.maybe(changes.lastRevision ?? 0);
+    await this.#snapshots.beginIfDue(changes.lastRevision ?? 0);
     const watch = client.watch({
       ...EVERYTHING,
       startRevision,
@@ -125,7 +125,7 @@ class Backup {
     try {
       for await (const batch of watch) {
         await this.#take(changes, batch);
-        if (await this.#snapshots.maybe(changes.lastRevision ?? 0)) {
+        if (await this.#snapshots.beginIfDue(changes.lastRevision ?? 0)) {
           this.#leases.clear();
           await changes.endFile();
           await this.#prune();

@@ -61,7 +61,7 @@ export class SnapshotSeries {
    * that is refused: either the member that was asked is behind, or the store has been restored
    * from older data and has another history.
    */
-  async maybe(lastRevision: number): Promise<boolean> {
+  async beginIfDue(lastRevision: number): Promise<boolean> {
     const hasNew = this.#hasNew;
     this.#hasNew = false;
     if (hasNew || this.#running || !(await this.#isDue())) return hasNew;
@@ -82,7 +82,7 @@ export class SnapshotSeries {
   }
 
   /** Resolves when no snapshot is being taken. */
-  async over(): Promise<void> {
+  async waitUntilIdle(): Promise<void> {
     await this.#running;
   }
 

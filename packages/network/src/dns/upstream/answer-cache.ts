@@ -1,6 +1,6 @@
 /** Caches responses of upstream servers for their lifetime, but at most 30 s, like CoreDNS. */
 import type { Clock } from "@sagong/base";
-import { aged, ttlSeconds } from "./record-ttls.js";
+import { reduceTtls, ttlSeconds } from "./record-ttls.js";
 
 const LIFETIME_MAX_SECONDS = 30;
 /**
@@ -40,7 +40,7 @@ export class AnswerCache {
     const ageMs = entry ? this.#clock.monotonicMs() - entry.storedMs : 0;
     if (entry && ageMs < entry.lifetimeMs) {
       this.#hits[kindOf(entry.message)]++;
-      return aged(entry.message, Math.floor(ageMs / 1000));
+      return reduceTtls(entry.message, Math.floor(ageMs / 1000));
     }
     this.#misses++;
     this.#entries.delete(key);

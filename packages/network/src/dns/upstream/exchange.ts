@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { connect } from "node:net";
 import type { SocketAddress } from "@sagong/api/meta";
 import { type Clock, hostAndPort } from "@sagong/base";
-import { framed, MessageFrames } from "../message-frames.js";
+import { addLengthPrefix, MessageFrames } from "../message-frames.js";
 import type { Protocol } from "../query.js";
 
 /**
@@ -87,6 +87,6 @@ function askByStream({ server, query, take, fail }: Asking): () => void {
   socket.on("end", () =>
     fail(new Error(`${hostAndPort(server.host, server.port)} ended without an answer`)),
   );
-  socket.write(framed(query));
+  socket.write(addLengthPrefix(query));
   return () => socket.destroy();
 }

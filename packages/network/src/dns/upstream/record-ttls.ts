@@ -20,7 +20,7 @@ export function ttlSeconds(message: Buffer): number | undefined {
 }
 
 /** A copy of the message in which all lifetimes are reduced. */
-export function aged(message: Buffer, seconds: number): Buffer {
+export function reduceTtls(message: Buffer, seconds: number): Buffer {
   const copy = Buffer.from(message);
   for (const at of lifetimeOffsets(copy)) {
     copy.writeUInt32BE(Math.max(0, copy.readUInt32BE(at) - seconds), at);

@@ -6,17 +6,17 @@ it("ActiveConnections selects a fraction of the active connections, each at most
   const connections = Array.from({ length: 8 }, () => ({ interval: 0 }));
   const selected = () => connections.filter((one) => active.see(one)).length;
   expect(selected()).toBe(0);
-  active.next(0.5);
+  active.beginInterval(0.5);
   expect([selected(), selected()]).toEqual([4, 0]);
-  active.next(1);
+  active.beginInterval(1);
   expect(selected()).toBe(8);
-  active.next(0);
+  active.beginInterval(0);
   expect(selected()).toBe(0);
 });
 
 it("ActiveConnections keeps the only connection of a process", () => {
   const active = new ActiveConnections();
-  active.next(0.5);
+  active.beginInterval(0.5);
   expect(active.see({ interval: 0 })).toBe(false);
 });
 
@@ -25,9 +25,9 @@ it("ActiveConnections counts the connections of the last interval", () => {
   const [first, second] = [{ interval: 0 }, { interval: 0 }];
   for (const one of [first, second, first]) active.see(one);
   expect(active.count).toBe(0);
-  active.next(0);
+  active.beginInterval(0);
   expect(active.count).toBe(2);
   active.see(first);
-  active.next(0);
+  active.beginInterval(0);
   expect(active.count).toBe(1);
 });

@@ -16,7 +16,7 @@ export class ActiveConnections {
   count = 0;
 
   /** Begins the next interval. `share` is the fraction of connections to select, from 0 to 1. */
-  next(share: number): void {
+  beginInterval(share: number): void {
     this.count = this.#count;
     this.#count = 0;
     this.#interval++;

@@ -64,7 +64,7 @@ export class ConnectionPool {
     let idle = this.#idle.get(key);
     if (!idle) this.#idle.set(key, (idle = []));
     if (idle.length >= IDLE_MAX) return connection.close();
-    connection.idle(IDLE_MS);
+    connection.setIdleTimeout(IDLE_MS);
     idle.push(connection);
   }
 

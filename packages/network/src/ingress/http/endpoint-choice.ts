@@ -40,7 +40,7 @@ export class EndpointChoice {
   }
 
   /** Avoids an endpoint for a while, because it refused a connection or did not respond. */
-  rest(endpoint: SocketEndpoint): void {
+  avoid(endpoint: SocketEndpoint): void {
     if (this.#ejectedUntilMs.size >= RESTING_MAX) this.#ejectedUntilMs.clear();
     this.#ejectedUntilMs.set(endpoint.key, this.#clock.monotonicMs() + REST_MS);
   }

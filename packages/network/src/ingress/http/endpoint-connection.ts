@@ -133,7 +133,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     return !this.#socket.destroyed;
   }
 
-  idle(timeoutMs: number): void {
+  setIdleTimeout(timeoutMs: number): void {
     this.#options.timeouts.set(this, timeoutMs);
   }
 

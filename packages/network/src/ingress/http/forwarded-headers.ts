@@ -27,7 +27,7 @@ export function requestLines(
   );
 }
 
-export function changedLines(lines: string, change: HeaderChange | undefined): string {
+export function applyHeaderChange(lines: string, change: HeaderChange | undefined): string {
   if (!change) return lines;
   const gone = new Set([...change.remove, ...change.set.map(({ name }) => name)]);
   const added = [...change.set, ...change.add].map(({ name, value }) => fieldLine(name, value));

@@ -147,7 +147,7 @@ export class IngressServer {
    * continue on a new connection.
    */
   moveConnections(share: number): void {
-    this.#active.next(share);
+    this.#active.beginInterval(share);
   }
 
   /**

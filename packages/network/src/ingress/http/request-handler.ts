@@ -3,13 +3,13 @@ import { errorText, type Random, randomFraction, TaskGroup } from "@sagong/base"
 import type { Backend, ForwardAction, Mirror, Route } from "../routes/route.js";
 import { admitsClient } from "../routes/protect-route.js";
 import type { RouteTable } from "../routes/route-table.js";
-import { changedPath, type Doors, redirectTarget } from "../routes/change-path.js";
+import { applyPathChange, type Doors, redirectTarget } from "../routes/change-path.js";
 import type { UpstreamAnswer, UpstreamRequest } from "./endpoint-response.js";
 import { ServiceClient, type ServiceAskerParts } from "./service-client.js";
 import { Cancellation } from "./cancellation.js";
 import { copyOf } from "./mirror-request.js";
 import type { Exchange } from "./exchange.js";
-import { changedLines, fieldLine, requestLines } from "./forwarded-headers.js";
+import { applyHeaderChange, fieldLine, requestLines } from "./forwarded-headers.js";
 import { type Refusal, RequestHead } from "./request-head.js";
 import { answerText, joinStreams } from "./write-response.js";
 
@@ -100,11 +100,11 @@ export class RequestHandler {
     };
     const path = backend.rewrite?.path ?? action.rewrite?.path;
     const host = backend.rewrite?.host ?? action.rewrite?.host;
-    const lines = changedLines(requestLines(exchange, head, host), action.requestHeaders);
+    const lines = applyHeaderChange(requestLines(exchange, head, host), action.requestHeaders);
     const asked: UpstreamRequest = {
       method: head.method,
-      path: changedPath(head.path, path, route.match.path.value) + head.search,
-      lines: changedLines(lines, backend.requestHeaders),
+      path: applyPathChange(head.path, path, route.match.path.value) + head.search,
+      lines: applyHeaderChange(lines, backend.requestHeaders),
       length: exchange.length,
       body: exchange.body,
       trailers: exchange.trailers,
@@ -134,8 +134,8 @@ export class RequestHandler {
       if (exchange.upgrade !== undefined && answer.upgraded)
         return joinStreams(answer, exchange.takeConnection(), exchange.upgrade);
       if (!action.responseHeaders && !backend.responseHeaders) return exchange.respond(answer);
-      const changed = changedLines(answer.lines, action.responseHeaders);
-      exchange.respond({ ...answer, lines: changedLines(changed, backend.responseHeaders) });
+      const changed = applyHeaderChange(answer.lines, action.responseHeaders);
+      exchange.respond({ ...answer, lines: applyHeaderChange(changed, backend.responseHeaders) });
     } catch (error) {
       this.#parts.logger.error("cannot forward a response", { error: errorText(error) });
       answerText(exchange, { status: 500, text: "the ingress cannot forward the response" });

@@ -66,7 +66,7 @@ export class ServiceClient {
   }
 
   ask(asked: ServiceRequest): void {
-    new Attempts(asked, this.#parts, this.#choice).next();
+    new Attempts(asked, this.#parts, this.#choice).tryNextEndpoint();
   }
 }
 
@@ -95,7 +95,7 @@ class Attempts implements AttemptReceiver {
   }
 
   /** Sends the request to another endpoint, or waits until there is one. */
-  next(): void {
+  tryNextEndpoint(): void {
     const { endpointsOf, askHttp1, askHttp2, clock } = this.#parts;
     const { service, request, attemptMs } = this.#asked;
     if (request.cancellation.isCancelled || this.#attempts++ === ATTEMPTS_MAX) return this.#fail();
@@ -105,7 +105,7 @@ class Attempts implements AttemptReceiver {
     if (!endpoint) {
       if (endpoints.length === 0 || this.#waits++ === WAITS_MAX) return this.#fail();
       this.#tried?.clear();
-      clock.schedule(WAIT_MS, () => this.next());
+      clock.schedule(WAIT_MS, () => this.tryNextEndpoint());
       return;
     }
     if (attemptMs > 0) this.#timer = clock.schedule(attemptMs, () => this.#expire());
@@ -132,10 +132,10 @@ class Attempts implements AttemptReceiver {
     const failure = isLate ? new AttemptError(error, { wasTaken: "maybe", isLate }) : error;
     this.#failure = failure;
     (this.#tried ??= new Set()).add(endpoint.key);
-    if (failure.wasTaken === "no") this.#choice.rest(endpoint);
+    if (failure.wasTaken === "no") this.#choice.avoid(endpoint);
     else if (failure.isLate || !mayRepeat(request) || this.#repeats++ === REPEATS_MAX)
       return this.#fail();
-    this.next();
+    this.tryNextEndpoint();
   }
 
   #expire(): void {

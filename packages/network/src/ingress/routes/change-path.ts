@@ -4,7 +4,11 @@ import type { Entry, PathChange, RedirectAction } from "./route.js";
 import type { RoutedRequest } from "./match-request.js";
 
 /** Applies a path change. `prefix`: the part of the path that the route has matched. */
-export function changedPath(path: string, change: PathChange | undefined, prefix: string): string {
+export function applyPathChange(
+  path: string,
+  change: PathChange | undefined,
+  prefix: string,
+): string {
   if (!change) return path;
   if (change.type === "whole") return change.value;
   const rest = path.slice(withoutSlash(prefix).length);
@@ -34,7 +38,7 @@ export function redirectTarget(
   const isUsual = given === undefined || (isEntry(scheme) && given === PORTS[scheme]);
   const place = isUsual ? "" : `:${given}`;
   const name = host ?? request.host;
-  return `${scheme}://${name}${place}${changedPath(request.path, path, prefix)}${request.search}`;
+  return `${scheme}://${name}${place}${applyPathChange(request.path, path, prefix)}${request.search}`;
 }
 
 function isEntry(scheme: string): scheme is Entry {

@@ -36,7 +36,10 @@ const FIELD_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
  * The first unsupported part of a route. The whole route is then not served, and its status
  * contains the reason.
  */
-export function unsupported({ spec }: HTTPRoute, compile: PatternCompiler): Fault | undefined {
+export function findUnsupportedPart(
+  { spec }: HTTPRoute,
+  compile: PatternCompiler,
+): Fault | undefined {
   for (const [i, rule] of (spec.rules ?? []).entries()) {
     const { filters = [] } = rule;
     const at = `spec.rules[${i}]`;

@@ -27,7 +27,7 @@ export function gatewayStatus(
       type: /^[\d.]+$|:/.test(value) ? "IPAddress" : "Hostname",
       value,
     })),
-    conditions: merged(before?.conditions, context, [
+    conditions: mergeConditions(before?.conditions, context, [
       isOpen && broken
         ? { ...condition("Accepted", undefined), ...invalid }
         : condition("Accepted", broken && invalid),
@@ -37,11 +37,15 @@ export function gatewayStatus(
       name,
       attachedRoutes,
       supportedKinds: [{ group: HTTP_ROUTES.group, kind: HTTP_ROUTES.kind }],
-      conditions: merged(before?.listeners?.find((one) => one.name === name)?.conditions, context, [
-        condition("Accepted", fault),
-        condition("Programmed", (fault ?? referenceFault) && { ...closed, message: "" }),
-        condition("ResolvedRefs", referenceFault),
-      ]),
+      conditions: mergeConditions(
+        before?.listeners?.find((one) => one.name === name)?.conditions,
+        context,
+        [
+          condition("Accepted", fault),
+          condition("Programmed", (fault ?? referenceFault) && { ...closed, message: "" }),
+          condition("ResolvedRefs", referenceFault),
+        ],
+      ),
     })),
   };
 }
@@ -61,7 +65,7 @@ export function routeStatus(
       ...parents.map(({ parentRef, fault, referenceFault }) => ({
         parentRef,
         controllerName: CONTROLLER_NAME,
-        conditions: merged(
+        conditions: mergeConditions(
           own?.find((one) => equalTrees(one.parentRef, parentRef))?.conditions,
           { nowText, generation },
           [condition("Accepted", fault), condition("ResolvedRefs", referenceFault)],
@@ -80,7 +84,7 @@ export function condition(type: string, fault: Fault | undefined): NewCondition 
 }
 
 /** Merges conditions. The transition time only changes with the status. */
-export function merged(
+export function mergeConditions(
   before: readonly Condition[] = [],
   { nowText, generation }: ConditionContext,
   now: readonly NewCondition[],

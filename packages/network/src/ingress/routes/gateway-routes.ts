@@ -23,7 +23,7 @@ import {
   hasForeignFilter,
   matchesOf,
   treatmentOf,
-  unsupported,
+  findUnsupportedPart,
 } from "./convert-http-route.js";
 import { commonHost, entryOf, type Fault, isGranted, takesRoutesOf } from "./listeners.js";
 import type { PatternCompiler } from "./regular-expression.js";
@@ -118,7 +118,7 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
       const attached = attach(route, parentRef, parent, objects);
       const { backends, mirrors, fault: referenceFault } = backendsOf(route, objects);
       if ("reason" in attached) return [{ parentRef, fault: attached, referenceFault }];
-      const fault = unsupported(route, objects.compile);
+      const fault = findUnsupportedPart(route, objects.compile);
       const own = routesAt(route, attached, { ...objects, backends, mirrors });
       if (fault) {
         routes.push(...own.filter(({ action }) => action === FOREIGN_FILTER));

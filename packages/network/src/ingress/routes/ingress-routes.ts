@@ -1,14 +1,14 @@
 /** Converts an ingress to routes. */
 import { keyOf } from "@sagong/api";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
-import { foreignSettings } from "@sagong/api/kinds";
+import { findForeignSettings } from "@sagong/api/kinds";
 import { protectRoute } from "./protect-route.js";
 import type { Action, Entry, Route } from "./route.js";
 
 const ENTRIES: readonly Entry[] = ["http", "https"];
 
 export function ingressRoutes(ingress: Ingress): readonly Route[] {
-  const settings = foreignSettings(ingress);
+  const settings = findForeignSettings(ingress);
   return routesOfSpec(ingress).flatMap((route) => protectRoute(route, settings));
 }
 

@@ -20,7 +20,7 @@ import {
   namedPortPurpose,
   policyChain,
   selectionPurpose,
-  selfSet,
+  hairpinSetName,
   setsOf,
 } from "./table-layout.js";
 
@@ -205,7 +205,7 @@ export class PolicyTable {
         lookup(namedPortPurpose(name, family), `${address} . ${protocol.toLowerCase()} . ${port}`),
       ),
     ];
-    const self = { set: selfSet(family), key: `${address} . ${address}` };
+    const self = { set: hairpinSetName(family), key: `${address} . ${address}` };
     return [...isolation, ...(isolation.length > 0 ? [self] : []), ...lookups];
   }
 }

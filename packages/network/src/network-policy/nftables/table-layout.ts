@@ -19,7 +19,7 @@ export function isolationMap(direction: Direction, family: IpFamily): string {
 }
 
 /** Name of the set with pairs of equal addresses. A service can lead a pod back to itself. */
-export function selfSet(family: IpFamily): string {
+export function hairpinSetName(family: IpFamily): string {
   return `self${FAMILY_WORDS[family].digit}`;
 }
 
@@ -44,7 +44,7 @@ export function emptyTable(table: string): readonly string[] {
     ...FAMILIES.flatMap((family) => {
       const { type } = FAMILY_WORDS[family];
       return [
-        `add set inet ${table} ${selfSet(family)} { type ${type} . ${type}; }`,
+        `add set inet ${table} ${hairpinSetName(family)} { type ${type} . ${type}; }`,
         ...DIRECTIONS.map(
           (direction) =>
             `add map inet ${table} ${isolationMap(direction, family)} { type ${type} : verdict; }`,
@@ -79,7 +79,7 @@ function directionRules(direction: Direction): readonly string[] {
     ...FAMILIES.flatMap((family) => {
       const { header } = FAMILY_WORDS[family];
       return [
-        `${header} saddr . ${header} daddr @${selfSet(family)} accept`,
+        `${header} saddr . ${header} daddr @${hairpinSetName(family)} accept`,
         `${header} ${side} vmap @${isolationMap(direction, family)}`,
       ];
     }),

@@ -12,7 +12,7 @@ import { TrafficPlan } from "./traffic-plan.js";
 const RUNS = { numRuns: 50 };
 
 /** Passes the differences between two worlds to the plan. */
-function tell(plan: TrafficPlan, now: World, before?: World): void {
+function applyDifferences(plan: TrafficPlan, now: World, before?: World): void {
   for (const [name, labels] of now.namespaces)
     plan.setNamespace(name, { metadata: { name, labels } });
   for (const [key, pod] of now.pods) plan.setPod(key, podObject(key, pod));
@@ -27,9 +27,9 @@ describe("evaluatePolicies()", () => {
     fc.assert(
       fc.property(world, world, (before, now) => {
         const plan = new TrafficPlan();
-        tell(plan, before);
+        applyDifferences(plan, before);
         plan.takeChange();
-        tell(plan, now, before);
+        applyDifferences(plan, now, before);
         plan.takeChange();
         const misjudged = connectionsOf(now).filter(
           (connection) =>
@@ -69,11 +69,11 @@ describe("TrafficPlan", () => {
             if (standing) known.set(address, standing);
             else known.delete(address);
         };
-        tell(plan, before);
+        applyDifferences(plan, before);
         take(plan);
-        tell(plan, now, before);
+        applyDifferences(plan, now, before);
         take(plan);
-        tell(fresh, now);
+        applyDifferences(fresh, now);
         const expected = fresh.takeChange().standings;
         const sorted = (map: ReadonlyMap<string, PodPolicies | undefined>): unknown =>
           [...map]

@@ -106,7 +106,7 @@ export class PodNetwork {
    */
   async probe(probes: readonly Probe[]): Promise<readonly (Heard | undefined)[]> {
     const numbered = probes.map((probe) => ({ probe, port: this.#portNext++ }));
-    for (const { probe, port } of numbered) this.say(probe, port);
+    for (const { probe, port } of numbered) this.sendFromPort(probe, port);
     const kept = await this.#keptOf(numbered.map(({ port }) => port));
     const answers: (Heard | undefined)[] = [];
     for (const { port } of numbered)
@@ -115,7 +115,7 @@ export class PodNetwork {
   }
 
   /** Sends a message from this source port. For TCP an existing connection is reused. */
-  say({ from, to, family, protocol, port }: Probe, ownPort: number, text?: string): void {
+  sendFromPort({ from, to, family, protocol, port }: Probe, ownPort: number, text?: string): void {
     const address = this.#places.get(to)?.addresses[family] ?? to;
     this.#heard.delete(ownPort);
     const { program, sctpProgram, addresses } = this.#place(from);

@@ -13,21 +13,21 @@ const ports = process.argv.slice(2).map(Number);
 const GREETING = "hello, pod. hello, pod.";
 
 /** @param {unknown} line */
-const say = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
+const printLine = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
 
 for (const port of ports) {
   const server = createServer((socket) => {
     const { remotePort, remoteAddress } = socket;
     socket.on("error", () => undefined); // Its other end says what happened.
     socket.on("data", (data) => {
-      say({ heard: remotePort, from: remoteAddress, text: String(data) });
+      printLine({ heard: remotePort, from: remoteAddress, text: String(data) });
       socket.write(data);
     });
   });
   await new Promise((resolve) => server.listen(port, "::", () => resolve(undefined)));
   const socket = createSocket("udp6");
   socket.on("message", (data, { port: from, address }) =>
-    say({ heard: from, from: address, text: String(data) }),
+    printLine({ heard: from, from: address, text: String(data) }),
   );
   await new Promise((resolve) => socket.bind(port, "::", () => resolve(undefined)));
 }
@@ -41,7 +41,7 @@ input.on("line", (line) => {
   const { over, at, from, to, port, text = GREETING } = JSON.parse(line);
   if (over === "UDP") {
     const socket = createSocket(to.includes(":") ? "udp6" : "udp4");
-    socket.on("error", (error) => say({ failed: from, error: error.message }));
+    socket.on("error", (error) => printLine({ failed: from, error: error.message }));
     socket.bind(from, at, () => socket.send(text, port, to, () => socket.close()));
     return;
   }
@@ -50,6 +50,6 @@ input.on("line", (line) => {
   const socket = connect({ host: to, port, localAddress: at, localPort: from });
   open.set(from, socket);
   socket.on("connect", () => socket.write(text));
-  socket.on("error", (error) => say({ failed: from, error: error.message }));
+  socket.on("error", (error) => printLine({ failed: from, error: error.message }));
 });
-say({ ready: true });
+printLine({ ready: true });

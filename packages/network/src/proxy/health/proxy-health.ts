@@ -28,12 +28,12 @@ export class ProxyHealth {
   }
 
   /** Records that a change is waiting. */
-  pending(): void {
+  recordPending(): void {
     this.#pendingSinceMs ??= this.#clock.monotonicMs();
   }
 
   /** Records that all changes are applied. */
-  updated(): void {
+  recordUpdate(): void {
     this.#pendingSinceMs = undefined;
     this.#updatedMs = this.#clock.wallMs();
   }

@@ -13,7 +13,7 @@ const TIMEOUT_MS = 120_000;
 const NODE = { addresses: ["192.0.2.1"], podRanges: ["10.1.0.0/16"] };
 
 /** A random rule for one of a few services. Some of them use the same external address. */
-function anyRule(below: (limit: number) => number): ServiceRule {
+function randomRule(below: (limit: number) => number): ServiceRule {
   const pick = <T>(...choices: readonly [T, ...T[]]): T =>
     choices[below(choices.length)] ?? choices[0];
   const family = pick<IpFamily>("IPv4", "IPv6");
@@ -83,7 +83,7 @@ describe.skipIf(!canMakeNetworks())("random changes in the kernel", () => {
         const rules = new Map<string, ServiceRule>();
         for (let i = 0; i < CHANGES; i++) {
           const set = new Map(
-            Array.from({ length: below(4) }, () => anyRule(below)).map((rule) => [
+            Array.from({ length: below(4) }, () => randomRule(below)).map((rule) => [
               ruleKey(rule),
               rule,
             ]),

@@ -38,7 +38,10 @@ function slice(words: string, rest: Partial<EndpointSlice> = {}): EndpointSlice 
 
 const addressOf = (name: string): string => `10.1.0.${name.charCodeAt(0)}`;
 
-function hinted(words: string, hints: Readonly<Record<string, Endpoint["hints"]>>): EndpointSlice {
+function sliceWithHints(
+  words: string,
+  hints: Readonly<Record<string, Endpoint["hints"]>>,
+): EndpointSlice {
   const made = slice(words);
   const endpoints = made.endpoints.map((endpoint, i) => {
     const name = words.split(" ")[i]?.[0] ?? "";
@@ -51,7 +54,7 @@ function hinted(words: string, hints: Readonly<Record<string, Endpoint["hints"]>
  * Names of the endpoints for three kinds of connections: to the cluster IP, to other addresses from
  * outside, and to other addresses from this node.
  */
-function chosen(spec: Partial<Spec>, ...slices: readonly EndpointSlice[]): string {
+function describeChosenEndpoints(spec: Partial<Spec>, ...slices: readonly EndpointSlice[]): string {
   const [rule] = planService(service(spec), slices, NODE).rules;
   if (!rule) return "no rule";
   const lists = [rule.endpoints, rule.external.endpoints, rule.external.near];
@@ -85,7 +88,7 @@ describe("planService()", () => {
       "ab ab ab",
     ],
   ])("selects %s", (_, spec, endpoints, expected) => {
-    expect(chosen(spec, slice(endpoints))).toBe(expected);
+    expect(describeChosenEndpoints(spec, slice(endpoints))).toBe(expected);
   });
 
   it.each([
@@ -99,7 +102,9 @@ describe("planService()", () => {
       "b",
     ],
   ])("follows topology hints to %s", (_, hints, expected) => {
-    expect(chosen({}, hinted("a b", hints))).toBe(`${expected} ${expected} ${expected}`);
+    expect(describeChosenEndpoints({}, sliceWithHints("a b", hints))).toBe(
+      `${expected} ${expected} ${expected}`,
+    );
   });
 
   it("creates no rules for services without a cluster IP that we manage", () => {

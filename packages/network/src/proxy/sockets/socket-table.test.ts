@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answering, parseConnections, parseSocketTable } from "./socket-table.js";
+import { findAcceptingSockets, parseConnections, parseSocketTable } from "./socket-table.js";
 
 const HEAD = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n";
 const row = (local: string, state: string, inode: number): string =>
@@ -41,7 +41,7 @@ describe("answering()", () => {
   const at = (address: string, port = 80) => ({ address, port, inode: address });
   const sockets = [at("0.0.0.0"), at("::"), at("127.64.0.1"), at("0.0.0.0", 81), at("::", 82)];
   const found = (address: string | undefined, port: number): string[] =>
-    answering(sockets, { address, port }).map((socket) => socket.address);
+    findAcceptingSockets(sockets, { address, port }).map((socket) => socket.address);
 
   it("prefers a listener on the exact address to a wildcard listener", () => {
     expect(found("127.64.0.1", 80)).toEqual(["127.64.0.1"]);

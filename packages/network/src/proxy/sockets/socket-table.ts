@@ -50,7 +50,7 @@ export function parseConnections(text: string): string[] {
  * The sockets that can receive a connection to `address`. The kernel prefers sockets that are bound
  * to exactly this address. There are several if they share the port (SO_REUSEPORT).
  */
-export function answering(
+export function findAcceptingSockets(
   sockets: readonly WaitingSocket[],
   { address, port }: { readonly address?: string | undefined; readonly port: number },
 ): readonly WaitingSocket[] {

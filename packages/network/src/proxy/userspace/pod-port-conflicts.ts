@@ -6,7 +6,7 @@
  * there.
  */
 import { readConnections, readSockets } from "../sockets/read-sockets.js";
-import { answering, type WaitingSocket } from "../sockets/socket-table.js";
+import { findAcceptingSockets, type WaitingSocket } from "../sockets/socket-table.js";
 import type { ServiceRule } from "../service-rule.js";
 import type { ListenPlace } from "./listen-places.js";
 
@@ -45,7 +45,9 @@ export class SocketSnapshot {
     const rivals = podsOf(rule).filter(({ address }) => there?.has(address));
     if (rivals.length === 0 || process.platform !== "linux") return "none";
     const sockets = await this.#sockets(protocol);
-    const listening = rivals.flatMap(({ address }) => answering(sockets, { address, port }));
+    const listening = rivals.flatMap(({ address }) =>
+      findAcceptingSockets(sockets, { address, port }),
+    );
     if (listening.length === 0) return "starting";
     return listening.some(({ address }) => EVERYWHERE.includes(address)) ? "everywhere" : "none";
   }

@@ -12,10 +12,10 @@ import { UserspaceProxy } from "./userspace-proxy.js";
  * Loopback addresses that only this process uses, so that no other one takes a port between two
  * steps.
  */
-const own = (octet: number): string =>
+const privateLoopbackAddress = (octet: number): string =>
   `127.${octet}.${(process.pid >> 8) & 255}.${(process.pid & 127) + 1}`;
-const HOST = own(3);
-const BALANCER = own(4);
+const HOST = privateLoopbackAddress(3);
+const BALANCER = privateLoopbackAddress(4);
 /** This port is below the range from which systems assign ports. */
 const NODE_PORT = 20_000 + (process.pid % 10_000);
 const node = { addresses: [HOST], podRanges: ["127.64.0.0/16"] };
@@ -128,10 +128,10 @@ describe("a service over TCP", () => {
     const rule = { ...(await ruleOf([])), isOnDemand: true };
     await apply(rule);
     const waiting = Promise.all([ask(rule.port), ask(rule.port)]);
-    expect(await Promise.race([waiting, aMoment()])).toBe("nothing");
+    expect(await Promise.race([waiting, waitBriefly()])).toBe("nothing");
     const starting = { address: HOST, port: await freePort(), isLocal: true };
     await apply({ ...rule, endpoints: [starting], hasEndpoints: true });
-    expect(await Promise.race([waiting, aMoment()])).toBe("nothing");
+    expect(await Promise.race([waiting, waitBriefly()])).toBe("nothing");
     await apply({ ...rule, endpoints: [await endpoint("a")], hasEndpoints: true });
     expect(await waiting).toEqual(["a", "a"]);
   });
@@ -157,7 +157,7 @@ describe("a service over TCP", () => {
     socket.on("error", () => {});
     const part = Buffer.alloc(1_000_000);
     // The buffers of the system and the proxy hold a few megabytes.
-    while (taken < 200 && (await written(socket, part))) taken++;
+    while (taken < 200 && (await tryWrite(socket, part))) taken++;
     expect(taken).toBeLessThan(100);
   });
 
@@ -200,7 +200,7 @@ describe("a service over TCP", () => {
     await apply({ ...rule, sourceRanges: ["127.0.0.1/32"] });
     expect(await ask(rule.port, { host: BALANCER })).toBe("a");
     await apply({ ...rule, sourceRanges: ["10.0.0.0/8"] });
-    expect(await Promise.race([ask(rule.port, { host: BALANCER }), aMoment()])).toBe("nothing");
+    expect(await Promise.race([ask(rule.port, { host: BALANCER }), waitBriefly()])).toBe("nothing");
     expect(await ask(rule.port)).toBe("a");
   });
 });
@@ -315,8 +315,8 @@ describe("a service over UDP", () => {
       const client = createSocket("udp4");
       client.connect(rule.port, HOST); // A connected socket only receives datagrams from this address.
       await once(client, "connect");
-      const first = await said(client, "x");
-      expect(await said(client, "x")).toBe(first);
+      const first = await sendAndReceive(client, "x");
+      expect(await sendAndReceive(client, "x")).toBe(first);
       seen.add(first);
       client.close();
     }
@@ -331,9 +331,9 @@ describe("a service over UDP", () => {
     clean.push(() => void client.close());
     client.connect(rule.port, HOST);
     await once(client, "connect");
-    expect(await said(client, "x")).toBe("a:x");
+    expect(await sendAndReceive(client, "x")).toBe("a:x");
     await apply({ ...rule, endpoints: [b] });
-    expect(await said(client, "x")).toBe("b:x");
+    expect(await sendAndReceive(client, "x")).toBe("b:x");
   });
 });
 
@@ -348,14 +348,17 @@ async function echo(name: string): Promise<Endpoint> {
   return { address: HOST, port: socket.address().port, isLocal: true };
 }
 
-async function said(client: ReturnType<typeof createSocket>, text: string): Promise<string> {
+async function sendAndReceive(
+  client: ReturnType<typeof createSocket>,
+  text: string,
+): Promise<string> {
   const answer = once(client, "message");
   client.send(text);
   return String((await answer)[0]);
 }
 
 /** Resolves after a time that is much longer than a response needs. */
-function aMoment(): Promise<string> {
+function waitBriefly(): Promise<string> {
   return new Promise((resolve) => setTimeout(() => resolve("nothing"), 300));
 }
 
@@ -364,7 +367,7 @@ async function nextOf(socket: Socket): Promise<unknown> {
 }
 
 /** Whether the data is accepted within half a second. */
-function written(socket: Socket, part: Buffer): Promise<boolean> {
+function tryWrite(socket: Socket, part: Buffer): Promise<boolean> {
   return new Promise((resolve) => {
     const late = setTimeout(() => resolve(false), 500);
     socket.write(part, () => {

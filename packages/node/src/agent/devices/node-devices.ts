@@ -139,7 +139,7 @@ export class NodeDevices {
   }
 
   /** Whether the pod holds devices that must be released after it has ended. */
-  holds({ metadata: { uid = "" } }: Pod): boolean {
+  holdsResourcesOf({ metadata: { uid = "" } }: Pod): boolean {
     const { allocations, claims } = this.#records;
     return allocations.has(uid) || [...claims.values()].some(({ users }) => uid in users);
   }

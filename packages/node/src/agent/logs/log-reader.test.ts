@@ -42,7 +42,7 @@ async function* read(text: string): AsyncGenerator<Buffer> {
   yield* readLog(source, query(text));
 }
 
-async function all(text = ""): Promise<string> {
+async function readAll(text = ""): Promise<string> {
   const parts: Buffer[] = [];
   for await (const part of read(text)) parts.push(part);
   return Buffer.concat(parts).toString("latin1");
@@ -73,13 +73,13 @@ describe("readLog()", () => {
     ["timestamps=true&stream=Stdout&tailLines=2", "2026-01-01T00:00:03.000000000Z partial\n"],
     ["timestamps=true&stream=Stderr", "2026-01-01T00:00:02.000000000Z err\n"],
   ])("filters by %j", async (text, wanted) => {
-    expect(await all(text)).toBe(wanted);
+    expect(await readAll(text)).toBe(wanted);
   });
 
   it("reads rotated files first, starting with the oldest", async () => {
     writeFileSync(`${path}.2`, record(0, "oldest"));
     writeFileSync(`${path}.1`, record(0, "older"));
-    expect(await all()).toBe("oldest\nolder\none\nerr\npartial\n");
+    expect(await readAll()).toBe("oldest\nolder\none\nerr\npartial\n");
   });
 
   it("follows new output across a rotation, until the container exits", async () => {
@@ -136,24 +136,24 @@ describe("readLog()", () => {
     writeFileSync(`${path}.1`, written.slice(0, 4_000).join(""));
     writeFileSync(path, written.slice(4_000).join(""));
     for (const count of [1, 999, 1_000, 1_001, 4_999, 5_000, 6_000]) {
-      expect(await all(`tailLines=${count}`)).toBe(`${lines.slice(-count).join("\n")}\n`);
+      expect(await readAll(`tailLines=${count}`)).toBe(`${lines.slice(-count).join("\n")}\n`);
     }
   });
 
   it("returns the bytes unchanged, up to the byte limit", async () => {
     writeFileSync(path, Buffer.from(record(1, "\xff\xfe漢"), "latin1"));
     const bytes = Buffer.from("\xff\xfe漢\n", "latin1").toString("latin1");
-    expect(await all()).toBe(bytes);
-    expect(await all("limitBytes=1")).toBe(bytes.slice(0, 1));
+    expect(await readAll()).toBe(bytes);
+    expect(await readAll("limitBytes=1")).toBe(bytes.slice(0, 1));
   });
 
   it("stops when the reader disconnects, and is empty if the file is missing", async () => {
     running = true;
-    const reading = all("follow=true");
+    const reading = readAll("follow=true");
     abort.abort(new Error("gone"));
     expect(await reading).toContain("one\n");
     running = false;
     rmSync(path);
-    expect(await all("follow=true")).toBe("");
+    expect(await readAll("follow=true")).toBe("");
   });
 });

@@ -46,7 +46,7 @@ beforeEach(async () => {
   await cluster.client.create(NAMESPACES, { metadata: { name: LEASE_NAMESPACE } });
   pressure = NO_PRESSURE;
   heartbeat = new Heartbeat(FACTS, {
-    client: reaching(),
+    client: flakyClient(),
     clock,
     logger: silentLogger,
     readPressure: () => pressure,
@@ -60,7 +60,7 @@ afterEach(async () => {
   await cluster.close();
 });
 
-function reaching(): ObjectClient {
+function flakyClient(): ObjectClient {
   const { client } = cluster;
   const methods = ["get", "create", "patch"] as const;
   const calls = methods.map((name) => [
@@ -76,7 +76,8 @@ function reaching(): ObjectClient {
 }
 
 const node = (): Promise<Node> => cluster.client.get(NODES, { name: "n" });
-const ready = async () => (await node()).status?.conditions?.find(({ type }) => type === "Ready");
+const getReadyCondition = async () =>
+  (await node()).status?.conditions?.find(({ type }) => type === "Ready");
 const lease = (): Promise<Lease> =>
   cluster.client.get(LEASES, { namespace: LEASE_NAMESPACE, name: "n" });
 
@@ -100,7 +101,7 @@ describe("Heartbeat", () => {
         daemonEndpoints: { kubeletEndpoint: { Port: 10_250 } },
       },
     });
-    expect((await ready())?.status).toBe("True");
+    expect((await getReadyCondition())?.status).toBe("True");
     const { metadata, spec } = await lease();
     expect(metadata.ownerReferences).toMatchObject([{ kind: "Node", name: "n" }]);
     expect(spec).toMatchObject({ holderIdentity: "n", leaseDurationSeconds: 40 });
@@ -113,10 +114,10 @@ describe("Heartbeat", () => {
       times.add((await lease()).spec?.renewTime);
     }
     expect(times.size).toBe(29);
-    expect((await ready())?.lastHeartbeatTime).toBe("2026-01-01T00:00:00Z");
+    expect((await getReadyCondition())?.lastHeartbeatTime).toBe("2026-01-01T00:00:00Z");
     await elapse(clock, 10_000);
-    expect((await ready())?.lastHeartbeatTime).toBe("2026-01-01T00:05:00Z");
-    expect((await ready())?.lastTransitionTime).toBe("2026-01-01T00:00:00Z");
+    expect((await getReadyCondition())?.lastHeartbeatTime).toBe("2026-01-01T00:05:00Z");
+    expect((await getReadyCondition())?.lastTransitionTime).toBe("2026-01-01T00:00:00Z");
   });
 
   it("reports extended resources as allocatable while they are advertised", async () => {
@@ -143,7 +144,7 @@ describe("Heartbeat", () => {
       { type: "merge", subresource: "status" },
     );
     await elapse(clock, 10_000);
-    expect(await ready()).toMatchObject({ status: "True", reason: "KubeletReady" });
+    expect(await getReadyCondition()).toMatchObject({ status: "True", reason: "KubeletReady" });
   });
 
   it("does not register a deleted node again until the agent restarts", async () => {
@@ -151,10 +152,10 @@ describe("Heartbeat", () => {
     await elapse(clock, 60_000);
     await expect(node()).rejects.toMatchObject({ reason: "NotFound" });
     await heartbeat.close();
-    heartbeat = new Heartbeat(FACTS, { client: reaching(), clock, logger: silentLogger });
+    heartbeat = new Heartbeat(FACTS, { client: flakyClient(), clock, logger: silentLogger });
     heartbeat.start();
     await elapse(clock, 10);
-    expect((await ready())?.status).toBe("True");
+    expect((await getReadyCondition())?.status).toBe("True");
   });
 
   it("reports a change of node pressure immediately, and records an event", async () => {

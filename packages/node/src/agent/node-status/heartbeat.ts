@@ -12,12 +12,12 @@ import { microTimeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import {
-  advertisedChanges,
+  diffExtendedResources,
   conditionEvents,
   type NodeFacts,
   nodeObject,
   nodeStatus,
-  pluggedChanges,
+  diffPluginResources,
   type PluggedResources,
 } from "../node-object.js";
 import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.js";
@@ -148,8 +148,8 @@ export class Heartbeat {
     const nowMs = clock.monotonicMs();
     const isDue = nowMs - this.#reportedAtMs >= STATUS_REPORT_MS;
     const plugged = this.#dependencies.readPlugged?.() ?? {};
-    const changed = pluggedChanges(node.status ?? {}, plugged);
-    const advertised = Object.entries(advertisedChanges(node.status ?? {})).filter(
+    const changed = diffPluginResources(node.status ?? {}, plugged);
+    const advertised = Object.entries(diffExtendedResources(node.status ?? {})).filter(
       ([resource]) => !(resource in plugged),
     );
     const images = this.#dependencies.readImages?.() ?? [];

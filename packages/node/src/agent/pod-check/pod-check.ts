@@ -13,7 +13,7 @@ import { findFirewallBlocks } from "../network/find-firewall-blocks.js";
 import { rangesOf } from "../network/plan-routes.js";
 import { CLUSTER_DOMAIN } from "../pods/open-pods.js";
 import { hasOci, type ProbeDependencies, removeProbePods } from "./probe-pod.js";
-import { failedStart, type ProbePlan, runProbes } from "./run-probes.js";
+import { failedStartStep, type ProbePlan, runProbes } from "./run-probes.js";
 
 export type PodCheckOptions = Pick<
   NodeAgentOptions,
@@ -82,7 +82,7 @@ export class PodCheck {
     });
     let limit: Timer | undefined;
     const late = new Promise<PodCheckResult>((resolve) => {
-      const steps = [failedStart(`the node has not started it within ${LIMIT_MS / 1_000} s`)];
+      const steps = [failedStartStep(`the node has not started it within ${LIMIT_MS / 1_000} s`)];
       limit = this.#dependencies.clock.schedule(LIMIT_MS, () => resolve({ steps, causes: [] }));
     });
     const result = await Promise.race([this.#running, late]);
@@ -114,7 +114,7 @@ export class PodCheck {
     await this.#allowed;
     if (signal.aborted) return skippedResult("The node is stopping");
     const steps = await runProbes(this.#plan(), { ...this.#dependencies, signal }).catch(
-      (error: unknown) => [failedStart(`its pod cannot be removed: ${errorText(error)}`)],
+      (error: unknown) => [failedStartStep(`its pod cannot be removed: ${errorText(error)}`)],
     );
     return { steps, causes: await this.#causesOf(steps) };
   }

@@ -28,13 +28,13 @@ export async function runProbes(
     const message = hasOci(runtime) ? "A container starts" : "A pod starts as a host process";
     return [{ name: "container", outcome: "passed", message }, ...networkSteps(task, answer)];
   } catch (error) {
-    return [failedStart(errorText(error))];
+    return [failedStartStep(errorText(error))];
   } finally {
     await removeProbePods(folder, runtime);
   }
 }
 
-export function failedStart(reason: string): PodCheckStep {
+export function failedStartStep(reason: string): PodCheckStep {
   return { name: "container", outcome: "failed", message: `A container does not start: ${reason}` };
 }
 

@@ -21,33 +21,33 @@ const pod = (name: string, container: Partial<Container> = {}, spec: object = {}
     ...spec,
   },
 });
-const asks = (requests: Record<string, string>): Partial<Container> => ({
+const withRequests = (requests: Record<string, string>): Partial<Container> => ({
   resources: { requests },
 });
 
 describe("admitPod()", () => {
   it("admits a pod that fits, and ignores NoSchedule taints", () => {
-    const all = asks({ cpu: "1", memory: "1Gi", "ephemeral-storage": "1Gi" });
-    expect(admitPod(pod("a", all), { node: NODE, pods: [pod("b", asks({ cpu: "1" }))] })).toBe(
-      undefined,
-    );
+    const all = withRequests({ cpu: "1", memory: "1Gi", "ephemeral-storage": "1Gi" });
+    expect(
+      admitPod(pod("a", all), { node: NODE, pods: [pod("b", withRequests({ cpu: "1" }))] }),
+    ).toBe(undefined);
   });
 
   it("ignores extended resources that the node does not advertise", () => {
-    const asked = pod("a", asks({ "example.com/gpu": "1" }));
+    const asked = pod("a", withRequests({ "example.com/gpu": "1" }));
     expect(admitPod(asked, { node: NODE, pods: [] })).toBeUndefined();
   });
 
   it.each<[string, Pod, string, string]>([
     [
       "cpu",
-      pod("a", asks({ cpu: "1500m" })),
+      pod("a", withRequests({ cpu: "1500m" })),
       "OutOfcpu",
       "Node didn't have enough resource: cpu, requested: 1500, used: 1000, capacity: 2000",
     ],
     [
       "memory",
-      pod("a", asks({ memory: "2Gi" })),
+      pod("a", withRequests({ memory: "2Gi" })),
       "OutOfmemory",
       "Node didn't have enough resource: memory, requested: 2147483648, used: 0, capacity: 1073741824",
     ],
@@ -77,7 +77,7 @@ describe("admitPod()", () => {
     ],
   ])("rejects a pod because of %s", (_what, asked, reason, message) => {
     const ports = [{ containerPort: 1, hostPort: 80 }];
-    const other = pod("b", { ...asks({ cpu: "1" }), ports });
+    const other = pod("b", { ...withRequests({ cpu: "1" }), ports });
     expect(admitPod(asked, { node: NODE, pods: [other], appliesSysctls: true })).toEqual({
       reason,
       message,

@@ -22,9 +22,14 @@ import type { PodAction } from "./plan-pod-actions.js";
 import type { PodEventSink } from "./pod-event.js";
 import { isAttempt, isEphemeral, type StartFailure } from "./pod-observation.js";
 import { resourceAnnotations } from "./resize/container-resources.js";
-import { containerLimits, hasPodLimits, podLimits, roomFor } from "./resize/resource-limits.js";
+import {
+  containerLimits,
+  hasPodLimits,
+  podLimits,
+  limitsDuringResize,
+} from "./resize/resource-limits.js";
 import { runLifecycleHandler } from "./run-lifecycle-handler.js";
-import { checkImageUser, ignoredOf, notApplied } from "./security-context.js";
+import { checkImageUser, ignoredOf, notAppliedWarning } from "./security-context.js";
 import { type VolumeContext, VolumeError } from "./volumes/volume-context.js";
 
 export interface ContainerLifecycleOptions {
@@ -164,7 +169,7 @@ export class ContainerLifecycle {
   async #raisePodLimits(): Promise<void> {
     const { pod, podLimits: now } = this.#options.context();
     const wanted = podLimits(pod);
-    await this.#options.limitPod(now ? roomFor(now, wanted) : wanted);
+    await this.#options.limitPod(now ? limitsDuringResize(now, wanted) : wanted);
   }
 
   /**
@@ -203,7 +208,7 @@ export class ContainerLifecycle {
     const { event } = this.#dependencies;
     const { securityFields } = this.#options.context().handler.features;
     const ignored = ignoredOf(pod, "ephemeralContainers", securityFields);
-    if (ignored.length > 0) event(notApplied(ignored));
+    if (ignored.length > 0) event(notAppliedWarning(ignored));
   }
 
   /** Runs postStart. If it fails, the container is stopped and restarted according to its restart policy. */

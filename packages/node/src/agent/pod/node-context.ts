@@ -70,7 +70,7 @@ export type HostProcessVerdict =
 
 /** Releases devices of pods. */
 export interface PodDevices {
-  holds(pod: Pod): boolean;
+  holdsResourcesOf(pod: Pod): boolean;
   /** Idempotent. Rejects if a driver does not respond. */
   release(podUid: string): Promise<void>;
 }

@@ -59,7 +59,7 @@ function state(name: string, more: Partial<ContainerState> = {}): ContainerState
   };
 }
 
-const exited = (name: string, exitCode: number, more: Partial<ContainerState> = {}) =>
+const exitedState = (name: string, exitCode: number, more: Partial<ContainerState> = {}) =>
   state(name, { phase: "exited", exitCode, finishedAtMs: NOW - 1_000, ...more });
 
 const observe = (
@@ -100,11 +100,11 @@ describe("planPod()", () => {
     ["OnFailure", 1, ["start a 1"]],
     ["Never", 1, []],
   ])("with the policy %s and exit code %i, plans %j", (restartPolicy, code, wanted) => {
-    expect(plan(pod({ restartPolicy }), [exited("a", code), state("b")])).toEqual(wanted);
+    expect(plan(pod({ restartPolicy }), [exitedState("a", code), state("b")])).toEqual(wanted);
   });
 
   it("counts the backoff from the container's exit, and wakes when it expires", () => {
-    const crashed = exited("a", 1, { annotations: { [BACKOFF_ANNOTATION]: "10000" } });
+    const crashed = exitedState("a", 1, { annotations: { [BACKOFF_ANNOTATION]: "10000" } });
     const waiting = planPod(observe(pod(), [crashed, state("b")]));
     expect(waiting).toEqual({ actions: [], wakeAtMs: NOW + 9_000 });
     expect(plan(pod(), [crashed, state("b")], { nowMs: NOW + 9_000 })).toEqual(["start a 1"]);
@@ -114,22 +114,22 @@ describe("planPod()", () => {
     const left = { phase: "created", startedAtMs: undefined } as const;
     const lost = { startedAtMs: undefined, exitCode: 137, reason: "ContainerStatusUnknown" };
     const never = pod({ restartPolicy: "Never" });
-    expect(plan(never, [state("a", left), exited("b", 0, lost)])).toEqual([
+    expect(plan(never, [state("a", left), exitedState("b", 0, lost)])).toEqual([
       "start a 0",
       "start b 0",
     ]);
-    const failed = exited("a", 1);
+    const failed = exitedState("a", 1);
     expect(plan(pod(), [failed, state("a", { ...left, attempt: 1 }), state("b")])).toEqual([
       "start a 1",
     ]);
   });
 
   it("applies restart policy and backoff to a program that failed to start", () => {
-    const refused = exited("a", 128, { reason: "StartError", startedAtMs: undefined });
+    const refused = exitedState("a", 128, { reason: "StartError", startedAtMs: undefined });
     expect(plan(pod(), [refused, state("b")])).toEqual(["start a 1"]);
     const never = pod({ restartPolicy: "Never" });
     expect(plan(never, [refused, state("b")])).toEqual([]);
-    expect(phaseOf(never, [refused, exited("b", 0)])).toBe("Failed");
+    expect(phaseOf(never, [refused, exitedState("b", 0)])).toBe("Failed");
     const again = { ...refused, annotations: { [BACKOFF_ANNOTATION]: "10000" } };
     const message = 'exec: "no": executable file not found in $PATH';
     const failure = { reason: "RunContainerError", message, atMs: NOW, count: 9 };
@@ -176,17 +176,17 @@ describe("planPod()", () => {
   it("runs init containers in order, and continues once a sidecar has started", () => {
     const of = pod({ inits });
     expect(plan(of, [])).toEqual(["start i1 0"]);
-    expect(plan(of, [exited("i1", 1)])).toEqual(["start i1 1"]);
-    expect(plan(of, [exited("i1", 0)])).toEqual(["start side 0"]);
-    expect(plan(of, [exited("i1", 0), state("side")])).toEqual([]);
-    expect(plan(of, [exited("i1", 0), state("side")], { probes: up })).toEqual(["start i2 0"]);
-    const done = [exited("i1", 0), state("side"), exited("i2", 0)];
+    expect(plan(of, [exitedState("i1", 1)])).toEqual(["start i1 1"]);
+    expect(plan(of, [exitedState("i1", 0)])).toEqual(["start side 0"]);
+    expect(plan(of, [exitedState("i1", 0), state("side")])).toEqual([]);
+    expect(plan(of, [exitedState("i1", 0), state("side")], { probes: up })).toEqual(["start i2 0"]);
+    const done = [exitedState("i1", 0), state("side"), exitedState("i2", 0)];
     expect(plan(of, done, { probes: up })).toEqual(["start a 0", "start b 0"]);
   });
 
   it("does not rerun init containers after the main containers have run", () => {
     const of = pod({ inits: [{ name: "i1" }] });
-    expect(plan(of, [exited("i1", 1), state("a"), state("b")])).toEqual([]);
+    expect(plan(of, [exitedState("i1", 1), state("a"), state("b")])).toEqual([]);
   });
 
   it("stops all containers and reruns the init containers if a restart rule says so", () => {
@@ -196,22 +196,22 @@ describe("planPod()", () => {
     const all = pod({ restartPolicy: "Never", inits: [{ name: "init" }] });
     const a = { name: "a", restartPolicy: "Never", restartPolicyRules };
     const ruled = { ...all, spec: { ...all.spec, containers: [a, { name: "b" }] } };
-    const init = exited("init", 0);
-    const cause = exited("a", 88, { annotations: { [BACKOFF_ANNOTATION]: "10000" } });
-    expect(plan(ruled, [init, exited("a", 1), state("b")])).toEqual([]);
+    const init = exitedState("init", 0);
+    const cause = exitedState("a", 88, { annotations: { [BACKOFF_ANNOTATION]: "10000" } });
+    expect(plan(ruled, [init, exitedState("a", 1), state("b")])).toEqual([]);
     expect(plan(ruled, [init, cause, state("b")])).toEqual(["stop b-0 in 0s"]);
     expect(plan(ruled, [init, cause, state("b")], { busy: new Set(["b"]) })).toEqual([]);
-    const ended = [init, cause, exited("b", 137)];
+    const ended = [init, cause, exitedState("b", 137)];
     expect(plan(ruled, ended)).toEqual(["reset-containers"]);
     const side = { ...a, name: "side", restartPolicy: "Always" };
     const ofSidecar = pod({ restartPolicy: "Never", inits: [side] });
-    const allEnded = [exited("side", 88), exited("a", 137), exited("b", 137)];
+    const allEnded = [exitedState("side", 88), exitedState("a", 137), exitedState("b", 137)];
     expect(plan(ofSidecar, allEnded)).toEqual(["reset-containers"]);
     expect(phaseOf(ofSidecar, allEnded)).toBe("Running");
     const reset = new Set(ended.map(({ id }) => id));
     expect(phaseOf(ruled, ended, { reset })).toBe("Running");
     expect(plan(ruled, ended, { reset })).toEqual(["start init 1"]);
-    const again = [...ended, exited("init", 0, { attempt: 1 })];
+    const again = [...ended, exitedState("init", 0, { attempt: 1 })];
     expect(plan(ruled, again, { reset })).toEqual(["start b 1"]);
     const { actions } = planPod(observe(ruled, again, { reset, nowMs: NOW + 9_000 }));
     expect(actions).toMatchObject([
@@ -222,14 +222,16 @@ describe("planPod()", () => {
 
   it("stops main containers together, then sidecars, then the sandbox", () => {
     const of = pod({ inits, going: true, grace: 7 });
-    const all = [exited("i1", 0), state("side"), state("a"), state("b")];
+    const all = [exitedState("i1", 0), state("side"), state("a"), state("b")];
     expect(plan(of, all)).toEqual(["stop a-0 in 7s", "stop b-0 in 7s"]);
-    const half = [state("side"), exited("a", 0), state("b")];
+    const half = [state("side"), exitedState("a", 0), state("b")];
     expect(plan(of, half, { busy: new Set(["b"]) })).toEqual([]);
-    expect(plan(of, [state("side"), exited("a", 0), exited("b", 0)])).toEqual([
+    expect(plan(of, [state("side"), exitedState("a", 0), exitedState("b", 0)])).toEqual([
       "stop side-0 in 7s",
     ]);
-    expect(plan(of, [exited("side", 0), exited("a", 0), exited("b", 0)])).toEqual(["teardown"]);
+    expect(plan(of, [exitedState("side", 0), exitedState("a", 0), exitedState("b", 0)])).toEqual([
+      "teardown",
+    ]);
   });
 
   it.each(["sandbox", "volumes", "devices"])(
@@ -239,15 +241,15 @@ describe("planPod()", () => {
       expect(plan(pod({ going: true }), [], { busy })).toEqual([]);
       expect(plan(pod({ going: true }), [state("a")], { busy })).toEqual(["stop a-0 in 30s"]);
       const ended = pod({ restartPolicy: "Never" });
-      expect(plan(ended, [exited("a", 0), exited("b", 0)], { busy })).toEqual([]);
+      expect(plan(ended, [exitedState("a", 0), exitedState("b", 0)], { busy })).toEqual([]);
     },
   );
 
   it("stops the sidecars of a finished pod, and keeps the pod until it is deleted", () => {
     const of = pod({ inits: [side], restartPolicy: "Never" });
-    const done = [exited("a", 0), exited("b", 0)];
+    const done = [exitedState("a", 0), exitedState("b", 0)];
     expect(plan(of, [state("side"), ...done])).toEqual(["stop side-0 in 30s"]);
-    expect(plan(of, [exited("side", 0), ...done])).toEqual([]);
+    expect(plan(of, [exitedState("side", 0), ...done])).toEqual([]);
   });
 
   it("stops an evicted pod, and keeps it until it is deleted", () => {
@@ -256,8 +258,10 @@ describe("planPod()", () => {
       "stop a-0 in 30s",
       "stop b-0 in 30s",
     ]);
-    expect(plan(pod(), [exited("a", 143), exited("b", 143)], { eviction })).toEqual([]);
-    expect(phaseOf(pod(), [exited("a", 143), exited("b", 143)], { eviction })).toBe("Failed");
+    expect(plan(pod(), [exitedState("a", 143), exitedState("b", 143)], { eviction })).toEqual([]);
+    expect(phaseOf(pod(), [exitedState("a", 143), exitedState("b", 143)], { eviction })).toBe(
+      "Failed",
+    );
   });
 });
 
@@ -267,11 +271,11 @@ describe("podStatus() phase", () => {
     ["Pending", pod(), []],
     ["Pending", pod(), [state("a")]],
     ["Running", pod(), [state("a"), state("b")]],
-    ["Running", pod(), [exited("a", 1), exited("b", 1)]], // Both will be restarted.
-    ["Succeeded", never, [exited("a", 0), exited("b", 0)]],
-    ["Failed", never, [exited("a", 0), exited("b", 2)]],
-    ["Running", never, [exited("a", 0), state("b")]],
-    ["Failed", pod({ going: true }), [exited("a", 0), exited("b", 137)]],
+    ["Running", pod(), [exitedState("a", 1), exitedState("b", 1)]], // Both will be restarted.
+    ["Succeeded", never, [exitedState("a", 0), exitedState("b", 0)]],
+    ["Failed", never, [exitedState("a", 0), exitedState("b", 2)]],
+    ["Running", never, [exitedState("a", 0), state("b")]],
+    ["Failed", pod({ going: true }), [exitedState("a", 0), exitedState("b", 137)]],
     ["Failed", { ...pod(), status: { phase: "Failed" } }, [state("a"), state("b")]],
   ])("is %s", (phase, of, containers) => {
     expect(phaseOf(of, containers)).toBe(phase);

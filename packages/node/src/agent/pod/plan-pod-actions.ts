@@ -295,7 +295,7 @@ function planRunning(
 
 /**
  * Plans the resize of the pod, which follows that of its containers. Until then, the pod's limits
- * cover both the old and the new size (`roomFor`).
+ * cover both the old and the new size (`limitsDuringResize`).
  */
 function planPodSize(observation: PodObservation): PodAction[] {
   const { pod, sandbox, containers } = observation;

@@ -154,7 +154,8 @@ export class PodWorker {
       ...dependencies,
       counts: dependencies.probeCounts,
       scheme: () => handlerOf(dependencies.runtime, this.#sandbox?.handler).features.scheme,
-      otherAt: async (place) => this.serving && dependencies.ports.otherAt(this.serving, place),
+      otherAt: async (place) =>
+        this.serving && dependencies.ports.describeOtherListener(this.serving, place),
       onChange: () => this.kick(),
       onEvent: this.#event,
     });
@@ -374,7 +375,7 @@ export class PodWorker {
     // The teardown of a deleted pod removes all volumes.
     if (this.#volumes.hasSecrets && !isTerminating(this.#pod))
       this.#loop.runOnce("volumes", () => this.#volumes.removeSecrets());
-    if (!devices?.holds(this.#pod)) return;
+    if (!devices?.holdsResourcesOf(this.#pod)) return;
     this.#loop.runOnce("devices", () => devices.release(this.#pod.metadata.uid));
   }
 

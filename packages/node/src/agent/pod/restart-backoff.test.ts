@@ -9,7 +9,7 @@ import {
   withoutBackoff,
 } from "./restart-backoff.js";
 
-function ended(ranMs: number, backoffMs: number): ContainerState {
+function exitedState(ranMs: number, backoffMs: number): ContainerState {
   return {
     id: "c",
     sandboxId: "s",
@@ -33,7 +33,7 @@ describe("the restart backoff", () => {
     const delays: number[] = [];
     let backoffMs = nextBackoffMs(undefined);
     for (let restart = 0; restart < 9; restart++) {
-      const previous = ended(1_000, backoffMs);
+      const previous = exitedState(1_000, backoffMs);
       delays.push(restartDelayMs(previous));
       backoffMs = nextBackoffMs(previous);
     }
@@ -42,18 +42,18 @@ describe("the restart backoff", () => {
   });
 
   it("resets after ten minutes of running", () => {
-    expect(restartDelayMs(ended(599_999, 300_000))).toBe(300_000);
-    expect(restartDelayMs(ended(600_000, 300_000))).toBe(0);
-    expect(nextBackoffMs(ended(600_000, 300_000))).toBe(10_000);
+    expect(restartDelayMs(exitedState(599_999, 300_000))).toBe(300_000);
+    expect(restartDelayMs(exitedState(600_000, 300_000))).toBe(0);
+    expect(nextBackoffMs(exitedState(600_000, 300_000))).toBe(10_000);
   });
 
   it("remembers when the crash loop began, even after an agent restart", () => {
-    const first = ended(1_000, 0);
+    const first = exitedState(1_000, 0);
     expect(crashingSinceMs(first)).toBe(1_000);
-    const later = { ...ended(9_000, 10_000), startedAtMs: 8_000 };
+    const later = { ...exitedState(9_000, 10_000), startedAtMs: 8_000 };
     const annotations = { ...later.annotations, [CRASHING_SINCE_ANNOTATION]: "1000" };
     expect(crashingSinceMs(withoutBackoff({ ...later, annotations }))).toBe(1_000);
-    const recovered = { ...ended(700_000, 10_000), annotations };
+    const recovered = { ...exitedState(700_000, 10_000), annotations };
     expect(crashingSinceMs(recovered)).toBe(700_000);
   });
 });

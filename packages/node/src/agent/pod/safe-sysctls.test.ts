@@ -2,7 +2,10 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import { forbiddenSysctl } from "./safe-sysctls.js";
 
-const told = (names: readonly string[], spec: Partial<NonNullable<Pod["spec"]>> = {}) => {
+const findForbiddenSysctls = (
+  names: readonly string[],
+  spec: Partial<NonNullable<Pod["spec"]>> = {},
+) => {
   const sysctls = names.map((name) => ({ name, value: "1" }));
   return forbiddenSysctl({
     metadata: {},
@@ -12,15 +15,15 @@ const told = (names: readonly string[], spec: Partial<NonNullable<Pod["spec"]>> 
 
 it("forbiddenSysctl() allows only sysctls that are isolated per pod", () => {
   expect(
-    told(["net.ipv4.tcp_rmem", "net/ipv4/tcp_wmem", "kernel.shm_rmid_forced"]),
+    findForbiddenSysctls(["net.ipv4.tcp_rmem", "net/ipv4/tcp_wmem", "kernel.shm_rmid_forced"]),
   ).toBeUndefined();
   const sentence = 'forbidden sysctl: "fs.mount-max" not allowlisted';
-  expect(told(["net.ipv4.tcp_rmem", "fs.mount-max"])).toBe(sentence);
-  expect(told(["net.ipv4.tcp_rmem"], { hostNetwork: true })).toBe(
+  expect(findForbiddenSysctls(["net.ipv4.tcp_rmem", "fs.mount-max"])).toBe(sentence);
+  expect(findForbiddenSysctls(["net.ipv4.tcp_rmem"], { hostNetwork: true })).toBe(
     'forbidden sysctl: "net.ipv4.tcp_rmem" not allowed with host net enabled',
   );
-  expect(told(["net.ipv4.tcp_rmem"], { hostIPC: true })).toBeUndefined();
-  expect(told(["kernel.shm_rmid_forced"], { hostIPC: true })).toBe(
+  expect(findForbiddenSysctls(["net.ipv4.tcp_rmem"], { hostIPC: true })).toBeUndefined();
+  expect(findForbiddenSysctls(["kernel.shm_rmid_forced"], { hostIPC: true })).toBe(
     'forbidden sysctl: "kernel.shm_rmid_forced" not allowed with host ipc enabled',
   );
 });

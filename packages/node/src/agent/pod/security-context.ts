@@ -149,7 +149,7 @@ function ignoredFields(
 }
 
 /** Returns a warning about fields that are not applied. */
-export function notApplied(fields: readonly string[]): PodEvent {
+export function notAppliedWarning(fields: readonly string[]): PodEvent {
   const message = `This node does not apply ${fields.join(", ")}`;
   return { type: "Warning", reason: "SecurityContextNotApplied", message };
 }

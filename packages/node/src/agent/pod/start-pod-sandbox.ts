@@ -17,7 +17,7 @@ import type { PodEventSink } from "./pod-event.js";
 import { podHostname } from "./pod-hostname.js";
 import { savePod } from "./pod-record.js";
 import { podLimits } from "./resize/resource-limits.js";
-import { ignoredSecurity, notApplied } from "./security-context.js";
+import { ignoredSecurity, notAppliedWarning } from "./security-context.js";
 import type { UserRanges } from "./user-ranges.js";
 
 export interface SandboxPlace {
@@ -96,7 +96,7 @@ export async function startPodSandbox(
     ...(pod.spec?.hostUsers === false && !hasOwnUsers ? ["spec.hostUsers"] : []),
     ...ignoredSecurity(pod, securityFields),
   ];
-  if (ignored.length > 0) event(notApplied(ignored));
+  if (ignored.length > 0) event(notAppliedWarning(ignored));
   for (const message of hasOwnNames ? dns.omissions : namesNotApplied(pod)) {
     event({ type: "Warning", reason: "DNSConfigForming", message });
   }

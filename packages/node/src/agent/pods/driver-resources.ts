@@ -23,9 +23,9 @@ export class DriverResources implements PodDevices {
     this.#dependencies = dependencies;
   }
 
-  holds(pod: Pod): boolean {
+  holdsResourcesOf(pod: Pod): boolean {
     const { storage, devices } = this.#dependencies;
-    return devices.holds(pod) || storage.csi.holds(pod);
+    return devices.holdsResourcesOf(pod) || storage.csi.holdsResourcesOf(pod);
   }
 
   async release(podUid: string): Promise<void> {

@@ -2,7 +2,7 @@
 import { hostname } from "node:os";
 import { NODES } from "@sagong/api";
 import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
-import { closedFolder } from "../folder-access.js";
+import { findInaccessibleFolder } from "../folder-access.js";
 import { type NodeFacts, nodeObject, nodeResources, nodeStatus } from "../node-object.js";
 import type { AgentParts } from "../open-parts.js";
 import type { NodeContext } from "../pod/node-context.js";
@@ -78,6 +78,6 @@ function nodeContext(facts: NodeFacts, options: NodeAgentOptions): NodeContext {
     allocatable: nodeResources(facts),
     hostEnv,
     apiServer,
-    closedFolder: closedFolder(dataDir),
+    closedFolder: findInaccessibleFolder(dataDir),
   };
 }

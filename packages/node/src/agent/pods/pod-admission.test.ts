@@ -5,13 +5,13 @@ import { expect, it } from "vitest";
 import type { Refusal } from "../pod/admit-pod.js";
 import { PodAdmission } from "./pod-admission.js";
 
-const labelled = (zone: string): Node => ({ metadata: { name: "n", labels: { zone } } });
+const nodeInZone = (zone: string): Node => ({ metadata: { name: "n", labels: { zone } } });
 const pod = (uid: string, zone: string): Stored<Pod> =>
   asStored({
     metadata: { uid },
     spec: { containers: [], nodeSelector: { zone } },
   });
-const admit = ({ spec }: Pod, node = labelled("old")): Refusal | undefined =>
+const admit = ({ spec }: Pod, node = nodeInZone("old")): Refusal | undefined =>
   spec?.nodeSelector?.["zone"] === node.metadata.labels?.["zone"]
     ? undefined
     : { reason: "NodeAffinity", message: "other labels" };
@@ -20,7 +20,7 @@ it("rereads the node before it rejects a pod because of labels", async () => {
   const decisions: string[] = [];
   const admission = new PodAdmission({
     admit,
-    readNode: async () => labelled("new"),
+    readNode: async () => nodeInZone("new"),
     onDecision: ({ metadata }, refusal) =>
       decisions.push(`${metadata.uid}: ${refusal?.reason ?? "accepted"}`),
     onError: () => {},

@@ -38,8 +38,8 @@ afterEach(async () => {
   await cluster.close();
 });
 
-const present = (): Promise<Stored<Pod>> => cluster.client.get(PODS, keyOf(pod));
-const ready = (status: string): PodStatus => ({
+const getPod = (): Promise<Stored<Pod>> => cluster.client.get(PODS, keyOf(pod));
+const statusWithReady = (status: string): PodStatus => ({
   phase: "Running",
   qosClass: "BestEffort",
   conditions: [{ type: "Ready", status }],
@@ -47,16 +47,16 @@ const ready = (status: string): PodStatus => ({
 
 /** Sets a status like the worker does, with the pod from the informer. */
 async function set(status: PodStatus): Promise<void> {
-  manager.set(await present(), status);
+  manager.set(await getPod(), status);
   await settle();
 }
 
 describe("StatusManager", () => {
   it("set() writes a changed status once", async () => {
-    await set(ready("True"));
-    expect((await present()).status).toMatchObject(ready("True"));
-    await set(ready("True"));
-    await set(ready("True"));
+    await set(statusWithReady("True"));
+    expect((await getPod()).status).toMatchObject(statusWithReady("True"));
+    await set(statusWithReady("True"));
+    await set(statusWithReady("True"));
     expect(writes).toBe(1);
   });
 
@@ -68,8 +68,8 @@ describe("StatusManager", () => {
       { status: { conditions: [foreign] } },
       { type: "merge", subresource: "status" },
     );
-    await set(ready("True"));
-    const types = (await present()).status?.conditions?.map(({ type }) => type);
+    await set(statusWithReady("True"));
+    const types = (await getPod()).status?.conditions?.map(({ type }) => type);
     expect(types).toEqual(["Ready", "Mine"]);
   });
 
@@ -77,65 +77,65 @@ describe("StatusManager", () => {
     const resourceClaimStatuses = [{ name: "gpu", resourceClaimName: "p-gpu-x" }];
     const options = { type: "merge", subresource: "status" } as const;
     await cluster.client.patch(PODS, keyOf(pod), { status: { resourceClaimStatuses } }, options);
-    await set(ready("True"));
-    expect((await present()).status).toMatchObject({ phase: "Running", resourceClaimStatuses });
+    await set(statusWithReady("True"));
+    expect((await getPod()).status).toMatchObject({ phase: "Running", resourceClaimStatuses });
   });
 
   it("set() restores a status that another client has changed", async () => {
-    await set(ready("True"));
+    await set(statusWithReady("True"));
     await cluster.client.patch(
       PODS,
       keyOf(pod),
-      { status: ready("False") },
+      { status: statusWithReady("False") },
       { type: "merge", subresource: "status" },
     );
-    await set(ready("True"));
-    expect((await present()).status).toMatchObject(ready("True"));
+    await set(statusWithReady("True"));
+    expect((await getPod()).status).toMatchObject(statusWithReady("True"));
   });
 
   it("set() writes the latest of many updates, and skips those in between", async () => {
-    for (let i = 0; i < 10; i++) manager.set(pod, { ...ready("True"), message: `${i}` });
+    for (let i = 0; i < 10; i++) manager.set(pod, { ...statusWithReady("True"), message: `${i}` });
     await settle();
-    expect((await present()).status?.message).toBe("9");
+    expect((await getPod()).status?.message).toBe("9");
     expect(writes).toBeLessThanOrEqual(2);
   });
 
   it("retries with backoff until the write succeeds", async () => {
     refusals = Array.from({ length: 4 }, () => new ApiError("ServiceUnavailable", "not now"));
-    await set(ready("True"));
+    await set(statusWithReady("True"));
     await elapse(clock, 200 + 400 + 800 + 1_599);
     expect(writes).toBe(0);
     await elapse(clock, 1);
-    expect((await present()).status).toMatchObject(ready("True"));
+    expect((await getPod()).status).toMatchObject(statusWithReady("True"));
   });
 
   it("rereads the pod after a conflict, and retries a rejected status only if it changes", async () => {
     refusals = [new ApiError("Conflict", "changed")];
-    await set(ready("True"));
+    await set(statusWithReady("True"));
     expect(writes).toBe(1);
     refusals = [new ApiError("Invalid", "no")];
-    await set({ ...ready("True"), message: "bad" });
+    await set({ ...statusWithReady("True"), message: "bad" });
     await elapse(clock, 60_000);
     expect(writes).toBe(1);
-    await set({ ...ready("True"), message: "good" });
-    expect((await present()).status?.message).toBe("good");
+    await set({ ...statusWithReady("True"), message: "good" });
+    expect((await getPod()).status?.message).toBe("good");
   });
 
   it("writes nothing for a pod that was deleted or replaced", async () => {
     await cluster.client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
-    manager.set(pod, ready("True"));
+    manager.set(pod, statusWithReady("True"));
     await elapse(clock, 60_000);
     const { spec } = pod;
     await cluster.client.create(PODS, { metadata: { namespace: "default", name: "p" }, spec });
-    manager.set(pod, ready("False"));
+    manager.set(pod, statusWithReady("False"));
     await elapse(clock, 60_000);
-    expect((await present()).status?.phase).toBe("Pending");
+    expect((await getPod()).status?.phase).toBe("Pending");
     expect(writes).toBe(0);
   });
 
   it("flush() waits for pending writes, and close() aborts them", async () => {
     refusals = Array.from({ length: 100 }, () => new ApiError("ServiceUnavailable", "not now"));
-    await set(ready("True"));
+    await set(statusWithReady("True"));
     let flushed = false;
     const flushing = manager
       .flush(pod.metadata.uid ?? "", new AbortController().signal)
@@ -152,7 +152,7 @@ describe("StatusManager", () => {
 
   it("flush() does not wait for a server that is down while the agent closes", async () => {
     refusals = Array.from({ length: 100 }, () => new ApiError("ServiceUnavailable", "not now"));
-    await set(ready("True"));
+    await set(statusWithReady("True"));
     const closing = new AbortController();
     let flushed = false;
     const flushing = manager.flush(pod.metadata.uid ?? "", closing.signal).then(() => {
@@ -168,7 +168,7 @@ describe("StatusManager", () => {
   it("drops a pod that kube-apiserver no longer associates with the node", async () => {
     const why = "no relationship found between node 'n' and this object";
     refusals = Array.from({ length: 100 }, () => new ApiError("Forbidden", why));
-    await set(ready("True"));
+    await set(statusWithReady("True"));
     await elapse(clock, 60_000);
     expect(refusals).toHaveLength(95);
   });

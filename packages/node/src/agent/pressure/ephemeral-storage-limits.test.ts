@@ -16,7 +16,7 @@ const podOf = (spec: Partial<PodSpec>): Pod => ({
   metadata: { name: "web" },
   spec: { containers: [{ name: "main" }], ...spec },
 });
-const limited = (name: string, storage: string) => ({
+const containerWithStorageLimit = (name: string, storage: string) => ({
   name,
   resources: { limits: { "ephemeral-storage": storage } },
 });
@@ -38,7 +38,10 @@ describe("excessOf()", () => {
       { name: "scratch", emptyDir: {} },
       { name: "ram", emptyDir },
     ];
-    const pod = podOf({ containers: [limited("a", "5Mi"), limited("b", "5Mi")], volumes });
+    const pod = podOf({
+      containers: [containerWithStorageLimit("a", "5Mi"), containerWithStorageLimit("b", "5Mi")],
+      volumes,
+    });
     expect(excessOf(pod, disk({ scratch: 8, ram: 50 }, { a: 2 }))).toBeUndefined();
     expect(excessOf(pod, disk({ scratch: 8 }, { a: 3 }))).toEqual({
       limit: "ephemeralpodfs.limit",
@@ -47,7 +50,9 @@ describe("excessOf()", () => {
   });
 
   it("reports a container over its own limit", () => {
-    const pod = podOf({ containers: [limited("a", "5Mi"), limited("b", "50Mi")] });
+    const pod = podOf({
+      containers: [containerWithStorageLimit("a", "5Mi"), containerWithStorageLimit("b", "50Mi")],
+    });
     expect(excessOf(pod, disk({}, { a: 6, b: 1 }))).toEqual({
       limit: "ephemeralcontainerfs.limit",
       message: 'Container a exceeded its local ephemeral storage limit "5Mi". ',
@@ -58,7 +63,7 @@ describe("excessOf()", () => {
 describe("isLimited()", () => {
   it("is true if a limit is set", () => {
     expect(isLimited(podOf({ volumes: [{ name: "scratch", emptyDir: {} }] }))).toBe(false);
-    expect(isLimited(podOf({ containers: [limited("a", "5Mi")] }))).toBe(true);
+    expect(isLimited(podOf({ containers: [containerWithStorageLimit("a", "5Mi")] }))).toBe(true);
     const volumes = [{ name: "cache", emptyDir: { sizeLimit: "1Mi" } }];
     expect(isLimited(podOf({ volumes }))).toBe(true);
   });

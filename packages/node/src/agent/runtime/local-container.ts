@@ -26,7 +26,7 @@ export const START_INTERRUPTED: ContainerEnd = {
   message: "The node agent ended before it had started the container",
 };
 
-export function exitedWith(exitCode: number): ContainerEnd {
+export function toContainerEnd(exitCode: number): ContainerEnd {
   return { exitCode, reason: exitCode === 0 ? "Completed" : "Error", message: undefined };
 }
 

@@ -6,7 +6,7 @@ import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { runTool } from "@sagong/network/nftables";
 import { parseMountTable } from "./mount-table.js";
-import { ownCapabilities } from "./proc-files.js";
+import { readOwnCapabilities } from "./proc-files.js";
 
 const MOUNT_INFO = "/proc/self/mountinfo";
 /** Bit 21 of a process' effective capabilities (capabilities(7)). Needed for mounts and host names. */
@@ -21,7 +21,7 @@ export interface MountRequest {
 }
 
 export function mayMount(): boolean {
-  return process.platform === "linux" && (ownCapabilities("CapEff") & CAP_SYS_ADMIN) !== 0n;
+  return process.platform === "linux" && (readOwnCapabilities("CapEff") & CAP_SYS_ADMIN) !== 0n;
 }
 
 /** Rejects with the error of mount(8). */

@@ -54,7 +54,7 @@ export function hasOwnNetwork(pid: number): boolean {
 }
 
 /** The mask of this process's bounding, effective or permitted capabilities. Throws without /proc. */
-export function ownCapabilities(set: "CapBnd" | "CapEff" | "CapPrm"): bigint {
+export function readOwnCapabilities(set: "CapBnd" | "CapEff" | "CapPrm"): bigint {
   const status = readFileSync("/proc/self/status", "utf8");
   return BigInt(`0x${new RegExp(`^${set}:\\s*(\\w+)$`, "m").exec(status)?.[1] ?? "0"}`);
 }

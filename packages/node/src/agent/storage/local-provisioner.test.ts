@@ -43,17 +43,17 @@ async function start(claimName: string, pod: string, script: string): Promise<vo
   await cluster.run(pod, [main], { volumes, restartPolicy: "Never" });
 }
 
-const ended = (pod: string) =>
+const waitForSuccess = (pod: string) =>
   cluster.until(pod, ({ status }) => expect(status?.phase).toBe("Succeeded"));
 
 it("a claim's data outlives pod and agent, and is deleted with its volume", async () => {
   await runOn("data", "first", "echo kept > data/file");
-  await ended("first");
+  await waitForSuccess("first");
   await cluster.remove("first", 0);
-  await cluster.gone("first");
+  await cluster.waitUntilGone("first");
   await cluster.restart();
   await start("data", "second", "cat data/file");
-  await ended("second");
+  await waitForSuccess("second");
   expect(await cluster.log("second", "main")).toBe("kept\n");
   const [volume] = (await cluster.client.list(PERSISTENT_VOLUMES)).items;
   const { name = "" } = volume?.metadata ?? {};
@@ -72,11 +72,11 @@ it("pods that start together with a new claim share one volume, without errors",
   await runOn("shared", "one", "echo 1 >> data/file");
   await Promise.all(["two", "three"].map((pod) => start("shared", pod, "echo 1 >> data/file")));
   for (const pod of ["one", "two", "three"]) {
-    await ended(pod);
+    await waitForSuccess(pod);
     expect((await cluster.events(pod)).filter((one) => one.startsWith("FailedMount"))).toEqual([]);
   }
   await start("shared", "reader", "cat data/file");
-  await ended("reader");
+  await waitForSuccess("reader");
   expect(await cluster.log("reader", "main")).toBe("1\n1\n1\n");
 });
 
@@ -127,7 +127,7 @@ it("deletes only folders that it created, whatever path a volume names", async (
   await release("precious");
   // When this later volume is removed, the node has processed both.
   await runOn("later", "last", "true");
-  await ended("last");
+  await waitForSuccess("last");
   const { items } = await cluster.client.list(PERSISTENT_VOLUMES);
   const later = items.find(({ spec }) => spec?.claimRef?.name === "later");
   await release(later?.metadata.name ?? "");

@@ -9,26 +9,26 @@ const of = (...platforms: string[]) =>
     platform:
       text === "unknown/unknown" ? { os: "unknown", architecture: "unknown" } : parsePlatform(text),
   }));
-const chosen = (wanted: string, ...offered: string[]): string | undefined =>
+const chooseOffered = (wanted: string, ...offered: string[]): string | undefined =>
   offered[Number(choosePlatform(of(...offered), parsePlatform(wanted), "web").digest[7])];
 
 describe("choosePlatform()", () => {
   it("picks the matching architecture, with the newest supported variant", () => {
-    expect(chosen("linux/amd64", "linux/arm64", "linux/amd64", "unknown/unknown")).toBe(
+    expect(chooseOffered("linux/amd64", "linux/arm64", "linux/amd64", "unknown/unknown")).toBe(
       "linux/amd64",
     );
-    expect(chosen("linux/arm/v7", "linux/arm/v5", "linux/arm/v7", "linux/arm64/v8")).toBe(
+    expect(chooseOffered("linux/arm/v7", "linux/arm/v5", "linux/arm/v7", "linux/arm64/v8")).toBe(
       "linux/arm/v7",
     );
-    expect(chosen("linux/arm/v6", "linux/arm/v5", "linux/arm/v7")).toBe("linux/arm/v5");
-    expect(chosen("linux/arm64", "linux/arm/v7", "linux/arm64/v8")).toBe("linux/arm64/v8");
-    expect(chosen("linux/aarch64", "linux/arm64")).toBe("linux/arm64");
+    expect(chooseOffered("linux/arm/v6", "linux/arm/v5", "linux/arm/v7")).toBe("linux/arm/v5");
+    expect(chooseOffered("linux/arm64", "linux/arm/v7", "linux/arm64/v8")).toBe("linux/arm64/v8");
+    expect(chooseOffered("linux/aarch64", "linux/arm64")).toBe("linux/arm64");
   });
 
   it("lists the available platforms if none matches", () => {
-    expect(() => chosen("linux/amd64", "linux/arm64", "windows/amd64", "unknown/unknown")).toThrow(
-      "web is not made for linux/amd64, only for linux/arm64, windows/amd64",
-    );
+    expect(() =>
+      chooseOffered("linux/amd64", "linux/arm64", "windows/amd64", "unknown/unknown"),
+    ).toThrow("web is not made for linux/amd64, only for linux/arm64, windows/amd64");
   });
 });
 

@@ -28,7 +28,7 @@ export class RegistryError extends Error {
 }
 
 /** Runs `work` and converts an `ImageError` into status 400 with the given code. */
-export async function refusingAs<T>(
+export async function mapImageErrors<T>(
   code: RegistryErrorCode,
   work: () => T | Promise<T>,
 ): Promise<T> {

@@ -6,7 +6,7 @@ import { type Digest, digestOf, isDigest } from "../format/digest.js";
 import { isTag } from "../format/image-reference.js";
 import { type Descriptor, parseManifest, referencesOf } from "../format/manifest.js";
 import type { ImageStore } from "../store/image-store.js";
-import { refusingAs, RegistryError } from "./registry-error.js";
+import { mapImageErrors, RegistryError } from "./registry-error.js";
 
 export class RegistryStore {
   readonly #store: ImageStore;
@@ -39,7 +39,7 @@ export class RegistryStore {
         `The manifest has digest ${digest}, not ${reference}`,
       );
     }
-    const document = await refusingAs("MANIFEST_INVALID", () =>
+    const document = await mapImageErrors("MANIFEST_INVALID", () =>
       parseManifest(bytes, "the manifest"),
     );
     for (const part of referencesOf(document)) {

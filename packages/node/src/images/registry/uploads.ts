@@ -6,7 +6,7 @@ import { diskSpace } from "@sagong/base/real";
 import type { Digest } from "../format/digest.js";
 import type { ImageStore } from "../store/image-store.js";
 import type { IncomingBlob } from "../store/incoming-blob.js";
-import { refusingAs, RegistryError } from "./registry-error.js";
+import { mapImageErrors, RegistryError } from "./registry-error.js";
 
 interface Upload {
   readonly repository: string;
@@ -82,7 +82,7 @@ export class Uploads {
     const { blob } = this.#find(repository, id);
     this.#uploads.delete(id);
     try {
-      await refusingAs("DIGEST_INVALID", () => blob.commit(this.#store.blobs.path, { digest }));
+      await mapImageErrors("DIGEST_INVALID", () => blob.commit(this.#store.blobs.path, { digest }));
     } catch (error) {
       await blob.discard();
       throw error;
@@ -92,7 +92,7 @@ export class Uploads {
   async cancel(repository: string, id: string): Promise<void> {
     const { blob, mutex } = this.#find(repository, id);
     this.#uploads.delete(id);
-    await mutex.idle();
+    await mutex.waitUntilIdle();
     await blob.discard();
   }
 

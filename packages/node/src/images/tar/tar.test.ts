@@ -43,7 +43,7 @@ function archive(...files: (NewTarEntry & { readonly text?: string })[]): Buffer
 }
 
 /** An extended header of the type `flag` with these records. */
-function extended(flag: string, ...records: string[]): Buffer {
+function extendedHeader(flag: string, ...records: string[]): Buffer {
   const text = records.map((one) => `${String(one.length + 9).padStart(7, "0")} ${one}\n`).join("");
   const header = tarHeader({ name: "h", type: "file", size: text.length });
   return Buffer.concat([withFlag(header, flag), Buffer.from(text), tarPadding(text.length)]);
@@ -58,7 +58,7 @@ function withFlag(header: Buffer, flag: string): Buffer {
 
 describe("readTar()", () => {
   it("uses only the last of several extended headers, as Go and GNU tar do", async () => {
-    const headers = [extended("x", "path=b"), extended("x", "uid=7")];
+    const headers = [extendedHeader("x", "path=b"), extendedHeader("x", "uid=7")];
     const bytes = Buffer.concat([...headers, archive({ name: "a", type: "file" })]);
     expect(await read(bytes)).toMatchObject([{ name: "a", uid: 7 }]);
   });
@@ -72,7 +72,7 @@ describe("readTar()", () => {
     },
   );
 
-  const large = extended("x", `a=${"b".repeat(600_000)}`);
+  const large = extendedHeader("x", `a=${"b".repeat(600_000)}`);
 
   it("reads a file whose name ends with a slash as a file, as Go does", async () => {
     const bytes = archive({ name: "a/", type: "file", text: "one" }, { name: "b", type: "file" });
@@ -86,21 +86,25 @@ describe("readTar()", () => {
   });
 
   it.each([
-    ["a size that is not decimal", [extended("x", "size=0x10")], 'size is "0x10"'],
-    ["an id with a fraction", [extended("x", "gid=1.5")], 'gid is "1.5"'],
+    ["a size that is not decimal", [extendedHeader("x", "size=0x10")], 'size is "0x10"'],
+    ["an id with a fraction", [extendedHeader("x", "gid=1.5")], 'gid is "1.5"'],
     [
       "an id of more than 32 bits",
-      [extended("x", "uid=4294967296")],
+      [extendedHeader("x", "uid=4294967296")],
       "expected at most 4294967295",
     ],
-    ["a name with a zero byte", [extended("x", "path=a\0b")], "path contains a zero byte"],
+    ["a name with a zero byte", [extendedHeader("x", "path=a\0b")], "path contains a zero byte"],
     ["several headers that are too large together", [large, large], "bytes describe one entry"],
     [
       "many global records",
-      Array.from({ length: 101 }, (_, i) => extended("g", `${i}=a`)),
+      Array.from({ length: 101 }, (_, i) => extendedHeader("g", `${i}=a`)),
       "more than 100 global",
     ],
-    ["a header without its entry", [extended("x", "path=a"), TAR_END], "ends before the entry"],
+    [
+      "a header without its entry",
+      [extendedHeader("x", "path=a"), TAR_END],
+      "ends before the entry",
+    ],
   ])("rejects %s", async (_, headers, error) => {
     await expect(
       read(Buffer.concat([...headers, archive({ name: "a", type: "file" })])),

@@ -60,16 +60,16 @@ export class RootFolder {
       const next = join(at, part);
       const found = lstatSync(diskPath(next), { throwIfNoEntry: false });
       if (found?.isSymbolicLink()) {
-        if (++links > LINKS_MAX) throw refused(name, "links on the way lead in a circle");
+        if (++links > LINKS_MAX) throw unpackError(name, "links on the way lead in a circle");
         const target = decodeFileName(readlinkSync(diskPath(next), { encoding: "buffer" }));
         if (target.startsWith("/")) at = this.path;
         rest.unshift(...target.split("/").filter((one) => one !== "" && one !== "."));
         continue;
       }
       if (found && !found.isDirectory())
-        throw refused(name, `${JSON.stringify(part)} is no folder`);
+        throw unpackError(name, `${JSON.stringify(part)} is no folder`);
       if (!found) {
-        if (!isMade) throw refused(name, "it is not there");
+        if (!isMade) throw unpackError(name, "it is not there");
         mkdirSync(diskPath(next), FOLDER_MODE);
         this.#onCreate(next);
       }
@@ -89,11 +89,11 @@ export function partsOf(name: string): string[] {
   for (const part of name.split("/")) {
     if (part === "" || part === ".") continue;
     if (part !== "..") parts.push(part);
-    else if (parts.pop() === undefined) throw refused(name, "it leads out of the image");
+    else if (parts.pop() === undefined) throw unpackError(name, "it leads out of the image");
   }
   return parts;
 }
 
-export function refused(name: string, why: string): ImageError {
+export function unpackError(name: string, why: string): ImageError {
   return new ImageError("refused", `Cannot unpack ${JSON.stringify(name)}: ${why}`);
 }

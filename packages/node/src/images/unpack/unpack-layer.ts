@@ -33,7 +33,7 @@ import { ImageError } from "../image-error.js";
 import { decodeFileName, diskPath } from "../tar/file-name.js";
 import { readTar, type TarEntry, type TarItem } from "../tar/read-tar.js";
 import type { UnpackBudget } from "./budget.js";
-import { partsOf, refused, RootFolder } from "./root-folder.js";
+import { partsOf, unpackError, RootFolder } from "./root-folder.js";
 import {
   type Attribute,
   makeSpecialFiles,
@@ -125,7 +125,7 @@ class Unpacking {
     if (path !== this.#root.path && file.startsWith(WHITEOUT))
       return this.#whiteOut(path, file, name);
     if (path === this.#root.path && entry.type !== "directory")
-      throw refused(name, "it is the image's root");
+      throw unpackError(name, "it is the image's root");
     if (entry.type === "directory") this.#addFolder(path, entry);
     else await this.#addFile(path, entry, content);
     for (let at = path; at !== this.#root.path && !this.#own.has(at); at = dirname(at))
@@ -204,7 +204,7 @@ class Unpacking {
         if (target === path) return;
         const found = lstatSync(diskPath(target), { throwIfNoEntry: false });
         if (!found || found.isDirectory())
-          throw refused(
+          throw unpackError(
             name,
             `it is a link to ${JSON.stringify(linkName)}, which is no file of the image`,
           );
@@ -218,7 +218,7 @@ class Unpacking {
       case "symlink":
         // A target may lead above the root. The container's kernel stays at the root, and so does
         // `RootFolder`.
-        if (linkName === "") throw refused(name, "it is a link to nothing");
+        if (linkName === "") throw unpackError(name, "it is a link to nothing");
         this.#remove(path);
         symlinkSync(diskPath(linkName), diskPath(path));
         this.#tryChangeOwner(() => lchownSync(diskPath(path), uid, gid));
@@ -274,7 +274,7 @@ class Unpacking {
     // Internal markers of aufs, which have no meaning for others.
     if (hidden.startsWith(WHITEOUT)) return;
     if (hidden === "" || hidden === "." || hidden === "..")
-      throw refused(name, "it removes no file");
+      throw unpackError(name, "it removes no file");
     const target = join(parent, hidden);
     if (isOverlay) this.#hidden.add(target);
     else if (!this.#own.has(target)) this.#remove(target);

@@ -38,7 +38,7 @@ import { ClusterObjects } from "../../cluster-objects.js";
 import {
   type ApplyOptions,
   type HistoryOptions,
-  knownOptions,
+  checkOptionNames,
   type LogOptions,
   type ManifestSource,
   type ReadyOptions,
@@ -144,21 +144,21 @@ export function createClusterClient(
       return of({ group, version, resource: plural, kind, namespaced });
     },
     apply: async (manifests, options) =>
-      objects.apply(manifests, { namespace, ...knownOptions("apply", options) }),
+      objects.apply(manifests, { namespace, ...checkOptionNames("apply", options) }),
     at: async (when) => {
       const server = `${config.server.replace(/\/$/, "")}${await objects.rootAt(when)}`;
       return createClusterClient({ ...config, server }, { clock, warn });
     },
     history: async (target, options) =>
-      objects.history(target, { namespace, ...knownOptions("history", options) }),
+      objects.history(target, { namespace, ...checkOptionNames("history", options) }),
     undo: async (target, options) =>
-      objects.undo(target, { namespace, ...knownOptions("undo", options) }),
+      objects.undo(target, { namespace, ...checkOptionNames("undo", options) }),
     ready: async (target, options) =>
-      objects.ready(target, { namespace, ...knownOptions("ready", options) }),
+      objects.ready(target, { namespace, ...checkOptionNames("ready", options) }),
     logs: async (target, options) =>
-      objects.logs(target, { namespace, ...knownOptions("logs", options) }),
+      objects.logs(target, { namespace, ...checkOptionNames("logs", options) }),
     url: async (target, options) =>
-      objects.url(target, { namespace, ...knownOptions("url", options) }),
+      objects.url(target, { namespace, ...checkOptionNames("url", options) }),
     close,
     [Symbol.asyncDispose]: close,
   };

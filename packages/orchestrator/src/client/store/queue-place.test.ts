@@ -12,7 +12,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 beforeEach(() => store.delete({ prefix: "" }));
 
-const waiting = (name: string, count: number): Promise<void> =>
+const waitForKeyCount = (name: string, count: number): Promise<void> =>
   vi.waitFor(async () => expect(await store.count({ prefix: `${name}/` })).toBe(count));
 
 describe("lock()", () => {
@@ -20,7 +20,7 @@ describe("lock()", () => {
     const first = await store.lock("report");
     expect(await store.tryLock("report")).toBeUndefined();
     const next = store.lock("report");
-    await waiting("report", 2);
+    await waitForKeyCount("report", 2);
     await first.unlock();
     await using second = await next;
     expect(second.revision).toBeGreaterThan(first.revision);
@@ -40,10 +40,10 @@ describe("lock()", () => {
     await using _held = await store.lock("report");
     const patience = new AbortController();
     const next = store.lock("report", { signal: patience.signal });
-    await waiting("report", 2);
+    await waitForKeyCount("report", 2);
     patience.abort("enough");
     await expect(next).rejects.toBe("enough");
-    await waiting("report", 1);
+    await waitForKeyCount("report", 1);
   });
 
   it("does not revoke a lease that the caller provided", async () => {
@@ -77,7 +77,7 @@ describe("election()", () => {
     await ada.proclaim("ada, busy");
     await vi.waitFor(() => expect(seen).toEqual(["ada", "ada, busy"]));
     const next = election.campaign("grace");
-    await waiting("boss", 2);
+    await waitForKeyCount("boss", 2);
     await ada.resign();
     const grace = await next;
     expect((await election.leader())?.value).toBe("grace");

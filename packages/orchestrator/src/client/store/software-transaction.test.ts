@@ -16,7 +16,10 @@ beforeEach(async () => {
 });
 
 /** Runs a transaction while another client writes during its first attempt. */
-async function disturbed(isolation: Isolation, written: string): Promise<[number, string]> {
+async function transactWithConflict(
+  isolation: Isolation,
+  written: string,
+): Promise<[number, string]> {
   let runs = 0;
   let seen = "";
   await store.transact(
@@ -50,20 +53,20 @@ describe("transact()", () => {
   });
 
   it("serializable: reads at one revision, and retries if a read key has changed", async () => {
-    expect(await disturbed("serializable", "a")).toEqual([2, "21"]);
-    expect(await disturbed("serializable-snapshot", "b")).toEqual([2, "22"]);
+    expect(await transactWithConflict("serializable", "a")).toEqual([2, "21"]);
+    expect(await transactWithConflict("serializable-snapshot", "b")).toEqual([2, "22"]);
   });
 
   it("serializable-snapshot: also retries if a key that it only writes has changed", async () => {
-    expect((await disturbed("serializable-snapshot", "c"))[0]).toBe(2);
-    expect((await disturbed("serializable", "c"))[0]).toBe(1);
+    expect((await transactWithConflict("serializable-snapshot", "c"))[0]).toBe(2);
+    expect((await transactWithConflict("serializable", "c"))[0]).toBe(1);
   });
 
   it("sees concurrent writes according to its isolation level", async () => {
-    expect(await disturbed("repeatable-reads", "b")).toEqual([1, "12"]);
-    expect(await disturbed("repeatable-reads", "a")).toEqual([2, "22"]);
+    expect(await transactWithConflict("repeatable-reads", "b")).toEqual([1, "12"]);
+    expect(await transactWithConflict("repeatable-reads", "a")).toEqual([2, "22"]);
     await store.put("a", "1");
-    expect(await disturbed("read-committed", "a")).toEqual([1, "12"]);
+    expect(await transactWithConflict("read-committed", "a")).toEqual([1, "12"]);
   });
 
   it("gives up after repeated conflicts", async () => {

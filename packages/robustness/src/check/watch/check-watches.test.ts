@@ -72,14 +72,14 @@ const COMPACTION = operation(
 );
 
 type Response = Omit<WatchAnswer, "at" | "atMs">;
-const created = (headerRevision: number): Response => ({
+const createdResponse = (headerRevision: number): Response => ({
   headerRevision,
   created: true,
   events: [],
 });
 const events = (...of: readonly WatchEvent[]): Response => ({ headerRevision: 6, events: of });
 const progress = (headerRevision: number): Response => ({ headerRevision, events: [] });
-const ended = (compactRevision: number): Response => ({
+const canceledResponse = (compactRevision: number): Response => ({
   headerRevision: 0,
   canceled: { reason: "", compactRevision },
   events: [],
@@ -115,46 +115,61 @@ const [R2, R3, R4a, R4b, R5, R6] = ALL;
 
 describe("checkWatches()", () => {
   const right: readonly (readonly [string, WatchRecord])[] = [
-    ["one response for all events", watch([created(6), events(...ALL)])],
+    ["one response for all events", watch([createdResponse(6), events(...ALL)])],
     [
       "one response per revision",
-      watch([created(1), events(R2), events(R3), events(R4a, R4b), events(R5), events(R6)]),
+      watch([createdResponse(1), events(R2), events(R3), events(R4a, R4b), events(R5), events(R6)]),
     ],
     [
       "a start in the past",
-      watch([created(6), events(R4a, R4b, R5), events(R6)], { startRevision: 4 }),
+      watch([createdResponse(6), events(R4a, R4b, R5), events(R6)], { startRevision: 4 }),
     ],
-    ["a start in the future", watch([created(3), events(R5, R6)], { startRevision: 5 })],
+    ["a start in the future", watch([createdResponse(3), events(R5, R6)], { startRevision: 5 })],
     [
       "a start at the current revision",
-      watch([created(4), events(R5), events(R6)], { startRevision: 0 }),
+      watch([createdResponse(4), events(R5), events(R6)], { startRevision: 0 }),
     ],
     [
       "an end before all events have arrived",
-      watch([created(6), events(R2)], { reachedEnd: false }),
+      watch([createdResponse(6), events(R2)], { reachedEnd: false }),
     ],
     [
       "progress after events",
-      watch([created(6), events(R2, R3), progress(3), events(R4a, R4b, R5, R6), progress(6)]),
+      watch([
+        createdResponse(6),
+        events(R2, R3),
+        progress(3),
+        events(R4a, R4b, R5, R6),
+        progress(6),
+      ]),
     ],
     [
       "progress on an idle key",
-      watch([created(2), progress(3), progress(6)], { key: "x", startRevision: 0 }),
+      watch([createdResponse(2), progress(3), progress(6)], { key: "x", startRevision: 0 }),
     ],
     [
       "fragments",
-      watch([created(6), { ...events(R2, R3, R4a), fragment: true }, events(R4b, R5, R6)], {
+      watch([createdResponse(6), { ...events(R2, R3, R4a), fragment: true }, events(R4b, R5, R6)], {
         fragment: true,
       }),
     ],
     [
       "previous pairs",
-      watch([created(6), events(R2, put(A2, A1), R4a, R4b, { ...GONE, prevKv: A2 }, put(B2, B1))], {
-        prevKv: true,
-      }),
+      watch(
+        [
+          createdResponse(6),
+          events(R2, put(A2, A1), R4a, R4b, { ...GONE, prevKv: A2 }, put(B2, B1)),
+        ],
+        {
+          prevKv: true,
+        },
+      ),
     ],
-    ["one key", watch([created(6), events(R2, R3, R5)], { key: "a", rangeEnd: "" })],
-    ["puts only", watch([created(6), events(R2, R3, R4a, R4b, R6)], { filters: ["delete"] })],
+    ["one key", watch([createdResponse(6), events(R2, R3, R5)], { key: "a", rangeEnd: "" })],
+    [
+      "puts only",
+      watch([createdResponse(6), events(R2, R3, R4a, R4b, R6)], { filters: ["delete"] }),
+    ],
   ];
   it.each(right)("accepts %s", (_, record) => {
     expect(guaranteesBroken(record)).toEqual([]);
@@ -164,139 +179,158 @@ describe("checkWatches()", () => {
     [
       "a revision after a later one",
       "watch-ordered",
-      watch([created(6), events(R2, R4a, R4b, R3, R5, R6)]),
+      watch([createdResponse(6), events(R2, R4a, R4b, R3, R5, R6)]),
     ],
     [
       "the changes of a revision in the wrong order",
       "watch-ordered",
-      watch([created(6), events(R2, R3, R4b, R4a, R5, R6)]),
+      watch([createdResponse(6), events(R2, R3, R4b, R4a, R5, R6)]),
     ],
     [
       "old revisions sent again",
       "watch-ordered",
-      watch([created(6), events(R2, R3), events(R2, R3, R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2, R3), events(R2, R3, R4a, R4b, R5, R6)]),
     ],
     [
       "an event twice in one response",
       "watch-unique",
-      watch([created(6), events(R2, R2, R3, R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2, R2, R3, R4a, R4b, R5, R6)]),
     ],
     [
       "an event twice in two responses",
       "watch-unique",
-      watch([created(6), events(R2, R3), events(R3, R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2, R3), events(R3, R4a, R4b, R5, R6)]),
     ],
     [
       "a revision split across two responses",
       "watch-atomic",
-      watch([created(6), events(R2, R3, R4a), events(R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2, R3, R4a), events(R4b, R5, R6)]),
     ],
-    ["half a revision", "watch-atomic", watch([created(6), events(R2, R3, R4a, R5, R6)])],
-    ["a missing revision", "watch-reliable", watch([created(6), events(R2, R4a, R4b, R5, R6)])],
+    ["half a revision", "watch-atomic", watch([createdResponse(6), events(R2, R3, R4a, R5, R6)])],
+    [
+      "a missing revision",
+      "watch-reliable",
+      watch([createdResponse(6), events(R2, R4a, R4b, R5, R6)]),
+    ],
     [
       "a missing last revision",
       "watch-reliable",
-      watch([created(6), events(R2, R3, R4a, R4b, R5)]),
+      watch([createdResponse(6), events(R2, R3, R4a, R4b, R5)]),
     ],
-    ["no events at all", "watch-reliable", watch([created(6)])],
+    ["no events at all", "watch-reliable", watch([createdResponse(6)])],
     [
       "a later start than requested",
       "watch-resumable",
-      watch([created(6), events(R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R4a, R4b, R5, R6)]),
     ],
     [
       "a missing deletion at the start",
       "watch-resumable",
-      watch([created(6), events(R6)], { startRevision: 5 }),
+      watch([createdResponse(6), events(R6)], { startRevision: 5 }),
     ],
     [
       "progress ahead of events",
       "watch-bookmarkable",
-      watch([created(6), events(R2), progress(3), events(R3, R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2), progress(3), events(R3, R4a, R4b, R5, R6)]),
     ],
     [
       "progress in place of an event",
       "watch-bookmarkable",
-      watch([created(6), events(R2), progress(6)], { reachedEnd: false }),
+      watch([createdResponse(6), events(R2), progress(6)], { reachedEnd: false }),
     ],
     [
       "decreasing progress",
       "watch-bookmarkable",
-      watch([created(6), events(...ALL), progress(6), progress(5)]),
+      watch([createdResponse(6), events(...ALL), progress(6), progress(5)]),
     ],
     [
       "a header older than its events",
       "watch-bookmarkable",
-      watch([created(6), { ...events(...ALL), headerRevision: 5 }]),
+      watch([createdResponse(6), { ...events(...ALL), headerRevision: 5 }]),
     ],
     [
       "an event before the requested revision",
       "watch-start",
-      watch([created(3), events(R4a, R4b), events(R5, R6)], { startRevision: 5 }),
+      watch([createdResponse(3), events(R4a, R4b), events(R5, R6)], { startRevision: 5 }),
     ],
     [
       "an event from before the watch was created",
       "watch-start",
-      watch([created(5), events(R5, R6)], { startRevision: 0 }),
+      watch([createdResponse(5), events(R5, R6)], { startRevision: 0 }),
     ],
     [
       "progress before the requested revision",
       "watch-start",
-      watch([created(3), progress(4), events(R6)], { startRevision: 6 }),
+      watch([createdResponse(3), progress(4), events(R6)], { startRevision: 6 }),
     ],
     [
       "events before the creation is confirmed",
       "watch-start",
-      watch([events(R2), created(6), events(R3, R4a, R4b, R5, R6)]),
+      watch([events(R2), createdResponse(6), events(R3, R4a, R4b, R5, R6)]),
     ],
     [
       "a fabricated event",
       "watch-true",
-      watch([created(6), events(R2, R3, put(pair("a", "9", [2, 3, 2])), R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2, R3, put(pair("a", "9", [2, 3, 2])), R4a, R4b, R5, R6)]),
     ],
     [
       "a wrong version",
       "watch-true",
-      watch([created(6), events(R2, put({ ...A2, version: 1 }), R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2, put({ ...A2, version: 1 }), R4a, R4b, R5, R6)]),
     ],
     [
       "a lease that is not attached",
       "watch-true",
-      watch([created(6), events(R2, put({ ...A2, lease: "7" }), R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2, put({ ...A2, lease: "7" }), R4a, R4b, R5, R6)]),
     ],
     [
       "a previous pair from another revision",
       "watch-prev-kv",
-      watch([created(6), events(R2, put(A2, A1), R4a, R4b, { ...GONE, prevKv: A1 }, put(B2, B1))], {
-        prevKv: true,
-      }),
+      watch(
+        [
+          createdResponse(6),
+          events(R2, put(A2, A1), R4a, R4b, { ...GONE, prevKv: A1 }, put(B2, B1)),
+        ],
+        {
+          prevKv: true,
+        },
+      ),
     ],
-    ["no previous pair", "watch-prev-kv", watch([created(6), events(...ALL)], { prevKv: true })],
+    [
+      "no previous pair",
+      "watch-prev-kv",
+      watch([createdResponse(6), events(...ALL)], { prevKv: true }),
+    ],
     [
       "a previous pair that was not requested",
       "watch-prev-kv",
-      watch([created(6), events(R2, put(A2, A1), R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), events(R2, put(A2, A1), R4a, R4b, R5, R6)]),
     ],
     [
       "another key",
       "watch-filters",
-      watch([created(6), events(...ALL)], { key: "a", rangeEnd: "b" }),
+      watch([createdResponse(6), events(...ALL)], { key: "a", rangeEnd: "b" }),
     ],
     [
       "an event that the filter excludes",
       "watch-filters",
-      watch([created(6), events(...ALL)], { filters: ["delete"] }),
+      watch([createdResponse(6), events(...ALL)], { filters: ["delete"] }),
     ],
     [
       "fragments that were not requested",
       "watch-fragments",
-      watch([created(6), { ...events(R2, R3), fragment: true }, events(R4a, R4b, R5, R6)]),
+      watch([createdResponse(6), { ...events(R2, R3), fragment: true }, events(R4a, R4b, R5, R6)]),
     ],
     [
       "progress between fragments",
       "watch-fragments",
       watch(
-        [created(6), { ...events(R2, R3), fragment: true }, progress(3), events(R4a, R4b, R5, R6)],
+        [
+          createdResponse(6),
+          { ...events(R2, R3), fragment: true },
+          progress(3),
+          events(R4a, R4b, R5, R6),
+        ],
         { fragment: true },
       ),
     ],
@@ -310,12 +344,15 @@ describe("checkWatches()", () => {
 
     it("accepts a compaction error, a missing prevKv and a start at the compacted revision", () => {
       const taken = [
-        watch([created(6), ended(4)]),
-        watch([created(6), events(R2), ended(4)]),
-        watch([created(6), events(R2, R3, R4a, R4b, { ...GONE, prevKv: A2 }, put(B2, B1))], {
-          prevKv: true,
-        }),
-        watch([created(6), events(R4a, R4b, R5, R6)], { startRevision: 4 }),
+        watch([createdResponse(6), canceledResponse(4)]),
+        watch([createdResponse(6), events(R2), canceledResponse(4)]),
+        watch(
+          [createdResponse(6), events(R2, R3, R4a, R4b, { ...GONE, prevKv: A2 }, put(B2, B1))],
+          {
+            prevKv: true,
+          },
+        ),
+        watch([createdResponse(6), events(R4a, R4b, R5, R6)], { startRevision: 4 }),
       ];
       for (const record of taken) expect(guaranteesBroken(record, compacted)).toEqual([]);
     });
@@ -323,16 +360,19 @@ describe("checkWatches()", () => {
     const refused: readonly (readonly [string, WatchRecord])[] = [
       [
         "a compaction error for a start that is not compacted",
-        watch([created(6), ended(4)], { startRevision: 4 }),
+        watch([createdResponse(6), canceledResponse(4)], { startRevision: 4 }),
       ],
       [
         "a compaction error although all needed revisions existed",
-        watch([created(6), events(R2, R3), ended(4)]),
+        watch([createdResponse(6), events(R2, R3), canceledResponse(4)]),
       ],
-      ["a compaction error although no compaction was requested", watch([created(6), ended(5)])],
+      [
+        "a compaction error although no compaction was requested",
+        watch([createdResponse(6), canceledResponse(5)]),
+      ],
       [
         "events after the end of the watch",
-        watch([created(6), ended(4), events(R4a, R4b, R5, R6)]),
+        watch([createdResponse(6), canceledResponse(4), events(R4a, R4b, R5, R6)]),
       ],
     ];
     it.each(refused)("detects %s", (_, record) => {
@@ -340,14 +380,14 @@ describe("checkWatches()", () => {
     });
 
     it("detects a compaction error before the compaction was requested", () => {
-      const early = watch([created(6), ended(4)]);
+      const early = watch([createdResponse(6), canceledResponse(4)]);
       const later = OPERATIONS.concat({ ...COMPACTION, calledAt: 40, returnedAt: 41 });
       expect(guaranteesBroken(early, later)).toContain("watch-compacted");
     });
 
     it("detects a lost deletion at the compacted revision", () => {
       const at5 = operation(11, { kind: "compact", revision: 5 }, { kind: "compact", revision: 6 });
-      const lost = watch([created(6), events(R6)], { startRevision: 5 });
+      const lost = watch([createdResponse(6), events(R6)], { startRevision: 5 });
       expect(guaranteesBroken(lost, [...OPERATIONS, at5])).toEqual(["watch-resumable"]);
     });
   });

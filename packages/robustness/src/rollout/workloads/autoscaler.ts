@@ -22,8 +22,8 @@ import type { SimulatedProcess } from "../simulated-process.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Verb } from "../simulated-watch.js";
 import type { Scene, UserAction, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { labelled, NAMESPACE } from "./pod-template.js";
-import { create, deletePod, overTime, patch } from "./user-actions.js";
+import { labelledTemplate, NAMESPACE } from "./pod-template.js";
+import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
 
 const NAME = "web";
 /** The target usage of each pod. */
@@ -70,7 +70,7 @@ function planAutoscaler(random: Random, { safetyMs }: { readonly safetyMs: numbe
       create(DEPLOYMENTS, scaledDeployment(1 + below(8))),
       create(HORIZONTAL_POD_AUTOSCALERS, autoscalerOf(boundsOf(), 30 + below(60))),
     ],
-    steps: overTime(random, safetyMs, change),
+    steps: scheduleActions(random, safetyMs, change),
     settle: [patch("bounds", autoscaler, boundsOf()), someLoad()],
   };
 }
@@ -95,7 +95,7 @@ function autoscalerOf(bounds: Bounds, stabilizationWindowSeconds: number): Horiz
   };
 }
 
-const template = (version: number) => labelled(NAME, { version, readyMs: 500 });
+const template = (version: number) => labelledTemplate(NAME, { version, readyMs: 500 });
 
 function load(milli: string): UserAction {
   const change = { metadata: { annotations: { [LOAD_ANNOTATION]: milli } } };
@@ -125,12 +125,12 @@ class AutoscalerChecker implements WorkloadChecker {
     this.#scene = scene;
   }
 
-  asked(process: SimulatedProcess, verb: Verb, key: string): void {
+  onWrite(process: SimulatedProcess, verb: Verb, key: string): void {
     if (verb !== "scale" || key !== `deployments/${NAME}`) return;
     this.#asked = { process, atMs: this.#scene.world.nowMs };
   }
 
-  shown(process: SimulatedProcess, resource: string, object: KubeObject): void {
+  onWatchEvent(process: SimulatedProcess, resource: string, object: KubeObject): void {
     if (resource !== "horizontalpodautoscalers") return;
     const { spec } = object as HorizontalPodAutoscaler; // The resource determines the type.
     if (!spec) return;
@@ -141,7 +141,7 @@ class AutoscalerChecker implements WorkloadChecker {
     });
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/deployments/") || !after) return;
     const isSilent = (after.metadata.annotations?.[LOAD_ANNOTATION] ?? "") === "";
     this.#silentSinceMs = isSilent ? (this.#silentSinceMs ?? this.#scene.world.nowMs) : undefined;
@@ -156,7 +156,10 @@ class AutoscalerChecker implements WorkloadChecker {
     const what = `from ${from} to ${to}`;
     if (!known.some(({ minReplicas, maxReplicas }) => minReplicas <= to && to <= maxReplicas)) {
       const bounds = known.map((one) => `${one.minReplicas} to ${one.maxReplicas}`).join(", ");
-      violationLog.violated("autoscaler-bounds", `it was scaled ${what}, with bounds of ${bounds}`);
+      violationLog.recordViolation(
+        "autoscaler-bounds",
+        `it was scaled ${what}, with bounds of ${bounds}`,
+      );
     }
     // A bound applies immediately, regardless of the load.
     if (
@@ -166,7 +169,7 @@ class AutoscalerChecker implements WorkloadChecker {
     const silentMs = atMs - (this.#silentSinceMs ?? atMs);
     if (silentMs > REASONING_MS) {
       const text = `it was scaled ${what} without metrics for ${silentMs.toFixed(0)} ms`;
-      violationLog.violated("autoscaler-not-blind", text);
+      violationLog.recordViolation("autoscaler-not-blind", text);
     }
     if (to > from) {
       this.#grown.push({ size: to, atMs });
@@ -177,7 +180,7 @@ class AutoscalerChecker implements WorkloadChecker {
     if (!grown) return;
     const agoMs = (atMs - grown.atMs).toFixed(0);
     const text = `it was scaled ${what}, ${agoMs} ms after a load had called for ${grown.size}`;
-    violationLog.violated("autoscaler-steady", text);
+    violationLog.recordViolation("autoscaler-steady", text);
   }
 
   /** Bounds that the program may have used. */
@@ -201,7 +204,7 @@ class AutoscalerChecker implements WorkloadChecker {
       | undefined;
   }
 
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     const { store } = this.#scene;
     const [deployment] = store.list("/deployments/");
     const { minReplicas = 1, maxReplicas = 0 } = this.#autoscaler()?.spec ?? {};

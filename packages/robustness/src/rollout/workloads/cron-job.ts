@@ -7,11 +7,11 @@
 import { CRON_JOBS } from "@sagong/api";
 import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { ownedBy, ownerOf } from "../object-facts.js";
+import { filterOwnedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { NAMESPACE, templateOf } from "./pod-template.js";
-import { create, overTime, patch } from "./user-actions.js";
+import { create, scheduleActions, patch } from "./user-actions.js";
 
 const NAME = "report";
 const SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
@@ -45,7 +45,7 @@ function planCronJobs(random: Random, { safetyMs }: { readonly safetyMs: number 
       },
     },
   };
-  const steps = overTime(random, safetyMs, () =>
+  const steps = scheduleActions(random, safetyMs, () =>
     patch("suspend", one, { suspend: below(4) === 0 }),
   );
   return {
@@ -63,23 +63,24 @@ class CronJobChecker implements WorkloadChecker {
     this.#scene = scene;
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/jobs/") || before || !after) return;
     const { violationLog, store } = this.#scene;
     const { name, annotations } = after.metadata;
     const time = annotations?.[SCHEDULED] ?? "";
-    if (this.#made.has(time)) violationLog.violated("cron-once", `${time} makes ${name} again`);
+    if (this.#made.has(time))
+      violationLog.recordViolation("cron-once", `${time} makes ${name} again`);
     this.#made.add(time);
     // The cast is safe, because the key prefix determines the type.
     const cronJob = store.list("/cronjobs/")[0] as CronJob | undefined;
     if (cronJob?.spec?.concurrencyPolicy !== "Forbid") return;
-    const own = ownedBy(store.list("/jobs/") as Job[], ownerOf(after));
+    const own = filterOwnedBy(store.list("/jobs/") as Job[], ownerOf(after));
     const other = own.find((job) => job.metadata.name !== name && !isFinished(job));
     if (other)
-      violationLog.violated("cron-forbid", `${name} was made beside ${other.metadata.name}`);
+      violationLog.recordViolation("cron-forbid", `${name} was made beside ${other.metadata.name}`);
   }
 
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     const jobs = this.#scene.store.list("/jobs/") as Job[]; // The key prefix determines the type.
     const active = jobs.find((job) => !isFinished(job));
     if (active) return `${active.metadata.name} is not finished`;

@@ -10,11 +10,11 @@ import { DAEMON_SETS } from "@sagong/api";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { imageOf, isActive, isServing, ownedBy, ownerOf } from "../object-facts.js";
+import { imageOf, isActive, isServing, filterOwnedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { labelled, NAMESPACE, templateOf } from "./pod-template.js";
-import { create, deletePod, overTime, patch } from "./user-actions.js";
+import { labelledTemplate, NAMESPACE, templateOf } from "./pod-template.js";
+import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
 
 const NAME = "agent";
 const SET = [DAEMON_SETS, NAME] as [typeof DAEMON_SETS, string];
@@ -34,12 +34,12 @@ function planDaemonSets(random: Random, { safetyMs }: { readonly safetyMs: numbe
     metadata: { namespace: NAMESPACE, name: NAME },
     spec: {
       selector: { matchLabels: { app: NAME } },
-      template: labelled(NAME, { version: 1 }),
+      template: labelledTemplate(NAME, { version: 1 }),
       updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } },
     },
   };
   let version = 1;
-  const steps = overTime(random, safetyMs, () => {
+  const steps = scheduleActions(random, safetyMs, () => {
     if (below(4) === 0) return deletePod;
     const template = templateOf({ version: ++version, readyMs: 200 + below(3_000) });
     return patch("template", SET, { template });
@@ -61,7 +61,7 @@ class DaemonSetChecker implements WorkloadChecker {
     this.#scene = scene;
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/pods/")) return;
     // The cast is safe, because the key prefix determines the type.
     const [was, is] = [before, after] as [Pod | undefined, Pod | undefined];
@@ -71,10 +71,10 @@ class DaemonSetChecker implements WorkloadChecker {
     if (was && isServing(was) && !(is && isServing(is))) this.#checkLost(was, is);
   }
 
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     const set = this.#set;
     if (!set) return undefined;
-    const pods = ownedBy(this.#pods, set.metadata.uid);
+    const pods = filterOwnedBy(this.#pods, set.metadata.uid);
     const nodes = this.#scene.store.list("/minions/").length;
     if (pods.length !== nodes) return `${NAME} has ${pods.length} pods on ${nodes} nodes`;
     const image = imageOf(set.spec?.template.spec);
@@ -93,12 +93,12 @@ class DaemonSetChecker implements WorkloadChecker {
 
   #checkMade(made: Pod): void {
     const node = targetOf(made);
-    const own = ownedBy(this.#pods, ownerOf(made)).filter(
+    const own = filterOwnedBy(this.#pods, ownerOf(made)).filter(
       (pod) => isActive(pod) && targetOf(pod) === node,
     );
     if (own.length < 2) return;
     const names = own.map(({ metadata }) => metadata.name).join(", ");
-    this.#scene.violationLog.violated("daemon-one-a-node", `${node} has ${names}`);
+    this.#scene.violationLog.recordViolation("daemon-one-a-node", `${node} has ${names}`);
   }
 
   #checkLost(pod: Pod, now: Pod | undefined): void {
@@ -111,11 +111,11 @@ class DaemonSetChecker implements WorkloadChecker {
       return;
     }
     const lost = [...this.#lostMs.values()].filter((atMs) => world.nowMs - atMs <= LATE_MS).length;
-    const serving = ownedBy(this.#pods, ownerOf(pod)).filter(isServing).length;
+    const serving = filterOwnedBy(this.#pods, ownerOf(pod)).filter(isServing).length;
     const least = this.#scene.store.list("/minions/").length - 1;
     if (serving + lost >= least) return;
     const text = `${name} was taken: ${serving} are ready (${lost} were lost), less than ${least}`;
-    violationLog.violated("daemon-max-unavailable", text);
+    violationLog.recordViolation("daemon-max-unavailable", text);
   }
 }
 

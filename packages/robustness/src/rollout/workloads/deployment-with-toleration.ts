@@ -1,16 +1,16 @@
 /** A Deployment whose pods leave a tainted node quickly. */
 import type { Deployment } from "@sagong/api/gen/apps-v1";
-import { labelled, NAMESPACE } from "./pod-template.js";
+import { labelledTemplate, NAMESPACE } from "./pod-template.js";
 
 const NAME = "web";
 /** Replaces the default of 300 s. */
 const TOLERATION_SECONDS = 5;
 
-export function leaving(
+export function deploymentWithToleration(
   replicas: number,
   tolerationSeconds: number = TOLERATION_SECONDS,
 ): Deployment {
-  const template = labelled(NAME, { version: 1 });
+  const template = labelledTemplate(NAME, { version: 1 });
   const tolerations = ["not-ready", "unreachable"].map((state) => ({
     key: `node.kubernetes.io/${state}`,
     operator: "Exists",

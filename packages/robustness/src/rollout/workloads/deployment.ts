@@ -9,7 +9,7 @@ import { type Random, randomBelow } from "@sagong/base";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { RolloutChecker } from "../rollout-checker.js";
 import type { UserAction, UserStep, Workload, WorkloadPlan } from "../workload.js";
-import { labelled, NAMESPACE, type PretendedPod, templateOf } from "./pod-template.js";
+import { labelledTemplate, NAMESPACE, type PretendedPod, templateOf } from "./pod-template.js";
 
 /** Time for the cluster to start before the first rollout. */
 const FIRST_CHANGE_MS = 4_000;
@@ -28,7 +28,7 @@ export const DEPLOYMENT: Workload = {
   plan: planDeployments,
   check: ({ world, store, violationLog }) =>
     Object.assign(new RolloutChecker(world, violationLog), {
-      missing: () => describeUnfinishedRollout(store),
+      describeMissing: () => describeUnfinishedRollout(store),
     }),
 };
 
@@ -118,7 +118,7 @@ function deploymentOf(
       progressDeadlineSeconds: 60,
       revisionHistoryLimit: HISTORY_LIMIT,
       selector: { matchLabels: { app: name } },
-      template: labelled(name, FIRST_TEMPLATE),
+      template: labelledTemplate(name, FIRST_TEMPLATE),
     },
   };
 }

@@ -25,7 +25,7 @@ const MARKED: Pod = {
 async function violationsWhere(pod: Pod, asked: readonly Verb[]): Promise<readonly string[]> {
   const world = new SimulatedWorld(1);
   const violationLog = new ViolationLog(world);
-  const store = new SimulatedStore((change) => checker.changed(change));
+  const store = new SimulatedStore((change) => checker.onChange(change));
   const checker = DISRUPTION_BUDGET.check({
     world,
     store,

@@ -13,8 +13,8 @@ import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { isServing } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { labelled, NAMESPACE } from "./pod-template.js";
-import { create, deletePod, overTime } from "./user-actions.js";
+import { labelledTemplate, NAMESPACE } from "./pod-template.js";
+import { create, deletePod, scheduleActions } from "./user-actions.js";
 
 const NAME = "web";
 const LATE_MS = 30_000;
@@ -39,13 +39,13 @@ function planBudgets(
     metadata,
     spec: { selector, minAvailable: Math.max(1, replicas - 1 - below(2)) },
   };
-  const template = labelled(NAME, { version: 1, readyMs: 200 + below(3_000) });
+  const template = labelledTemplate(NAME, { version: 1, readyMs: 200 + below(3_000) });
   return {
     begin: [
       create(DEPLOYMENTS, { metadata, spec: { replicas, selector, template } } as object as Pod),
       create(POD_DISRUPTION_BUDGETS, budget),
     ],
-    steps: overTime(random, safetyMs, () => {
+    steps: scheduleActions(random, safetyMs, () => {
       if (below(4) === 0) return deletePod;
       const request = { verb: "drain", node: below(nodes), limitMs: DRAIN_LIMIT_MS } as const;
       return { kind: "drain", request };
@@ -62,7 +62,7 @@ class BudgetChecker implements WorkloadChecker {
     this.#scene = scene;
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/pods/") || !before) return;
     // The cast is safe, because the key prefix determines the type.
     const [was, is] = [before, after] as [Pod, Pod | undefined];
@@ -83,10 +83,10 @@ class BudgetChecker implements WorkloadChecker {
     const lost = [...this.#lostMs.values()].filter((atMs) => world.nowMs - atMs <= LATE_MS).length;
     if (left + lost >= least) return;
     const text = `${name} was evicted: ${left} are ready (${lost} were lost), less than ${least}`;
-    violationLog.violated("budget-kept", text);
+    violationLog.recordViolation("budget-kept", text);
   }
 
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     return describeUnfinishedRollout(this.#scene.store);
   }
 }

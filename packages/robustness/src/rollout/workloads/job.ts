@@ -10,11 +10,11 @@ import { JOBS } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { isActive, ownedBy, ownerOf } from "../object-facts.js";
+import { isActive, filterOwnedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { NAMESPACE, templateOf } from "./pod-template.js";
-import { create, deletePod, overTime, patch } from "./user-actions.js";
+import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
 
 const INDEX = "batch.kubernetes.io/job-completion-index";
 const JOBS_AT_ONCE = 2;
@@ -42,7 +42,7 @@ function planJobs(random: Random, { safetyMs }: { readonly safetyMs: number }): 
     },
   });
   const begin = Array.from({ length: JOBS_AT_ONCE }, () => create(JOBS, newJob()));
-  const steps = overTime(random, safetyMs, () => {
+  const steps = scheduleActions(random, safetyMs, () => {
     const one = [JOBS, `job-${below(made)}`] as [typeof JOBS, string];
     const kind = below(6);
     if (kind < 2) return create(JOBS, newJob());
@@ -73,7 +73,7 @@ class JobChecker implements WorkloadChecker {
     this.#scene = scene;
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     // The cast is safe, because the key prefix determines the type.
     if (key.startsWith("/jobs/") && after) this.#onJobChanged(before as Job, after as Job);
     if (!key.startsWith("/pods/")) return;
@@ -86,7 +86,7 @@ class JobChecker implements WorkloadChecker {
     if (!before && after) this.#onPodCreated(after as Pod);
   }
 
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     const jobs = this.#scene.store.list("/jobs/") as Job[]; // The key prefix determines the type.
     for (const { metadata, spec, status } of jobs) {
       const isComplete = status?.conditions?.some(
@@ -117,24 +117,24 @@ class JobChecker implements WorkloadChecker {
       const ended = this.#ended.get(uid)?.[outcome].size ?? 0;
       if (is >= was && is <= ended) continue;
       const text = `${name} has ${is} as ${outcome}, before ${was}, and ${ended} have ended so`;
-      this.#scene.violationLog.violated("job-counted-once", text);
+      this.#scene.violationLog.recordViolation("job-counted-once", text);
     }
   }
 
   #onPodCreated(made: Pod): void {
     const uid = ownerOf(made);
     const pods = this.#scene.store.list("/pods/") as Pod[]; // The key prefix determines the type.
-    const active = ownedBy(pods, uid).filter(isActive);
+    const active = filterOwnedBy(pods, uid).filter(isActive);
     const index = made.metadata.annotations?.[INDEX];
     const same = active.filter(({ metadata }) => metadata.annotations?.[INDEX] === index);
     const { violationLog } = this.#scene;
     if (index !== undefined && same.length > 1) {
       const names = same.map(({ metadata }) => metadata.name).join(", ");
-      violationLog.violated("job-one-an-index", `index ${index} has ${names}`);
+      violationLog.recordViolation("job-one-an-index", `index ${index} has ${names}`);
     }
     const most = this.#parallelism.get(uid) ?? 0;
     if (active.length <= most) return;
     const text = `${made.metadata.name} is one of ${active.length}, more than ${most}`;
-    violationLog.violated("job-parallelism", text);
+    violationLog.recordViolation("job-parallelism", text);
   }
 }

@@ -10,7 +10,7 @@ import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { isServing } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { leaving } from "./deployment-with-toleration.js";
+import { deploymentWithToleration } from "./deployment-with-toleration.js";
 import { create } from "./user-actions.js";
 
 const SAFETY_MS = 200_000;
@@ -30,7 +30,7 @@ function planLostNode(random: Random, { nodes }: { readonly nodes: number }): Wo
   const node = randomBelow(random, nodes);
   const atMs = 10_000 + randomBelow(random, 15_000);
   return {
-    begin: [create(DEPLOYMENTS, leaving(REPLICAS))],
+    begin: [create(DEPLOYMENTS, deploymentWithToleration(REPLICAS))],
     steps: [{ atMs, kind: "power-loss", node, downMs: LOST_MS }],
     settle: [],
   };
@@ -43,7 +43,7 @@ class LostNodeChecker implements WorkloadChecker {
     this.#scene = scene;
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/minions/") || !before || !after) return;
     // The cast is safe, because the key prefix determines the type.
     if (readinessOf(before as Node) !== "Unknown" || readinessOf(after as Node) !== "True") return;
@@ -52,10 +52,13 @@ class LostNodeChecker implements WorkloadChecker {
     const pods = (store.list("/pods/") as Pod[]).filter(isServing);
     const elsewhere = pods.filter(({ spec }) => spec?.nodeName !== name).length;
     if (elsewhere >= REPLICAS) return;
-    violationLog.violated("lost-node-replaced", `${elsewhere} pods are ready without ${name}`);
+    violationLog.recordViolation(
+      "lost-node-replaced",
+      `${elsewhere} pods are ready without ${name}`,
+    );
   }
 
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     return describeUnfinishedRollout(this.#scene.store);
   }
 }

@@ -15,12 +15,12 @@ import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Namespace } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
-import { ownedBy } from "../object-facts.js";
+import { filterOwnedBy } from "../object-facts.js";
 import { EPOCH_MS } from "../simulated-process.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, UserAction, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { labelled, NAMESPACE } from "./pod-template.js";
-import { create, overTime } from "./user-actions.js";
+import { labelledTemplate, NAMESPACE } from "./pod-template.js";
+import { create, scheduleActions } from "./user-actions.js";
 
 const NAMES = ["a", "b"];
 const TEAM = "team";
@@ -50,7 +50,7 @@ function planOwnership(random: Random, { safetyMs }: { readonly safetyMs: number
     };
   };
   const begin = [...NAMES.map((name) => create(DEPLOYMENTS, deployment(name))), ...newTeam()];
-  const steps = overTime(random, safetyMs, () => {
+  const steps = scheduleActions(random, safetyMs, () => {
     const kind = below(8);
     if (kind < 4) return deletion();
     if (kind < 7) return create(DEPLOYMENTS, deployment(NAMES[below(NAMES.length)] ?? ""));
@@ -63,7 +63,7 @@ function planOwnership(random: Random, { safetyMs }: { readonly safetyMs: number
 
 function deployment(name: string, namespace: string = NAMESPACE): Deployment {
   const selector = { matchLabels: { app: name } };
-  const template = labelled(name, { version: 1 });
+  const template = labelledTemplate(name, { version: 1 });
   return { metadata: { namespace, name }, spec: { replicas: 2, selector, template } };
 }
 
@@ -76,7 +76,7 @@ class OwnershipChecker implements WorkloadChecker {
     this.#scene = scene;
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     if (!key.startsWith("/deployments/") || !before) return;
     const { uid = "", name, finalizers = [], deletionTimestamp } = before.metadata;
     const { store, world, violationLog, askedBy } = this.#scene;
@@ -89,17 +89,18 @@ class OwnershipChecker implements WorkloadChecker {
     const askedMs = askedBy("delete", `deployments/${name}`)?.atMs ?? 0;
     if (askedMs > (this.#goingMs.get(uid) ?? 0)) return;
     // The cast is safe, because the key prefix determines the type.
-    const sets = ownedBy(store.list("/replicasets/") as ReplicaSet[], uid);
+    const sets = filterOwnedBy(store.list("/replicasets/") as ReplicaSet[], uid);
     const left = sets.find(({ metadata: { creationTimestamp = "" } }) => {
       return EPOCH_MS + world.nowMs - Date.parse(creationTimestamp) > LATE_MS;
     });
     if (!left) return;
     const text = `${name} is gone, and ${left.metadata.name} has it as its owner`;
-    if (finalizers.includes("foregroundDeletion")) violationLog.violated("foreground-waits", text);
-    if (finalizers.includes("orphan")) violationLog.violated("orphans-stay", text);
+    if (finalizers.includes("foregroundDeletion"))
+      violationLog.recordViolation("foreground-waits", text);
+    if (finalizers.includes("orphan")) violationLog.recordViolation("orphans-stay", text);
   }
 
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     const { store } = this.#scene;
     const namespaces = store.list("/namespaces/") as Namespace[]; // The key prefix determines the type.
     const going = namespaces.find(({ metadata }) => metadata.deletionTimestamp !== undefined);

@@ -47,7 +47,7 @@ export function templateOf(pod: PretendedPod): PodTemplateSpec {
 }
 
 /** Like `templateOf`, for an object that selects its pods by the label `app`. */
-export function labelled(name: string, pod: PretendedPod): PodTemplateSpec {
+export function labelledTemplate(name: string, pod: PretendedPod): PodTemplateSpec {
   const template = templateOf(pod);
   return { ...template, metadata: { ...template.metadata, labels: { app: name } } };
 }

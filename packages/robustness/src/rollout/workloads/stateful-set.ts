@@ -13,11 +13,11 @@ import { STATEFUL_SETS } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { imageOf, isReady, isServing, ownedBy, ownerOf } from "../object-facts.js";
+import { imageOf, isReady, isServing, filterOwnedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { labelled, NAMESPACE, templateOf } from "./pod-template.js";
-import { create, deletePod, overTime, patch } from "./user-actions.js";
+import { labelledTemplate, NAMESPACE, templateOf } from "./pod-template.js";
+import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
 
 const NAME = "db";
 const SET = [STATEFUL_SETS, NAME] as [typeof STATEFUL_SETS, string];
@@ -43,14 +43,14 @@ function planStatefulSets(
       serviceName: NAME,
       podManagementPolicy: below(3) === 0 ? "Parallel" : "OrderedReady",
       selector: { matchLabels: { app: NAME } },
-      template: labelled(NAME, { version: 1 }),
+      template: labelledTemplate(NAME, { version: 1 }),
     },
   };
   const update = (partition: number): object => ({
     updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition } },
   });
   let version = 1;
-  const steps = overTime(random, safetyMs, () => {
+  const steps = scheduleActions(random, safetyMs, () => {
     const kind = below(8);
     if (kind < 3) {
       const template = templateOf({ version: ++version, readyMs: 200 + below(2_000) });
@@ -78,7 +78,7 @@ class StatefulSetChecker implements WorkloadChecker {
     this.#scene = scene;
   }
 
-  changed({ key, before, after }: StoreChange): void {
+  onChange({ key, before, after }: StoreChange): void {
     const { world } = this.#scene;
     // The cast is safe, because the key prefix determines the type.
     if (key.startsWith("/statefulsets/") && before)
@@ -98,10 +98,10 @@ class StatefulSetChecker implements WorkloadChecker {
     if (was && isTaken) this.#checkTaken(pod, set);
   }
 
-  missing(): string | undefined {
+  describeMissing(): string | undefined {
     const set = this.#set;
     if (!set) return undefined;
-    const pods = ownedBy(this.#pods, set.metadata.uid);
+    const pods = filterOwnedBy(this.#pods, set.metadata.uid);
     const wanted = set.spec?.replicas ?? 1;
     if (pods.length !== wanted) return `${NAME} has ${pods.length} pods, expected ${wanted}`;
     const image = imageOf(set.spec?.template.spec);
@@ -128,7 +128,7 @@ class StatefulSetChecker implements WorkloadChecker {
       const readyMs = this.#readyMs.get(below) ?? Number.NEGATIVE_INFINITY;
       if (ready.has(below) || world.nowMs - readyMs <= LATE_MS) continue;
       const text = `${NAME}-${ordinal} was made, and ${NAME}-${below} has not been ready`;
-      return violationLog.violated("stateful-one-at-a-time", text);
+      return violationLog.recordViolation("stateful-one-at-a-time", text);
     }
   }
 
@@ -141,7 +141,7 @@ class StatefulSetChecker implements WorkloadChecker {
     const isAllowed = ordinalOf(pod) >= Math.min(partition, size);
     if (!this.#isByController(pod) || isAllowed || !isServing(pod)) return;
     const text = `${pod.metadata.name} was taken below the partition ${partition}`;
-    violationLog.violated("stateful-partition", text);
+    violationLog.recordViolation("stateful-partition", text);
   }
 
   #isByController({ metadata }: Pod): boolean {
@@ -166,11 +166,11 @@ class StatefulSetChecker implements WorkloadChecker {
         imageOf(one.set.spec?.template.spec) !== imageOf(pod.spec),
     );
     if (isForTemplate) return;
-    const above = ownedBy(this.#pods, set.metadata.uid).find(
+    const above = filterOwnedBy(this.#pods, set.metadata.uid).find(
       (one) => ordinalOf(one) > ordinalOf(pod),
     );
     if (!above) return;
-    violationLog.violated(
+    violationLog.recordViolation(
       "stateful-one-at-a-time",
       `${name} was taken while ${above.metadata.name} was there`,
     );
@@ -180,7 +180,7 @@ class StatefulSetChecker implements WorkloadChecker {
     const names = this.#scene.running().map(({ metadata }) => metadata.name);
     const twice = names.find((name, i) => names.indexOf(name) !== i);
     if (twice === undefined) return;
-    this.#scene.violationLog.violated("stateful-one-machine", `two machines run ${twice}`);
+    this.#scene.violationLog.recordViolation("stateful-one-machine", `two machines run ${twice}`);
   }
 }
 

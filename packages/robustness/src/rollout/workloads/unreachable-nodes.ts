@@ -8,7 +8,7 @@ import { DEPLOYMENTS } from "@sagong/api";
 import { type Random, randomBelow } from "@sagong/base";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import type { Workload, WorkloadPlan } from "../workload.js";
-import { leaving } from "./deployment-with-toleration.js";
+import { deploymentWithToleration } from "./deployment-with-toleration.js";
 import { create } from "./user-actions.js";
 
 const SAFETY_MS = 200_000;
@@ -26,12 +26,15 @@ export const UNREACHABLE_NODES: Workload = {
   faults: "not on nodes",
   plan: planSilence,
   check: ({ store, violationLog }) => ({
-    changed: ({ key, before, after }) => {
+    onChange: ({ key, before, after }) => {
       const isGoing = after?.metadata.deletionTimestamp !== undefined;
       if (!key.startsWith("/pods/") || !before || (after && !isGoing)) return;
-      violationLog.violated("no-eviction-in-silence", `${before.metadata.name} was taken away`);
+      violationLog.recordViolation(
+        "no-eviction-in-silence",
+        `${before.metadata.name} was taken away`,
+      );
     },
-    missing: () => describeUnfinishedRollout(store),
+    describeMissing: () => describeUnfinishedRollout(store),
   }),
 };
 
@@ -45,5 +48,9 @@ function planSilence(random: Random, { nodes }: { readonly nodes: number }): Wor
     who: `node-${i}`,
     forMs: forMs + randomBelow(random, 5_000),
   }));
-  return { begin: [create(DEPLOYMENTS, leaving(4, TOLERATION_SECONDS))], steps, settle: [] };
+  return {
+    begin: [create(DEPLOYMENTS, deploymentWithToleration(4, TOLERATION_SECONDS))],
+    steps,
+    settle: [],
+  };
 }

@@ -20,7 +20,7 @@ export const patch = (kind: string, of: [Resource, string], spec: object): UserA
 export const deletePod: UserAction = { kind: "delete-pod", request: { verb: "delete-pod" } };
 
 /** Schedules one action after the other until the safety phase ends. Some happen during another one. */
-export function overTime(
+export function scheduleActions(
   random: Random,
   safetyMs: number,
   next: () => UserAction,

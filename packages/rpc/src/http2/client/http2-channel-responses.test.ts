@@ -17,7 +17,7 @@ import {
 
 afterEach(closeAll);
 
-function gzipped(message: Uint8Array): Uint8Array {
+function gzipMessage(message: Uint8Array): Uint8Array {
   const content = prefixMessage(gzipSync(message));
   content[0] = 1;
   return content;
@@ -133,18 +133,18 @@ describe("Http2Channel: responses", () => {
       (stream) => {
         stream.respond({ ...HEAD, "grpc-encoding": "gzip" }, { waitForTrailers: true });
         stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
-        stream.end(gzipped(message));
+        stream.end(gzipMessage(message));
       };
     expect(await failing(answer(MESSAGE), 100)).toMatchObject({ status: 7 });
     expect(await failing(answer(new Uint8Array(100_000)), 1_000)).toMatchObject({
       code: StatusCode.resourceExhausted,
     });
-    expect(await failing((stream) => succeed(stream, gzipped(MESSAGE)))).toMatchObject({
+    expect(await failing((stream) => succeed(stream, gzipMessage(MESSAGE)))).toMatchObject({
       name: "RpcError",
     });
     const brotli = await failing((stream) => {
       stream.respond({ ...HEAD, "grpc-encoding": "br" });
-      stream.end(gzipped(MESSAGE));
+      stream.end(gzipMessage(MESSAGE));
     });
     expect(brotli).toMatchObject({
       code: StatusCode.internal,

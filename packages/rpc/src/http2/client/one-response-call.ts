@@ -11,7 +11,7 @@ import type { HeaderField } from "../hpack/header-field.js";
 import { Interruption } from "../../interruption.js";
 import { type CallHost, ClientCall } from "./client-call.js";
 import type { ClientSocket } from "./client-socket.js";
-import { overError, RequestSender } from "./request-sender.js";
+import { callEndedError, RequestSender } from "./request-sender.js";
 
 export interface Settle {
   readonly resolve: (response: unknown) => void;
@@ -131,7 +131,7 @@ export class ClientStreamCall extends OneResponseCall {
 
   protected ended(error: RpcError | undefined): void {
     this.#interruption.interrupt(undefined);
-    this.#sender.fail(error ?? overError());
+    this.#sender.fail(error ?? callEndedError());
     if (error !== undefined) return this.#settle.reject(error);
     try {
       this.#settle.resolve(this.response());

@@ -110,7 +110,7 @@ export class RequestSender {
 }
 
 /** The error for a sender whose call has ended successfully in the meantime. */
-export function overError(): RpcError {
+export function callEndedError(): RpcError {
   return new RpcError(StatusCode.unavailable, "the call has ended");
 }
 

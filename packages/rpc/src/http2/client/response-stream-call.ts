@@ -10,7 +10,7 @@ import { toRpcError } from "../../to-rpc-error.js";
 import type { HeaderField } from "../hpack/header-field.js";
 import { type CallHost, ClientCall } from "./client-call.js";
 import type { ClientSocket } from "./client-socket.js";
-import { overError, RequestSender } from "./request-sender.js";
+import { callEndedError, RequestSender } from "./request-sender.js";
 import { ResponseQueue } from "./response-queue.js";
 
 type Result = IteratorResult<unknown, undefined>;
@@ -192,7 +192,7 @@ export class DuplexStreamCall extends ResponseStreamCall implements DuplexCall<u
   }
 
   protected override ended(error: RpcError | undefined): void {
-    this.#sender.fail(error ?? overError());
+    this.#sender.fail(error ?? callEndedError());
     super.ended(error);
   }
 }

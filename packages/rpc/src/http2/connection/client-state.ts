@@ -38,7 +38,7 @@ export class ClientState extends ConnectionState<ClientEvent> {
     return streamId >= this.#nextStreamId || streamId % 2 === 0;
   }
 
-  tell(event: ConnectionEvent): void {
+  emitShared(event: ConnectionEvent): void {
     this.emit(event);
   }
 
@@ -99,7 +99,7 @@ export class ClientState extends ConnectionState<ClientEvent> {
     if (errorCode === ErrorCode.refusedStream) {
       this.emit({ kind: "unprocessed", streamId, message: "the server refused the stream" });
     } else {
-      this.tell({ kind: "reset", streamId, errorCode });
+      this.emitShared({ kind: "reset", streamId, errorCode });
     }
     this.#removeOpen(stream, "ended");
   }

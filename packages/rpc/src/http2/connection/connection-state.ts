@@ -74,7 +74,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
       writer: this.writer,
       events: {
         ended: (stream) => this.endLocal(stream),
-        writable: ({ id }) => this.tell({ kind: "writable", streamId: id }),
+        writable: ({ id }) => this.emitShared({ kind: "writable", streamId: id }),
         worked: () => this.work(),
       },
     });
@@ -102,7 +102,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
   /** Called after the peer's END_STREAM has arrived. */
   abstract endRemote(stream: Stream): void;
   /** Emits an event that exists on both sides. */
-  abstract tell(event: ServerEvent & ClientEvent): void;
+  abstract emitShared(event: ServerEvent & ClientEvent): void;
 
   get isClosed(): boolean {
     return this.phase === "closed";
@@ -185,7 +185,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
 
   /** Resets a stream after an error of the peer on it (§5.4.2). */
   fault(stream: Stream, code: ErrorCode): void {
-    this.tell({ kind: "reset", streamId: stream.id, errorCode: code });
+    this.emitShared({ kind: "reset", streamId: stream.id, errorCode: code });
     this.reset(stream, code);
     this.spend("resets", "errors of streams");
   }
@@ -235,6 +235,6 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
   #finish(errorCode: ErrorCode, message: string): void {
     this.phase = "closed";
     this.streams.clear();
-    this.tell({ kind: "closed", errorCode, message });
+    this.emitShared({ kind: "closed", errorCode, message });
   }
 }

@@ -8,7 +8,7 @@ import { DEFAULT_LIMITS } from "./limits.js";
 const { streamWindow, queuedBytesMax } = DEFAULT_LIMITS;
 
 /** A stream whose answer has begun. */
-function answering(client: RawClient, streamId = 1): RawClient {
+function beginAnswer(client: RawClient, streamId = 1): RawClient {
   client.request(streamId);
   client.connection.respond(streamId, OK, { endStream: false });
   return client.read().forget();
@@ -25,7 +25,7 @@ function dataBytes(client: RawClient, streamId?: number): number {
 
 describe("ServerConnection: sending", () => {
   it("§6.9.1: MUST NOT send more than the stream's window, and resumes when it widens", () => {
-    const client = answering(
+    const client = beginAnswer(
       new RawClient().open([{ id: SettingId.initialWindowSize, value: 10 }]),
     );
     client.connection.send(1, new Uint8Array(25));
@@ -38,8 +38,8 @@ describe("ServerConnection: sending", () => {
 
   it("§6.9.1: MUST NOT send more than the connection's window, shared by streams in turn", () => {
     const client = new RawClient().open([{ id: SettingId.initialWindowSize, value: WINDOW_MAX }]);
-    answering(client, 1);
-    answering(client, 3);
+    beginAnswer(client, 1);
+    beginAnswer(client, 3);
     client.connection.send(1, new Uint8Array(200_000));
     client.connection.send(3, new Uint8Array(200_000));
     expect(dataBytes(client.read())).toBe(DEFAULT_WINDOW);
@@ -52,13 +52,15 @@ describe("ServerConnection: sending", () => {
   });
 
   it("§6.9.1: END_STREAM needs no window", () => {
-    const client = answering(new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]));
+    const client = beginAnswer(
+      new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]),
+    );
     client.connection.end(1);
     expect(client.read().frames).toMatchObject([{ kind: "data", flowBytes: 0, endStream: true }]);
   });
 
   it("§6.9.2: SETTINGS MUST move the windows of open streams, even below zero", () => {
-    const client = answering(new RawClient().open());
+    const client = beginAnswer(new RawClient().open());
     client.connection.send(1, new Uint8Array(70_000));
     expect(dataBytes(client.read())).toBe(65_535);
     client.write((writer) => writer.windowUpdate(0, 100_000));
@@ -70,7 +72,7 @@ describe("ServerConnection: sending", () => {
   });
 
   it("§6.9.1: a window above 2^31-1 MUST end the stream or the connection", () => {
-    const client = answering(new RawClient().open());
+    const client = beginAnswer(new RawClient().open());
     client.write((writer) => writer.windowUpdate(1, WINDOW_MAX));
     expect(client.resetOf(1)).toBe(ErrorCode.flowControlError);
     expect(client.goaway).toBeUndefined();
@@ -79,7 +81,7 @@ describe("ServerConnection: sending", () => {
   });
 
   it("§6.9.2: SETTINGS that overflow a stream's window MUST be a FLOW_CONTROL_ERROR", () => {
-    const client = answering(new RawClient().open());
+    const client = beginAnswer(new RawClient().open());
     client.write((writer) => writer.windowUpdate(1, 1));
     client.write((writer) =>
       writer.settings([{ id: SettingId.initialWindowSize, value: WINDOW_MAX }]),
@@ -88,7 +90,9 @@ describe("ServerConnection: sending", () => {
   });
 
   it("still emits `writable` if send() is called during backpressure", () => {
-    const client = answering(new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]));
+    const client = beginAnswer(
+      new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]),
+    );
     expect(client.connection.send(1, new Uint8Array(queuedBytesMax))).toBe(false);
     // The queue is now below the limit that starts backpressure, but above the one that ends it.
     client.write((writer) => writer.windowUpdate(1, queuedBytesMax / 4));
@@ -99,7 +103,9 @@ describe("ServerConnection: sending", () => {
   });
 
   it("send() signals backpressure, and the `writable` event ends it", () => {
-    const client = answering(new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]));
+    const client = beginAnswer(
+      new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]),
+    );
     expect(client.connection.send(1, new Uint8Array(queuedBytesMax - 1))).toBe(true);
     expect(client.connection.send(1, new Uint8Array(1))).toBe(false);
     client.write((writer) => writer.windowUpdate(1, queuedBytesMax / 2));
@@ -109,7 +115,9 @@ describe("ServerConnection: sending", () => {
   });
 
   it("discards the queued data of a reset stream", () => {
-    const client = answering(new RawClient().open([{ id: SettingId.initialWindowSize, value: 1 }]));
+    const client = beginAnswer(
+      new RawClient().open([{ id: SettingId.initialWindowSize, value: 1 }]),
+    );
     client.connection.send(1, new Uint8Array(100));
     client.connection.endWithTrailers(1, OK, { isShared: false });
     client.read().write((writer) => writer.rstStream(1, ErrorCode.cancel));
@@ -171,7 +179,7 @@ describe("ServerConnection: a client that does not read", () => {
     const client = new RawClient({ outputBytesMax: 50_000 });
     client.open([{ id: SettingId.initialWindowSize, value: WINDOW_MAX }]);
     client.write((writer) => writer.windowUpdate(0, WINDOW_MAX - DEFAULT_WINDOW));
-    answering(client);
+    beginAnswer(client);
     client.connection.send(1, new Uint8Array(1_000_000));
     expect(client.connection.wantsInput).toBe(false);
     const parts = client.connection.takeOutput();

@@ -104,7 +104,7 @@ export class InboundFrames {
       stream.unconsumedBytes -= padding;
       state.giveBack(padding, stream);
     }
-    if (data.length > 0 || endStream) state.tell({ kind: "data", streamId, data, endStream });
+    if (data.length > 0 || endStream) state.emitShared({ kind: "data", streamId, data, endStream });
     if (endStream) state.endRemote(stream);
   }
 
@@ -143,7 +143,7 @@ export class InboundFrames {
     if (!endStream || isTooLarge || isShort || fault !== undefined) {
       return this.#state.fault(stream, ErrorCode.protocolError);
     }
-    this.#state.tell({ kind: "trailers", streamId: stream.id, fields });
+    this.#state.emitShared({ kind: "trailers", streamId: stream.id, fields });
     this.#state.endRemote(stream);
   }
 
@@ -184,7 +184,7 @@ export class InboundFrames {
       return this.#state.writer.ping(data, { isAck: true });
     }
     this.#state.spend("idleFrames", "PING");
-    if (!this.#state.receivePong(data)) this.#state.tell({ kind: "pong", data });
+    if (!this.#state.receivePong(data)) this.#state.emitShared({ kind: "pong", data });
   }
 
   /** Handles a WINDOW_UPDATE frame (RFC 9113 §6.9). */

@@ -30,7 +30,7 @@ export class ServerState extends ConnectionState<ServerEvent> {
     return streamId > this.#lastPeerStreamId || streamId % 2 === 0;
   }
 
-  tell(event: ConnectionEvent): void {
+  emitShared(event: ConnectionEvent): void {
     this.emit(event);
   }
 
@@ -53,7 +53,7 @@ export class ServerState extends ConnectionState<ServerEvent> {
   receiveHead(): void {}
 
   receiveReset(stream: Stream, errorCode: number): void {
-    this.tell({ kind: "reset", streamId: stream.id, errorCode });
+    this.emitShared({ kind: "reset", streamId: stream.id, errorCode });
     this.remove(stream, "ended");
     this.spend("resets", "RST_STREAM");
   }

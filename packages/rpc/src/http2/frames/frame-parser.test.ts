@@ -66,7 +66,7 @@ const written: fc.Arbitrary<{ frame: Frame; write: (writer: FrameWriter) => void
 );
 
 /** Converts bytes to text, which is compared much faster. */
-function plain(frame: Frame): unknown {
+function toComparable(frame: Frame): unknown {
   return Object.fromEntries(
     Object.entries(frame).map(([key, value]) => [
       key,
@@ -76,7 +76,7 @@ function plain(frame: Frame): unknown {
 }
 
 /** Joins DATA frames that were parsed in parts, so that they equal the written frames. */
-function joined(frames: readonly Frame[], list: readonly { frame: Frame }[]): Frame[] {
+function joinDataFrames(frames: readonly Frame[], list: readonly { frame: Frame }[]): Frame[] {
   const rest = [...frames];
   return list.map(({ frame: { kind, ...wanted } }) => {
     let frame = rest.shift();
@@ -111,8 +111,8 @@ describe("FrameParser.parse()", () => {
         const whole = concatBytes(writer.take());
         expect(whole.length).toBe(pending);
         expect(writer.pendingBytes).toBe(0);
-        expect(joined(framesOf(cut(whole, cuts)), list).map(plain)).toEqual(
-          list.map(({ frame }) => plain(frame)),
+        expect(joinDataFrames(framesOf(cut(whole, cuts)), list).map(toComparable)).toEqual(
+          list.map(({ frame }) => toComparable(frame)),
         );
       }),
       { numRuns: 200 },

@@ -28,7 +28,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant("limit" as const), bytes: fc.nat(400) }),
 );
 
-const plain = (fields: readonly HeaderField[]): unknown =>
+const namesAndValuesOf = (fields: readonly HeaderField[]): unknown =>
   fields.map((one) => ({ name: one.name, value: one.value }));
 
 const SHARED: readonly (readonly HeaderField[])[] = [
@@ -54,7 +54,7 @@ describe("HpackEncoder", () => {
           }
           const fields = one.kind === "list" ? one.fields : (SHARED[one.index] ?? []);
           const block = one.kind === "list" ? encoder.encode(fields) : encoder.encodeShared(fields);
-          expect(plain(decoder.decode(block).fields)).toEqual(plain(fields));
+          expect(namesAndValuesOf(decoder.decode(block).fields)).toEqual(namesAndValuesOf(fields));
           expect(decoder.table.bytes).toBe(encoder.table.bytes);
         }
       }),
@@ -78,7 +78,9 @@ describe("HpackEncoder", () => {
     const good: HeaderField = { name: "a", value: "b", indexing: "incremental" };
     expect(() => encoder.encode([good, { name: "c", value: "∂" }])).toThrow(RangeError);
     const decoder = new HpackDecoder({ listBytesMax: 1000 });
-    expect(plain(decoder.decode(encoder.encode([good])).fields)).toEqual(plain([good]));
+    expect(namesAndValuesOf(decoder.decode(encoder.encode([good])).fields)).toEqual(
+      namesAndValuesOf([good]),
+    );
   });
 
   it("limitTable() signals the smallest size of an interval, then the last one (§4.2)", () => {

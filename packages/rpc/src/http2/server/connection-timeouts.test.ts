@@ -4,7 +4,7 @@ import { TimeoutWatch, type WatchedConnection } from "./connection-timeouts.js";
 
 const TIMES = { setupMs: 30, silenceMs: 1_000, answerMs: 20, headMs: 10, stallMs: 60 };
 
-function watched() {
+function createWatchedConnection() {
   const clock = new VirtualClock();
   const log: string[] = [];
   const connection: WatchedConnection & { isSetUp: boolean } = {
@@ -20,7 +20,7 @@ function watched() {
 
 describe("TimeoutWatch", () => {
   it("disconnects a client that does not acknowledge our SETTINGS in time", () => {
-    const { clock, log, connection } = watched();
+    const { clock, log, connection } = createWatchedConnection();
     connection.isSetUp = false;
     clock.advance(29);
     expect(log).toEqual([]);
@@ -29,7 +29,7 @@ describe("TimeoutWatch", () => {
   });
 
   it("pings a silent client, and disconnects it if it does not reply", () => {
-    const { clock, log } = watched();
+    const { clock, log } = createWatchedConnection();
     clock.advance(30 + 999);
     expect(log).toEqual([]);
     clock.advance(1);
@@ -39,7 +39,7 @@ describe("TimeoutWatch", () => {
   });
 
   it("treats any received bytes as a sign of life", () => {
-    const { clock, log, watch } = watched();
+    const { clock, log, watch } = createWatchedConnection();
     clock.advance(30 + 500);
     watch.heard(false);
     clock.advance(500);
@@ -54,7 +54,7 @@ describe("TimeoutWatch", () => {
   });
 
   it("disconnects a client that never finishes a header section, even if it is active", () => {
-    const { clock, log, watch } = watched();
+    const { clock, log, watch } = createWatchedConnection();
     watch.heard(true);
     clock.advance(9);
     watch.heard(true);
@@ -63,7 +63,7 @@ describe("TimeoutWatch", () => {
   });
 
   it("accepts a header section that ends in time", () => {
-    const { clock, log, watch } = watched();
+    const { clock, log, watch } = createWatchedConnection();
     watch.heard(true);
     clock.advance(9);
     watch.heard(false);
@@ -72,11 +72,11 @@ describe("TimeoutWatch", () => {
   });
 
   it("disconnects a client that reads no pending output, but not one that reads some", () => {
-    const { clock, log, watch } = watched();
-    watch.stalled();
+    const { clock, log, watch } = createWatchedConnection();
+    watch.onStalled();
     clock.advance(59);
-    watch.moved();
-    watch.stalled();
+    watch.onProgress();
+    watch.onStalled();
     clock.advance(59);
     expect(log).toEqual([]);
     clock.advance(1);
@@ -84,12 +84,12 @@ describe("TimeoutWatch", () => {
   });
 
   it("does nothing after stop()", () => {
-    const { clock, log, watch } = watched();
+    const { clock, log, watch } = createWatchedConnection();
     watch.heard(true);
-    watch.stalled();
+    watch.onStalled();
     watch.stop();
     watch.heard(true);
-    watch.stalled();
+    watch.onStalled();
     clock.advance(10_000);
     expect(log).toEqual([]);
     expect(clock.nextAtMs()).toBeUndefined();

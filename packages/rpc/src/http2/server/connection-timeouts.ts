@@ -77,12 +77,12 @@ export class TimeoutWatch {
   }
 
   /** Called when the client does not accept waiting data. */
-  stalled(): void {
+  onStalled(): void {
     if (!this.#isStopped) this.#stall ??= this.#after(this.#times.stallMs);
   }
 
   /** Called when the client has accepted data. */
-  moved(): void {
+  onProgress(): void {
     this.#stall?.cancel();
     this.#stall = undefined;
   }

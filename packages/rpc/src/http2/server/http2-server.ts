@@ -4,7 +4,7 @@
  */
 import { realClock } from "@sagong/base/real";
 import type { ServiceImplementation } from "../../handler.js";
-import { type HttpHandler, notFound } from "../../http/http-exchange.js";
+import { type HttpHandler, respondNotFound } from "../../http/http-exchange.js";
 import { adaptHttpHandler, adaptUpgrades } from "../../http/node-exchange.js";
 import { ConnectionListener, type Http2Socket } from "../../listener/connection-listener.js";
 import type {
@@ -75,7 +75,9 @@ class Http2Server implements RpcServer {
         connectionsMax: options.connectionsMax,
         onFull: options.onFull,
         hasStrangers: strangers !== undefined,
-        http1: options.http1 ?? adaptHttpHandler(options.http ?? notFound, { clock: this.#clock }),
+        http1:
+          options.http1 ??
+          adaptHttpHandler(options.http ?? respondNotFound, { clock: this.#clock }),
         upgrade:
           options.http && options.upgrades
             ? adaptUpgrades(options.http, { clock: this.#clock })

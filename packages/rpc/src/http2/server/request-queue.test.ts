@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from "vitest";
 import { HealthCheckRequest } from "../../gen/health.js";
 import { RequestQueue } from "./request-queue.js";
 
-const encoded = (service: string): Uint8Array =>
+const encodeRequest = (service: string): Uint8Array =>
   HealthCheckRequest.encode(HealthCheckRequest.create({ service }));
 
 function queue(onTaken: () => void = () => {}): RequestQueue<HealthCheckRequest> {
@@ -18,11 +18,11 @@ async function services(requests: AsyncIterable<HealthCheckRequest>): Promise<st
 describe("RequestQueue", () => {
   it("returns requests in order, whether they arrive before or after the read", async () => {
     const requests = queue();
-    requests.push(encoded("a"));
-    requests.push(encoded("b"));
+    requests.push(encodeRequest("a"));
+    requests.push(encodeRequest("b"));
     const all = services(requests);
     await new Promise((resolve) => setImmediate(resolve));
-    requests.push(encoded("c"));
+    requests.push(encodeRequest("c"));
     requests.end();
     expect(await all).toEqual(["a", "b", "c"]);
   });
@@ -30,7 +30,7 @@ describe("RequestQueue", () => {
   it("stores copies, counts them, and reports when they are consumed", async () => {
     const onTaken = vi.fn<() => void>();
     const requests = queue(onTaken);
-    const chunk = Buffer.from(encoded("abc"));
+    const chunk = Buffer.from(encodeRequest("abc"));
     requests.push(chunk);
     chunk.fill(0);
     expect(requests.unreadBytes).toBeGreaterThan(5);
@@ -47,7 +47,7 @@ describe("RequestQueue", () => {
     await expect(reading).rejects.toThrow("cancelled");
     await expect(requests.next()).rejects.toThrow("cancelled");
     const other = queue();
-    other.push(encoded("a"));
+    other.push(encodeRequest("a"));
     other.fail(new Error("cancelled"));
     expect(other.unreadBytes).toBe(0);
     await expect(other.next()).rejects.toThrow("cancelled");
@@ -56,16 +56,16 @@ describe("RequestQueue", () => {
   it("rejects with the decoding error of a request, and then ends", async () => {
     const requests = queue();
     requests.push(Uint8Array.of(0x0a, 0x7f));
-    requests.push(encoded("a"));
+    requests.push(encodeRequest("a"));
     await expect(requests.next()).rejects.toThrow("Cannot decode grpc.health.v1");
     expect(await requests.next()).toEqual({ done: true, value: undefined });
   });
 
   it("counts new requests as unread after the handler stops iterating", async () => {
     const requests = queue();
-    requests.push(encoded("a"));
+    requests.push(encodeRequest("a"));
     for await (const _ of requests) break;
-    requests.push(encoded("b"));
+    requests.push(encodeRequest("b"));
     expect(requests.unreadBytes).toBeGreaterThan(3);
     expect(await requests.next()).toEqual({ done: true, value: undefined });
   });

@@ -138,7 +138,7 @@ class Talker {
    * Returns the fields of the stream's trailers, or of its only field section. Call it in the order
    * of the streams.
    */
-  async ending(streamId: number): Promise<Readonly<Record<string, string>>> {
+  async readTrailers(streamId: number): Promise<Readonly<Record<string, string>>> {
     const isEnd = (frame: Frame): boolean =>
       frame.kind === "headers" && frame.streamId === streamId && frame.endStream;
     await this.until((frames) => frames.some(isEnd));
@@ -170,7 +170,7 @@ describe("ServerSocket", () => {
       client.begin(streamId);
       client.data(streamId, half);
     }
-    const refused = await client.ending(5);
+    const refused = await client.readTrailers(5);
     expect(refused["grpc-status"]).toBe(String(StatusCode.resourceExhausted));
     expect(refused["grpc-message"]).toContain(`expected at most ${BUDGET_BYTES}`);
     expect(client.budget.heldBytes).toBe(80_000);
@@ -180,7 +180,7 @@ describe("ServerSocket", () => {
       40_000,
     );
     client.data(3, rest, true);
-    expect((await client.ending(3))["grpc-status"]).toBe("0");
+    expect((await client.readTrailers(3))["grpc-status"]).toBe("0");
     expect(client.budget.heldBytes).toBe(0);
   });
 
@@ -198,7 +198,7 @@ describe("ServerSocket", () => {
     client.send((writer) => writer.ping(new Uint8Array(8), { isAck: true }));
     client.begin(1);
     client.data(1, EMPTY, true);
-    expect((await client.ending(1))["grpc-status"]).toBe("0");
+    expect((await client.readTrailers(1))["grpc-status"]).toBe("0");
     client.clock.advance(20_000);
     expect(client.isClosed).toBe(false);
     client.clock.advance(7_200_000);

@@ -264,7 +264,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     } else if (!connection.wantsInput && !socket.isPaused()) {
       socket.pause();
     }
-    if (socket.writableNeedDrain || connection.isClosed) this.#timeoutWatch.stalled();
+    if (socket.writableNeedDrain || connection.isClosed) this.#timeoutWatch.onStalled();
   }
 
   /** Removes and returns the callbacks whose streams have ended. */
@@ -279,7 +279,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
   }
 
   #onDrain(): void {
-    this.#timeoutWatch.moved();
+    this.#timeoutWatch.onProgress();
     this.#write();
     if (this.connection.wantsInput && this.#socket.isPaused()) this.#socket.resume();
   }

@@ -10,7 +10,7 @@ import { toRpcError } from "../../to-rpc-error.js";
 import { type CallHost, type CallRequest, OpenServerCall } from "./server-call.js";
 import { RequestQueue } from "./request-queue.js";
 import { ResponsePump } from "./response-pump.js";
-import { incomplete, tooMany } from "./unary-call.js";
+import { incompleteRequestError, tooManyRequestMessagesError } from "./unary-call.js";
 
 /** Maximum bytes of unread requests before the client must wait. */
 const UNREAD_BYTES_MAX = 64 * 1024;
@@ -55,7 +55,7 @@ export class StreamCall extends OpenServerCall {
   onEnd(): void {
     if (this.isOver) return;
     const isShort = this.isWithinMessage || (this.#requests === undefined && !this.#hasStarted);
-    if (isShort) return this.stop(incomplete());
+    if (isShort) return this.stop(incompleteRequestError());
     this.#requests?.end();
   }
 
@@ -76,7 +76,7 @@ export class StreamCall extends OpenServerCall {
 
   #receive(message: Uint8Array): void {
     if (this.#requests !== undefined) return this.#requests.push(message);
-    if (this.#hasStarted) throw tooMany(this.request.method.path);
+    if (this.#hasStarted) throw tooManyRequestMessagesError(this.request.method.path);
     this.#respondMany(this.request.method.request.decode(message));
   }
 

@@ -21,7 +21,7 @@ export class UnaryCall extends OpenServerCall implements Consumer<unknown> {
     }
     try {
       for (const message of this.read(bytes)) {
-        if (this.#message) throw tooMany(this.request.method.path);
+        if (this.#message) throw tooManyRequestMessagesError(this.request.method.path);
         // A message that waits for the end of the request is copied, so that it does not keep the
         // whole chunk in memory.
         this.#message = isLast ? message : new Uint8Array(message);
@@ -35,7 +35,7 @@ export class UnaryCall extends OpenServerCall implements Consumer<unknown> {
   onEnd(): void {
     if (this.isOver) return;
     try {
-      if (this.#message === undefined || this.isWithinMessage) throw incomplete();
+      if (this.#message === undefined || this.isWithinMessage) throw incompleteRequestError();
       // The type follows from `method.kind`; see CallRequest.
       const handler = this.request.handler as (request: unknown, call: ServerCall) => unknown;
       const result = handler(this.request.method.request.decode(this.#message), this);
@@ -78,11 +78,11 @@ export class UnaryCall extends OpenServerCall implements Consumer<unknown> {
   }
 }
 
-export function incomplete(): RpcError {
+export function incompleteRequestError(): RpcError {
   return new RpcError(StatusCode.internal, "Cannot read the request: it ends within a message");
 }
 
-export function tooMany(path: string): RpcError {
+export function tooManyRequestMessagesError(path: string): RpcError {
   return new RpcError(StatusCode.unimplemented, `Cannot call ${path}: more than one request`);
 }
 

@@ -18,7 +18,7 @@ import type {
 } from "@sagong/api/gen/resource-v1";
 import { allocationOf, type Chosen } from "./allocation-result.js";
 import type { OfferedDevice, PoolsOfNode } from "./device-pools.js";
-import { answers, ClaimError, type Wish, wishesOf } from "./device-request.js";
+import { satisfiesRequest, ClaimError, type Wish, wishesOf } from "./device-request.js";
 
 export interface DeviceSupply {
   readonly poolsOf: PoolsOfNode;
@@ -66,7 +66,7 @@ export function allocateDevices(
   const fitting = new Map(
     wanted
       .flatMap(({ wishes }) => wishes)
-      .map((wish) => [wish, offered.filter((device) => answers(device, wish))]),
+      .map((wish) => [wish, offered.filter((device) => satisfiesRequest(device, wish))]),
   );
   let steps = 0;
   const step = (): void => {

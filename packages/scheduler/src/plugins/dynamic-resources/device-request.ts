@@ -61,7 +61,7 @@ const known = new WeakMap<Device, Map<string, boolean>>();
 /**
  * Whether the device satisfies the request. Throws `ClaimError` if a condition cannot be evaluated.
  */
-export function answers({ driver, device }: OfferedDevice, wish: Wish): boolean {
+export function satisfiesRequest({ driver, device }: OfferedDevice, wish: Wish): boolean {
   // Devices that use shared counters are not supported.
   if (device.consumesCounters?.length) return false;
   const closing = (device.taints ?? []).filter(({ effect }) => CLOSING.includes(effect));

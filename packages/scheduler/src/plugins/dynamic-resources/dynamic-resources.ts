@@ -58,7 +58,7 @@ export interface PlacedClaim {
  * The claims of a pod on this node, with their new allocations. Undefined if the node lacks the
  * devices.
  */
-export function placedClaims(
+export function allocateClaimsOnNode(
   pod: Pod,
   node: Stored<Node>,
   devices: DeviceView,

@@ -76,7 +76,7 @@ export function countsAllNodes(
   const nodeCount = nodeDomains.byNode.size;
   return constraints.every(
     ({ topologyKey, includesAll }) =>
-      includesAll && nodeDomains.within(topologyKey).total === nodeCount,
+      includesAll && nodeDomains.countsBy(topologyKey).total === nodeCount,
   );
 }
 

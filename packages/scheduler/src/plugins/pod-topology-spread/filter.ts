@@ -105,8 +105,8 @@ interface Counted {
 function countAll({ pod, constraint, cluster }: Counting): Counted {
   const counts = new LayeredCounts();
   for (const one of countedClasses(pod, constraint, cluster))
-    counts.add(one.pods.within(constraint.topologyKey).counts);
-  return { counts, domains: cluster.nodeDomains.within(constraint.topologyKey).counts };
+    counts.add(one.pods.countsBy(constraint.topologyKey).counts);
+  return { counts, domains: cluster.nodeDomains.countsBy(constraint.topologyKey).counts };
 }
 
 function countOn(nodes: readonly CandidateNode[], { pod, constraint, cluster }: Counting): Counted {

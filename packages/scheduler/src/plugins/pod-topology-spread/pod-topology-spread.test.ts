@@ -31,7 +31,10 @@ const soft = (topologyKey: string, more: Partial<TopologySpreadConstraint> = {})
 const hard = (topologyKey: string, more: Partial<TopologySpreadConstraint> = {}) =>
   soft(topologyKey, { whenUnsatisfiable: "DoNotSchedule", ...more });
 
-const incoming = (constraints: TopologySpreadConstraint[], more: Partial<PodSpec> = {}): Pod =>
+const podWithConstraints = (
+  constraints: TopologySpreadConstraint[],
+  more: Partial<PodSpec> = {},
+): Pod =>
   podOf("p", {
     labels: { foo: "", bar: "" },
     spec: { topologySpreadConstraints: constraints, ...more },
@@ -66,26 +69,34 @@ const fits = (pod: Pod, nodes: readonly CandidateNode[]): string =>
 describe("PodTopologySpread filter()", () => {
   it("keeps zones within maxSkew of the emptiest", () => {
     const nodes = [node("a", "1", 1), node("b", "1", 2), node("x", "2", 0), node("y", "2", 2)];
-    expect(fits(incoming([hard(ZONE)]), nodes)).toBe("--xy");
-    expect(fits(incoming([hard(ZONE, { maxSkew: 2 })]), nodes)).toBe("abxy");
+    expect(fits(podWithConstraints([hard(ZONE)]), nodes)).toBe("--xy");
+    expect(fits(podWithConstraints([hard(ZONE, { maxSkew: 2 })]), nodes)).toBe("abxy");
   });
 
   it("requires all constraints at once", () => {
     const nodes = [node("a", "1", 2), node("b", "1", 1), node("x", "2", 0), node("y", "2", 3)];
-    expect(fits(incoming([hard(ZONE), hard(HOST)]), nodes)).toBe("--x-");
+    expect(fits(podWithConstraints([hard(ZONE), hard(HOST)]), nodes)).toBe("--x-");
     const more = [...nodes.slice(0, 3), node("y", "2", 4)];
-    expect(fits(incoming([hard(ZONE), hard(HOST)]), more)).toBe("----");
+    expect(fits(podWithConstraints([hard(ZONE), hard(HOST)]), more)).toBe("----");
   });
 
   it("rejects a node without the topology key, and does not count its pods", () => {
     const nodes = [node("a", "1", 1), node("b", "2", 1), node("c", undefined, 0)];
-    expect(reasons(incoming([hard(ZONE)]), nodes)).toEqual([undefined, undefined, NO_DOMAIN]);
+    expect(reasons(podWithConstraints([hard(ZONE)]), nodes)).toEqual([
+      undefined,
+      undefined,
+      NO_DOMAIN,
+    ]);
   });
 
   it("treats the minimum as 0 while there are fewer domains than minDomains", () => {
     const nodes = [node("a", "1", 2), node("b", "2", 2), node("c", "3", 1)];
-    expect(fits(incoming([hard(HOST, { maxSkew: 2, minDomains: 4 })]), nodes)).toBe("--c");
-    expect(fits(incoming([hard(HOST, { maxSkew: 2, minDomains: 2 })]), nodes)).toBe("abc");
+    expect(fits(podWithConstraints([hard(HOST, { maxSkew: 2, minDomains: 4 })]), nodes)).toBe(
+      "--c",
+    );
+    expect(fits(podWithConstraints([hard(HOST, { maxSkew: 2, minDomains: 2 })]), nodes)).toBe(
+      "abc",
+    );
   });
 
   it("counts only nodes that match the pod's affinity, unless the policy is Ignore", () => {
@@ -95,24 +106,26 @@ describe("PodTopologySpread filter()", () => {
     const required = { nodeSelectorTerms: [{ matchExpressions: [expression] }] };
     const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: required };
     const spec = { affinity: { nodeAffinity } };
-    expect(fits(incoming([hard(ZONE)], spec), nodes)).toBe("abc"); // NodeAffinity refuses c.
-    const all = incoming([hard(ZONE, { nodeAffinityPolicy: "Ignore" })], spec);
+    expect(fits(podWithConstraints([hard(ZONE)], spec), nodes)).toBe("abc"); // NodeAffinity refuses c.
+    const all = podWithConstraints([hard(ZONE, { nodeAffinityPolicy: "Ignore" })], spec);
     expect(fits(all, nodes)).toBe("--c");
   });
 
   it("counts tainted nodes, unless the policy is Honor", () => {
     const spec = { taints: [{ key: "k", effect: "NoSchedule" }] };
     const nodes = [node("a", "1", 1), node("b", "2", 1), node("c", "3", 0, { node: { spec } })];
-    expect(fits(incoming([hard(ZONE)]), nodes)).toBe("--c");
-    expect(fits(incoming([hard(ZONE, { nodeTaintsPolicy: "Honor" })]), nodes)).toBe("abc");
+    expect(fits(podWithConstraints([hard(ZONE)]), nodes)).toBe("--c");
+    expect(fits(podWithConstraints([hard(ZONE, { nodeTaintsPolicy: "Honor" })]), nodes)).toBe(
+      "abc",
+    );
   });
 
   it("spreads the pods of each revision separately with matchLabelKeys", () => {
     const old = many(3, { foo: "", hash: "old" });
     const nodes = [node("a", "1", 0, { others: old }), node("b", "2", 0)];
-    const fresh = incoming([hard(ZONE, { matchLabelKeys: ["hash"] })]);
+    const fresh = podWithConstraints([hard(ZONE, { matchLabelKeys: ["hash"] })]);
     const labels = { foo: "", hash: "new" };
-    expect(fits(incoming([hard(ZONE)]), nodes)).toBe("-b");
+    expect(fits(podWithConstraints([hard(ZONE)]), nodes)).toBe("-b");
     expect(fits({ ...fresh, metadata: { ...fresh.metadata, labels } }, nodes)).toBe("ab");
   });
 
@@ -123,14 +136,14 @@ describe("PodTopologySpread filter()", () => {
       { ...going, metadata: { ...going.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } },
       { ...foreign, metadata: { ...foreign.metadata, namespace: "other" } },
     ];
-    expect(fits(incoming([hard(ZONE)]), [node("a", "1", 0, { others }), node("b", "2", 0)])).toBe(
-      "ab",
-    );
+    expect(
+      fits(podWithConstraints([hard(ZONE)]), [node("a", "1", 0, { others }), node("b", "2", 0)]),
+    ).toBe("ab");
   });
 
   it("reports whether evicting pods would make room", () => {
     const nodes = [node("a", "1", 2), node("b", "2", 1)];
-    const [info] = [...nodeInfoOf(nodeOf("x"), [incoming([hard(ZONE)])]).pods()];
+    const [info] = [...nodeInfoOf(nodeOf("x"), [podWithConstraints([hard(ZONE)])]).pods()];
     const filter = info && podTopologySpread.filter(info, clusterOf(nodes));
     const [a] = nodes;
     if (!a) throw new Error("there are two");
@@ -156,21 +169,25 @@ describe("PodTopologySpread score()", () => {
     ["4/3/2/1 and maxSkew 3", 3, [4, 3, 2, 1], [44, 66, 77, 100]],
   ])("prefers emptier hosts: %s", (_, maxSkew, counts, expected) => {
     const nodes = hosts(...counts);
-    const scores = scoresBy(podTopologySpread, incoming([soft(HOST, { maxSkew })]), nodes);
+    const scores = scoresBy(
+      podTopologySpread,
+      podWithConstraints([soft(HOST, { maxSkew })]),
+      nodes,
+    );
     expect(Object.values(scores ?? {})).toEqual(expected);
   });
 
   it("counts a zone's pods even on nodes that are not candidates", () => {
     const nodes = [node("a", "1", 4), node("b", "1", 2), node("x", "2", 1)];
     const cluster = clusterOf([...nodes, node("y", "2", 3)]);
-    const pod = incoming([soft(ZONE)]);
+    const pod = podWithConstraints([soft(ZONE)]);
     expect(scoresBy(podTopologySpread, pod, nodes, cluster)).toEqual({ a: 75, b: 75, x: 100 });
   });
 
   it("sums zone and host scores, and weights a topology with fewer domains less", () => {
     const nodes = [node("a", "1", 2), node("x", "2", 2)];
     const cluster = clusterOf([...nodes, node("b", "1", 1), node("y", "2", 4)]);
-    const pod = incoming([soft(ZONE), soft(HOST)]);
+    const pod = podWithConstraints([soft(ZONE), soft(HOST)]);
     expect(scoresBy(podTopologySpread, pod, nodes, cluster)).toEqual({ a: 100, x: 63 });
   });
 
@@ -181,14 +198,14 @@ describe("PodTopologySpread score()", () => {
       node("x", "2", 0),
       node("y", "2", 1, { others: many(1, { bar: "" }) }),
     ];
-    const pod = incoming([soft(ZONE), soft(HOST, { labelSelector: hasBar })]);
+    const pod = podWithConstraints([soft(ZONE), soft(HOST, { labelSelector: hasBar })]);
     expect(scoresBy(podTopologySpread, pod, nodes)).toEqual({ a: 60, b: 20, x: 100, y: 60 });
   });
 
   it("gives a score of 0 to a node without the topology key", () => {
     const bare = nodeInfoOf(nodeOf("b"), many(2));
     const nodes = [node("a", undefined, 4), bare, node("x", undefined, 1)];
-    const scores = scoresBy(podTopologySpread, incoming([soft(HOST)]), nodes);
+    const scores = scoresBy(podTopologySpread, podWithConstraints([soft(HOST)]), nodes);
     expect(scores).toEqual({ a: 16, b: 0, x: 100 });
   });
 
@@ -212,7 +229,7 @@ describe("PodTopologySpread score()", () => {
     };
     const owned = { ...pod, metadata: { ...pod.metadata, ownerReferences: [reference] } };
     expect(scoresBy(podTopologySpread, owned, nodes, cluster)).toEqual(expected);
-    const own = incoming([hard(HOST, { maxSkew: 9 })]);
+    const own = podWithConstraints([hard(HOST, { maxSkew: 9 })]);
     expect(scoresBy(podTopologySpread, own, nodes, cluster)).toBeUndefined();
   });
 });

@@ -94,7 +94,7 @@ function weighDomains(
   const counts = new LayeredCounts();
   for (const one of countedClasses(pod, constraint, cluster)) {
     if (!countsNode) {
-      counts.add(one.pods.within(topologyKey).counts);
+      counts.add(one.pods.countsBy(topologyKey).counts);
       continue;
     }
     for (const [nodeName, count] of one.pods.byNode) {

@@ -51,10 +51,10 @@ const claim = (
   more: Partial<PersistentVolumeClaim> = {},
 ): PersistentVolumeClaim => ({ metadata: { name: "data" }, spec: { storageClassName }, ...more });
 const bound = (volumeName: string) => ({ spec: { volumeName }, status: { phase: "Bound" } });
-const selected = (node: string) => ({
+const claimWithSelectedNode = (node: string) => ({
   metadata: { name: "data", annotations: { [SELECTED_NODE]: node } },
 });
-const full = (nodes: string) => ({
+const claimWithFullNodes = (nodes: string) => ({
   metadata: { name: "data", annotations: { [NODES_WITHOUT_ROOM]: nodes } },
 });
 
@@ -78,9 +78,17 @@ describe("volumeBinding", () => {
     ["where a matching volume is available", claim("by-hand"), ["b"]],
     ["anywhere when its volume can be provisioned", claim("standard"), ["a", "b"]],
     ["anywhere when an external provisioner creates its volume", claim("of-others"), ["a", "b"]],
-    ["on the node that is already selected for the claim", claim("standard", selected("a")), ["a"]],
-    ["where the driver may have capacity", claim("of-others", full("a,c")), ["b"]],
-    ["anywhere when the selected node is gone", claim("standard", selected("gone")), ["a", "b"]],
+    [
+      "on the node that is already selected for the claim",
+      claim("standard", claimWithSelectedNode("a")),
+      ["a"],
+    ],
+    ["where the driver may have capacity", claim("of-others", claimWithFullNodes("a,c")), ["b"]],
+    [
+      "anywhere when the selected node is gone",
+      claim("standard", claimWithSelectedNode("gone")),
+      ["a", "b"],
+    ],
   ])("filter() lets the pod run %s", (_, given, expected) => {
     const filter = volumeBinding.filter(POD, cluster(asStored(given)));
     const fitting = NODES.filter((node) => !filter?.(node)).map(({ node }) => node.metadata.name);

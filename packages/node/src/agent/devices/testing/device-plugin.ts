@@ -19,7 +19,7 @@ export interface DevicePlugin {
   /** Devices for which PreStartContainer was called. */
   readonly started: readonly string[];
   /** Sends a new list of devices. */
-  tell(devices: Readonly<Record<string, string>>): void;
+  sendDevices(devices: Readonly<Record<string, string>>): void;
   stop(): Promise<void>;
 }
 
@@ -63,7 +63,7 @@ export async function startDevicePlugin(options: DevicePluginOptions): Promise<D
   await kubelet.close();
   return {
     started,
-    tell: (now) => {
+    sendDevices: (now) => {
       devices = now;
       for (const watcher of watchers) watcher.send([list()]);
     },

@@ -99,8 +99,8 @@ function startNode(verification?: ImageVerification, image = registry.image): Te
 
 const filesOf = (folder: string): readonly string[] =>
   existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
-const pulled = (): readonly string[] => filesOf(join(dir, "store/pulls/pulled"));
-const pulling = (): readonly string[] => filesOf(join(dir, "store/pulls/pulling"));
+const listPulledRecords = (): readonly string[] => filesOf(join(dir, "store/pulls/pulled"));
+const listPullingRecords = (): readonly string[] => filesOf(join(dir, "store/pulls/pulling"));
 
 const ann = { namespace: "a", password: PASSWORD };
 const PULLED = /^Pulled: Successfully pulled image/;
@@ -152,7 +152,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     const all = namespaces.map((namespace) => node.start({ ...ann, namespace }));
     for (const event of await Promise.all(all)) expect(event).toMatch(PULLED);
     expect(pull).toHaveBeenCalledOnce();
-    const [path = ""] = pulled();
+    const [path = ""] = listPulledRecords();
     const { rights } = JSON.parse(readFileSync(path, "utf8")) as {
       rights: Record<string, { namespace: string }[]>;
     };
@@ -163,7 +163,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
   it("stores no password, and removes the record when the image is removed", async () => {
     const node = startNode();
     await node.start(ann);
-    const [path = "", ...others] = pulled();
+    const [path = "", ...others] = listPulledRecords();
     expect(others).toEqual([]);
     const text = readFileSync(path, "utf8");
     for (const encoding of ["utf8", "base64", "hex"] as const) {
@@ -175,10 +175,10 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
       access.keepOnly(node.images, images, clock.wallMs() + 1);
     };
     await look();
-    expect(pulled()).toEqual([path]);
+    expect(listPulledRecords()).toEqual([path]);
     await node.images.removeImage(decodeURIComponent(path.replace(/^.*\//, "")));
     await look();
-    expect(pulled()).toEqual([]);
+    expect(listPulledRecords()).toEqual([]);
   });
 
   it("does not treat an image as preloaded if the agent died during its pull", async () => {
@@ -191,7 +191,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     writeFileSync(join(dir, "store/pulls/pulling/1"), JSON.stringify(killed));
     expect(await node.start({ namespace: "b" })).toMatch(DENIED);
     new ImageAccess(clock).keepOnly(node.images, await node.images.listImages(), clock.wallMs());
-    expect([pulling().length, pulled().length]).toEqual([0, 1]);
+    expect([listPullingRecords().length, listPulledRecords().length]).toEqual([0, 1]);
     expect(await node.start({ namespace: "b" })).toMatch(DENIED);
     expect(await node.start(ann)).toMatch(PULLED);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { planImageGc, type SeenImage } from "./plan-image-gc.js";
 
 const NOW = 1_000_000;
-const seen = (id: string, more: Partial<SeenImage> = {}): SeenImage => ({
+const seenImage = (id: string, more: Partial<SeenImage> = {}): SeenImage => ({
   image: { id, tags: [], digests: [`r/${id}@sha256:0`], sizeBytes: 40 },
   firstSeenAtMs: 0,
   usedAtMs: 0,
@@ -13,19 +13,19 @@ const plan = (images: readonly SeenImage[], freeBytes: number): readonly string[
 
 describe("planImageGc()", () => {
   it("removes nothing before the disk is 85 % full, and then down to 80 %", () => {
-    const images = ["a", "b", "c"].map((id) => seen(id));
+    const images = ["a", "b", "c"].map((id) => seenImage(id));
     expect(plan(images, 151)).toEqual([]);
     expect(plan(images, 150)).toEqual(["a", "b"]);
   });
 
   it("keeps used, new, pinned and local images, and removes the least recently used", () => {
     const images = [
-      seen("used", { usedAtMs: NOW }),
-      seen("new", { firstSeenAtMs: NOW - 1000 }),
-      seen("built", { image: { id: "built", tags: ["x:1"], digests: [], sizeBytes: 40 } }),
-      seen("pause", { image: { ...seen("pause").image, isPinned: true } }),
-      seen("lately", { usedAtMs: NOW - 1 }),
-      seen("never"),
+      seenImage("used", { usedAtMs: NOW }),
+      seenImage("new", { firstSeenAtMs: NOW - 1000 }),
+      seenImage("built", { image: { id: "built", tags: ["x:1"], digests: [], sizeBytes: 40 } }),
+      seenImage("pause", { image: { ...seenImage("pause").image, isPinned: true } }),
+      seenImage("lately", { usedAtMs: NOW - 1 }),
+      seenImage("never"),
     ];
     expect(plan(images, 0)).toEqual(["never", "lately"]);
   });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { checkVerification, type ImageVerification, mustVerify } from "./verification-policy.js";
 
-const listed = (...allowlist: string[]): ImageVerification => ({
+const allowlistVerification = (...allowlist: string[]): ImageVerification => ({
   policy: "NeverVerifyAllowlistedImages",
   allowlist,
 });
-const only = (policy: ImageVerification["policy"]): ImageVerification => ({
+const verificationWith = (policy: ImageVerification["policy"]): ImageVerification => ({
   policy,
   allowlist: [],
 });
@@ -14,15 +14,15 @@ describe("mustVerify()", () => {
   it.each([
     // Columns: policy, repository, whether a preloaded image must be verified, whether a pulled
     // image must be verified.
-    [only("NeverVerify"), "r.example/a", false, false],
-    [only("NeverVerifyPreloadedImages"), "r.example/a", false, true],
-    [only("AlwaysVerify"), "r.example/a", true, true],
-    [listed(), "r.example/a", true, true],
-    [listed("r.example/a"), "r.example/a", false, false],
-    [listed("r.example/a"), "r.example/a/b", true, true],
-    [listed("r.example/a/*"), "r.example/a/b", false, false],
-    [listed("r.example/a/*"), "r.example/ab", true, true],
-    [listed("r.example/*"), "r.example.org/a", true, true],
+    [verificationWith("NeverVerify"), "r.example/a", false, false],
+    [verificationWith("NeverVerifyPreloadedImages"), "r.example/a", false, true],
+    [verificationWith("AlwaysVerify"), "r.example/a", true, true],
+    [allowlistVerification(), "r.example/a", true, true],
+    [allowlistVerification("r.example/a"), "r.example/a", false, false],
+    [allowlistVerification("r.example/a"), "r.example/a/b", true, true],
+    [allowlistVerification("r.example/a/*"), "r.example/a/b", false, false],
+    [allowlistVerification("r.example/a/*"), "r.example/ab", true, true],
+    [allowlistVerification("r.example/*"), "r.example.org/a", true, true],
   ])(
     "%j for %s verifies preloaded images: %s, pulled images: %s",
     (verification, repository, ofPreloaded, ofPulled) => {
@@ -36,7 +36,7 @@ describe("checkVerification()", () => {
   it.each(["docker.io/library/nginx", "localhost:5000/a", "r.example/*", "r.example/team/*"])(
     "accepts %s",
     (pattern) => {
-      expect(checkVerification(listed(pattern)).allowlist).toEqual([pattern]);
+      expect(checkVerification(allowlistVerification(pattern)).allowlist).toEqual([pattern]);
     },
   );
 
@@ -50,7 +50,9 @@ describe("checkVerification()", () => {
     " r.example/a",
     "R/a/",
   ])("rejects %j", (pattern) => {
-    expect(() => checkVerification(listed(pattern))).toThrow("expected a name in full");
+    expect(() => checkVerification(allowlistVerification(pattern))).toThrow(
+      "expected a name in full",
+    );
   });
 
   it("rejects an allowlist if the policy does not use one", () => {

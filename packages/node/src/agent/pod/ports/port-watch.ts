@@ -102,7 +102,7 @@ export class PortWatch {
    * Called after a successful probe. Returns a message if another process than this pod has
    * answered. If the probe names a host, only answers of other pods count.
    */
-  async otherAt(
+  async describeOtherListener(
     { pod, sandbox }: ServingPod,
     { host, port, isFresh }: { host: string | undefined; port: number; isFresh: boolean },
   ): Promise<string | undefined> {

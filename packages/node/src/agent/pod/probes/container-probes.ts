@@ -17,7 +17,7 @@ import type { ProbeKind } from "./probe-metrics.js";
 import {
   type Outcome,
   type ProbedPlace,
-  probedPlace,
+  probeTargetOf,
   type ProbeTarget,
   runProbe,
 } from "./run-probe.js";
@@ -146,7 +146,7 @@ export class ContainerProbes {
     const { runtime, clock, otherAt } = this.#dependencies;
     const timeoutMs = (state.probe.timeoutSeconds ?? DEFAULTS.timeoutSeconds) * 1000;
     const outcome = await runProbe(state.probe, this.#target, { runtime, clock, timeoutMs });
-    const place = outcome.ok ? probedPlace(state.probe, this.#target.container) : undefined;
+    const place = outcome.ok ? probeTargetOf(state.probe, this.#target.container) : undefined;
     if (!place) return outcome;
     const message = await otherAt({ ...place, isFresh: !state.isOwn });
     state.isOwn = message === undefined;

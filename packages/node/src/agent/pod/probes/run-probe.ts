@@ -32,7 +32,7 @@ export interface ProbeMeans {
 }
 
 /** Returns undefined for a command. Throws if the container has no port with the given name. */
-export function probedPlace(
+export function probeTargetOf(
   { httpGet, tcpSocket, grpc }: Probe,
   container: Container,
 ): ProbedPlace | undefined {
@@ -58,7 +58,7 @@ export async function runProbe(
       }
       return exitCode === 0 ? { ok: true } : failedOutcome(stdout + stderr);
     }
-    const place = probedPlace(probe, target.container);
+    const place = probeTargetOf(probe, target.container);
     if (!place)
       return failedOutcome("missing probe handler: expected exec, httpGet, tcpSocket or grpc");
     const { host = target.podIp, port } = place;

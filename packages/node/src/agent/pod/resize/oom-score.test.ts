@@ -9,7 +9,7 @@ function scores(spec: PodSpec): readonly number[] {
   return all.map((container) => oomScoreAdjust({ metadata: {}, spec }, container, NODE_BYTES));
 }
 
-const asking = (name: string, memory?: string): Container => ({
+const containerRequesting = (name: string, memory?: string): Container => ({
   name,
   ...(memory === undefined ? {} : { resources: { requests: { memory } } }),
 });
@@ -18,21 +18,32 @@ it("oomScoreAdjust() protects containers by their requests, as the kubelet does"
   const whole = { cpu: "1", memory: "1Gi" };
   const guaranteed = { name: "a", resources: { limits: whole, requests: whole } };
   expect(scores({ containers: [guaranteed] })).toEqual([-997]);
-  expect(scores({ containers: [asking("a")] })).toEqual([1_000]);
-  expect(scores({ containers: [asking("a", "1Gi"), asking("b"), asking("c", "20Gi")] })).toEqual([
-    900, 999, 3,
-  ]);
-  const critical = { containers: [asking("a")], priorityClassName: "system-node-critical" };
+  expect(scores({ containers: [containerRequesting("a")] })).toEqual([1_000]);
+  expect(
+    scores({
+      containers: [
+        containerRequesting("a", "1Gi"),
+        containerRequesting("b"),
+        containerRequesting("c", "20Gi"),
+      ],
+    }),
+  ).toEqual([900, 999, 3]);
+  const critical = {
+    containers: [containerRequesting("a")],
+    priorityClassName: "system-node-critical",
+  };
   expect(scores(critical)).toEqual([-997]);
 });
 
 it("oomScoreAdjust() protects a sidecar at least as well as the main container", () => {
-  const sidecar = { ...asking("proxy"), restartPolicy: "Always" };
-  const containers = [asking("a", "1Gi"), asking("b", "2Gi")];
+  const sidecar = { ...containerRequesting("proxy"), restartPolicy: "Always" };
+  const containers = [containerRequesting("a", "1Gi"), containerRequesting("b", "2Gi")];
   expect(scores({ initContainers: [sidecar], containers })).toEqual([900, 900, 800]);
 });
 
 it("oomScoreAdjust() divides pod-level requests among the containers", () => {
   const resources = { requests: { memory: "4Gi" } };
-  expect(scores({ resources, containers: [asking("a", "2Gi"), asking("b")] })).toEqual([700, 900]);
+  expect(
+    scores({ resources, containers: [containerRequesting("a", "2Gi"), containerRequesting("b")] }),
+  ).toEqual([700, 900]);
 });

@@ -41,7 +41,7 @@ export function hasPodLimits(limits: ResourceLimits, pod: Pod): boolean {
  * apply during the resize, because the kernel refuses a control group with higher limits than its
  * parent.
  */
-export function roomFor(before: ResourceLimits, after: ResourceLimits): ResourceLimits {
+export function limitsDuringResize(before: ResourceLimits, after: ResourceLimits): ResourceLimits {
   const { cpuMilli, memoryBytes, ...rest } = after;
   const hasCpuLimit = before.cpuMilli !== undefined && cpuMilli !== undefined;
   const hasMemoryLimit = before.memoryBytes !== undefined && memoryBytes !== undefined;

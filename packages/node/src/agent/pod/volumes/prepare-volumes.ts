@@ -14,7 +14,7 @@ import { groupPolicyOf } from "./fs-group.js";
 import { prepareHostPath } from "./host-path.js";
 import { mountNfs } from "./nfs.js";
 import { linkPersistentVolume, setLink } from "./persistent-volume.js";
-import { dataFiles, inside } from "./projected-files.js";
+import { dataFiles, normalizeVolumePath } from "./projected-files.js";
 import { hasSecrets, keepInMemory } from "./secret-volume.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
 
@@ -62,7 +62,7 @@ export function mountSource(
   const dir = volume.hostPath?.path ?? volumeDir(context, volume);
   const root = isElsewhere(volume) ? realpathSync(dir) : dir;
   if (!subPath) return { root, path: root };
-  const path = join(root, inside(subPath));
+  const path = join(root, normalizeVolumePath(subPath));
   if (existsSync(path)) {
     checkWithin(root, path);
     return { root, path };

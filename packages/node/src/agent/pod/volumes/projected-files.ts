@@ -55,7 +55,9 @@ async function tokenFile(
   const hasGroup = pod.spec?.securityContext?.fsGroup !== undefined;
   try {
     const data = Buffer.from(await sources.accountToken(pod, projection));
-    return new Map([[inside(projection.path), { data, mode: hasGroup ? 0o600 : defaultMode }]]);
+    return new Map([
+      [normalizeVolumePath(projection.path), { data, mode: hasGroup ? 0o600 : defaultMode }],
+    ]);
   } catch (error) {
     if (!isApiError(error)) throw error;
     throw new VolumeError(`failed to fetch token: ${error.message}`);
@@ -109,7 +111,7 @@ function select(
   const files = new Map<string, { data: Buffer; mode: number }>();
   for (const { key, path, mode = defaultMode } of items) {
     const bytes = data.get(key);
-    if (bytes) files.set(inside(path), { data: bytes, mode });
+    if (bytes) files.set(normalizeVolumePath(path), { data: bytes, mode });
     else if (!source.optional) {
       throw new VolumeError(
         `references non-existent key "${key}" in ${source.kind} "${source.name}"`,
@@ -127,7 +129,7 @@ function downwardFiles(
   return new Map(
     items.map((item) => {
       const data = Buffer.from(downwardValue(context, item));
-      return [inside(item.path), { data, mode: item.mode ?? defaultMode }];
+      return [normalizeVolumePath(item.path), { data, mode: item.mode ?? defaultMode }];
     }),
   );
 }
@@ -151,7 +153,7 @@ function downwardValue(
 }
 
 /** Returns the normalized path. Throws if it is absolute or leaves the volume. */
-export function inside(path: string): string {
+export function normalizeVolumePath(path: string): string {
   const clean = normalize(path);
   if (isAbsolute(clean) || clean === ".." || clean.startsWith("..")) {
     throw new VolumeError(`path "${path}" leaves its volume`);

@@ -8,11 +8,15 @@ import { runtimeSuite } from "@sagong/fixtures/runtime-suite";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { ContainerConfig, ContainerRuntime, PodSandboxConfig } from "../runtime.js";
 import { openCriRuntime } from "./cri-runtime.js";
-import { lacksContainerd, startContainerd, type TestContainerd } from "./testing/containerd.js";
+import {
+  findMissingContainerdRequirements,
+  startContainerd,
+  type TestContainerd,
+} from "./testing/containerd.js";
 import { type GuardedRegistry, startGuardedRegistry } from "./testing/guarded-registry.js";
 import { TEST_IMAGE } from "./testing/test-images.js";
 
-const lacks = lacksContainerd(process.env);
+const lacks = findMissingContainerdRequirements(process.env);
 const why = lacks === undefined ? "" : ` (skipped: ${lacks})`;
 let containerd: TestContainerd;
 

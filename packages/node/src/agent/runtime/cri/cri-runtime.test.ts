@@ -124,7 +124,7 @@ class SmallRuntime {
   }
 }
 
-async function started(options?: { readonly hasEvents: boolean }): Promise<SmallRuntime> {
+async function startSmallRuntime(options?: { readonly hasEvents: boolean }): Promise<SmallRuntime> {
   const small = new SmallRuntime();
   await small.serve(options);
   closing.push(() => small.close());
@@ -149,7 +149,7 @@ describe("openCriRuntime()", () => {
   });
 
   it("reports the runtime's name, handlers and network problems", async () => {
-    await started();
+    await startSmallRuntime();
     const runtime = await open();
     expect(await runtime.version()).toEqual({ name: "small", version: "1.2.3" });
     expect([...(runtime.handlers?.keys() ?? [])]).toEqual(["kata"]);
@@ -159,7 +159,7 @@ describe("openCriRuntime()", () => {
 
 describe("CriRuntime", () => {
   it("detects a container's exit from the runtime's events", async () => {
-    const small = await started({ hasEvents: true });
+    const small = await startSmallRuntime({ hasEvents: true });
     const runtime = await open();
     await eventually(() => expect(small.listeners).toBe(1));
     expect(await runtime.listContainers()).toMatchObject([{ phase: "running" }]);
@@ -171,7 +171,7 @@ describe("CriRuntime", () => {
   });
 
   it("rotates the full log of a running container, and has the runtime reopen it", async () => {
-    const { logPath } = await started();
+    const { logPath } = await startSmallRuntime();
     writeFileSync(logPath, "");
     truncateSync(logPath, LOG_BYTES_MAX);
     const runtime = await open();
@@ -184,7 +184,7 @@ describe("CriRuntime", () => {
   });
 
   it("reports that the runtime is down, and detects exits when it is back", async () => {
-    const small = await started();
+    const small = await startSmallRuntime();
     const runtime = await open();
     await eventually(async () => expect(await runtime.listContainers()).toHaveLength(1));
     await small.close();

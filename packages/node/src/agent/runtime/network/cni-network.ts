@@ -194,13 +194,13 @@ export class CniNetwork implements PodNetwork {
     return readAttachment(pod)?.namespace;
   }
 
-  within(pod: PodPlace, command: readonly string[]): readonly string[] {
+  wrapCommand(pod: PodPlace, command: readonly string[]): readonly string[] {
     const namespace = this.namespace(pod);
     return namespace === undefined ? command : ["nsenter", `--net=${namespace}`, "--", ...command];
   }
 
   connect(pod: PodPlace, ips: readonly string[], port: number): Promise<Duplex> {
-    return connectInNamespace({ ips, port, within: (command) => this.within(pod, command) });
+    return connectInNamespace({ ips, port, within: (command) => this.wrapCommand(pod, command) });
   }
 
   async endOthers(ids: ReadonlySet<string>): Promise<void> {

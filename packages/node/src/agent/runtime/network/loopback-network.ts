@@ -34,7 +34,7 @@ export class LoopbackNetwork implements PodNetwork {
     for (const ip of ips) this.#addresses.release(ip);
   }
 
-  within(_pod: PodPlace, command: readonly string[]): readonly string[] {
+  wrapCommand(_pod: PodPlace, command: readonly string[]): readonly string[] {
     return command;
   }
 

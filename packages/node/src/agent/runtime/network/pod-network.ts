@@ -36,7 +36,7 @@ export interface PodNetwork {
   /** Releases the network of a pod, even if it is incomplete. Idempotent. */
   detach(pod: PodPlace, ips: readonly string[]): Promise<void>;
   /** Returns a command that runs `command` in the pod's network. */
-  within(pod: PodPlace, command: readonly string[]): readonly string[];
+  wrapCommand(pod: PodPlace, command: readonly string[]): readonly string[];
   /** Path of the pod's network namespace. Undefined if it uses the machine's network. */
   namespace(pod: PodPlace): string | undefined;
   /**

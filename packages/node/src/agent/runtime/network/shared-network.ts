@@ -30,7 +30,7 @@ export function shareNetwork(network: PodNetwork, count: number): readonly PodNe
     resume: (pod, ips) => network.resume(pod, ips),
     endOthers,
     detach: (pod, ips) => network.detach(pod, ips),
-    within: (pod, command) => network.within(pod, command),
+    wrapCommand: (pod, command) => network.wrapCommand(pod, command),
     namespace: (pod) => network.namespace(pod),
     ...(network.connect
       ? { connect: (pod, ips, port) => network.connect?.(pod, ips, port) as Promise<Duplex> }

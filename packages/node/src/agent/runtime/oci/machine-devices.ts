@@ -8,7 +8,7 @@ import type { DeviceSpec } from "./spec/runtime-spec.js";
 const OWN: ReadonlySet<string> = new Set(["console", "fd", "mqueue", "ptmx", "pts", "shm"]);
 
 /** Throws `RuntimeError` if the path is not a device. */
-export function namedDevice({ containerPath, hostPath }: Device): DeviceSpec {
+export function readDeviceSpec({ containerPath, hostPath }: Device): DeviceSpec {
   const found = statSync(hostPath, { throwIfNoEntry: false });
   const device = found && deviceSpec(containerPath, found);
   if (device) return device;

@@ -4,13 +4,13 @@ import { constants } from "node:os";
 import { join } from "node:path";
 import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { readGroup } from "../cgroups/pod-cgroups.js";
-import { ownCapabilities } from "../proc-files.js";
+import { readOwnCapabilities } from "../proc-files.js";
 import { type ContainerConfig, type PodSandbox, RuntimeError } from "../runtime.js";
 import { resolvConfOf } from "../sandboxes/resolv-file.js";
 import { readAppArmor } from "./app-armor.js";
 import { readUserFiles } from "./image-files.js";
 import type { PreparedImage } from "./images/oci-images.js";
-import { allDevices, namedDevice } from "./machine-devices.js";
+import { allDevices, readDeviceSpec } from "./machine-devices.js";
 import { mapMounts, mappedMountsEntrance } from "./idmapped-mounts.js";
 import type { Bundle } from "./oci-container.js";
 import { sharedNamespaces } from "./shared-processes.js";
@@ -62,12 +62,12 @@ export function makeBundle(config: ContainerConfig, place: BundlePlace): Bundle 
     home: homeOf(user.uid, files.passwd),
     devices: [
       ...(config.security?.privileged ? allDevices() : []),
-      ...(config.devices ?? []).map(namedDevice),
+      ...(config.devices ?? []).map(readDeviceSpec),
     ],
     localSeccomp: seccomp?.type === "Localhost" ? readProfile(seccomp.name) : undefined,
     machine: {
       processor: process.arch,
-      capabilities: ownCapabilities("CapBnd"),
+      capabilities: readOwnCapabilities("CapBnd"),
       oomScoreAdjust: Number(readFileSync("/proc/self/oom_score_adj", "utf8")),
       appArmor: readAppArmor(),
       hasUnifiedGroups: hasUnifiedGroups(),

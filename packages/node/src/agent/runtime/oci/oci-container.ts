@@ -16,7 +16,7 @@ import { isSameProcess, type ProcessIdentity, signalProcess } from "@sagong/base
 import { readGroup } from "../cgroups/pod-cgroups.js";
 import {
   type ContainerEnd,
-  exitedWith,
+  toContainerEnd,
   LocalContainer,
   START_INTERRUPTED,
   STOPPED_BEFORE_START,
@@ -265,7 +265,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
       const message = "The exit code is unknown, because the process that waited for it was killed";
       return this.#finish({ exitCode: 137, reason: "ContainerStatusUnknown", message });
     }
-    await this.#finish(exitedWith(Number(text)));
+    await this.#finish(toContainerEnd(Number(text)));
   }
 
   async #finish(end: ContainerEnd): Promise<void> {

@@ -295,7 +295,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     await Promise.all(this.containers.all.map((container) => container.detach().catch(this.#warn)));
     const { running } = this.containers;
     const inUse = new Set(running.map(({ state }) => state.sandboxId));
-    await this.#sharedPidMutex.idle();
+    await this.#sharedPidMutex.waitUntilIdle();
     for (const { id } of this.sandboxes.list()) {
       if (!inUse.has(id)) endSharedProcesses(this.sandboxes.folder(id));
     }

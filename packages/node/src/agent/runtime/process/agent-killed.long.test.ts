@@ -31,7 +31,7 @@ const open = (rootDir: string): Promise<ContainerRuntime> =>
   );
 
 /** The process ids that the container has written, one per start. */
-const started = (rootDir: string): number[] =>
+const readStartedPids = (rootDir: string): number[] =>
   existsSync(join(rootDir, "note"))
     ? readFileSync(join(rootDir, "note"), "utf8").trim().split("\n").map(Number)
     : [];
@@ -58,14 +58,14 @@ describe("the process runtime after its agent was killed", () => {
       const isRunning = container?.phase === "running";
       expect(container?.startedAtMs !== undefined).toBe(isRunning);
       const runs = isRunning ? 1 : 0;
-      await eventually(() => expect(started(rootDir)).toHaveLength(runs));
-      const alive = started(rootDir).filter((pid) => identifyProcess(pid));
+      await eventually(() => expect(readStartedPids(rootDir)).toHaveLength(runs));
+      const alive = readStartedPids(rootDir).filter((pid) => identifyProcess(pid));
       expect(alive).toHaveLength(runs);
       // A wrapper that starts too late exits by itself.
       await eventually(() => expect(processesIn(rootDir)).toHaveLength(runs));
       for (const { id } of await runtime.listPodSandboxes()) await runtime.removePodSandbox(id);
       await eventually(() => expect(processesIn(rootDir)).toEqual([]));
-      expect(started(rootDir)).toHaveLength(runs);
+      expect(readStartedPids(rootDir)).toHaveLength(runs);
       await runtime.close();
     },
   );

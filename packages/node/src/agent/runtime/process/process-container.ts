@@ -12,7 +12,7 @@ import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { isSameProcess, signalProcess } from "@sagong/base/real";
 import {
   type ContainerEnd,
-  exitedWith,
+  toContainerEnd,
   LocalContainer,
   START_INTERRUPTED,
   STOPPED_BEFORE_START,
@@ -22,7 +22,7 @@ import { readGroup } from "../cgroups/pod-cgroups.js";
 import { type ContainerRecord, phaseOf, readRecord, stateOf } from "../records/container-record.js";
 import { CONTAINER_NAME, CONTAINER_WRAPPER } from "./container-wrapper.js";
 import { OutputPump, type OutputPumpOptions, recoverOutput } from "./output-pump.js";
-import { throughShells } from "./shell-variables.js";
+import { toShellVariables } from "./shell-variables.js";
 import {
   type ContainerState,
   type ContainerStreams,
@@ -141,7 +141,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
 
   /** Environment for the shells that start the container's processes. See shell-variables.ts. */
   get shellEnvironment(): Readonly<Record<string, string>> {
-    return throughShells(this.environment);
+    return toShellVariables(this.environment);
   }
 
   /** The program and its arguments. */
@@ -259,7 +259,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
 
   protected async checkExitOnce(): Promise<void> {
     const { exitCode } = this.#files;
-    if (exitCode !== undefined) return this.#finish(exitedWith(exitCode));
+    if (exitCode !== undefined) return this.#finish(toContainerEnd(exitCode));
     const { wrapper, child } = this.record;
     if (wrapper && isSameProcess(wrapper)) return;
     // The wrapper was killed, by our own SIGKILL to the group or from outside.
@@ -269,7 +269,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
       // The group's number cannot be reused while the child is in the group.
       signalProcess(-wrapper.pid, "SIGKILL");
     }
-    await this.#finish(exitedWith(137));
+    await this.#finish(toContainerEnd(137));
   }
 
   async #finish(given: ContainerEnd): Promise<void> {

@@ -53,7 +53,7 @@ async function state(id: string): Promise<ContainerState> {
   return found;
 }
 
-const exited = (id: string): Promise<ContainerState> =>
+const waitForExit = (id: string): Promise<ContainerState> =>
   eventually(async () => {
     const now = await state(id);
     expect(now.phase).toBe("exited");
@@ -86,7 +86,7 @@ describe("ProcessRuntime", () => {
     // Simulate a full disk: the temporary file of the record cannot be created.
     mkdirSync(`${rootDir}/containers/${id}/container.json.tmp`);
     writeFileSync(go, "");
-    expect(await exited(id)).toMatchObject({ exitCode: 7, reason: "Error" });
+    expect(await waitForExit(id)).toMatchObject({ exitCode: 7, reason: "Error" });
   });
 
   it("stopContainer() kills the whole group after the grace period", async () => {
@@ -115,7 +115,7 @@ describe("ProcessRuntime", () => {
   it("runs arguments that name a program, as `kubectl run tmp --image=busybox -- echo hello` sends them", async () => {
     const words = config([], { args: ["echo", "hello"] });
     const id = await run(await sandbox(), words);
-    expect(await exited(id)).toMatchObject({ exitCode: 0 });
+    expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
     await expect(
       runtime.createContainer(await sandbox(), config([], { args: ["--port=80"] })),
     ).rejects.toMatchObject({ reason: "CommandRequired" });
@@ -128,12 +128,12 @@ describe("ProcessRuntime", () => {
         mounts: [{ containerPath: "/etc/config/x", hostPath: "/etc/hostname", readOnly: true }],
       }),
     );
-    expect(await exited(id)).toMatchObject({ exitCode: 0 });
+    expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
   });
 
   it("tells the container where its root is, in its environment", async () => {
     const id = await run(await sandbox(), config(["sh", "-c", 'test "$(pwd)" = "$SAGONG_ROOT"']));
-    expect(await exited(id)).toMatchObject({ exitCode: 0 });
+    expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
   });
 
   it.runIf(process.platform === "linux")("sets the OOM score adjustment", async () => {
@@ -142,7 +142,7 @@ describe("ProcessRuntime", () => {
       await sandbox(),
       config(["sh", "-c", 'test "$(cat /proc/self/oom_score_adj)" = 500'], { limits }),
     );
-    expect(await exited(id)).toMatchObject({ exitCode: 0 });
+    expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
   });
 
   it("passes variables whose names are invalid in a shell or used by the wrapper", async () => {
@@ -157,7 +157,7 @@ describe("ProcessRuntime", () => {
     for (const [name, value] of Object.entries(given))
       expect(stdout).toContain(`\n${name}=${value}\n`);
     const program = await run(await sandbox(), config(["env"], { env, name: "program" }));
-    const { logPath } = await exited(program);
+    const { logPath } = await waitForExit(program);
     const log = readFileSync(logPath, "utf8");
     for (const [name, value] of Object.entries(given))
       expect(log).toContain(` F ${name}=${value}\n`);
@@ -168,7 +168,7 @@ describe("ProcessRuntime", () => {
     const args = ["-c", 'test "$1" = "$(pwd)/app" && test "$CONF" = "$(pwd)/etc"', "sh"];
     const place = { env, args: [...args, "$(SAGONG_ROOT)/app"] };
     const id = await run(await sandbox(), config(["/bin/sh"], place));
-    expect(await exited(id)).toMatchObject({ exitCode: 0 });
+    expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
   });
 
   it.skipIf(process.getuid?.() !== 0)(
@@ -219,7 +219,7 @@ describe("ProcessRuntime", () => {
       return { pid: Number(match?.[1]), wrapper: Number(match?.[2]) };
     });
     process.kill(wrapper, "SIGKILL");
-    expect(await exited(id)).toMatchObject({ exitCode: 137 });
+    expect(await waitForExit(id)).toMatchObject({ exitCode: 137 });
     await eventually(() => expect(identifyProcess(pid)).toBeUndefined());
   });
 
@@ -246,7 +246,7 @@ describe("ProcessRuntime", () => {
     writeFileSync(`${rootDir}/go`, "");
     await eventually(() => expect(identifyProcess(wrapper.pid)).not.toEqual(wrapper));
     runtime = await open();
-    await exited(id);
+    await waitForExit(id);
     const lines = readFileSync(`${rootDir}/logs/c/0.log`, "utf8").trim().split("\n");
     expect(lines.map((line) => line.slice(line.indexOf(" ") + 1)).toSorted()).toEqual([
       "stderr F err",

@@ -329,7 +329,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     user = state.user,
   ): readonly string[] {
     const { sandboxId } = state;
-    if (!this.features.hasOwnNames) return this.sandboxes.within(sandboxId, command);
+    if (!this.features.hasOwnNames) return this.sandboxes.wrapCommand(sandboxId, command);
     const hidden = this.#guard?.view(config, user) ?? { files: [] };
     const names = {
       hostname: this.sandboxes.get(sandboxId)?.config.hostname,
@@ -338,7 +338,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
       account: config.mounts.find(({ containerPath }) => containerPath === ACCOUNT_FOLDER)
         ?.hostPath,
     };
-    return this.sandboxes.within(sandboxId, withOwnFiles(names, hidden, command));
+    return this.sandboxes.wrapCommand(sandboxId, withOwnFiles(names, hidden, command));
   }
 
   async close(): Promise<void> {

@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { asHostUser } from "../host-user.js";
-import { ownCapabilities } from "../proc-files.js";
+import { readOwnCapabilities } from "../proc-files.js";
 import {
   type ContainerSecurity,
   type ContainerUser,
@@ -118,7 +118,7 @@ const PORTS = ["--inh-caps=+net_bind_service", "--ambient-caps=+net_bind_service
 const NET_BIND_SERVICE = 10n;
 
 function mayBindPorts(): boolean {
-  return ((ownCapabilities("CapPrm") >> NET_BIND_SERVICE) & 1n) === 1n;
+  return ((readOwnCapabilities("CapPrm") >> NET_BIND_SERVICE) & 1n) === 1n;
 }
 
 const SETPRIV: readonly string[] = ["/usr/bin/setpriv", "/bin/setpriv"];

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { afterShells, throughShells } from "./shell-variables.js";
+import { afterShells, toShellVariables } from "./shell-variables.js";
 
 it("variables with any name pass through two shells, and no helper variable leaks", () => {
   const variables = {
@@ -12,7 +12,7 @@ it("variables with any name pass through two shells, and no helper variable leak
   const command = afterShells(variables, ["env", "-0"]);
   const shells = ["-c", 'dir=/other; exec /bin/sh -c \'exec "$@"\' sh "$@"', "sh", ...command];
   const output = execFileSync("/bin/sh", shells, {
-    env: throughShells(variables),
+    env: toShellVariables(variables),
     encoding: "utf8",
   });
   const seen = output.split("\0").filter((text) => /^(PATH|disc|-x|dir|SAGONG)/.test(text));
@@ -22,6 +22,6 @@ it("variables with any name pass through two shells, and no helper variable leak
 
 it("a command is unchanged if shells can pass all its variables", () => {
   const variables = { PATH: "/bin", _a1: "" };
-  expect(throughShells(variables)).toBe(variables);
+  expect(toShellVariables(variables)).toBe(variables);
   expect(afterShells(variables, ["true"])).toEqual(["true"]);
 });

@@ -13,7 +13,7 @@ const ENV = "/usr/bin/env";
 type Variables = Readonly<Record<string, string>>;
 
 /** Returns the environment for a shell that runs a command of `afterShells`. */
-export function throughShells(variables: Variables): Variables {
+export function toShellVariables(variables: Variables): Variables {
   const names = lostNames(variables);
   if (names.length === 0) return variables;
   const kept = Object.entries(variables).filter(([name]) => !names.includes(name));

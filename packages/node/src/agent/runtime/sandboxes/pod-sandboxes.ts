@@ -114,10 +114,10 @@ export class PodSandboxes {
   }
 
   /** Returns a command that runs `command` in the pod's network. */
-  within(id: string, command: readonly string[]): readonly string[] {
+  wrapCommand(id: string, command: readonly string[]): readonly string[] {
     const sandbox = this.#all.get(id);
     if (!sandbox) return command;
-    return this.#dependencies.network.within(this.#place(sandbox), command);
+    return this.#dependencies.network.wrapCommand(this.#place(sandbox), command);
   }
 
   /** Path of the pod's network namespace. Undefined if it uses the machine's network. */

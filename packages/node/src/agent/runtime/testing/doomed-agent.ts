@@ -12,7 +12,7 @@ import type { DoomedOptions } from "./kill-agent.js";
 
 const [, , text = ""] = process.argv;
 const { rootDir, podCidr, images, command } = JSON.parse(text) as DoomedOptions; // A test has written this JSON.
-const say = (step: string): void => void process.stdout.write(`${step}\n`);
+const printStep = (step: string): void => void process.stdout.write(`${step}\n`);
 
 const around = { clock: realClock(), random: seededRandom(randomSeed()), logger: silentLogger };
 const runtime = images
@@ -27,7 +27,7 @@ const sandbox = await runtime.runPodSandbox({
   uid: "u",
   logDirectory: join(rootDir, "logs"),
 });
-say("sandbox");
+printStep("sandbox");
 const container = await runtime.createContainer(sandbox, {
   name: "c",
   attempt: 0,
@@ -41,6 +41,6 @@ const container = await runtime.createContainer(sandbox, {
   logPath: "c/0.log",
   annotations: {},
 });
-say("starting");
+printStep("starting");
 await runtime.startContainer(container);
-say("started");
+printStep("started");

@@ -78,7 +78,7 @@ export class CsiVolumes {
     return target;
   }
 
-  holds({ metadata: { uid = "" } }: Pod): boolean {
+  holdsResourcesOf({ metadata: { uid = "" } }: Pod): boolean {
     return this.#records.list().some(([, { targets }]) => uid in targets);
   }
 

@@ -42,7 +42,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
  * Returns the missing requirements of this machine, or undefined if there are none. Throws in CI,
  * where nothing may be missing.
  */
-export function lacksContainerd(env: NodeJS.ProcessEnv): string | undefined {
+export function findMissingContainerdRequirements(env: NodeJS.ProcessEnv): string | undefined {
   const missing = missingForContainerd();
   if (missing === undefined) return undefined;
   if (env["CI"] === "true")

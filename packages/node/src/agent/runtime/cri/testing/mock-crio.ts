@@ -92,7 +92,7 @@ export class MockCrio {
       runPodSandbox: ({ config }) => {
         const parent = config?.linux?.cgroupParent ?? "";
         if (!config?.metadata || !parent.endsWith(".slice")) {
-          throw refused(`did not receive slice as parent: ${parent}`);
+          throw plainRpcError(`did not receive slice as parent: ${parent}`);
         }
         const id = `sandbox-${this.sandboxes.size}`;
         this.sandboxes.set(id, {
@@ -119,12 +119,12 @@ export class MockCrio {
         info: [],
       }),
       listPodSandbox: ({ filter }) => ({
-        items: selected(this.sandboxes, filter?.labelSelector),
+        items: filterByLabels(this.sandboxes, filter?.labelSelector),
       }),
       createContainer: ({ podSandboxId, config }) => {
         const { image, metadata } = config ?? {};
         if (!image?.userSpecifiedImage) {
-          throw refused("user specified image not specified, cannot verify image signature");
+          throw plainRpcError("user specified image not specified, cannot verify image signature");
         }
         const id = `container-${this.containers.size}`;
         this.containers.set(id, {
@@ -146,7 +146,7 @@ export class MockCrio {
         return {};
       },
       listContainers: ({ filter }) => ({
-        containers: selected(this.containers, filter?.labelSelector),
+        containers: filterByLabels(this.containers, filter?.labelSelector),
       }),
       containerStatus: ({ containerId }) => {
         const { state, metadata, imageRef } = this.#container(containerId);
@@ -191,7 +191,7 @@ export class MockCrio {
         return { image: this.images.find((one) => names(one).includes(name)) };
       },
       pullImage: () => {
-        if (this.refusal !== undefined) throw refused(this.refusal);
+        if (this.refusal !== undefined) throw plainRpcError(this.refusal);
         return { imageRef: this.images[0]?.repoDigests[0] ?? "" };
       },
     });
@@ -199,11 +199,11 @@ export class MockCrio {
 }
 
 /** An error without a specific status, like plain errors in Go. */
-function refused(message: string): RpcError {
+function plainRpcError(message: string): RpcError {
   return new RpcError(StatusCode.unknown, message);
 }
 
-function selected<T extends { readonly labels: readonly KeyValue[] }>(
+function filterByLabels<T extends { readonly labels: readonly KeyValue[] }>(
   all: ReadonlyMap<string, T>,
   selector: readonly KeyValue[] = [],
 ): readonly T[] {

@@ -3,23 +3,23 @@ import type { ContainerSecurity } from "../../runtime.js";
 import { appArmorProfile, DEFAULT_PROFILE, defaultProfileText } from "./app-armor-profile.js";
 
 const LOADED = { profiles: new Set([DEFAULT_PROFILE, "deny-write"]) };
-const local = (name: string) => ({ type: "Localhost", name }) as const;
+const localhostProfile = (name: string) => ({ type: "Localhost", name }) as const;
 
 describe("appArmorProfile()", () => {
   it.each<[ContainerSecurity, string | undefined]>([
     [{}, DEFAULT_PROFILE],
     [{ appArmor: { type: "RuntimeDefault" } }, DEFAULT_PROFILE],
     [{ appArmor: { type: "Unconfined" } }, "unconfined"],
-    [{ appArmor: local("deny-write") }, "deny-write"],
+    [{ appArmor: localhostProfile("deny-write") }, "deny-write"],
     [{ privileged: true }, undefined],
     [{ privileged: true, appArmor: { type: "RuntimeDefault" } }, undefined],
-    [{ privileged: true, appArmor: local("deny-write") }, "deny-write"],
+    [{ privileged: true, appArmor: localhostProfile("deny-write") }, "deny-write"],
   ])("%j selects the profile %s", (security, profile) => {
     expect(appArmorProfile(security, LOADED)).toBe(profile);
   });
 
   it("rejects a profile that is not loaded, with containerd's message", () => {
-    expect(() => appArmorProfile({ appArmor: local("other") }, LOADED)).toThrow(
+    expect(() => appArmorProfile({ appArmor: localhostProfile("other") }, LOADED)).toThrow(
       "failed to get container spec opts: failed to generate apparmor spec opts: apparmor profile not found other",
     );
   });

@@ -9,7 +9,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { answering, readSockets, type WaitingSocket } from "@sagong/network/proxy";
+import { findAcceptingSockets, readSockets, type WaitingSocket } from "@sagong/network/proxy";
 import { readRecordFile } from "../../../record-file.js";
 import type { PodNetwork } from "../../network/pod-network.js";
 import { findDescendants, hasOwnNetwork } from "../../proc-files.js";
@@ -66,7 +66,9 @@ class PortHolders {
       tables.set(protocol, await readSockets(protocol));
     }
     this.#forgetClosed(new Set([...tables.values()].flat().map(({ inode }) => inode)));
-    const found = places.map((place) => answering(tables.get(place.protocol) ?? [], place));
+    const found = places.map((place) =>
+      findAcceptingSockets(tables.get(place.protocol) ?? [], place),
+    );
     this.#resolveOwners(places, found);
     return places.map((place, i) =>
       (found[i] ?? []).map(({ address, inode }) => {
