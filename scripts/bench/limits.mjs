@@ -72,8 +72,8 @@ function print([name = "", ...cells]) {
 
 /** @param {import("./limits/result-table.mjs").LimitsRecord} run */
 function record(run) {
-  const rounded = (/** @type {string} */ _key, /** @type {unknown} */ value) =>
+  const roundNumbers = (/** @type {string} */ _key, /** @type {unknown} */ value) =>
     typeof value === "number" ? Number(value.toFixed(1)) : value;
-  const text = JSON.stringify(run, rounded, 2);
+  const text = JSON.stringify(run, roundNumbers, 2);
   writeFileSync(`${root}docs/bench/limits.json`, `${text}\n`);
 }

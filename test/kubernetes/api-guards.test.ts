@@ -97,11 +97,12 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
     rmSync(dir, { recursive: true, force: true });
   });
 
-  const stored = (): Promise<string> => type(`sagong kv get --print-value-only ${SECRET}`);
+  const readStoredSecret = (): Promise<string> =>
+    type(`sagong kv get --print-value-only ${SECRET}`);
 
   it("encrypts secrets in the store", async () => {
     await type("kubectl create secret generic word --from-literal=word=swordfish");
-    const value = await stored();
+    const value = await readStoredSecret();
     expect(value).toMatch(/^k8s:enc:aesgcm:v1:old:/);
     expect(value).not.toMatch(/swordfish|c3dvcmRmaXNo/);
   });
@@ -110,7 +111,7 @@ describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs ku
     useKeys("new", "old");
     await until("they are written with the new key", LIMIT_MS, async () => {
       await type("kubectl get secrets -o json | kubectl replace -f -");
-      expect(await stored()).toMatch(/^k8s:enc:aesgcm:v1:new:/);
+      expect(await readStoredSecret()).toMatch(/^k8s:enc:aesgcm:v1:new:/);
     });
     expect(await type("sagong history secret/word")).toContain("kubernetes-admin");
     useKeys("new");

@@ -142,11 +142,11 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
       metadata: { name: "kept" },
       spec: { text: "k" },
     });
-    const seen = (client: ClusterClient): Promise<Note> =>
+    const waitForNote = (client: ClusterClient): Promise<Note> =>
       until("the note is there", LIMIT_MS, () => client.resource<Note>(NOTES).get("kept"));
-    expect(await seen(third.client)).toEqual(made);
+    expect(await waitForNote(third.client)).toEqual(made);
     killed.process = killed.start();
-    expect(await seen(killed.client)).toEqual(made);
+    expect(await waitForNote(killed.client)).toEqual(made);
   });
 });
 

@@ -69,7 +69,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
   it("runs a Deployment of three replicas and lists them behind the Service", async () => {
     const applied = await cluster.kubectl(["apply", "-f", WEB]);
     expect(applied.stdout).toBe("deployment.apps/web created\nservice/web created\n");
-    await rolledOut();
+    await waitForRollout();
     const ips = await podIps();
     expect(ips).toHaveLength(3);
     for (const ip of ips) {
@@ -114,16 +114,16 @@ describe.skipIf(!hasTools)("sagong start", () => {
     expect((await cluster.kubectl(["scale", "deploy/web", "--replicas=5"])).stdout).toBe(
       "deployment.apps/web scaled\n",
     );
-    await rolledOut();
+    await waitForRollout();
     expect(await podIps()).toHaveLength(5);
     await cluster.kubectl(["scale", "deploy/web", "--replicas=3"]);
     await cluster.kubectl(["set", "env", "deploy/web", "GREETING=bonjour"]);
-    await rolledOut();
+    await waitForRollout();
     await greets("bonjour");
     expect((await cluster.kubectl(["rollout", "undo", "deploy/web"])).stdout).toBe(
       "deployment.apps/web rolled back\n",
     );
-    await rolledOut();
+    await waitForRollout();
     await greets("hello");
   });
 
@@ -138,7 +138,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     });
     console.log(`leader killed → next put ${(performance.now() - killedMs).toFixed(0)} ms`);
     await cluster.kubectl(["scale", "deploy/web", "--replicas=4"]);
-    await rolledOut();
+    await waitForRollout();
     await until("the members agree", 20_000, async () => {
       const { stdout, code } = await cluster.etcdctl(["endpoint", "hashkv"]);
       expect(code).toBe(0);
@@ -161,7 +161,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
         const scaled = await cluster.kubectl(["scale", "deploy/web", `--replicas=${replicas}`]);
         expect(scaled.code).toBe(0);
       });
-      await rolledOut();
+      await waitForRollout();
       await until("as many servers run as pods", BUSY_MS, async () => {
         const pods = await json(["get", "pods"]);
         const live = pods.items.filter(({ metadata }) => !metadata.deletionTimestamp);
@@ -186,12 +186,12 @@ describe.skipIf(!hasTools)("sagong start", () => {
   it("stops in order on Ctrl-C, leaves no process, and keeps all data", async () => {
     await cluster.kubectl(["create", "configmap", "kept", "--from-literal=a=b"]);
     await cluster.kubectl(["apply", "-f", WEB]);
-    await rolledOut();
+    await waitForRollout();
     expect(await cluster.interrupt()).toBe(0);
     expect(cluster.leftovers()).toEqual([]);
     await cluster.start();
     expect((await json(["get", "configmap", "kept"])).data).toEqual({ a: "b" });
-    await rolledOut();
+    await waitForRollout();
     await greets("hello");
   });
 
@@ -245,7 +245,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     return JSON.parse(stdout) as Answer; // Printed by kubectl.
   }
 
-  async function rolledOut(): Promise<void> {
+  async function waitForRollout(): Promise<void> {
     await until("the rollout ends", 60_000, async () => {
       const { code, stderr } = await cluster.kubectl(["rollout", "status", "deploy/web"]);
       expect(stderr).toBe("");

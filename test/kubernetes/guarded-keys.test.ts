@@ -21,12 +21,12 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
   (flags) => {
     const cluster = new LocalCluster(6_000, flags);
     const [endpoint = ""] = cluster.endpoints;
-    const plain = (...args: string[]): Promise<Outcome> =>
+    const etcdctlAnonymously = (...args: string[]): Promise<Outcome> =>
       cluster.etcdctl(["--command-timeout=10s", ...args], { env: { ETCDCTL_ENDPOINTS: endpoint } });
-    const known = (...args: string[]): Promise<Outcome> => {
+    const etcdctlWithCertificate = (...args: string[]): Promise<Outcome> => {
       const file = (name: string): string => `${cluster.dataDir}/pki/etcd/${name}`;
       const certificate = [`--cert=${file("admin.crt")}`, `--key=${file("admin.key")}`];
-      return plain(`--cacert=${file("ca.crt")}`, ...certificate, ...args);
+      return etcdctlAnonymously(`--cacert=${file("ca.crt")}`, ...certificate, ...args);
     };
 
     beforeAll(async () => {
@@ -34,7 +34,7 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
       const secret = ["create", "secret", "generic", "password", `--from-literal=a=${PLAIN_TEXT}`];
       for (const { code, stderr } of [
         await cluster.kubectl(secret),
-        await plain("put", "greeting", "hello"),
+        await etcdctlAnonymously("put", "greeting", "hello"),
       ]) {
         if (code !== 0) throw new Error(stderr);
       }
@@ -47,20 +47,24 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
         ["get", "--prefix", "/registry"],
         ["del", SECRET],
       ]) {
-        const outcome = await plain(...args);
+        const outcome = await etcdctlAnonymously(...args);
         expect(outcome.stderr).toContain("etcdserver: permission denied");
         expect(outcome).toMatchObject({ code: 1, stdout: "" });
       }
-      expect((await plain("get", "--prefix", "", "--keys-only")).stdout).toBe("greeting\n\n");
-      expect((await plain("del", "--prefix", "")).stdout).toBe("1\n");
+      expect((await etcdctlAnonymously("get", "--prefix", "", "--keys-only")).stdout).toBe(
+        "greeting\n\n",
+      );
+      expect((await etcdctlAnonymously("del", "--prefix", "")).stdout).toBe("1\n");
       expect((await cluster.kubectl(["get", "secret", "password", "-o", "name"])).stdout).toBe(
         "secret/password\n",
       );
     });
 
     it("are accessible to etcdctl with the admin's certificate", async () => {
-      expect((await known("get", SECRET, "--keys-only")).stdout).toBe(`${SECRET}\n\n`);
-      const status = await known("endpoint", "health");
+      expect((await etcdctlWithCertificate("get", SECRET, "--keys-only")).stdout).toBe(
+        `${SECRET}\n\n`,
+      );
+      const status = await etcdctlWithCertificate("endpoint", "health");
       expect(`${status.stdout}${status.stderr}`).toContain("is healthy");
     });
 

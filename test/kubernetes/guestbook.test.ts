@@ -45,20 +45,20 @@ describe.skipIf(!hasAll)("a guestbook", () => {
     async () => {
       const entry = `Hello & <b>welcome</b>, ${Date.now()}`;
       const browser = await Browser.open();
-      const shown = (what: string, expected: unknown): Promise<void> =>
+      const waitUntilShown = (what: string, expected: unknown): Promise<void> =>
         until(`the browser shows ${what}`, WAIT_MS, async () =>
           expect(await browser.evaluate(what)).toEqual(expected),
         );
       const last = "[...document.querySelectorAll('li')].at(-1)?.innerText";
       try {
         await browser.visit(PAGE);
-        await shown("document.title", "Guestbook");
+        await waitUntilShown("document.title", "Guestbook");
         await browser.evaluate(`document.querySelector('input').value = '${entry}'`);
         await browser.evaluate("document.querySelector('button').click()");
-        await shown(last, entry);
+        await waitUntilShown(last, entry);
         await browser.visit("about:blank");
         await browser.visit(PAGE);
-        await shown(last, entry);
+        await waitUntilShown(last, entry);
       } finally {
         await browser.close();
       }

@@ -213,14 +213,14 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
       expect(rows).toMatch(/^unconfigured +0\/1 +CreateContainerConfigError +0 /m);
       expect(rows).toMatch(/^many +2\/2 +Running +0 /m);
     });
-    const told = (pod: string, words: string): Promise<void> =>
+    const waitForEvent = (pod: string, words: string): Promise<void> =>
       until(`an event of ${pod}`, LIMIT_MS, async () => {
         expect(await ok(["events", "--for", `pod/${pod}`])).toContain(words);
       });
-    await told("crashing", "Back-off restarting failed container c in pod crashing");
-    await told("failed", "Pod was active on the node longer than the specified deadline");
-    await told("unschedulable", "0/2 nodes are available: 2 Insufficient cpu.");
-    await told("unconfigured", 'Error: configmap "late" not found');
+    await waitForEvent("crashing", "Back-off restarting failed container c in pod crashing");
+    await waitForEvent("failed", "Pod was active on the node longer than the specified deadline");
+    await waitForEvent("unschedulable", "0/2 nodes are available: 2 Insufficient cpu.");
+    await waitForEvent("unconfigured", 'Error: configmap "late" not found');
     // The scheduler's event may arrive after the node has already started the pod.
     await until("all events of a pod", LIMIT_MS, async () => {
       const described = await ok(["describe", "pod", "completed"]);

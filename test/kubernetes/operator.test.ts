@@ -100,11 +100,11 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
   });
 
   it("cleans up before a site is deleted, and the site's dependents are deleted too", async () => {
-    const listed = (): Promise<string> =>
+    const readSiteList = (): Promise<string> =>
       kubectl("-n sites-system get configmap sites -o jsonpath={.data}");
-    expect(await listed()).toBe('{"default.home":"en","default.second":"en"}');
+    expect(await readSiteList()).toBe('{"default.home":"en","default.second":"en"}');
     expect(await kubectl(`delete site home ${PATIENCE}`)).toContain("deleted");
-    expect(await listed()).toBe('{"default.second":"en"}');
+    expect(await readSiteList()).toBe('{"default.second":"en"}');
     await until("its pages are gone", LIMIT_MS, async () =>
       expect(await kubectl("get configmap home-pages")).toContain("not found"),
     );

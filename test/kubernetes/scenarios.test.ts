@@ -75,9 +75,9 @@ describe.skipIf(found.length === 0)("scenarios", () => {
           const { expected, exitCode } = step;
           const shown = isAsExpected(stdout, expected) ? expected : stdout.trimEnd();
           // The result is a single text, because the one-line failure report shows its beginning.
-          const told = (text: string, exit: number): string =>
+          const describeStep = (text: string, exit: number): string =>
             `${file}:${step.line}: ${step.command}\n${text}\n[exit ${exit}]`;
-          expect(told(shown, code)).toBe(told(expected, exitCode));
+          expect(describeStep(shown, code)).toBe(describeStep(expected, exitCode));
         };
         await (step.isRepeated ? until(step.command, LIMIT_MS, attempt) : attempt());
       }

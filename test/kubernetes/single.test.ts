@@ -115,7 +115,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
         env: { KUBECONFIG: "", ETCDCTL_ENDPOINTS: "" },
         timeoutMs: COMMAND_MS,
       });
-    const greeting = async (): Promise<string> => {
+    const readGreeting = async (): Promise<string> => {
       const data = ["get", "configmap", "greeting", "-o", "jsonpath={.data.text}"];
       return (await cluster.kubectl(data)).stdout;
     };
@@ -126,7 +126,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
       expect(await kv("save", "backup.db")).toMatchObject({ code: 0 });
       const changed = ["patch", "configmap", "greeting", "-p", '{"data":{"text":"bye"}}'];
       expect(await cluster.kubectl(changed)).toMatchObject({ code: 0 });
-      expect(await greeting()).toBe("bye");
+      expect(await readGreeting()).toBe("bye");
 
       const restore = ["restore", "backup.db", "--data-dir", ".sagong"];
       const refused = await kv(...restore);
@@ -138,7 +138,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
       expect(restored.code).toBe(0);
 
       await cluster.start();
-      expect(await greeting()).toBe("hello");
+      expect(await readGreeting()).toBe("hello");
       await podsRun();
     } finally {
       rmSync(home, { recursive: true, force: true });

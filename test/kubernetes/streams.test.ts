@@ -241,14 +241,14 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     const words = "run web --image=none --port=22573 --expose --command -- node -e".split(" ");
     await cluster.kubectl([...words, script]);
     const pods = "/api/v1/namespaces/default/pods/web:22573/proxy";
-    const raw = async (path: string): Promise<string> =>
+    const getRaw = async (path: string): Promise<string> =>
       (await cluster.kubectl(["get", "--raw", path])).stdout;
     await until("it answers", LIMIT_MS, async () =>
-      expect(await raw(`${pods}/x?y=1`)).toBe(`/x?y=1<a href="${pods}/next">there</a>`),
+      expect(await getRaw(`${pods}/x?y=1`)).toBe(`/x?y=1<a href="${pods}/next">there</a>`),
     );
     const services = "/api/v1/namespaces/default/services/web:22573/proxy";
     await until("its service does", LIMIT_MS, async () =>
-      expect(await raw(`${services}/`)).toBe(`/<a href="${services}/next">there</a>`),
+      expect(await getRaw(`${services}/`)).toBe(`/<a href="${services}/next">there</a>`),
     );
     const child = spawn(findTool("kubectl") ?? "", ["proxy", "--port=0"], {
       env: { ...process.env, KUBECONFIG: cluster.kubeconfig },

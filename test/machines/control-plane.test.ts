@@ -77,7 +77,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
       const words = `curl -sS -m5 -o /dev/null -w '%{http_code}' ${files} https://${NEW_ADDRESS}:${port}/none`;
       return (await machine(name).run(["sh", "-c", words])).stdout;
     }
-    const ready = (name: Name, nodes: string): Promise<string> =>
+    const waitUntilReady = (name: Name, nodes: string): Promise<string> =>
       until(`${nodes} ready`, WAIT_MS, () =>
         kubectl(name, `wait --for=condition=Ready ${nodes} --timeout=20s`),
       );
@@ -94,7 +94,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
         const [, join = ""] = /sagong (join .* --control-plane .*)/.exec(said) ?? [];
         await start("b", `${join} --node-name b`);
         await start("c", `${await plane.joinWords("b")} --node-name c`);
-        await ready("c", "node/a node/b node/c");
+        await waitUntilReady("c", "node/a node/b node/c");
         const members = await machine("c").must(`${SAGONG} kv member list`);
         expect(members.split("\n").map((line) => line.split(", ").slice(1, 3))).toEqual(
           expect.arrayContaining(NAMES.map((name) => ["started", name])),
@@ -152,7 +152,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
         await start("a", `init --advertise-address ${NEW_ADDRESS}`);
         const own = `--kubeconfig=${folder("a")}/pki/apiserver.kubeconfig`;
         expect(await kubectl("a", `get deployment web -o name ${own}`)).toBe("deployment.apps/web");
-        await ready("a", "node/a");
+        await waitUntilReady("a", "node/a");
         expect(await machine("b").must(`${SAGONG} kv member list`)).toContain(
           `started, a, https://${NEW_ADDRESS}:2380`,
         );
@@ -187,7 +187,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
           });
         }
         await start("c", `${await plane.joinWords("a")} --node-name c`);
-        await ready("b", "node/c");
+        await waitUntilReady("b", "node/c");
       },
       TEST_MS,
     );

@@ -38,7 +38,7 @@ afterAll(async () => {
 });
 
 /** Runs an image command with its own store, like a separate machine. */
-async function image(store: string, ...args: string[]): Promise<Outcome> {
+async function runImageCommand(store: string, ...args: string[]): Promise<Outcome> {
   const outcome = await run(process.execPath, [
     SAGONG,
     "image",
@@ -57,26 +57,26 @@ function requireSuccess(outcome: Outcome): Outcome {
 describe("sagong image and sagong registry", () => {
   it("an image round-trips from a folder through the registry to a folder", async () => {
     const name = `${host}/site:1`;
-    await image("one", "build-from-folder", join(dir, "site"), name, "--at", "/srv");
-    await image("one", "push", name);
-    expect((await image("two", "pull", name)).stdout).toMatch(
+    await runImageCommand("one", "build-from-folder", join(dir, "site"), name, "--at", "/srv");
+    await runImageCommand("one", "push", name);
+    expect((await runImageCommand("two", "pull", name)).stdout).toMatch(
       /^localhost:\d+\/site:1\nsha256:[a-f\d]{64}\n$/,
     );
-    expect((await image("two", "ls")).stdout).toMatch(
+    expect((await runImageCommand("two", "ls")).stdout).toMatch(
       /^REPOSITORY +TAG +IMAGE ID .*\nlocalhost:\d+\/site +1 /,
     );
-    await image("two", "unpack", name, join(dir, "out"));
+    await runImageCommand("two", "unpack", name, join(dir, "out"));
     expect(readFileSync(join(dir, "out/srv/index.html"), "utf8")).toHaveLength(14_000);
-    await image("two", "rm", name);
-    expect((await image("two", "ls", "--json")).stdout).toBe("");
+    await runImageCommand("two", "rm", name);
+    expect((await runImageCommand("two", "ls", "--json")).stdout).toBe("");
   });
 
   it.skipIf(!findTool("skopeo"))(
     "skopeo pushes and pulls in every format that it supports",
     async () => {
       const name = `${host}/forms:1`;
-      await image("one", "build-from-folder", join(dir, "site"), name);
-      await image("one", "save", name, "--output", join(dir, "site.tar"));
+      await runImageCommand("one", "build-from-folder", join(dir, "site"), name);
+      await runImageCommand("one", "save", name, "--output", join(dir, "site.tar"));
       const skopeo = async (...args: string[]): Promise<Outcome> =>
         requireSuccess(await run("skopeo", args));
       const [source, push] = [
@@ -90,8 +90,8 @@ describe("sagong image and sagong registry", () => {
       for (const [form, flags] of Object.entries(forms)) {
         const target = `${host}/forms:${form}`;
         await skopeo(...push, ...flags, source, `docker://${target}`);
-        await image("three", "pull", target);
-        await image("three", "unpack", target, join(dir, form));
+        await runImageCommand("three", "pull", target);
+        await runImageCommand("three", "unpack", target, join(dir, form));
         expect(readFileSync(join(dir, form, "index.html"), "utf8")).toHaveLength(14_000);
       }
       const copied = join(dir, "copied.tar");
@@ -101,7 +101,9 @@ describe("sagong image and sagong registry", () => {
         `docker://${host}/forms:docker`,
         `docker-archive:${copied}:copied:1`,
       );
-      expect((await image("four", "load", copied)).stdout).toBe("Loaded image: copied:1\n");
+      expect((await runImageCommand("four", "load", copied)).stdout).toBe(
+        "Loaded image: copied:1\n",
+      );
       const listed = await skopeo("list-tags", "--tls-verify=false", `docker://${host}/forms`);
       expect(JSON.parse(listed.stdout)).toMatchObject({ Tags: ["docker", "zstd"] });
     },
@@ -113,8 +115,8 @@ describe("sagong image and sagong registry", () => {
       const context = join(own, "Shop");
       mkdirSync(context, { recursive: true });
       const base = `${host}/${builder}:1`;
-      await image("one", "build-from-folder", join(dir, "site"), base, "--at", "/srv");
-      await image("one", "push", base);
+      await runImageCommand("one", "build-from-folder", join(dir, "site"), base, "--at", "/srv");
+      await runImageCommand("one", "push", base);
       writeFileSync(
         join(context, "Dockerfile"),
         `FROM ${base} AS release\nARG VERSION\nCOPY Dockerfile /$VERSION\nFROM none.invalid/x AS other\n`,
@@ -141,7 +143,7 @@ describe("sagong image and sagong registry", () => {
       const built = await build("--target", "release", "--build-arg", "VERSION=7", context);
       expect(built.stdout).toMatch(/^Built shop:latest, [a-f\d]{12}\n$/);
       expect(built.stderr).toContain("STEP ");
-      await image(builder, "unpack", "shop", join(own, "out"));
+      await runImageCommand(builder, "unpack", "shop", join(own, "out"));
       expect(readdirSync(join(own, "out")).toSorted()).toEqual(["7", "srv"]);
     });
   }

@@ -50,7 +50,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
   const startB = (): ChildProcess =>
     start(b, `join ${join} --node-name=b --data-dir=${dir}/b --log-level=warn`);
   const tokenId = (): string => /--token (\w+)/.exec(join)?.[1] ?? "";
-  const ready = (name: string): Promise<string> =>
+  const waitUntilReady = (name: string): Promise<string> =>
     until(`${name} is ready`, WAIT_MS, () =>
       kubectl(`wait --for=condition=Ready ${name} --timeout=30s`),
     );
@@ -77,12 +77,12 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
 
   it("adds a machine as a node, whose pods are reachable by a service from everywhere", async () => {
     node = startB();
-    await ready("node/b");
+    await waitUntilReady("node/b");
     const container = { name: "c", image: "host", command: ["node", "-e", SERVER] };
     const metadata = { name: "web", labels: { app: "web" } };
     const spec = { nodeName: "b", containers: [container], terminationGracePeriodSeconds: 0 };
     await kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata, spec }));
-    await ready("pod/web");
+    await waitUntilReady("pod/web");
     await kubectl("expose pod web --port=8000 --target-port=80");
     const ip = await kubectl("get service web -o 'jsonpath={.spec.clusterIP}'");
     for (const machine of [a, b]) {

@@ -59,9 +59,9 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
     expect(log()).toMatch(/^problem +pods +node-1: A pod cannot reach another pod/m);
     expect(log()).toContain(RULE);
     fix = /Fix: (.*)/.exec(log())?.[1] ?? "";
-    const why = async (): Promise<string> => (await machine.sagong("why")).stdout;
+    const runWhy = async (): Promise<string> => (await machine.sagong("why")).stdout;
     await expect
-      .poll(why, WAIT)
+      .poll(runWhy, WAIT)
       .toMatch(/^node\/node-1 has failed its pod check[^]*-j DROP[^]*iptables -I FORWARD/);
   });
 

@@ -110,13 +110,13 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
   }
 
   /** Client address that the server at `place` sees, once it answers. */
-  const seen = (place: string, from: (words: readonly string[]) => Promise<Outcome>) =>
+  const readClientAddress = (place: string, from: (words: readonly string[]) => Promise<Outcome>) =>
     until(`an answer of ${place}`, WAIT_MS, async () => {
       const { code, stdout, stderr } = await from(["curl", "-gsS", "-m5", `http://${place}`]);
       if (code !== 0) throw new Error(stderr);
       return stdout;
     });
-  const closed = (place: string, from: (words: readonly string[]) => Promise<Outcome>) =>
+  const waitUntilClosed = (place: string, from: (words: readonly string[]) => Promise<Outcome>) =>
     until(`${place} is closed`, WAIT_MS, async () => {
       const { stderr } = await from(["curl", "-gsS", "-m1", `http://${place}`]);
       expect(stderr).toContain("timed out");
@@ -181,8 +181,8 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     expect(own[0]).toMatch(/^10\.244\.\d\.2$/);
     expect(own[1]).toMatch(/^fd00:244:/);
     for (const [v4, v6] of places) {
-      expect(await seen(`${v4}:8080`, fromPod("web-a"))).toBe(own[0]);
-      expect(await seen(`[${v6}]:8080`, fromPod("web-a"))).toBe(own[1]);
+      expect(await readClientAddress(`${v4}:8080`, fromPod("web-a"))).toBe(own[0]);
+      expect(await readClientAddress(`[${v6}]:8080`, fromPod("web-a"))).toBe(own[1]);
     }
   });
 
@@ -201,12 +201,12 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
   it("are reachable from both machines, and keep their source address", async () => {
     const [v4, v6] = await addressesOf("web-b");
     for (const machine of [a, b]) {
-      await seen(`${v4}:8080`, (words) => machine.run(words));
-      await seen(`[${v6}]:8080`, (words) => machine.run(words));
+      await readClientAddress(`${v4}:8080`, (words) => machine.run(words));
+      await readClientAddress(`[${v6}]:8080`, (words) => machine.run(words));
     }
     await run("host-a", "a", { hostNetwork: true });
     expect(await addressesOf("host-a")).toEqual([ADDRESSES.a, ""]);
-    expect(await seen(`${ADDRESSES.a}:8080`, fromPod("web-b"))).toBe(v4);
+    expect(await readClientAddress(`${ADDRESSES.a}:8080`, fromPod("web-b"))).toBe(v4);
   });
 
   it("can use a host port, and release it together with their address", async () => {
@@ -214,8 +214,8 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     const container = { name: "c", image: "host", command: ["node", "-e", SERVER], ports };
     await run("port-b", "b", { containers: [container] });
     const [v4] = await addressesOf("port-b");
-    await seen(`${ADDRESSES.b}:8088`, fromPod("web-a"));
-    await seen("127.0.0.1:8088", (words) => b.run(words));
+    await readClientAddress(`${ADDRESSES.b}:8088`, fromPod("web-a"));
+    await readClientAddress("127.0.0.1:8088", (words) => b.run(words));
     await must("delete", "pod", "port-b");
     await until("the address is free", WAIT_MS, async () => {
       expect(readdirSync(`${dir}/b/runtime/network/addresses/sagong`)).not.toContain(v4);
@@ -249,8 +249,8 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     }
     for (const { name } of pods) await addressesOf(name);
     const onB = (words: readonly string[]): Promise<Outcome> => b.run(words);
-    expect(await seen("127.0.0.1:8089", onB)).toBe("port-local");
-    expect(await seen(`${ADDRESSES.b}:8089`, onB)).toBe("port-tcp");
+    expect(await readClientAddress("127.0.0.1:8089", onB)).toBe("port-local");
+    expect(await readClientAddress(`${ADDRESSES.b}:8089`, onB)).toBe("port-tcp");
     await until("the pod answers over UDP", WAIT_MS, async () => {
       const { stdout } = await a.run([process.execPath, "-e", ask]);
       expect(stdout.trim()).toBe("port-udp");
@@ -264,7 +264,9 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     const [broken] = await addressesOf("broken-b");
     nodeB.kill("SIGKILL");
     await once(nodeB, "exit");
-    expect(await seen(`${before[0]}:8080`, fromPod("web-a"))).toBe((await addressesOf("web-a"))[0]);
+    expect(await readClientAddress(`${before[0]}:8080`, fromPod("web-a"))).toBe(
+      (await addressesOf("web-a"))[0],
+    );
     const cut = `ip -n $n address show to ${broken} | grep -q eth0 && ip -n $n link delete eth0`;
     await b.must(`for n in $(ls /run/netns); do ${cut}; done; true`);
     nodeB = startNode(b, "b");
@@ -275,7 +277,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     const own = (await addressesOf("web-a"))[0];
     const restarts = await until("the other pod runs again", WAIT_MS, async () => {
       const [v4 = ""] = (await must("exec", "broken-b", "--", "hostname", "-I")).split(" ");
-      expect(await seen(`${v4}:8080`, fromPod("web-a"))).toBe(own);
+      expect(await readClientAddress(`${v4}:8080`, fromPod("web-a"))).toBe(own);
       return must("get", "pod", "broken-b", "-o", "jsonpath={..restartCount}");
     });
     expect(Number(restarts)).toBeGreaterThan(0);
@@ -328,8 +330,8 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     await must("delete", "node", "c");
     const own = await addressesOf("web-a");
     const [v4, v6] = await addressesOf("web-b");
-    expect(await seen(`${v4}:8080`, fromPod("web-a"))).toBe(own[0]);
-    expect(await seen(`[${v6}]:8080`, fromPod("web-a"))).toBe(own[1]);
+    expect(await readClientAddress(`${v4}:8080`, fromPod("web-a"))).toBe(own[0]);
+    expect(await readClientAddress(`[${v6}]:8080`, fromPod("web-a"))).toBe(own[1]);
     // Several packets that are larger than the tunnel's MTU.
     const size = await a.must(`curl -sS -m20 http://${v4}:8080/?size=3000000 | wc -c`);
     expect(size).toBe("3000000");
@@ -345,42 +347,43 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
     });
     const [v4, v6] = places;
     for (const place of [`${v4}:8080`, `[${v6}]:8080`]) {
-      await closed(place, fromPod("other-a"));
-      await seen(place, fromPod("web-a"));
-      await seen(place, (words) => b.run(words));
+      await waitUntilClosed(place, fromPod("other-a"));
+      await readClientAddress(place, fromPod("web-a"));
+      await readClientAddress(place, (words) => b.run(words));
     }
     await must("delete", "networkpolicy", "clients-only");
-    await seen(`${v4}:8080`, fromPod("other-a"));
+    await readClientAddress(`${v4}:8080`, fromPod("other-a"));
   });
 
   it("obey network policies on one machine, even if bridge netfilter was off", async () => {
     const [v4, v6] = await addressesOf("web-a");
     await applyPolicy("nobody-in", { podSelector: { matchLabels: { app: "client" } } });
-    for (const place of [`${v4}:8080`, `[${v6}]:8080`]) await closed(place, fromPod("other-a"));
+    for (const place of [`${v4}:8080`, `[${v6}]:8080`])
+      await waitUntilClosed(place, fromPod("other-a"));
     await must("delete", "networkpolicy", "nobody-in");
-    await seen(`${v4}:8080`, fromPod("other-a"));
+    await readClientAddress(`${v4}:8080`, fromPod("other-a"));
   });
 
   it("obey a new network policy while the machine is busy", async () => {
     const [v4] = await addressesOf("web-a");
-    await seen(`${v4}:8080`, fromPod("other-a"));
+    await readClientAddress(`${v4}:8080`, fromPod("other-a"));
     const hogs = Array.from({ length: 12 }, () =>
       spawn("sh", ["-c", "while :; do :; done"], { detached: true, stdio: "ignore" }),
     );
     try {
       await applyPolicy("nobody-in", { podSelector: { matchLabels: { app: "client" } } });
-      await closed(`${v4}:8080`, fromPod("other-a"));
+      await waitUntilClosed(`${v4}:8080`, fromPod("other-a"));
     } finally {
       for (const hog of hogs) hog.kill("SIGKILL");
     }
     await must("delete", "networkpolicy", "nobody-in");
-    await seen(`${v4}:8080`, fromPod("other-a"));
+    await readClientAddress(`${v4}:8080`, fromPod("other-a"));
   });
 
   it("obey network policies before their first container starts", async () => {
     const [v4] = await addressesOf("web-a");
     await applyPolicy("nobody-out", { podSelector: {}, policyTypes: ["Egress"] });
-    await closed(`${v4}:8080`, fromPod("web-b"));
+    await waitUntilClosed(`${v4}:8080`, fromPod("web-b"));
     const asks = `require("http").get("http://${v4}:8080", () => process.exit(1)).setTimeout(1000, () => process.exit(0))`;
     const container = { name: "c", image: "host", command: ["node", "-e", asks] };
     await run("early", "b", { containers: [container], restartPolicy: "Never" });

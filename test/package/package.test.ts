@@ -175,13 +175,13 @@ async function runDeployment(user: Stranger): Promise<void> {
     });
     const answer = await run("curl", ["-sS", `http://${address}:8080/`]);
     expect(answer).toMatchObject({ stdout: expect.stringMatching(/^hello from web-/), stderr: "" });
-    const ended = (): Promise<void> =>
+    const waitForProcessesToEnd = (): Promise<void> =>
       until("every process has ended", 30_000, async () => expect(cluster.leftovers()).toEqual([]));
     await cluster.interrupt(); // npx ends immediately, before the cluster.
-    await ended();
+    await waitForProcessesToEnd();
     await cluster.start();
     process.kill(cluster.pid, "SIGKILL"); // Kills only npx. The shell below it stays.
-    await ended();
+    await waitForProcessesToEnd();
     expect(user.leftovers()).toEqual([]);
   } finally {
     await cluster.stop();

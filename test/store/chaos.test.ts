@@ -105,11 +105,11 @@ describe("a store whose leader is killed repeatedly", () => {
   /** Kills the leader and starts it again. Resolves with the time until the next write. */
   async function killLeader(traffic: Traffic): Promise<number> {
     const leader = await leaderOf(members, stores);
-    await progress(traffic);
+    await waitForProgress(traffic);
     snapshotCount += snapshotsInstalledBy(leader);
     const killedMs = realClock().monotonicMs();
     expect(await leader.end("SIGKILL")).toBe("SIGKILL");
-    await progress(traffic);
+    await waitForProgress(traffic);
     await leader.start();
     const returnsMs = traffic.history.operations
       .filter(({ calledMs, request }) => calledMs >= killedMs && request.kind === "put")
@@ -161,7 +161,7 @@ function connect({ endpoint }: Pick<StoreProcess, "endpoint">): Channel {
   return createChannel({ endpoint: `http://${endpoint}` });
 }
 
-async function progress(traffic: Traffic): Promise<void> {
+async function waitForProgress(traffic: Traffic): Promise<void> {
   const goal = traffic.newestRevision + PROGRESS_WRITES;
   await until(`${PROGRESS_WRITES} writes are acknowledged`, WAIT_LIMIT_MS, async () => {
     expect(traffic.newestRevision).toBeGreaterThanOrEqual(goal);

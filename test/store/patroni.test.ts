@@ -39,7 +39,7 @@ describe.skipIf(!patroni || !etcdctl || !bin)("Patroni on three members", () => 
       "user grant-role patroni patroni",
       "auth enable",
     ])
-      await store(command);
+      await runStoreCommand(command);
     const hosts = members.map(({ endpoint }) => endpoint);
     const etcd3 = { hosts, username: "patroni", password: "secret" };
     const settings = { program: patroni ?? "", postgresBin: bin ?? "", dir, etcd3 };
@@ -134,7 +134,7 @@ function waitForRows(node: PatroniNode, ids: string): Promise<void> {
 
 function findLeader(): Promise<StoreProcess> {
   return until("the store has a leader", LIMIT_MS, async () => {
-    const lines = (await store("endpoint status")).split("\n");
+    const lines = (await runStoreCommand("endpoint status")).split("\n");
     // The columns are endpoint, id, version, size and whether the member leads.
     const leaders = lines.map((line) => line.split(", ")).filter((row) => row[4] === "true");
     const leader = members.find(({ endpoint }) => endpoint === leaders[0]?.[0]);
@@ -144,10 +144,10 @@ function findLeader(): Promise<StoreProcess> {
 }
 
 function readKey(name: string): Promise<string> {
-  return store(`get ${PATRONI_PREFIX}${name} --print-value-only`);
+  return runStoreCommand(`get ${PATRONI_PREFIX}${name} --print-value-only`);
 }
 
-async function store(command: string): Promise<string> {
+async function runStoreCommand(command: string): Promise<string> {
   const endpoints = members.filter(({ isRunning }) => isRunning).map(({ endpoint }) => endpoint);
   const words = [`--endpoints=${endpoints.join(",")}`, "--user=root:root", ...command.split(" ")];
   const { code, stdout, stderr } = await run(etcdctl ?? "", words, { env: { ETCDCTL_API: "3" } });

@@ -33,7 +33,7 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
   });
 
   /** Runs a command on both servers. Returns the output and exit code, which must be equal. */
-  async function both(command: string): Promise<string> {
+  async function runOnBoth(command: string): Promise<string> {
     const [ours, theirs] = await Promise.all([
       run(member?.endpoint ?? "", command),
       run(original.endpoint, command),
@@ -44,7 +44,7 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
 
   it("are created and granted roles", async () => {
     // Permissions have no effect before authentication is enabled.
-    expect(await both("auth enable")).toContain("root user does not exist");
+    expect(await runOnBoth("auth enable")).toContain("root user does not exist");
     for (const command of [
       "user add root:secret",
       "user add root:secret",
@@ -79,15 +79,15 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
       "put /b/1 two",
       "auth enable",
     ]) {
-      await both(command);
+      await runOnBoth(command);
     }
   });
 
   it("have the permissions of their roles", async () => {
-    expect(await both("get /a/1")).toContain("user name is empty");
-    expect(await both("put /a/1 x")).toContain("user name is empty");
-    expect(await both(`get /a/1 ${ALICE}`)).toContain("one");
-    expect(await both("get /a/1 --user=alice:wrong")).toContain("invalid user ID or password");
+    expect(await runOnBoth("get /a/1")).toContain("user name is empty");
+    expect(await runOnBoth("put /a/1 x")).toContain("user name is empty");
+    expect(await runOnBoth(`get /a/1 ${ALICE}`)).toContain("one");
+    expect(await runOnBoth("get /a/1 --user=alice:wrong")).toContain("invalid user ID or password");
     // etcd reveals here that the user exists, with the message "password was given for no password
     // user".
     const bob = await run(member?.endpoint ?? "", "get /a/1 --user=bob:any");
@@ -115,7 +115,7 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
       ["user add eve:eve", false],
       ["auth disable", false],
     ] as const) {
-      const answer = await both(`${command} ${ALICE}`);
+      const answer = await runOnBoth(`${command} ${ALICE}`);
       expect({ command, isAllowed: !answer.includes("permission denied") }).toEqual({
         command,
         isAllowed,
@@ -132,25 +132,25 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
       "role get root",
       "user get root",
     ]) {
-      await both(`${command} ${ROOT}`);
+      await runOnBoth(`${command} ${ROOT}`);
     }
-    await both(`user passwd alice --interactive=false ${ROOT} < other`);
-    expect(await both(`get /a/1 ${ALICE}`)).toContain("authentication failed");
-    expect(await both("get /a/1 --user=alice:other")).toContain("one");
-    await both(`role delete reader ${ROOT}`);
-    await both(`user get alice ${ROOT}`);
-    expect(await both("get /a/1 --user=alice:other")).toContain("permission denied");
-    await both(`role revoke-permission writer /w/ --prefix ${ROOT}`);
-    expect(await both("put /w/1 x --user=alice:other")).toContain("permission denied");
+    await runOnBoth(`user passwd alice --interactive=false ${ROOT} < other`);
+    expect(await runOnBoth(`get /a/1 ${ALICE}`)).toContain("authentication failed");
+    expect(await runOnBoth("get /a/1 --user=alice:other")).toContain("one");
+    await runOnBoth(`role delete reader ${ROOT}`);
+    await runOnBoth(`user get alice ${ROOT}`);
+    expect(await runOnBoth("get /a/1 --user=alice:other")).toContain("permission denied");
+    await runOnBoth(`role revoke-permission writer /w/ --prefix ${ROOT}`);
+    expect(await runOnBoth("put /w/1 x --user=alice:other")).toContain("permission denied");
   });
 
   it("survive a restart", async () => {
     await member?.end("SIGTERM");
     await member?.start();
-    expect(await both("get /a/1")).toContain("user name is empty");
-    expect(await both(`get /a/1 ${ROOT}`)).toContain("one");
-    await both(`auth disable ${ROOT}`);
-    expect(await both("get /a/1")).toContain("one");
+    expect(await runOnBoth("get /a/1")).toContain("user name is empty");
+    expect(await runOnBoth(`get /a/1 ${ROOT}`)).toContain("one");
+    await runOnBoth(`auth disable ${ROOT}`);
+    expect(await runOnBoth("get /a/1")).toContain("one");
   });
 });
 

@@ -72,11 +72,11 @@ afterAll(async () => {
   await server.close();
 });
 
-const available = async (): Promise<Tree | undefined> => {
+const getAvailableCondition = async (): Promise<Tree | undefined> => {
   const { status } = await server.cluster.client.get(API_SERVICES, KEY);
   return status?.conditions?.find(({ type }) => type === "Available") as Tree | undefined; // Conditions are objects.
 };
-const json = async (path: string, accept = "application/json") =>
+const getJson = async (path: string, accept = "application/json") =>
   (await server.send({ path, headers: { accept } })).json();
 
 describe("an aggregated API", () => {
@@ -86,8 +86,8 @@ describe("an aggregated API", () => {
       group: "wardle.example.com",
       version: "v1",
     });
-    await expect.poll(available).toMatchObject({ status: "True", reason: "Passed" });
-    expect(await json(FLUNDERS)).toMatchObject({ kind: "FlunderList", items: [{}] });
+    await expect.poll(getAvailableCondition).toMatchObject({ status: "True", reason: "Passed" });
+    expect(await getJson(FLUNDERS)).toMatchObject({ kind: "FlunderList", items: [{}] });
   });
 
   it("receives the effective user, but not the client's credentials or identity headers", async () => {
@@ -123,22 +123,22 @@ describe("an aggregated API", () => {
   });
 
   it("appears in discovery and OpenAPI next to the built-in APIs", async () => {
-    const groups = at(await json("/apis"), "groups") as Tree[];
+    const groups = at(await getJson("/apis"), "groups") as Tree[];
     expect(groups.at(-1)).toMatchObject({ name: "wardle.example.com" });
-    expect(await json("/apis/wardle.example.com")).toMatchObject({
+    expect(await getJson("/apis/wardle.example.com")).toMatchObject({
       kind: "APIGroup",
       preferredVersion: { version: "v1" },
     });
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-    const discovery = at(await json("/apis", accept), "items") as Tree[];
+    const discovery = at(await getJson("/apis", accept), "items") as Tree[];
     expect(at(discovery.at(-1), "versions.0")).toMatchObject({
       freshness: "Current",
       resources: [{ resource: "flunders", subresources: [{ subresource: "status" }] }],
     });
-    const index = at(await json("/openapi/v3"), "paths") as Tree;
+    const index = at(await getJson("/openapi/v3"), "paths") as Tree;
     expect(index[API.slice(1)]).toEqual({ serverRelativeURL: `/openapi/v3${API}?hash=H` });
-    expect(await json(`/openapi/v3${API}`)).toMatchObject({ info: { title: "theirs" } });
-    const old = await json("/openapi/v2");
+    expect(await getJson(`/openapi/v3${API}`)).toMatchObject({ info: { title: "theirs" } });
+    const old = await getJson("/openapi/v2");
     expect(at(old, "definitions")).toMatchObject({
       "example.Flunder": { type: "object", properties: { a: { type: "string" } } },
     });
@@ -179,7 +179,7 @@ describe("an aggregated API", () => {
     await client.delete(ENDPOINT_SLICES, { namespace: "default", name: "wardle" });
     const spec = { versionPriority: 5, insecureSkipTLSVerify: true, caBundle: null };
     await client.patch(API_SERVICES, KEY, { spec }, { type: "merge" });
-    await expect.poll(available).toMatchObject({
+    await expect.poll(getAvailableCondition).toMatchObject({
       status: "False",
       reason: "EndpointsNotFound",
       message: 'cannot find endpointslices for service/wardle in "default"',
@@ -187,13 +187,13 @@ describe("an aggregated API", () => {
     const refused = await server.send({ path: FLUNDERS });
     expect([refused.status, refused.text]).toEqual([503, "service unavailable\n"]);
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-    const discovery = at(await json("/apis", accept), "items") as Tree[];
+    const discovery = at(await getJson("/apis", accept), "items") as Tree[];
     expect(at(discovery.at(-1), "versions.0.freshness")).toBe("Stale");
   });
 
   it("is removed with its APIService", async () => {
     await server.cluster.client.delete(API_SERVICES, KEY);
     await expect.poll(async () => (await server.send({ path: FLUNDERS })).status).toBe(404);
-    expect(JSON.stringify(await json("/apis"))).not.toContain("wardle");
+    expect(JSON.stringify(await getJson("/apis"))).not.toContain("wardle");
   });
 });

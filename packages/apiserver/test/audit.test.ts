@@ -193,7 +193,7 @@ describe("audit events for a webhook", () => {
     const request = { headers: {}, peer: "127.0.0.1:1", url: "/version" };
     const about = { user: undefined, verb: "get", path: "/version", info: undefined };
     for (let i = 0; i < 6; i++)
-      trail?.begin({ request, about, auditId: String(i), isLong: false })?.ended(200);
+      trail?.begin({ request, about, auditId: String(i), isLong: false })?.recordResponseEnd(200);
     await trail?.close();
     await hook.close();
     // Two events are sent, three wait in the buffer, and one exceeds the limit.

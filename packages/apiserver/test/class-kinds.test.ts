@@ -69,17 +69,17 @@ describe("the priority of a pod", () => {
 
   const create = async (path: string, body: object) =>
     (await server.send({ method: "POST", path, body })).json();
-  const created = async (name: string, spec: object) => {
+  const createPod = async (name: string, spec: object) => {
     const made = pod(name) as { readonly spec: object };
     return create(PODS, { ...made, spec: { ...made.spec, ...spec } });
   };
 
   it("is the value of its class", async () => {
     await create(CLASSES, { metadata: { name: "high" }, value: 70, preemptionPolicy: "Never" });
-    expect(await created("important", { priorityClassName: "high" })).toMatchObject({
+    expect(await createPod("important", { priorityClassName: "high" })).toMatchObject({
       spec: { priority: 70, preemptionPolicy: "Never" },
     });
-    expect(await created("wrong", { priorityClassName: "high", priority: 3 })).toMatchObject({
+    expect(await createPod("wrong", { priorityClassName: "high", priority: 3 })).toMatchObject({
       code: 403,
       message:
         'pods "wrong" is forbidden: the integer value of priority (3) must not be provided in pod spec; priority admission controller computed 70 from the given PriorityClass name',
@@ -96,7 +96,7 @@ describe("the priority of a pod", () => {
   });
 
   it("comes from the default class if it names none, and only one default may exist", async () => {
-    expect(at(await created("early", {}), "spec.priority")).toBe(0);
+    expect(at(await createPod("early", {}), "spec.priority")).toBe(0);
     const normal = { metadata: { name: "normal" }, value: 7, globalDefault: true };
     await create(CLASSES, normal);
     const second = { metadata: { name: "second" }, value: 8, globalDefault: true };
@@ -105,7 +105,7 @@ describe("the priority of a pod", () => {
       .toBe(
         'priorityclasses.scheduling.k8s.io "second" is forbidden: PriorityClass normal is already marked as default. Only one default can exist',
       );
-    expect(await created("late", {})).toMatchObject({
+    expect(await createPod("late", {})).toMatchObject({
       spec: { priority: 7, priorityClassName: "normal" },
     });
   });

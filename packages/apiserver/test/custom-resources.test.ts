@@ -93,7 +93,7 @@ function definition(plural: string, kind: string, more: Tree = {}, versions: unk
 }
 
 /** Waits until the definition has a condition of this type, and returns it. */
-async function condition(plural: string, type: string): Promise<Tree> {
+async function waitForCondition(plural: string, type: string): Promise<Tree> {
   return vi.waitFor(async () => {
     const found = (await send("GET", `${DEFINITIONS}/${plural}.example.com`)).json();
     const all = at(found, "status.conditions") as readonly Tree[]; // Format of the status.
@@ -106,7 +106,7 @@ async function condition(plural: string, type: string): Promise<Tree> {
 async function define(plural: string, kind: string, more?: Tree, versions?: unknown) {
   const made = await send("POST", DEFINITIONS, definition(plural, kind, more, versions));
   expect(made.status).toBe(201);
-  expect(await condition(plural, "Established")).toMatchObject({ status: "True" });
+  expect(await waitForCondition(plural, "Established")).toMatchObject({ status: "True" });
 }
 
 const path = (plural: string, name = ""): string =>
@@ -281,7 +281,7 @@ describe("a definition", () => {
     await define("firsts", "First");
     const second = definition("seconds", "First");
     expect((await send("POST", DEFINITIONS, second)).status).toBe(201);
-    expect(await condition("seconds", "NamesAccepted")).toMatchObject({
+    expect(await waitForCondition("seconds", "NamesAccepted")).toMatchObject({
       status: "False",
       reason: "ListKindConflict",
       message: '"FirstList" is already in use',
@@ -289,7 +289,7 @@ describe("a definition", () => {
     expect((await send("GET", path("seconds"))).status).toBe(404);
     await send("DELETE", `${DEFINITIONS}/firsts.example.com`);
     await vi.waitFor(async () => {
-      expect(await condition("seconds", "Established")).toMatchObject({ status: "True" });
+      expect(await waitForCondition("seconds", "Established")).toMatchObject({ status: "True" });
     });
     expect((await send("GET", path("seconds"))).status).toBe(200);
   });
@@ -351,7 +351,7 @@ describe("versions that a webhook converts", () => {
   }
 
   /** `spec.hostPort` in v1beta1 is `spec.host` and `spec.port` in v1. */
-  const converted = (one: Tree, apiVersion: string): Tree => {
+  const convertVersion = (one: Tree, apiVersion: string): Tree => {
     const spec = one["spec"] as Readonly<Record<string, string>>; // All fields are strings.
     const [host, port] = (spec["hostPort"] ?? "").split(":");
     const hostPort = `${spec["host"]}:${spec["port"]}`;
@@ -374,7 +374,7 @@ describe("versions that a webhook converts", () => {
       const { request, ...type } = question as Review; // Format of the webhook's request.
       const { uid, desiredAPIVersion, objects } = request;
       const result = refusal ? { status: "Failure", message: refusal } : { status: "Success" };
-      const convertedObjects = objects.map((one) => converted(one, desiredAPIVersion));
+      const convertedObjects = objects.map((one) => convertVersion(one, desiredAPIVersion));
       return { ...type, response: { uid, result, convertedObjects } };
     });
     try {

@@ -52,7 +52,7 @@ async function runPods(app: string, count: number): Promise<string[]> {
   return names;
 }
 
-const protect = (name: string, app: string, spec: object): Promise<Answer> =>
+const createBudget = (name: string, app: string, spec: object): Promise<Answer> =>
   send("POST", BUDGETS, {
     metadata: { name },
     spec: { selector: { matchLabels: { app } }, ...spec },
@@ -70,7 +70,7 @@ const evict = (name: string, query = ""): Promise<Answer> =>
 
 it("concurrent evictions of all pods remove only as many as the budget allows", async () => {
   const names = await runPods("many", 30);
-  await protect("many", "many", { minAvailable: 5 });
+  await createBudget("many", "many", { minAvailable: 5 });
   await waitForAllowedDisruptions("many", 25);
   const answers = await Promise.all(names.map((name) => evict(name)));
   expect(answers.filter(({ status }) => status === 201)).toHaveLength(25);
@@ -91,7 +91,7 @@ it("concurrent evictions of all pods remove only as many as the budget allows", 
 
 it("a dry run is refused as an eviction would be, and takes nothing from the budget", async () => {
   await runPods("dry", 2);
-  await protect("dry", "dry", { minAvailable: 1 });
+  await createBudget("dry", "dry", { minAvailable: 1 });
   await waitForAllowedDisruptions("dry", 1);
   expect((await evict("dry-0", "?dryRun=All")).status).toBe(201);
   expect((await evict("dry-0", "?dryRun=All")).status).toBe(201);
@@ -101,7 +101,7 @@ it("a dry run is refused as an eviction would be, and takes nothing from the bud
 
 it("a pod that two budgets select is not evicted", async () => {
   await runPods("twice", 1);
-  for (const name of ["one", "two"]) await protect(name, "twice", { minAvailable: 0 });
+  for (const name of ["one", "two"]) await createBudget(name, "twice", { minAvailable: 0 });
   const answer = await evict("twice-0");
   expect([answer.status, at(answer.json(), "message")]).toEqual([
     500,
@@ -111,6 +111,6 @@ it("a pod that two budgets select is not evicted", async () => {
 
 it("a pending pod is evicted regardless of its budget", async () => {
   await send("POST", PODS, pod("waiting", { labels: { app: "waiting" } }));
-  await protect("waiting", "waiting", { minAvailable: 1 });
+  await createBudget("waiting", "waiting", { minAvailable: 1 });
   expect((await evict("waiting")).status).toBe(201);
 });

@@ -295,7 +295,7 @@ async function collectAnswer({ status, headers, body }: Begun): Promise<Answer> 
 }
 
 async function lines(begun: Begun): Promise<Lines> {
-  async function* parsed(): AsyncGenerator<Tree> {
+  async function* parseLines(): AsyncGenerator<Tree> {
     let pending = "";
     for await (const chunk of begun.body) {
       pending += chunk.toString("utf8");
@@ -304,7 +304,7 @@ async function lines(begun: Begun): Promise<Lines> {
       for (const line of whole) yield JSON.parse(line) as Tree; // Each line is an object.
     }
   }
-  const events = parsed();
+  const events = parseLines();
   return {
     status: begun.status,
     headers: begun.headers,

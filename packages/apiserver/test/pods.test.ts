@@ -195,7 +195,7 @@ describe("metadata.generation", () => {
 });
 
 describe("a resize", () => {
-  const sized = (cpu: string): object => ({
+  const specWithCpu = (cpu: string): object => ({
     containers: [{ ...MAIN, resources: { requests: { cpu } } }],
   });
   const resize = async (name: string, cpu: string): Promise<Answer> => {
@@ -206,7 +206,7 @@ describe("a resize", () => {
   const sizeOf = (cpu: string): object => ({ resources: { requests: { cpu } } });
 
   it("allows any size for an unscheduled pod", async () => {
-    await createPod(sized("1"), "waiting");
+    await createPod(specWithCpu("1"), "waiting");
     const resized = (await resize("waiting", "3")).json();
     expect(at(resized, "spec.containers.0.resources.requests.cpu")).toBe("3");
     expect(at(resized, "spec.nodeName")).toBeUndefined();
@@ -216,7 +216,7 @@ describe("a resize", () => {
   it("of a running pod sets the desired size, which its node then handles", async () => {
     const status = { allocatable: { cpu: "4", memory: "1Gi" } };
     await send("POST", "/api/v1/nodes", { metadata: { name: "large" }, status });
-    await createPod(sized("2"), "running");
+    await createPod(specWithCpu("2"), "running");
     await bind("running", { target: { kind: "Node", name: "large" } });
     for (const cpu of ["1", "3"]) {
       const resized = (await resize("running", cpu)).json();
@@ -252,12 +252,12 @@ describe("a resize", () => {
 
   it("that changes other resources or containers is refused", async () => {
     await createPod({}, "whole");
-    const refused = async (spec: object): Promise<string> =>
+    const resizeErrorOf = async (spec: object): Promise<string> =>
       textAt((await patch(`${PODS}/whole/resize`, { spec })).json(), "message");
-    expect(await refused({ resources: { limits: { "example.com/gpu": "2" } } })).toContain(
+    expect(await resizeErrorOf({ resources: { limits: { "example.com/gpu": "2" } } })).toContain(
       "spec.resources: Forbidden: only cpu and memory resources are mutable",
     );
-    expect(await refused({ containers: [{ ...MAIN, name: "other" }] })).toContain(
+    expect(await resizeErrorOf({ containers: [{ ...MAIN, name: "other" }] })).toContain(
       "spec.containers: Forbidden: containers may not be added, removed or renamed on resize",
     );
   });

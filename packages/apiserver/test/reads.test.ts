@@ -37,7 +37,7 @@ function names(tree: Tree): unknown[] {
   return (tree["items"] as Tree[]).map((item) => at(item, "metadata.name"));
 }
 
-async function refusal(query: string, path: string = CONFIG_MAPS): Promise<Tree> {
+async function expectRefusal(query: string, path: string = CONFIG_MAPS): Promise<Tree> {
   const answer = await get(`${path}?${query}`);
   expect(answer.status).toBeGreaterThanOrEqual(400);
   return answer.json();
@@ -75,12 +75,12 @@ describe("lists", () => {
   });
 
   it("reject unsupported selectors", async () => {
-    expect(await refusal("fieldSelector=data.a%3D1")).toMatchObject({
+    expect(await expectRefusal("fieldSelector=data.a%3D1")).toMatchObject({
       code: 400,
       message: expect.stringContaining('"data.a" is not a known field selector') as unknown,
     });
-    expect(await refusal("labelSelector=a%3D%3D%3Db")).toMatchObject({ code: 400 });
-    expect(await refusal("limit=many")).toMatchObject({ code: 400 });
+    expect(await expectRefusal("labelSelector=a%3D%3D%3Db")).toMatchObject({ code: 400 });
+    expect(await expectRefusal("limit=many")).toMatchObject({ code: 400 });
   });
 });
 
@@ -124,11 +124,11 @@ describe("pages", () => {
     const secrets = await get(`/api/v1/namespaces/default/secrets?${query}`);
     expect(secrets.json()).toMatchObject({ kind: "SecretList", items: [] });
     expect(names(await list(query, "/api/v1/namespaces/other/configmaps"))).toEqual([]);
-    expect(await refusal("continue=nonsense")).toMatchObject({
+    expect(await expectRefusal("continue=nonsense")).toMatchObject({
       code: 400,
       message: expect.stringContaining("continue key is not valid") as unknown,
     });
-    expect(await refusal(`${query}&resourceVersion=5`)).toMatchObject({
+    expect(await expectRefusal(`${query}&resourceVersion=5`)).toMatchObject({
       code: 400,
       message: "specifying resource version is not allowed when using continue",
     });
@@ -139,7 +139,7 @@ describe("pages", () => {
     await create(CONFIG_MAPS, configMap("cc"));
     server.cluster.storage.compact();
     const next = encodeURIComponent(textAt(first, "metadata.continue"));
-    const gone = await refusal(`limit=2&continue=${next}`);
+    const gone = await expectRefusal(`limit=2&continue=${next}`);
     expect(gone).toMatchObject({
       code: 410,
       reason: "Expired",
@@ -168,7 +168,7 @@ describe("resource versions", () => {
   });
 
   it("a future version is a Timeout with its cause", async () => {
-    expect(await refusal("resourceVersion=1000000&limit=5")).toMatchObject({
+    expect(await expectRefusal("resourceVersion=1000000&limit=5")).toMatchObject({
       code: 504,
       reason: "Timeout",
       message: expect.stringMatching(
@@ -184,7 +184,7 @@ describe("resource versions", () => {
   it("a compacted version is Expired", async () => {
     await create(CONFIG_MAPS, configMap("exp"));
     server.cluster.storage.compact();
-    expect(await refusal("resourceVersion=2&resourceVersionMatch=Exact")).toMatchObject({
+    expect(await expectRefusal("resourceVersion=2&resourceVersionMatch=Exact")).toMatchObject({
       code: 410,
       reason: "Expired",
     });
@@ -205,7 +205,7 @@ describe("resource versions", () => {
     ],
     ["resourceVersionMatch=Some&resourceVersion=1", 422, 'Unsupported value: "Some"'],
   ])("%s is refused", async (query, code, message) => {
-    const status = await refusal(query);
+    const status = await expectRefusal(query);
     expect(status["code"]).toBe(code);
     expect(textAt(status, "message")).toContain(message);
   });

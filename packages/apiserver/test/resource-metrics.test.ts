@@ -13,18 +13,18 @@ let server: ServerFixture;
 let agent: AgentFixture;
 beforeAll(async () => {
   server = await openServer();
-  const used = (usageNanoCores: number) => ({
+  const usageStats = (usageNanoCores: number) => ({
     startTime: TIME,
     cpu: { time: TIME, usageNanoCores },
     memory: { time: TIME, workingSetBytes: 2_048 },
   });
   agent = await openAgent(server, (uids) => ({
-    node: { nodeName: "node-1", ...used(1_500_000_000) },
+    node: { nodeName: "node-1", ...usageStats(1_500_000_000) },
     pods: uids.map((uid, i) => ({
       podRef: { name: "web", namespace: "default", uid },
       // The second pod has a container without measurements.
       containers: [
-        { name: "main", ...used(7) },
+        { name: "main", ...usageStats(7) },
         ...(i === 1 ? [{ name: "b", startTime: TIME }] : []),
       ],
     })),

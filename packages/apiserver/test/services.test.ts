@@ -55,7 +55,7 @@ describe("a service", () => {
   });
 
   it("may share one node port between TCP and UDP, and gets one if it names none", async () => {
-    const both = (nodePort?: number): object[] => [
+    const tcpAndUdpPorts = (nodePort?: number): object[] => [
       { name: "tcp", port: 53, protocol: "TCP", nodePort },
       { name: "udp", port: 53, protocol: "UDP", nodePort },
     ];
@@ -63,8 +63,8 @@ describe("a service", () => {
       const made = (await create(name, { type: "NodePort", ports })).json();
       return [at(made, "spec.ports.0.nodePort"), at(made, "spec.ports.1.nodePort")];
     };
-    expect(await numbers("dns", both(30_053))).toEqual([30_053, 30_053]);
-    const [tcp, udp] = await numbers("other-dns", both());
+    expect(await numbers("dns", tcpAndUdpPorts(30_053))).toEqual([30_053, 30_053]);
+    const [tcp, udp] = await numbers("other-dns", tcpAndUdpPorts());
     expect(tcp).toBe(udp);
   });
 

@@ -48,13 +48,13 @@ it("every server serves a custom resource that was defined through one of them",
   await eventually(async () => {
     expect((await one.client.get(widgets, metadata)).metadata.name).toBe("a");
   });
-  const kept = async (): Promise<number> =>
+  const countStoredWidgets = async (): Promise<number> =>
     (await one.storage.list("/example.com/widgets/")).items.length;
-  expect(await kept()).toBe(1);
+  expect(await countStoredWidgets()).toBe(1);
   await other.client.delete(CUSTOM_RESOURCE_DEFINITIONS, { name: "widgets.example.com" });
   for (const { client } of [one, other])
     await eventually(() =>
       expect(client.get(widgets, metadata)).rejects.toMatchObject({ reason: "NotFound" }),
     );
-  expect(await kept()).toBe(0);
+  expect(await countStoredWidgets()).toBe(0);
 });

@@ -17,7 +17,7 @@ const post = (path: string, body: unknown): Promise<Answer> =>
 
 const request = (spec: Tree = {}): Promise<Answer> => post(`${ACCOUNTS}/ci/token`, { spec });
 
-const review = async (token: string, audiences: readonly string[] = []): Promise<Tree> =>
+const reviewToken = async (token: string, audiences: readonly string[] = []): Promise<Tree> =>
   (await post(REVIEWS, { spec: { token, audiences } })).json()["status"] as Tree; // The status is an object.
 
 const listPods = (token: string): Promise<Answer> =>
@@ -40,7 +40,7 @@ describe("a token of a service account", () => {
       message:
         'pods is forbidden: User "system:serviceaccount:default:ci" cannot list resource "pods" in API group "" in the namespace "default"',
     });
-    expect(await review(token)).toMatchObject({
+    expect(await reviewToken(token)).toMatchObject({
       authenticated: true,
       user: {
         username: "system:serviceaccount:default:ci",
@@ -56,13 +56,13 @@ describe("a token of a service account", () => {
   it("is valid only for its audience", async () => {
     const token = textAt((await request({ audiences: ["vault"] })).json(), "status.token");
     expect((await listPods(token)).status).toBe(401);
-    expect(await review(token)).toEqual({
+    expect(await reviewToken(token)).toEqual({
       user: {},
       error:
         '[invalid bearer token, token audiences ["vault"] is invalid for the target audiences ["https://kubernetes.default.svc.cluster.local"]]',
     });
-    expect(await review("none")).toEqual({ user: {}, error: "invalid bearer token" });
-    expect(await review(token, ["vault", "other"])).toMatchObject({ audiences: ["vault"] });
+    expect(await reviewToken("none")).toEqual({ user: {}, error: "invalid bearer token" });
+    expect(await reviewToken(token, ["vault", "other"])).toMatchObject({ audiences: ["vault"] });
   });
 
   it("is rejected if it was modified", async () => {
@@ -81,11 +81,11 @@ describe("a token of a service account", () => {
     });
     const boundObjectRef = { apiVersion: "v1", kind: "Pod", name: "runner" };
     const token = textAt((await request({ boundObjectRef })).json(), "status.token");
-    expect(at(await review(token), "user.extra")).toMatchObject({
+    expect(at(await reviewToken(token), "user.extra")).toMatchObject({
       "authentication.kubernetes.io/pod-name": ["runner"],
     });
     await server.send({ method: "DELETE", path: `${PODS}/runner?gracePeriodSeconds=0` });
-    expect(await review(token)).toEqual({
+    expect(await reviewToken(token)).toEqual({
       user: {},
       error: "[invalid bearer token, service account token has been invalidated]",
     });

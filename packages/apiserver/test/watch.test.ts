@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => server.close());
 
 /** Creates a namespace for each test, so that its watches do not see objects of other tests. */
-async function collection(): Promise<string> {
+async function createTestCollection(): Promise<string> {
   const name = `watch-${++namespaces}`;
   await server.send({ method: "POST", path: "/api/v1/namespaces", body: { metadata: { name } } });
   return `/api/v1/namespaces/${name}/configmaps`;
@@ -59,7 +59,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     });
 
   it("deliver the existing objects, then every change in order", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a");
     const watch = await open(path, "");
     expect(watch.status).toBe(200);
@@ -79,7 +79,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("from a version deliver each later change once", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a");
     const version = await versionOf(path);
     await create(path, "b");
@@ -95,7 +95,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("from version 0 begin with the existing objects", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a");
     const watch = await open(path, "resourceVersion=0");
     expect(await take(watch, 1)).toEqual([["ADDED", "a"]]);
@@ -103,7 +103,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("with sendInitialEvents deliver existing objects, a bookmark and then changes", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a");
     await create(path, "b");
     const query =
@@ -135,7 +135,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("with sendInitialEvents=false start at the current version", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a");
     const watch = await open(path, "sendInitialEvents=false&resourceVersionMatch=NotOlderThan");
     await create(path, "b");
@@ -144,7 +144,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("with a selector report objects that start or stop matching as ADDED or DELETED", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a", { color: "red" });
     const watch = await open(path, "labelSelector=color%3Dblue");
     const blue = await label(`${path}/a`, { color: "blue" });
@@ -166,7 +166,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("can select one object by its name or by a field selector", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a");
     const watch = await open(path, "fieldSelector=metadata.name%3Db");
     const single = await open(`${path}/b`, "");
@@ -178,7 +178,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("work the same through the legacy watch path", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a");
     await create(path, "b");
     const old = path.replace("/api/v1/", "/api/v1/watch/");
@@ -195,7 +195,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("deliver Tables on request", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     const accept = "application/json;as=Table;v=v1;g=meta.k8s.io";
     const query =
       "sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true";
@@ -216,7 +216,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("end at their timeout", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     await create(path, "a");
     const watch = await open(path, "timeoutSeconds=1");
     const events = await watch.readRemaining();
@@ -224,7 +224,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("from an expired version answer 200 with one ERROR event", async () => {
-    const path = (await collection()).replace("configmaps", "serviceaccounts");
+    const path = (await createTestCollection()).replace("configmaps", "serviceaccounts");
     const watch = await open(path, "resourceVersion=1");
     expect(watch.status).toBe(200);
     expect(await watch.readRemaining()).toEqual([
@@ -244,7 +244,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("from a future version wait for it", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     const created = await create(path, "a");
     const next = Number(textAt(created, "metadata.resourceVersion")) + 2;
     const watch = await open(path, `resourceVersion=${next}`);
@@ -277,7 +277,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
   });
 
   it("many watchers of one collection see the same order", async () => {
-    const path = await collection();
+    const path = await createTestCollection();
     const watches = await Promise.all(Array.from({ length: 5 }, () => open(path, "")));
     const names = Array.from({ length: 20 }, (_, i) => `n${i}`);
     await Promise.all(names.map((name) => create(path, name)));
@@ -298,7 +298,7 @@ describe("watches that are not read", () => {
   it(
     "are disconnected, and block no other client",
     async () => {
-      const path = await collection();
+      const path = await createTestCollection();
       const outgoing = httpsRequest({
         host: "127.0.0.1",
         port: server.port,

@@ -195,7 +195,7 @@ describe("update", () => {
 });
 
 describe("creating a pod", () => {
-  const created = async (spec: object): Promise<Tree> =>
+  const createPod = async (spec: object): Promise<Tree> =>
     (
       await create(PODS, {
         metadata: { generateName: "admitted-" },
@@ -204,10 +204,10 @@ describe("creating a pod", () => {
     ).json();
 
   it("is rejected if its service account or priority class does not exist", async () => {
-    expect(textAt(await created({ serviceAccountName: "robot" }), "message")).toMatch(
+    expect(textAt(await createPod({ serviceAccountName: "robot" }), "message")).toMatch(
       /^pods "admitted-" is forbidden: error looking up service account default\/robot: serviceaccount "robot" not found$/,
     );
-    expect(await created({ priorityClassName: "high" })).toMatchObject({
+    expect(await createPod({ priorityClassName: "high" })).toMatchObject({
       code: 403,
       message: expect.stringMatching(
         /is forbidden: no PriorityClass with name high was found$/,
@@ -218,7 +218,7 @@ describe("creating a pod", () => {
   it("sets its service account and the priority of its class", async () => {
     await create("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "robot" } });
     const spec = { serviceAccountName: "robot", priorityClassName: "system-node-critical" };
-    expect(await created(spec)).toMatchObject({
+    expect(await createPod(spec)).toMatchObject({
       spec: { serviceAccountName: "robot", serviceAccount: "robot", priority: 2_000_001_000 },
     });
   });

@@ -137,7 +137,7 @@ describe("sagong kv", () => {
       lines.push(new Promise((resolve) => (send = resolve)));
     };
     next();
-    async function* typed(): AsyncGenerator<Uint8Array> {
+    async function* typedInput(): AsyncGenerator<Uint8Array> {
       for (;;) {
         const line = await lines.at(-1);
         if (line === undefined) return;
@@ -151,7 +151,7 @@ describe("sagong kv", () => {
       out: (text) => (out += text),
       err: (text) => (err += text),
       env: { ETCDCTL_ENDPOINTS: endpoint },
-      stdin: typed(),
+      stdin: typedInput(),
       program: [""],
       isTerminal: false,
       columns: undefined,
@@ -217,10 +217,11 @@ describe("sagong kv", () => {
     await sagong(["put", "from/1", "a"]);
     const flags = ["--prefix", "from/", "--dest-prefix", "to/"];
     const running = start(["make-mirror", ...flags, endpoint]);
-    const copied = async (): Promise<string> => (await sagong(["get", "to/", "--prefix"])).out;
-    await expect.poll(copied).toBe("to/1\na\n");
+    const readCopiedKeys = async (): Promise<string> =>
+      (await sagong(["get", "to/", "--prefix"])).out;
+    await expect.poll(readCopiedKeys).toBe("to/1\na\n");
     await sagong(["txn"], { input: "\nput from/2 b\ndel from/1\n\n\n" });
-    await expect.poll(copied).toBe("to/2\nb\n");
+    await expect.poll(readCopiedKeys).toBe("to/2\nb\n");
     running.stop();
     expect(await running.outcome).toEqual({ code: 0, out: "", err: "" });
   });

@@ -111,11 +111,11 @@ describe("sagong explain", () => {
 
 describe("sagong top", () => {
   it("shows the usage of nodes relative to their resources", async () => {
-    const measured = async (): Promise<void> =>
+    const expectNodeMetrics = async (): Promise<void> =>
       expect((await cluster.run(topCommand, "nodes --no-headers")).out).toMatch(
         /^node-1 +\d+m +\d+% +\d+Mi +\d+%\n$/,
       );
-    await vi.waitFor(measured);
+    await vi.waitFor(expectNodeMetrics);
   });
 
   it("rejects types other than nodes and pods", async () => {

@@ -58,13 +58,13 @@ describe("sagong apply", () => {
     const { run, namespace } = await inNamespace();
     const apply = (text: string, flags = ""): Promise<Said> =>
       run(applyCommand, `-f - ${flags}`, { stdin: text });
-    const said = (out: string): Said => ({ code: 0, out, err: "" });
+    const successWith = (out: string): Said => ({ code: 0, out, err: "" });
     const first = map("a", { k: "1", gone: "x" }, { labels: { l: "1" } });
     expect(await apply(first, "--dry-run=server")).toEqual(
-      said("configmap/a created (server dry run)\n"),
+      successWith("configmap/a created (server dry run)\n"),
     );
-    expect(await apply(first)).toEqual(said("configmap/a created\n"));
-    expect(await apply(first)).toEqual(said("configmap/a unchanged\n"));
+    expect(await apply(first)).toEqual(successWith("configmap/a created\n"));
+    expect(await apply(first)).toEqual(successWith("configmap/a unchanged\n"));
     // Fields of other managers are kept.
     await cluster.client.patch(
       CONFIG_MAPS,
@@ -72,11 +72,11 @@ describe("sagong apply", () => {
       { data: { other: "o", k: "9" } },
       { type: "merge" },
     );
-    expect(await apply(map("a", { k: "2" }))).toEqual(said("configmap/a configured\n"));
+    expect(await apply(map("a", { k: "2" }))).toEqual(successWith("configmap/a configured\n"));
     const { data, metadata } = await cluster.client.get(CONFIG_MAPS, { namespace, name: "a" });
     expect(data).toEqual({ k: "2", other: "o" });
     expect(metadata.labels).toBeUndefined();
-    expect(await apply(map("a", { k: "2" }), "-o name")).toEqual(said("configmap/a\n"));
+    expect(await apply(map("a", { k: "2" }), "-o name")).toEqual(successWith("configmap/a\n"));
   });
 
   it("warns if an object was not created by apply, and adopts it", async () => {

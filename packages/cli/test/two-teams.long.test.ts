@@ -179,9 +179,11 @@ describe("a team with the edit role in its namespace", () => {
 
   it("asks why a pod is pending, and is told that the nodes cannot be read", async () => {
     await blue.run(applyCommand, "-f -", deployment("far", { nodeSelector: { pool: "none" } }));
-    const why = () => blue.run(whyCommand, "deployment/far");
-    await expect.poll(async () => (await why()).out).toContain("didn't match Pod's node affinity");
-    expect((await why()).err).toContain("Cannot read nodes");
+    const runWhy = () => blue.run(whyCommand, "deployment/far");
+    await expect
+      .poll(async () => (await runWhy()).out)
+      .toContain("didn't match Pod's node affinity");
+    expect((await runWhy()).err).toContain("Cannot read nodes");
     await blue.run(deleteCommand, "deployment far");
   });
 

@@ -30,7 +30,7 @@ const start = (identity: string, client: ObjectClient = cluster.client): Running
     { client, clock, random: seededRandom(1), logger: silentLogger },
   );
 
-const pods = async (): Promise<number> =>
+const countPods = async (): Promise<number> =>
   (await cluster.client.list(PODS, { namespace: "default" })).items.length;
 
 const deployment = (name: string) => ({
@@ -51,14 +51,14 @@ describe("startControllerManager()", () => {
     await elapse(clock, 1_000);
     const second = start("b");
     await cluster.client.create(DEPLOYMENTS, deployment("one"));
-    await elapseUntil(clock, async () => (await pods()) === 2);
+    await elapseUntil(clock, async () => (await countPods()) === 2);
     await whileElapsing(clock, first.close());
     await cluster.client.create(DEPLOYMENTS, deployment("two"));
-    await elapseUntil(clock, async () => (await pods()) === 4, 5_000);
+    await elapseUntil(clock, async () => (await countPods()) === 4, 5_000);
     await whileElapsing(clock, second.close());
     await cluster.client.create(DEPLOYMENTS, deployment("three"));
     await elapse(clock, 60_000);
-    expect(await pods()).toBe(4);
+    expect(await countPods()).toBe(4);
   });
 
   it("hands over immediately, without duplicate pods if the new leader's cache lags", async () => {
@@ -70,16 +70,16 @@ describe("startControllerManager()", () => {
     late.hold(PODS);
     late.hold(REPLICA_SETS);
     await cluster.client.create(DEPLOYMENTS, deployment("one"));
-    await elapseUntil(clock, async () => (await pods()) === 2);
+    await elapseUntil(clock, async () => (await countPods()) === 2);
     const endMs = clock.monotonicMs();
     await whileElapsing(clock, first.close());
     await settle();
     late.release();
     await cluster.client.create(DEPLOYMENTS, deployment("two"));
-    await elapseUntil(clock, async () => (await pods()) >= 4);
+    await elapseUntil(clock, async () => (await countPods()) >= 4);
     expect(clock.monotonicMs() - endMs).toBeLessThan(100);
     await elapse(clock, 10_000);
-    expect(await pods()).toBe(4);
+    expect(await countPods()).toBe(4);
     await whileElapsing(clock, second.close());
   });
 

@@ -66,29 +66,29 @@ async function readLocalValue(member: TestMember): Promise<string | undefined> {
   return kvs[0] && decodeUtf8(kvs[0].value);
 }
 
-const becomes = (member: TestMember, value: string): Promise<unknown> =>
+const waitForValue = (member: TestMember, value: string): Promise<unknown> =>
   eventually(
     async () => (await readLocalValue(member).catch(() => undefined)) === value || undefined,
     `${member.config.name} has ${value}`,
   );
 
-const fatal = ({ store }: TestMember): Promise<unknown> =>
+const waitForFatalError = ({ store }: TestMember): Promise<unknown> =>
   new Promise((resolve) => void store.onFatal(resolve));
 
 describe("a member without data", () => {
   it("bootstraps a new cluster with one peer, and a third member can join later", async () => {
     const [first] = [await start(0), await start(1)];
     await write(first, "early");
-    await becomes(await start(2), "early");
+    await waitForValue(await start(2), "early");
   });
 
   it("refuses to rejoin a cluster that it belonged to, and explains the fix", async () => {
     const [first, , third] = await Promise.all([start(0), start(1), start(2)]);
     await write(first, "acknowledged");
-    await becomes(third, "acknowledged");
+    await waitForValue(third, "acknowledged");
     await stopAndWipe(third);
     const emptied = await start(2);
-    expect(String(await fatal(emptied))).toMatch(
+    expect(String(await waitForFatalError(emptied))).toMatch(
       /the data directory .*m3 is empty, and m3 has taken part in this cluster before: .* Put the directory back; or, if it is lost for good, start m3 once with --initial-cluster-state=existing, while all other members run/,
     );
     await write(first, "goes on");
@@ -97,7 +97,7 @@ describe("a member without data", () => {
   it("is refilled from its peers on request, and rejoins as the same member", async () => {
     const [first, second, third] = await Promise.all([start(0), start(1), start(2)]);
     await write(first, "acknowledged");
-    await becomes(third, "acknowledged");
+    await waitForValue(third, "acknowledged");
     await stopAndWipe(third);
     await stop(second);
     // The member needs the answers of all others, because the missing one may know more than the
@@ -110,7 +110,7 @@ describe("a member without data", () => {
       return why.includes("No connection established") || undefined;
     }, "the port is closed");
     await start(1);
-    await becomes(filled, "acknowledged");
+    await waitForValue(filled, "acknowledged");
     await stop(filled);
     const again = await start(2);
     await stop(first);

@@ -243,7 +243,7 @@ describe("a member with the same history as its peers but different served data"
     "gives a user another role": ({ auth }) =>
       void Object.assign(auth.user("ann") ?? {}, { roles: ["root"] }),
   };
-  const served = ({ store, lessor, auth }: KvStateMachineParts) => ({
+  const servedStateOf = ({ store, lessor, auth }: KvStateMachineParts) => ({
     keys: store.index.size,
     leases: lessor.all().map(({ id, keys }) => [id, [...keys]]),
     roles: auth.user("ann")?.roles,
@@ -263,13 +263,13 @@ describe("a member with the same history as its peers but different served data"
     await first.channel.unary(LeaseService.methods.leaseGrant, lease);
     await first.channel.unary(kv.put, leased);
     const expected = { keys: 4, leases: [[7n, ["key-leased"]]], roles: [] };
-    await expect.poll(() => states.map(served)).toEqual([expected, expected, expected]);
+    await expect.poll(() => states.map(servedStateOf)).toEqual([expected, expected, expected]);
     expect(log.filter(({ message }) => message.includes("differ"))).toEqual([]);
 
     mistake(damaged);
 
-    expect(served(damaged)).not.toEqual(expected);
-    await expect.poll(() => states.map(served)).toEqual([expected, expected, expected]);
+    expect(servedStateOf(damaged)).not.toEqual(expected);
+    await expect.poll(() => states.map(servedStateOf)).toEqual([expected, expected, expected]);
     const found = log.find(({ message }) => message === "members' data differ from the majority's");
     expect(found?.fields).toMatchObject({ of: "keys, leases and users" });
   });

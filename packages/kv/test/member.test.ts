@@ -58,7 +58,7 @@ function range(channel: Channel, key: string, more: Partial<RangeRequest> = {}) 
   return channel.unary(kv.range, RangeRequest.create({ key: bytes(key), ...more }));
 }
 
-async function refusal(call: Promise<unknown>): Promise<readonly [number, string]> {
+async function captureRefusal(call: Promise<unknown>): Promise<readonly [number, string]> {
   try {
     await call;
   } catch (error) {
@@ -146,20 +146,20 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
   });
 
   it("rejects invalid requests with etcd's codes and messages", async () => {
-    expect(await refusal(range(channel, ""))).toEqual([
+    expect(await captureRefusal(range(channel, ""))).toEqual([
       StatusCode.invalidArgument,
       "etcdserver: key is not provided",
     ]);
-    expect(await refusal(put(channel, "x", "y", { lease: 12345n }))).toEqual([
+    expect(await captureRefusal(put(channel, "x", "y", { lease: 12345n }))).toEqual([
       StatusCode.notFound,
       "etcdserver: requested lease not found",
     ]);
-    expect(await refusal(range(channel, "x", { revision: 1_000_000 }))).toEqual([
+    expect(await captureRefusal(range(channel, "x", { revision: 1_000_000 }))).toEqual([
       StatusCode.outOfRange,
       "etcdserver: mvcc: required revision is a future revision",
     ]);
     const value = "x".repeat(1_600_000);
-    expect(await refusal(put(channel, "big", value))).toEqual([
+    expect(await captureRefusal(put(channel, "big", value))).toEqual([
       StatusCode.invalidArgument,
       "etcdserver: request is too large",
     ]);
@@ -167,7 +167,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
       request: { kind: "requestRange", value: RangeRequest.create({ key: bytes("k") }) },
     } as const;
     const many = TxnRequest.create({ success: Array.from({ length: 129 }, () => op) });
-    expect(await refusal(channel.unary(kv.txn, many))).toEqual([
+    expect(await captureRefusal(channel.unary(kv.txn, many))).toEqual([
       StatusCode.invalidArgument,
       "etcdserver: too many operations in txn request",
     ]);
@@ -198,7 +198,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     expect(await channel.unary(lease.leaseTimeToLive, { id, keys: false })).toMatchObject({
       ttl: -1,
     });
-    expect(await refusal(channel.unary(lease.leaseRevoke, { id }))).toEqual([
+    expect(await captureRefusal(channel.unary(lease.leaseRevoke, { id }))).toEqual([
       StatusCode.notFound,
       "etcdserver: requested lease not found",
     ]);
@@ -223,7 +223,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     const added = await channel.unary(memberAdd, MemberAddRequest.create(learner));
     const id = added.member?.id ?? 0n;
     for (const targetId of [1n, id]) {
-      expect(await refusal(channel.unary(maintenance.moveLeader, { targetId }))).toEqual([
+      expect(await captureRefusal(channel.unary(maintenance.moveLeader, { targetId }))).toEqual([
         StatusCode.failedPrecondition,
         "etcdserver: bad leader transferee",
       ]);

@@ -55,7 +55,7 @@ function connect(endpoint: string | undefined, tls?: EtcdClientOptions["tls"]): 
 
 describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
   /** Members that speak TLS with each other. */
-  const secured = async (count: number, overrides: Partial<StoreConfig> = {}) =>
+  const startTlsMembers = async (count: number, overrides: Partial<StoreConfig> = {}) =>
     (await clusterConfigs(dir.path, count, { transport, ...overrides })).map((config) => ({
       ...config,
       peerTls: files(),
@@ -70,7 +70,7 @@ describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
     }));
 
   it("replicates between its members, and rejects all others on the peer port", async () => {
-    const configs = await secured(3);
+    const configs = await startTlsMembers(3);
     members.push(...(await Promise.all(configs.map((config) => startMember(config)))));
     const [first, second] = members;
     await connect(first?.store.clientUrls[0]).put({ key: KEY, value: KEY }, { timeoutMs: 25_000 });
@@ -94,7 +94,7 @@ describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
     const member = await startMember(before);
     await connect(member.store.clientUrls[0]).put({ key: KEY, value: KEY }, { timeoutMs: 25_000 });
     await stopMember(member);
-    const [after] = await secured(1);
+    const [after] = await startTlsMembers(1);
     if (!after) throw new Error("no config");
     members.push(await startMember({ ...after, dataDir: before.dataDir }));
     const read = await connect(members[0]?.store.clientUrls[0]).range({ key: KEY });
@@ -126,18 +126,18 @@ describe("a member whose certificate is renewed", () => {
     const [url] = members[0]?.store.clientUrls ?? [];
     const port = Number(new URL(url ?? "").port);
     /** Returns which of the two certificates the member presents. */
-    const shown = async (): Promise<string> => {
+    const readServerCertificate = async (): Promise<string> => {
       const socket = connectTls({ port, host: "127.0.0.1", rejectUnauthorized: false });
       await once(socket, "secureConnect");
       const { subjectaltname } = socket.getPeerCertificate();
       socket.destroy();
       return subjectaltname?.includes("elsewhere") ? "the new one" : "the old one";
     };
-    expect(await shown()).toBe("the old one");
+    expect(await readServerCertificate()).toBe("the old one");
     await writeFile(clientTls.certFile, STRANGER.cert);
-    expect(await shown()).toBe("the old one");
+    expect(await readServerCertificate()).toBe("the old one");
     await writeFile(clientTls.keyFile, STRANGER.key);
-    expect(await shown()).toBe("the new one");
+    expect(await readServerCertificate()).toBe("the new one");
   });
 });
 

@@ -80,7 +80,7 @@ async function logIn(channel: Channel, name: string): Promise<Metadata> {
 }
 
 /** "ok", or the text of the refusal. */
-async function outcome(call: PromiseLike<unknown>): Promise<string> {
+async function captureOutcome(call: PromiseLike<unknown>): Promise<string> {
   try {
     await call;
     return "ok";
@@ -91,11 +91,11 @@ async function outcome(call: PromiseLike<unknown>): Promise<string> {
 }
 
 const get = (channel: Channel, key: string, metadata: Metadata = {}, serializable = false) =>
-  outcome(
+  captureOutcome(
     channel.unary(kv.range, RangeRequest.create({ key: bytes(key), serializable }), { metadata }),
   );
 const put = (channel: Channel, key: string, metadata: Metadata = {}) =>
-  outcome(channel.unary(kv.put, PutRequest.create({ key: bytes(key) }), { metadata }));
+  captureOutcome(channel.unary(kv.put, PutRequest.create({ key: bytes(key) }), { metadata }));
 
 describe("users", () => {
   it("who log in on one member are recognized by all others, even a lagging one", async () => {
@@ -129,7 +129,7 @@ describe("users", () => {
     };
     const seen: Record<string, readonly string[]> = {};
     for (const [name, call] of Object.entries(calls)) {
-      seen[name] = await Promise.all([{}, alice, root].map((who) => outcome(call(who))));
+      seen[name] = await Promise.all([{}, alice, root].map((who) => captureOutcome(call(who))));
     }
     const forUsers = ["user name is empty", "ok", "ok"];
     const forRoot = ["user name is empty", "permission denied", "ok"];
@@ -155,8 +155,8 @@ describe("users", () => {
     const metadata = await logIn(channel, "alice");
     const answers = await Promise.all([
       put(channel, "closed", metadata),
-      outcome(channel.unary(kv.compact, { revision: 1, physical: false }, { metadata })),
-      outcome(channel.unary(LeaseService.methods.leaseRevoke, { id: 1n })),
+      captureOutcome(channel.unary(kv.compact, { revision: 1, physical: false }, { metadata })),
+      captureOutcome(channel.unary(LeaseService.methods.leaseRevoke, { id: 1n })),
     ]);
     expect(answers).toEqual(["corrupt cluster", "permission denied", "user name is empty"]);
   });
@@ -209,18 +209,18 @@ describe("users", () => {
     const renew = async (id: bigint): Promise<string> => {
       const call = channel.duplex(lease.leaseKeepAlive, { metadata: alice });
       await call.send({ id });
-      const answer = await outcome(call.responses[Symbol.asyncIterator]().next());
+      const answer = await captureOutcome(call.responses[Symbol.asyncIterator]().next());
       call.cancel();
       return answer;
     };
     expect([await renew(7n), await renew(8n)]).toEqual(["ok", "permission denied"]);
     const times = { id: 8n, keys: true };
-    expect(await outcome(channel.unary(lease.leaseTimeToLive, times, { metadata: alice }))).toBe(
-      "permission denied",
-    );
-    expect(await outcome(channel.unary(lease.leaseRevoke, { id: 8n }, { metadata: alice }))).toBe(
-      "permission denied",
-    );
+    expect(
+      await captureOutcome(channel.unary(lease.leaseTimeToLive, times, { metadata: alice })),
+    ).toBe("permission denied");
+    expect(
+      await captureOutcome(channel.unary(lease.leaseRevoke, { id: 8n }, { metadata: alice })),
+    ).toBe("permission denied");
   });
 
   it("are identified by signed tokens, which become invalid when permissions change", async () => {

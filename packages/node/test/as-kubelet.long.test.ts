@@ -21,7 +21,11 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 /** Runs a container to its end, successful or not, and returns its log. */
-async function output(name: string, container: Container, spec: object = {}): Promise<string> {
+async function runForOutput(
+  name: string,
+  container: Container,
+  spec: object = {},
+): Promise<string> {
   await cluster.run(name, [container], { restartPolicy: "Never", ...spec });
   await cluster.until(name, (pod) => expect(pod.status?.phase).toMatch(/Succeeded|Failed/));
   return (await cluster.log(name, container.name)).trimEnd();
@@ -72,7 +76,7 @@ describe("the node agent, as a kubelet", () => {
     // The node sees a new service after a short delay. Until then, pods must be created again.
     let tries = 0;
     const text = await eventually(async () => {
-      const found = await output(`linked-${tries++}`, sh("main", script));
+      const found = await runForOutput(`linked-${tries++}`, sh("main", script));
       expect(found).not.toBe("");
       return found;
     });
@@ -84,7 +88,7 @@ describe("the node agent, as a kubelet", () => {
     ]);
     const enableServiceLinks = false;
     const without = sh("main", "env | grep -c ^FOO_SVC_");
-    expect(await output("unlinked", without, { enableServiceLinks })).toBe("0");
+    expect(await runForOutput("unlinked", without, { enableServiceLinks })).toBe("0");
   });
 
   it("a container's restart policy and rules override the pod's", async () => {
@@ -108,24 +112,26 @@ describe("the node agent, as a kubelet", () => {
 
   it("a termination message comes from the message file or the end of the log", async () => {
     const toFile = 'echo "no database" > $SAGONG_ROOT/dev/termination-log; exit 3';
-    await output("told", sh("main", toFile));
+    await runForOutput("told", sh("main", toFile));
     const told = await cluster.get("told");
     expect(statusOf(told, "main").state?.terminated?.message).toBe("no database\n");
     const policy = { terminationMessagePolicy: "FallbackToLogsOnError" };
-    await output("boom", sh("main", "echo boom; exit 3", policy));
+    await runForOutput("boom", sh("main", "echo boom; exit 3", policy));
     const boom = await cluster.get("boom");
     expect(statusOf(boom, "main").state?.terminated?.message).toBe("boom\n");
   });
 
   it("a pod with hostNetwork has the node's address, and spec.hostname is in HOSTNAME", async () => {
     const spec = { restartPolicy: "Never", hostNetwork: true };
-    expect(await output("on-host", sh("main", "echo $POD_IP"), spec)).toBe("127.0.0.1");
+    expect(await runForOutput("on-host", sh("main", "echo $POD_IP"), spec)).toBe("127.0.0.1");
     expect((await cluster.get("on-host")).status?.podIP).toBe("127.0.0.1");
-    expect(await output("named", sh("main", "echo $HOSTNAME"), { hostname: "db-0" })).toBe("db-0");
+    expect(await runForOutput("named", sh("main", "echo $HOSTNAME"), { hostname: "db-0" })).toBe(
+      "db-0",
+    );
   });
 
   it("a failed pod is unready with the reason PodFailed, not PodCompleted", async () => {
-    await output("failed", sh("main", "exit 1"));
+    await runForOutput("failed", sh("main", "exit 1"));
     const { status } = await cluster.get("failed");
     for (const type of ["Ready", "ContainersReady"]) {
       const condition = status?.conditions?.find((one) => one.type === type);
@@ -156,7 +162,7 @@ describe("the node agent, as a kubelet", () => {
 
   it("container events name the container, with the current kubelet's messages", async () => {
     const inits = [sh("init", "true", { image: "none" })];
-    await output("eventful", sh("main", "true"), { initContainers: inits });
+    await runForOutput("eventful", sh("main", "true"), { initContainers: inits });
     const { items } = await cluster.client.list(EVENTS, { namespace: "default" });
     const told = items
       .filter(({ involvedObject }) => involvedObject.name === "eventful")

@@ -20,7 +20,7 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 /** Runs a script in a pod and returns the lines of its output. */
-async function output(name: string, script: string, spec: object = {}): Promise<string[]> {
+async function runForOutput(name: string, script: string, spec: object = {}): Promise<string[]> {
   const main = { name: "main", command: ["sh", "-c", script] };
   await cluster.run(name, [main], { restartPolicy: "Never", ...spec });
   await cluster.until(name, (pod) => expect(pod.status?.phase).toMatch(/Succeeded|Failed/));
@@ -31,7 +31,7 @@ const NAMES = "cat /proc/sys/kernel/hostname /etc/resolv.conf; grep -v '^#' /etc
 
 describe.skipIf(!canOwnFiles() && !inCi)("a pod's names (skipped: needs Linux and root)", () => {
   it("has its own hostname, uses the cluster's DNS, and resolves itself", async () => {
-    const lines = await output("db-0", `${NAMES}; echo $POD_IP`, {
+    const lines = await runForOutput("db-0", `${NAMES}; echo $POD_IP`, {
       subdomain: "db",
       hostAliases: [{ ip: "192.0.2.9", hostnames: ["old-db"] }],
       dnsConfig: { options: [{ name: "ndots", value: "2" }] },
@@ -48,7 +48,7 @@ describe.skipIf(!canOwnFiles() && !inCi)("a pod's names (skipped: needs Linux an
   });
 
   it("does not change the machine's names, which hostNetwork pods use", async () => {
-    const [name, ...lines] = await output("on-host", NAMES, { hostNetwork: true });
+    const [name, ...lines] = await runForOutput("on-host", NAMES, { hostNetwork: true });
     expect(name).toBe(hostname());
     expect(lines.join()).not.toContain("cluster.local");
   });

@@ -43,7 +43,7 @@ const sleepingContainer = (port: number, more: Partial<Container> = {}): Contain
 });
 
 const expectReady = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("True");
-const unready = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("False");
+const expectUnready = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("False");
 const addressOf = async (name: string): Promise<string> =>
   (await cluster.get(name)).status?.podIP ?? "";
 
@@ -70,11 +70,11 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
       `Port ${port} of this pod is answered by pod default/greedy, which listens on 0.0.0.0:${port}, so the pod is not ready`,
     );
     expect(message).toContain(`$POD_IP (here ${await addressOf("declared")})`);
-    await cluster.until("declared", unready);
+    await cluster.until("declared", expectUnready);
     expect(await waitForEventMessage("probed", "Unhealthy")).toBe(
       `Readiness probe failed: ${await addressOf("probed")}:${port} is answered by pod default/greedy, which listens on 0.0.0.0:${port}`,
     );
-    await cluster.until("probed", unready);
+    await cluster.until("probed", expectUnready);
     // The condition recovers: without the pod `greedy`, the port is no longer taken.
     await cluster.remove("greedy", 0);
     await cluster.until("declared", expectReady);
@@ -112,7 +112,7 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
       metadata: { namespace: "default", name: "silent" },
       spec: { selector: { app: "silent" }, ports: [{ port: 80, targetPort: port }] },
     });
-    await cluster.until("silent", unready);
+    await cluster.until("silent", expectUnready);
   });
 
   it("a daemon that left its container's session still counts as part of its pod", async () => {

@@ -164,10 +164,10 @@ describe("the node agent's restarts", () => {
   });
 
   it("detect containers that exited meanwhile, and apply the restart policy", async () => {
-    const waiting = (code: number): string =>
+    const waitThenExitScript = (code: number): string =>
       `echo run; while [ ! -e ${cluster.dataDir}/go ]; do sleep 0.02; done; exit ${code}`;
-    await cluster.run("ended", [sh("main", waiting(4))], { restartPolicy: "Never" });
-    await cluster.run("again", [sh("main", waiting(5))]);
+    await cluster.run("ended", [sh("main", waitThenExitScript(4))], { restartPolicy: "Never" });
+    await cluster.run("again", [sh("main", waitThenExitScript(5))]);
     for (const name of ["ended", "again"]) await cluster.until(name, expectReady);
     const before = processesIn(cluster.dataDir).length;
     await cluster.restart(async () => {

@@ -86,7 +86,7 @@ async function run(pod: string, claimName: string, script: string): Promise<void
   await cluster.until(pod, ({ status }) => expect(status?.phase).toBe("Succeeded"));
 }
 
-const bound = (name: string) =>
+const waitUntilBound = (name: string) =>
   eventually(async () => {
     const { status } = await cluster.client.get(CLAIMS, { namespace: "default", name });
     expect(status?.phase).toBe("Bound");
@@ -111,7 +111,7 @@ it("a claim from a snapshot waits until it is ready, and gets its data", async (
   await eventually(() => expect(driver.calls.join()).toContain("snapshot pvc-"));
   driver.isQuick = true;
   await run("changer", "data", "echo second > data/file");
-  await bound("copy");
+  await waitUntilBound("copy");
   await run("reader", "copy", "cat data/file");
   expect(await cluster.log("reader", "main")).toBe("first\n");
   const { status } = await cluster.client.get(VOLUME_SNAPSHOTS, SNAP);
@@ -124,7 +124,7 @@ it("a claim from a snapshot waits until it is ready, and gets its data", async (
 
 it("a cloned claim gets the source claim's data", async () => {
   await claim("clone", { kind: "PersistentVolumeClaim", name: "data" });
-  await bound("clone");
+  await waitUntilBound("clone");
   await run("cloned", "clone", "cat data/file");
   expect(await cluster.log("cloned", "main")).toBe("second\n");
 });

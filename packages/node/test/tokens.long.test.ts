@@ -19,7 +19,7 @@ afterAll(() => cluster.close());
 
 const FOLDER = "$SAGONG_ROOT/var/run/secrets/kubernetes.io/serviceaccount";
 
-async function output(
+async function runForOutput(
   name: string,
   script: string,
   { volumes = [], ...spec }: PodSpecParts = {},
@@ -40,7 +40,7 @@ const claimsOf = (token = ""): unknown =>
 describe("a pod's service account token", () => {
   it("is mounted beside the CA and the namespace, and is bound to the pod", async () => {
     const script = `cd ${FOLDER}; cat namespace; echo; cat token; echo; head -1 ca.crt`;
-    const [namespace, token, authority] = await output("reads", script);
+    const [namespace, token, authority] = await runForOutput("reads", script);
     expect([namespace, authority]).toEqual(["default", "-----BEGIN CERTIFICATE-----"]);
     const { metadata } = await cluster.get("reads");
     expect(claimsOf(token)).toMatchObject({
@@ -51,26 +51,28 @@ describe("a pod's service account token", () => {
 
   it("is used through $KUBECONFIG, instead of the credentials of the node's user", async () => {
     const script = "cat $KUBECONFIG; cat $(sed -n 's/.*tokenFile: //p' $KUBECONFIG); echo";
-    const lines = await output("client", script);
+    const lines = await runForOutput("client", script);
     expect(claimsOf(lines.pop())).toMatchObject({ sub: "system:serviceaccount:default:default" });
     expect(parse(lines.join("\n"))).toMatchObject({
       clusters: [{ cluster: { server: "https://127.0.0.1:6443" } }],
       contexts: [{ context: { namespace: "default" } }],
     });
     const spec = { automountServiceAccountToken: false };
-    const none = parse((await output("without", "cat $KUBECONFIG", spec)).join("\n")) as unknown;
+    const none = parse(
+      (await runForOutput("without", "cat $KUBECONFIG", spec)).join("\n"),
+    ) as unknown;
     expect(none).toMatchObject({ clusters: [], users: [], contexts: [] });
   });
 
   it("is at the path that in-cluster clients use", async ({ skip }) => {
     if (!canOwnFiles()) skip("it takes the right to mount");
-    const [token] = await output("in-cluster", `cat ${ACCOUNT_FOLDER}/token; echo`);
+    const [token] = await runForOutput("in-cluster", `cat ${ACCOUNT_FOLDER}/token; echo`);
     expect(claimsOf(token)).toMatchObject({ sub: "system:serviceaccount:default:default" });
   });
 
   it("is projected for another audience if a volume requests one", async () => {
     const serviceAccountToken = { path: "vault/token", audience: "vault", expirationSeconds: 600 };
-    const [token, mode] = await output(
+    const [token, mode] = await runForOutput(
       "vault",
       "cat t/vault/token; echo; stat -L -c %a t/vault/token",
       {

@@ -26,7 +26,7 @@ const FS_GROUP = 4713;
 let cluster: AgentCluster;
 
 /** Runs a script in a pod and returns the lines of its log. */
-async function output(name: string, script: string, spec: PodSpecParts): Promise<string[]> {
+async function runForOutput(name: string, script: string, spec: PodSpecParts): Promise<string[]> {
   const main: Container = { name: "main", command: ["sh", "-c", script], volumeMounts: MOUNTS };
   await cluster.run(name, [main], { restartPolicy: "Never", volumes: VOLUMES, ...spec });
   await cluster.until(name, (pod) => expect(pod.status?.phase).toMatch(/Succeeded|Failed/));
@@ -64,7 +64,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
       echo here > $SAGONG_ROOT/y && cat $SAGONG_ROOT/y
       echo out > /dev/stdout; cat $SAGONG_ROOT/closed/token 2> /dev/null || echo refused`;
     const securityContext = { runAsUser: USER, runAsGroup: GROUP };
-    expect(await output("reader", script, { securityContext })).toEqual([
+    expect(await runForOutput("reader", script, { securityContext })).toEqual([
       String(USER),
       String(GROUP),
       "blue",
@@ -85,7 +85,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
     const script = `cat closed/token; echo; stat -L -c '%a %g' closed/token data
       umask 002; echo x > data/new; stat -c '%g' data/new; id -G | tr ' ' '\\n' | grep -c ${FS_GROUP}`;
     const securityContext = { runAsUser: USER, fsGroup: FS_GROUP };
-    expect(await output("grouped", script, { securityContext })).toEqual([
+    expect(await runForOutput("grouped", script, { securityContext })).toEqual([
       "s3cret",
       `440 ${FS_GROUP}`,
       `2777 ${FS_GROUP}`,

@@ -31,7 +31,11 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 /** Runs a container to its end and returns its log. */
-async function output(name: string, container: Container, spec: object = {}): Promise<string> {
+async function runForOutput(
+  name: string,
+  container: Container,
+  spec: object = {},
+): Promise<string> {
   await cluster.run(name, [container], { restartPolicy: "Never", ...spec });
   await cluster.until(name, (pod) => expect(pod.status?.phase).toMatch(/Succeeded|Failed/));
   return (await cluster.log(name, container.name)).trimEnd();
@@ -55,7 +59,7 @@ describe("volumes of a pod on the process runtime", () => {
     const script =
       "cat etc/app/app.conf; echo; cat $SAGONG_ROOT/var/run/token/token; echo; " +
       "stat -L -c %a var/run/token/token; echo 1 > data/x && cat data/x; cat single.conf; echo; ls etc/app; pwd";
-    const text = await output("mounted", sh("main", script, { volumeMounts }), { volumes });
+    const text = await runForOutput("mounted", sh("main", script, { volumeMounts }), { volumes });
     expect(text.split("\n").slice(0, -1)).toEqual([
       "color=blue",
       "s3cret",
@@ -67,7 +71,7 @@ describe("volumes of a pod on the process runtime", () => {
     ]);
     const elsewhere = "cat $SAGONG_ROOT/etc/app/app.conf; echo; pwd";
     const from = sh("main", elsewhere, { volumeMounts, workingDir: "/usr" });
-    expect(await output("elsewhere", from, { volumes })).toBe("color=blue\n/usr");
+    expect(await runForOutput("elsewhere", from, { volumes })).toBe("color=blue\n/usr");
   });
 
   it("have scripts that do not depend on the Node.js project around the cluster", async () => {
@@ -95,14 +99,14 @@ describe("volumes of a pod on the process runtime", () => {
     ];
     const volumeMounts = [{ name: "conf", mountPath: "/work" }];
     const main = sh("main", "cat a/b", { volumeMounts, workingDir: "/work" });
-    expect(await output("worker", main, { volumes })).toBe("x");
+    expect(await runForOutput("worker", main, { volumes })).toBe("x");
   });
 
   it("emptyDir is writable by all users, starts empty, and is deleted with the pod", async () => {
     const volumes = [{ name: "data", emptyDir: {} }];
     const volumeMounts = [{ name: "data", mountPath: "/data", subPath: "deep/er" }];
     const script = "ls -A data; stat -L -c %a data/../..; readlink data";
-    const text = await output("empty", sh("main", script, { volumeMounts }), { volumes });
+    const text = await runForOutput("empty", sh("main", script, { volumeMounts }), { volumes });
     const [mode, target = ""] = text.split("\n");
     expect([mode, target.endsWith("/data/deep/er")]).toEqual(["777", true]);
     await cluster.remove("empty", 0);
@@ -115,7 +119,7 @@ describe("volumes of a pod on the process runtime", () => {
     const volumeMounts = [{ name: "data", mountPath: "/data" }];
     const script =
       "head -c 2000000 /dev/zero 2>/dev/null > data/x; stat -L -c %s data/x; stat -f -L -c %T data; readlink data";
-    const text = await output("memory", sh("main", script, { volumeMounts }), { volumes });
+    const text = await runForOutput("memory", sh("main", script, { volumeMounts }), { volumes });
     const [size, type, target = ""] = text.split("\n").slice(-3);
     expect([size, type]).toEqual([String(1024 * 1024), "tmpfs"]);
     await cluster.remove("memory", 0);
@@ -134,7 +138,7 @@ describe("volumes of a pod on the process runtime", () => {
     const image = { reference: "localhost/page:1", pullPolicy: "IfNotPresent" };
     const main = sh("main", "cat page/index.html", { volumeMounts });
     const volumes = [{ name: "page", image }];
-    expect(await output("image", main, { volumes })).toBe("hello");
+    expect(await runForOutput("image", main, { volumes })).toBe("hello");
     const absent = { reference: "localhost/none:1", pullPolicy: "Never" };
     await cluster.run("absent", [main], { volumes: [{ name: "page", image: absent }] });
     await cluster.until("absent", (pod) =>
@@ -152,7 +156,7 @@ describe("volumes of a pod on the process runtime", () => {
     const volumeMounts = [{ name: "all", mountPath: "/all" }];
     const script = "ls all; cat all/name";
     const main = sh("main", script, { volumeMounts });
-    expect(await output("projected", main, { volumes })).toBe("conf\nname\ntoken\nprojected");
+    expect(await runForOutput("projected", main, { volumes })).toBe("conf\nname\ntoken\nprojected");
   });
 
   it("waits for a missing config map, and reports it", async () => {
@@ -248,6 +252,6 @@ describe("volumes of a pod on the process runtime", () => {
     });
     expect(readFileSync(join(host, "conf", "precious"), "utf8")).toBe("kept");
     const free = sh("main", "cat data/free/app.conf", { volumeMounts: mounts("/data/free") });
-    expect(await output("nested-free", free, { volumes })).toBe("color=blue");
+    expect(await runForOutput("nested-free", free, { volumes })).toBe("color=blue");
   });
 });

@@ -88,7 +88,7 @@ afterEach(async () => {
 });
 
 const key = { namespace: "default", name: "docs" };
-const readiness = async (): Promise<unknown> => {
+const readConditions = async (): Promise<unknown> => {
   const { status } = await cluster.client.get(Site, key);
   return status?.conditions?.map(({ type, status: is, message }) => `${type}=${is}: ${message}`);
 };
@@ -121,14 +121,14 @@ it("reconciles a site in one run", async () => {
     labels: { "sagong.dev/controller": "sites.example.com" },
     ownerReferences: [{ kind: "Site", name: "docs", controller: true }],
   });
-  expect(await readiness()).toEqual(["Ready=False: 0 of 1 pods"]);
+  expect(await readConditions()).toEqual(["Ready=False: 0 of 1 pods"]);
   expect(runs).toEqual(["docs"]);
 });
 
 it("runs again when an owned object changes, and then stays idle", async () => {
   await createSite();
   await startPods();
-  expect(await readiness()).toEqual(["Ready=True: 1 of 1 pods"]);
+  expect(await readConditions()).toEqual(["Ready=True: 1 of 1 pods"]);
   const { items } = await cluster.client.list(EVENTS);
   expect(items.map(({ reason, message }) => `${reason}: ${message}`)).toEqual(["Published: Docs"]);
   expect(runs).toEqual(["docs", "docs"]);
@@ -157,12 +157,12 @@ it("reports an object that has another owner, and does not change it", async () 
   await cluster.client.create(CONFIG_MAPS, { metadata: key, data: { title: "mine" } });
   await createSite();
   expect((await cluster.client.get(CONFIG_MAPS, key)).data).toEqual({ title: "mine" });
-  expect(await readiness()).toEqual([
+  expect(await readConditions()).toEqual([
     "Reconciling=True: ConfigMap default/docs exists and does not belong to Site default/docs",
   ]);
   await cluster.client.delete(CONFIG_MAPS, key);
   await elapse(clock, 60_000);
-  expect(await readiness()).toEqual(["Ready=False: 0 of 1 pods"]);
+  expect(await readConditions()).toEqual(["Ready=False: 0 of 1 pods"]);
 });
 
 it("runs its cleanup before a deleted site is removed", async () => {

@@ -39,14 +39,14 @@ describe("the gateway over a WebSocket", () => {
     const url = await start();
     const socket = new WebSocket(`${url.replace("http", "ws")}/v3/watch`);
     await once(socket, "open");
-    const next = async (): Promise<unknown> => {
+    const readMessage = async (): Promise<unknown> => {
       const [data] = (await once(socket, "message")) as [Buffer];
       return JSON.parse(data.toString());
     };
-    const created = next();
+    const created = readMessage();
     socket.send(JSON.stringify({ create_request: { key: base64("a") } }));
     expect(await created).toMatchObject({ result: { created: true } });
-    const event = next();
+    const event = readMessage();
     await post(url, "/v3/kv/put", { key: base64("a"), value: base64("1") });
     expect(await event).toMatchObject({
       result: { events: [{ kv: { key: base64("a"), value: base64("1") } }] },

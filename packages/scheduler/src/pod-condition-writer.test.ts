@@ -44,7 +44,7 @@ describe("PodConditionWriter", () => {
   const read = (pod: Pod): Promise<Pod> => cluster.client.get(PODS, keyOf(pod));
   const conditionOf = ({ status }: Pod): PodCondition | undefined =>
     status?.conditions?.find(({ type }) => type === "PodScheduled");
-  const written = (pod: Pod, message: string): Promise<PodCondition> =>
+  const waitForCondition = (pod: Pod, message: string): Promise<PodCondition> =>
     vi.waitFor(async () => {
       const condition = conditionOf(await read(pod));
       if (condition?.message !== message) throw new Error("not written yet");
@@ -54,7 +54,7 @@ describe("PodConditionWriter", () => {
   it("enqueue() writes the condition", async () => {
     const pod = await create("web");
     writer.enqueue(pod, { condition: NO_ROOM });
-    expect(await written(pod, NO_ROOM.message)).toEqual({
+    expect(await waitForCondition(pod, NO_ROOM.message)).toEqual({
       type: "PodScheduled",
       status: "False",
       ...NO_ROOM,
@@ -65,28 +65,28 @@ describe("PodConditionWriter", () => {
   it("enqueue() keeps the transition time if only the message changes", async () => {
     const pod = await create("web");
     writer.enqueue(pod, { condition: NO_ROOM });
-    await written(pod, NO_ROOM.message);
+    await waitForCondition(pod, NO_ROOM.message);
     await vi.waitFor(() => expect(conditionOf(pods.get("default/web") ?? pod)).toBeDefined());
     clock.advance(60_000);
     const condition2 = { ...NO_ROOM, message: "0/2 nodes are available: …" };
     writer.enqueue(pod, { condition: condition2 });
-    const condition = await written(pod, "0/2 nodes are available: …");
+    const condition = await waitForCondition(pod, "0/2 nodes are available: …");
     expect(condition.lastTransitionTime).toBe("2026-01-01T00:00:00Z");
   });
 
   it("enqueue() sets and clears the nominated node", async () => {
     const pod = await create("web");
-    const nominated = async (): Promise<string | undefined> =>
+    const readNominatedNode = async (): Promise<string | undefined> =>
       (await read(pod)).status?.nominatedNodeName;
     writer.enqueue(pod, { condition: NO_ROOM });
     writer.enqueue(pod, { nominatedNodeName: "node-1" });
-    await vi.waitFor(async () => expect(await nominated()).toBe("node-1"));
-    await written(pod, NO_ROOM.message);
+    await vi.waitFor(async () => expect(await readNominatedNode()).toBe("node-1"));
+    await waitForCondition(pod, NO_ROOM.message);
     await vi.waitFor(() =>
       expect(pods.get("default/web")?.status?.nominatedNodeName).toBe("node-1"),
     );
     writer.enqueue(pod, { nominatedNodeName: "" });
-    await vi.waitFor(async () => expect(await nominated()).toBeUndefined());
+    await vi.waitFor(async () => expect(await readNominatedNode()).toBeUndefined());
   });
 
   it("enqueue() writes a delayed status only if it still applies after the delay", async () => {
@@ -101,7 +101,7 @@ describe("PodConditionWriter", () => {
     const { resourceVersion } = (await read(brief)).metadata;
     expect(conditionOf(await read(long))).toBeUndefined();
     clock.advance(1_000);
-    await written(long, NO_ROOM.message);
+    await waitForCondition(long, NO_ROOM.message);
     expect((await read(long)).status?.nominatedNodeName).toBe("node-1");
     expect((await read(brief)).metadata.resourceVersion).toBe(resourceVersion);
   });
@@ -116,19 +116,19 @@ describe("PodConditionWriter", () => {
     expect((await read(pod)).metadata.resourceVersion).toBe(resourceVersion);
     bound.delete("web");
     clock.advance(1_000);
-    await written(pod, NO_ROOM.message);
+    await waitForCondition(pod, NO_ROOM.message);
   });
 
   it("enqueue() writes nothing if the condition is already set", async () => {
     const pod = await create("web");
     writer.enqueue(pod, { condition: NO_ROOM });
-    await written(pod, NO_ROOM.message);
+    await waitForCondition(pod, NO_ROOM.message);
     await vi.waitFor(() => expect(conditionOf(pods.get("default/web") ?? pod)).toBeDefined());
     const { resourceVersion } = (await read(pod)).metadata;
     writer.enqueue(pod, { condition: NO_ROOM });
     const other = await create("other");
     writer.enqueue(other, { condition: NO_ROOM });
-    await written(other, NO_ROOM.message);
+    await waitForCondition(other, NO_ROOM.message);
     expect((await read(pod)).metadata.resourceVersion).toBe(resourceVersion);
   });
 

@@ -76,7 +76,7 @@ const makePod = (name: string, resourceClaimName: string): Promise<Pod> =>
       resourceClaims: [{ name: "gpu", resourceClaimName }],
     },
   });
-const nodes = async (): Promise<readonly string[]> =>
+const listPodNodes = async (): Promise<readonly string[]> =>
   (await cluster.pods()).map(({ spec }) => spec?.nodeName ?? "none");
 const poolOf = async (name: string): Promise<string | undefined> => {
   const { status } = await cluster.client.get(CLAIMS, keyOf(name));
@@ -88,19 +88,23 @@ describe("ResourceClaimReserver", () => {
     const names = ["p1", "p2", "p3"];
     await Promise.all(names.map(makeClaim));
     await Promise.all(names.map((name) => makePod(name, name)));
-    await cluster.until(async () => (await nodes()).filter((one) => one !== "none").length === 2);
+    await cluster.until(
+      async () => (await listPodNodes()).filter((one) => one !== "none").length === 2,
+    );
     await cluster.elapse(5_000);
-    expect((await nodes()).toSorted()).toEqual(["a", "b", "none"]);
+    expect((await listPodNodes()).toSorted()).toEqual(["a", "b", "none"]);
     const pools = await Promise.all(names.map(poolOf));
-    expect(pools).toEqual((await nodes()).map((name) => (name === "none" ? undefined : name)));
+    expect(pools).toEqual(
+      (await listPodNodes()).map((name) => (name === "none" ? undefined : name)),
+    );
   });
 
   it("schedules pods that share a claim to the node of its device", async () => {
     await makeClaim("shared");
     const names = ["p1", "p2", "p3", "p4"];
     await Promise.all(names.map((name) => makePod(name, "shared")));
-    await cluster.until(async () => !(await nodes()).includes("none"));
-    expect(new Set(await nodes())).toEqual(new Set([await poolOf("shared")]));
+    await cluster.until(async () => !(await listPodNodes()).includes("none"));
+    expect(new Set(await listPodNodes())).toEqual(new Set([await poolOf("shared")]));
     const { status } = await cluster.client.get(CLAIMS, keyOf("shared"));
     expect((status?.reservedFor ?? []).map(({ name }) => name).toSorted()).toEqual(names);
   });
@@ -112,8 +116,8 @@ describe("ResourceClaimReserver", () => {
     await cluster.until(() => refusals === 0);
     await cluster.elapse(100);
     expect(await poolOf("one")).toBeUndefined();
-    await cluster.until(async () => !(await nodes()).includes("none"));
-    expect(await nodes()).toEqual([await poolOf("one")]);
+    await cluster.until(async () => !(await listPodNodes()).includes("none"));
+    expect(await listPodNodes()).toEqual([await poolOf("one")]);
   });
 
   it("frees a claim whose device is on an unschedulable node", async () => {
@@ -128,7 +132,7 @@ describe("ResourceClaimReserver", () => {
     await cluster.client.patch(NODES, { name: "a" }, closed, { type: "merge" });
     await cluster.elapse(100);
     await makePod("p1", "one");
-    await cluster.until(async () => !(await nodes()).includes("none"));
-    expect([await nodes(), await poolOf("one")]).toEqual([["b"], "b"]);
+    await cluster.until(async () => !(await listPodNodes()).includes("none"));
+    expect([await listPodNodes(), await poolOf("one")]).toEqual([["b"], "b"]);
   });
 });

@@ -45,36 +45,36 @@ await buildTestImage(store, join(folder, "root"));
 
 const network = new LoopbackNetwork("127.64.0.0/16");
 const contenders = [
-  contender(
+  createContender(
     "process",
     await openProcessRuntime(
       { rootDir: join(folder, "process"), podNetwork: network, podCidr: "127.64.0.0/16" },
       around,
     ),
   ),
-  contender(
+  createContender(
     "oci",
     await openOciRuntime({ rootDir: join(folder, "oci"), imageDir, network }, around),
   ),
-  contender(
+  createContender(
     "cri (containerd)",
     await openCriRuntime({ rootDir: join(folder, "cri"), endpoint }, around),
   ),
-  ctr(),
+  createCtrContender(),
 ];
 
 /** @type {PodResults} */
 const results = { single: {}, many: {}, memory: {}, pull: {} };
-if (only.includes("single")) await single();
-if (only.includes("many")) await many();
-if (only.includes("memory")) await memory();
+if (only.includes("single")) await measureSinglePods();
+if (only.includes("many")) await measureManyPods();
+if (only.includes("memory")) await measureMemory();
 if (only.includes("pull")) await pull();
 writeFileSync(join(folder, "results.json"), JSON.stringify(results));
 for (const { runtime } of contenders) await runtime?.close();
 process.exit(0);
 
 /** Measures the runtimes in alternation, so that other work on the machine affects all of them. */
-async function single() {
+async function measureSinglePods() {
   for (let round = -1; round < Number(rounds); round++) {
     for (const { name, start, remove } of contenders) {
       const id = `single-${round + 1}`;
@@ -85,7 +85,7 @@ async function single() {
   }
 }
 
-async function many() {
+async function measureManyPods() {
   const ids = Array.from({ length: Number(atOnce) }, (_none, index) => `many-${index}`);
   for (const { name, start, remove } of contenders) {
     results.many[name] = await Promise.all(ids.map((id) => measureTime(() => start(id))));
@@ -93,7 +93,7 @@ async function many() {
   }
 }
 
-async function memory() {
+async function measureMemory() {
   const ids = Array.from({ length: MEMORY_PODS }, (_none, index) => `memory-${index}`);
   for (const { name, start, remove } of contenders) {
     const before = residentOfAll();
@@ -160,7 +160,7 @@ async function measureTime(work) {
  * @param {import("../../../packages/node/dist/agent/runtime/runtime.js").ContainerRuntime} runtime
  * @returns {Contender}
  */
-function contender(name, runtime) {
+function createContender(name, runtime) {
   return {
     name,
     runtime,
@@ -202,7 +202,7 @@ function containerOf(image, imageId) {
 }
 
 /** containerd without Kubernetes: one container without a pod. @returns {Contender} */
-function ctr() {
+function createCtrContender() {
   const words = ["--address", endpoint.replace("unix://", ""), "--namespace", "k8s.io"];
   return {
     name: "ctr run (containerd)",

@@ -222,8 +222,8 @@ async function schedule(server, { placed, warmUp, pods, make }, { profile, check
 
 /** CPU time per pod. @param {number} pods @param {Cpu} before @param {Cpu} after @returns {Cpu} */
 function eachOf(pods, before, after) {
-  const each = (/** @type {keyof Cpu} */ part) => (after[part] - before[part]) / pods;
-  return { scheduler: each("scheduler"), api: each("api"), store: each("store") };
+  const costPerPod = (/** @type {keyof Cpu} */ part) => (after[part] - before[part]) / pods;
+  return { scheduler: costPerPod("scheduler"), api: costPerPod("api"), store: costPerPod("store") };
 }
 
 /** Writes and batches so far, as a member reports them. @param {BenchedServer} server */

@@ -96,7 +96,7 @@ function killNowAndThen(everyMs) {
   let killed = 0;
   /** @type {NodeJS.Timeout | undefined} */
   let timer;
-  const next = () => {
+  const scheduleKill = () => {
     timer = setTimeout(kill, everyMs * (0.5 + Math.random()));
   };
   const kill = () => {
@@ -105,9 +105,9 @@ function killNowAndThen(everyMs) {
       process.kill(Number(agent), "SIGKILL");
       killed++;
     }
-    next();
+    scheduleKill();
   };
-  if (everyMs > 0) next();
+  if (everyMs > 0) scheduleKill();
   return {
     /** Stops the killing. Resolves when a node agent runs again. */
     async end() {

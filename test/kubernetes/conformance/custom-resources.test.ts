@@ -58,11 +58,11 @@ describe.concurrent("custom resources", () => {
     });
     const v1 = kind.path(namespace);
     const v2 = v1.replace("/v1/", "/v2/");
-    const selecting = (path: string, selector: string): string =>
+    const withFieldSelector = (path: string, selector: string): string =>
       `${path}?fieldSelector=${encodeURIComponent(selector)}`;
-    const ofHost = selecting(v2, "host=east");
-    const ofBoth = selecting(v2, "host=east,port=80");
-    const ofAddress = selecting(v1, "address=east:80");
+    const ofHost = withFieldSelector(v2, "host=east");
+    const ofBoth = withFieldSelector(v2, "host=east,port=80");
+    const ofAddress = withFieldSelector(v1, "address=east:80");
     const watches = await Promise.all([ofHost, ofBoth, ofAddress].map((path) => api.watch(path)));
     const site = (name: string, host: string, port: string): object => ({
       apiVersion: `${kind.group}/v2`,

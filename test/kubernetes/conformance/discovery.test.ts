@@ -40,7 +40,7 @@ describe.concurrent("discovery", () => {
   const cluster = testCluster();
 
   /** Everything that aggregated discovery names, as `apps/v1/deployments`. */
-  async function discovered(): Promise<readonly string[]> {
+  async function listDiscovered(): Promise<readonly string[]> {
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
     const answers = await Promise.all(
       ["/api", "/apis"].map((path) => cluster.api.ask(path, { headers: { accept } })),
@@ -61,14 +61,14 @@ describe.concurrent("discovery", () => {
 
   // Kubernetes: AggregatedDiscovery should support raw aggregated discovery endpoint Accept headers
   it("aggregated discovery lists the built-in resources", async () => {
-    expect(await discovered()).toEqual(expect.arrayContaining(BUILT_IN));
+    expect(await listDiscovered()).toEqual(expect.arrayContaining(BUILT_IN));
   });
 
   // Kubernetes: AggregatedDiscovery should support raw aggregated discovery request for CRDs
   it("aggregated discovery lists custom resources once they are defined", async () => {
     const { group, plural } = await defineKind(cluster.api);
     await until("the custom resource is discovered", WAIT_MS, async () => {
-      expect(await discovered()).toContain(`${group}/v1/${plural}`);
+      expect(await listDiscovered()).toContain(`${group}/v1/${plural}`);
     });
   });
 

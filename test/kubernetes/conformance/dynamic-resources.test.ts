@@ -11,13 +11,13 @@ describe.concurrent("dynamic resources", () => {
 
   // Kubernetes: [DRA] CRUD Tests resource.k8s.io/v1 DeviceClass
   it("device classes support every verb", () => {
-    const selecting = (driver: string): object => ({
+    const classSelecting = (driver: string): object => ({
       spec: { selectors: [{ cel: { expression: `device.driver == "${driver}"` } }] },
     });
     return expectLifecycle(cluster.api, {
       path: `${GROUP}/deviceclasses`,
-      sample: selecting(DRIVER),
-      change: selecting("other.example.com"),
+      sample: classSelecting(DRIVER),
+      change: classSelecting("other.example.com"),
     });
   });
 

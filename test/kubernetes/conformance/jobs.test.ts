@@ -27,7 +27,7 @@ describe.concurrent("jobs", () => {
   }
 
   /** Waits until the job has ended in the given way, and returns its status. */
-  async function ended(
+  async function waitForJobEnd(
     path: string,
     type: "Complete" | "Failed",
     reason: string,
@@ -45,7 +45,7 @@ describe.concurrent("jobs", () => {
   const podsOf = (path: string): Promise<readonly AnyObject[]> =>
     cluster.api.items(`/api/v1/namespaces/${path.split("/")[5]}/pods`);
 
-  const indexed = (completions: number, more: object = {}): object => ({
+  const indexedJobSpec = (completions: number, more: object = {}): object => ({
     completionMode: "Indexed",
     completions,
     parallelism: completions,
@@ -77,8 +77,8 @@ describe.concurrent("jobs", () => {
 
   // Kubernetes: Job should create pods for an Indexed job with completion indexes and specified hostname
   it("each pod of an indexed job has its index, and a hostname that contains it", async () => {
-    const path = await createJob(jobSpec("true", indexed(3)));
-    expect(await ended(path, "Complete", "CompletionsReached")).toMatchObject({
+    const path = await createJob(jobSpec("true", indexedJobSpec(3)));
+    expect(await waitForJobEnd(path, "Complete", "CompletionsReached")).toMatchObject({
       succeeded: 3,
       completedIndexes: "0-2",
     });
@@ -96,7 +96,7 @@ describe.concurrent("jobs", () => {
     const onExitCodes = { operator: "In", values: [42] };
     const podFailurePolicy = { rules: [{ action: "FailJob", onExitCodes }] };
     const path = await createJob(jobSpec("exit 42", { backoffLimit: 6, podFailurePolicy }));
-    expect(await ended(path, "Failed", "PodFailurePolicy")).toMatchObject({ failed: 1 });
+    expect(await waitForJobEnd(path, "Failed", "PodFailurePolicy")).toMatchObject({ failed: 1 });
   });
 
   // Kubernetes: Job should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition
@@ -113,13 +113,15 @@ describe.concurrent("jobs", () => {
     const { name, namespace } = pod?.metadata ?? {};
     const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } };
     await cluster.api.create(`/api/v1/namespaces/${namespace}/pods/${name}/eviction`, eviction);
-    expect(await ended(path, "Complete", "CompletionsReached")).toMatchObject({ succeeded: 1 });
+    expect(await waitForJobEnd(path, "Complete", "CompletionsReached")).toMatchObject({
+      succeeded: 1,
+    });
   });
 
   // Kubernetes: Job should execute all indexes despite some failing when using backoffLimitPerIndex
   it("with backoffLimitPerIndex, all indexes run although some fail", async () => {
-    const path = await createJob(jobSpec(FAIL_ODD, indexed(4, { backoffLimitPerIndex: 1 })));
-    expect(await ended(path, "Failed", "FailedIndexes")).toMatchObject({
+    const path = await createJob(jobSpec(FAIL_ODD, indexedJobSpec(4, { backoffLimitPerIndex: 1 })));
+    expect(await waitForJobEnd(path, "Failed", "FailedIndexes")).toMatchObject({
       completedIndexes: "0,2",
       failedIndexes: "1,3",
       succeeded: 2,
@@ -132,8 +134,8 @@ describe.concurrent("jobs", () => {
     const onExitCodes = { operator: "In", values: [1] };
     const podFailurePolicy = { rules: [{ action: "FailIndex", onExitCodes }] };
     const more = { backoffLimitPerIndex: 3, podFailurePolicy };
-    const path = await createJob(jobSpec(FAIL_ODD, indexed(2, more)));
-    expect(await ended(path, "Failed", "FailedIndexes")).toMatchObject({
+    const path = await createJob(jobSpec(FAIL_ODD, indexedJobSpec(2, more)));
+    expect(await waitForJobEnd(path, "Failed", "FailedIndexes")).toMatchObject({
       completedIndexes: "0",
       failedIndexes: "1",
       failed: 1,
@@ -143,8 +145,8 @@ describe.concurrent("jobs", () => {
   // Kubernetes: Job should terminate job execution when the number of failed indexes exceeds maxFailedIndexes
   it("a job fails when it exceeds maxFailedIndexes", async () => {
     const limits = { parallelism: 1, backoffLimitPerIndex: 0, maxFailedIndexes: 0 };
-    const path = await createJob(jobSpec("exit 1", indexed(3, limits)));
-    expect(await ended(path, "Failed", "MaxFailedIndexesExceeded")).toMatchObject({
+    const path = await createJob(jobSpec("exit 1", indexedJobSpec(3, limits)));
+    expect(await waitForJobEnd(path, "Failed", "MaxFailedIndexesExceeded")).toMatchObject({
       failedIndexes: "0",
       failed: 1,
     });
@@ -153,8 +155,8 @@ describe.concurrent("jobs", () => {
   // Kubernetes: Job with successPolicy should succeeded when all indexes succeeded
   it("a success policy is met when all indexes have succeeded", async () => {
     const successPolicy = { rules: [{ succeededCount: 2 }] };
-    const path = await createJob(jobSpec("true", indexed(2, { successPolicy })));
-    const status = await ended(path, "Complete", "SuccessPolicy");
+    const path = await createJob(jobSpec("true", indexedJobSpec(2, { successPolicy })));
+    const status = await waitForJobEnd(path, "Complete", "SuccessPolicy");
     expect(status?.["conditions"]).toContainEqual(
       expect.objectContaining({ type: "SuccessCriteriaMet", reason: "SuccessPolicy" }),
     );
@@ -166,16 +168,16 @@ describe.concurrent("jobs", () => {
   // Kubernetes: Job with successPolicy succeededIndexes rule should succeeded even when some indexes remain pending
   it("a job succeeds as soon as the listed indexes have succeeded", async () => {
     const successPolicy = { rules: [{ succeededIndexes: "0" }] };
-    const path = await createJob(jobSpec(ONLY_FIRST, indexed(3, { successPolicy })));
-    const status = await ended(path, "Complete", "SuccessPolicy");
+    const path = await createJob(jobSpec(ONLY_FIRST, indexedJobSpec(3, { successPolicy })));
+    const status = await waitForJobEnd(path, "Complete", "SuccessPolicy");
     expect(status).toMatchObject({ succeeded: 1, completedIndexes: "0" });
   });
 
   // Kubernetes: Job with successPolicy succeededCount rule should succeeded even when some indexes remain pending
   it("a job succeeds as soon as enough indexes have succeeded", async () => {
     const successPolicy = { rules: [{ succeededCount: 1 }] };
-    const path = await createJob(jobSpec(ONLY_FIRST, indexed(3, { successPolicy })));
-    const status = await ended(path, "Complete", "SuccessPolicy");
+    const path = await createJob(jobSpec(ONLY_FIRST, indexedJobSpec(3, { successPolicy })));
+    const status = await waitForJobEnd(path, "Complete", "SuccessPolicy");
     expect(status).toMatchObject({ succeeded: 1, completedIndexes: "0" });
   });
 });

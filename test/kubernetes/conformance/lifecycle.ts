@@ -71,11 +71,13 @@ export async function expectLifecycle(api: Api, kind: Kind): Promise<void> {
 /** Every form of a patch changes the object: each adds an annotation. */
 async function expectPatchTypes(api: Api, path: string): Promise<void> {
   const { apiVersion, kind } = await api.get(path);
-  const adding = (name: string): object => ({ metadata: { annotations: { [name]: "true" } } });
-  await api.patch(path, adding("strategic"), "strategic-merge-patch");
+  const annotationPatch = (name: string): object => ({
+    metadata: { annotations: { [name]: "true" } },
+  });
+  await api.patch(path, annotationPatch("strategic"), "strategic-merge-patch");
   const operation = { op: "add", path: "/metadata/annotations/json", value: "true" };
   await api.patch(path, [operation], "json-patch");
-  const patched = await api.apply(path, { apiVersion, kind, ...adding("applied") });
+  const patched = await api.apply(path, { apiVersion, kind, ...annotationPatch("applied") });
   expect(patched.metadata.annotations).toMatchObject({
     strategic: "true",
     json: "true",

@@ -143,7 +143,7 @@ describe.concurrent("pods", () => {
     );
   });
 
-  const probed = (service: string): object => ({
+  const specWithProbe = (service: string): object => ({
     containers: [
       {
         name: "main",
@@ -157,7 +157,7 @@ describe.concurrent("pods", () => {
 
   // Kubernetes: Probing container should *not* be restarted with a GRPC liveness probe
   it("a container that passes its gRPC probe is not restarted", async () => {
-    const path = await createPod(podSpec([], probed("good")));
+    const path = await createPod(podSpec([], specWithProbe("good")));
     await until("it is asked three times", WAIT_MS, async () => {
       expect(await logOf(path)).toMatch(/(?:asked\n){3}/);
     });
@@ -167,7 +167,7 @@ describe.concurrent("pods", () => {
 
   // Kubernetes: Probing container should be restarted with a GRPC liveness probe
   it("a container that fails its gRPC probe is restarted", async () => {
-    const path = await createPod(podSpec([], probed("bad")));
+    const path = await createPod(podSpec([], specWithProbe("bad")));
     await cluster.api.waitUntil<Pod>(path, ({ status }) => {
       expect(status?.containerStatuses?.[0]?.restartCount).toBeGreaterThan(0);
     });

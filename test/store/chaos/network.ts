@@ -35,14 +35,14 @@ export class ChaosNetwork {
   constructor(names: readonly string[]) {
     this.#names = names;
     mkdirSync(NAMESPACES, { recursive: true });
-    system("mount", ["-t", "tmpfs", "chaos", NAMESPACES]);
-    system("ip", ["link", "set", "lo", "up"]);
-    system("ip", ["link", "add", BRIDGE, "type", "bridge"]);
-    system("ip", ["link", "set", BRIDGE, "up"]);
+    runProgram("mount", ["-t", "tmpfs", "chaos", NAMESPACES]);
+    runProgram("ip", ["link", "set", "lo", "up"]);
+    runProgram("ip", ["link", "add", BRIDGE, "type", "bridge"]);
+    runProgram("ip", ["link", "set", BRIDGE, "up"]);
     // The first address is the one from which clients connect.
     const proxied = names.flatMap((name) => [this.proxyAddress(name), this.callerAddress(name)]);
     for (const address of [CLIENTS_ADDRESS, ...proxied]) {
-      system("ip", ["addr", "add", `${address}/24`, "dev", BRIDGE]);
+      runProgram("ip", ["addr", "add", `${address}/24`, "dev", BRIDGE]);
     }
     for (const name of names) this.#join(name);
   }
@@ -114,17 +114,18 @@ export class ChaosNetwork {
 
   #join(name: string): void {
     const port = `to-${name}`;
-    system("ip", ["netns", "add", name]);
-    system("ip", ["link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", name]);
-    system("ip", ["link", "set", port, "master", BRIDGE, "up"]);
-    system("ip", ["-n", name, "addr", "add", `${this.#address(name)}/24`, "dev", "eth0"]);
-    for (const device of ["lo", "eth0"]) system("ip", ["-n", name, "link", "set", device, "up"]);
+    runProgram("ip", ["netns", "add", name]);
+    runProgram("ip", ["link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", name]);
+    runProgram("ip", ["link", "set", port, "master", BRIDGE, "up"]);
+    runProgram("ip", ["-n", name, "addr", "add", `${this.#address(name)}/24`, "dev", "eth0"]);
+    for (const device of ["lo", "eth0"])
+      runProgram("ip", ["-n", name, "link", "set", device, "up"]);
   }
 
   #apply(): void {
     for (const name of this.#names) {
       const [prefix = "", ...words] = this.launchPrefix(name);
-      system(prefix, [...words, "nft", "-f", "-"], this.#rulesOf(name));
+      runProgram(prefix, [...words, "nft", "-f", "-"], this.#rulesOf(name));
     }
   }
 
@@ -181,6 +182,6 @@ function link(from: Place, to: Place): string {
   return `${from} > ${to}`;
 }
 
-function system(program: string, args: readonly string[], input = ""): void {
+function runProgram(program: string, args: readonly string[], input = ""): void {
   execFileSync(program, args, { input, stdio: ["pipe", "ignore", "pipe"] });
 }

@@ -21,16 +21,17 @@ const CLEAR_LINE = "\r\x1b[K";
  * the start of the run.
  */
 export function streamProgress(stream: ProgressStream, nowMs: () => number): Progress {
-  const timed = (text: string): string => `${(nowMs() / 1000).toFixed(1).padStart(7)} s  ${text}`;
+  const addTimestamp = (text: string): string =>
+    `${(nowMs() / 1000).toFixed(1).padStart(7)} s  ${text}`;
   const clear = stream.isTTY === true ? CLEAR_LINE : "";
   return {
-    line: (text) => void stream.write(`${clear}${timed(text)}\n`),
+    line: (text) => void stream.write(`${clear}${addTimestamp(text)}\n`),
     status: (text) => {
       if (stream.isTTY !== true) return;
       // A line that wraps could not be removed again. Some terminals report zero columns.
       const { columns = 0 } = stream;
       const width = (columns > 0 ? columns : DEFAULT_COLUMNS) - 1;
-      stream.write(clear + timed(text).slice(0, width));
+      stream.write(clear + addTimestamp(text).slice(0, width));
     },
   };
 }

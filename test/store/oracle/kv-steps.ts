@@ -242,15 +242,15 @@ function arbitraryTxn(
  * a key.
  */
 function arbitraryRewrite(set: KeySet): Arbitrary<TxnRequest> {
-  const nested = (op: RequestOp): RequestOp => txnOp(TxnRequest.create({ success: [op] }));
+  const nestInTxn = (op: RequestOp): RequestOp => txnOp(TxnRequest.create({ success: [op] }));
   const anOpenRange = aKeyOf(set).map((key) => ({ key, rangeEnd: OPEN_END }));
   const anOpenDeletion = aDeleteRange(set, anOpenRange).map(deletionOp);
   const operation = fc.oneof(
     { weight: 4, arbitrary: arbitraryPut(set).map(putOp) },
-    { weight: 3, arbitrary: arbitraryPut(set).map(putOp).map(nested) },
+    { weight: 3, arbitrary: arbitraryPut(set).map(putOp).map(nestInTxn) },
     { weight: 4, arbitrary: anOpenDeletion },
-    { weight: 1, arbitrary: anOpenDeletion.map(nested) },
-    { weight: 2, arbitrary: aDeleteRange(set).map(deletionOp).map(nested) },
+    { weight: 1, arbitrary: anOpenDeletion.map(nestInTxn) },
+    { weight: 2, arbitrary: aDeleteRange(set).map(deletionOp).map(nestInTxn) },
     { weight: 1, arbitrary: aRangeInTxn(set).map(rangeOp) },
   );
   return fc

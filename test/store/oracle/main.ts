@@ -47,23 +47,27 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  const whole = (flag: Exclude<keyof typeof values, "help">, min: number): number | undefined => {
+  const parseIntegerFlag = (
+    flag: Exclude<keyof typeof values, "help">,
+    min: number,
+  ): number | undefined => {
     const text = values[flag];
     if (text === undefined) return undefined;
     if (Number.isSafeInteger(Number(text)) && Number(text) >= min) return Number(text);
     throw new Error(`--${flag} is ${text}, expected a whole number from ${min}`);
   };
-  const [calls, first] = [whole("calls", 1), whole("path", 0)];
-  const programs = whole("programs", 1) ?? (calls === undefined ? PROGRAMS_DEFAULT : undefined);
+  const [calls, first] = [parseIntegerFlag("calls", 1), parseIntegerFlag("path", 0)];
+  const programs =
+    parseIntegerFlag("programs", 1) ?? (calls === undefined ? PROGRAMS_DEFAULT : undefined);
   const choice: Choice = {
-    seed: whole("seed", 0) ?? Date.now() % 1_000_000,
-    rebuildEvery: whole("rebuild-every", 0) ?? 20,
+    seed: parseIntegerFlag("seed", 0) ?? Date.now() % 1_000_000,
+    rebuildEvery: parseIntegerFlag("rebuild-every", 0) ?? 20,
     first,
     programs: first === undefined ? programs : 1,
     calls,
-    shorteningMs: 1000 * (whole("shorten", 0) ?? 120),
+    shorteningMs: 1000 * (parseIntegerFlag("shorten", 0) ?? 120),
   };
-  const count = first === undefined ? (whole("pairs", 1) ?? 4) : 1;
+  const count = first === undefined ? (parseIntegerFlag("pairs", 1) ?? 4) : 1;
   const etcd = values.etcd ?? findTool("etcd");
   if (etcd === undefined) return 2;
   const pairs: Pair[] = [];

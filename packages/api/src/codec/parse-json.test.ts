@@ -109,9 +109,9 @@ describe("parseJson()", () => {
   });
 
   it("rejects nesting above the limit, and accepts nesting at the limit", () => {
-    const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
-    expect(parseJson(nested(MAX_DEPTH_LEVELS)).value).toBeInstanceOf(Array);
-    expect(() => parseJson(nested(MAX_DEPTH_LEVELS + 1))).toThrow("exceeded max depth");
+    const nestedArrays = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
+    expect(parseJson(nestedArrays(MAX_DEPTH_LEVELS)).value).toBeInstanceOf(Array);
+    expect(() => parseJson(nestedArrays(MAX_DEPTH_LEVELS + 1))).toThrow("exceeded max depth");
     expect(() => parseJson("[".repeat(3_000_000))).toThrow("exceeded max depth");
   });
 });

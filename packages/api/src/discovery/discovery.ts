@@ -23,7 +23,10 @@ export function groupList(resources: readonly ServedKind[]): Document {
 }
 
 /** GET /apis/GROUP. Undefined if the group is not served. */
-export function group(resources: readonly ServedKind[], name: string): Document | undefined {
+export function apiGroupDocument(
+  resources: readonly ServedKind[],
+  name: string,
+): Document | undefined {
   return groupsOf(resources).includes(name)
     ? { kind: "APIGroup", apiVersion: "v1", ...groupDocument(resources, name) }
     : undefined;

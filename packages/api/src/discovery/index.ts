@@ -1,7 +1,7 @@
 /** Discovery documents. */
 export {
   toAggregatedDiscovery,
-  group,
+  apiGroupDocument,
   groupList,
   legacyVersions,
   resourceList,

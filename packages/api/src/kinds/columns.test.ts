@@ -173,10 +173,12 @@ describe("an endpoint slice's row", () => {
       addressType: "IPv4",
       endpoints: addresses.map((address) => ({ addresses: [address] })),
     });
-    const shown = (one: EndpointSlice) => cell(ENDPOINT_SLICE, "Endpoints", one);
-    expect(shown(slice())).toBe("<unset>");
-    expect(shown(slice("10.0.0.1", "10.0.0.2", "10.0.0.3"))).toBe("10.0.0.1,10.0.0.2,10.0.0.3");
-    expect(shown(slice("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5"))).toBe(
+    const endpointsCell = (one: EndpointSlice) => cell(ENDPOINT_SLICE, "Endpoints", one);
+    expect(endpointsCell(slice())).toBe("<unset>");
+    expect(endpointsCell(slice("10.0.0.1", "10.0.0.2", "10.0.0.3"))).toBe(
+      "10.0.0.1,10.0.0.2,10.0.0.3",
+    );
+    expect(endpointsCell(slice("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5"))).toBe(
       "10.0.0.1,10.0.0.2,10.0.0.3 + 2 more...",
     );
   });

@@ -133,18 +133,18 @@ describe("applyConfiguration()", () => {
 });
 
 describe("mergeApplied()", () => {
-  const merged = (live: readonly string[], applied: readonly string[]): string =>
+  const mergeFinalizers = (live: readonly string[], applied: readonly string[]): string =>
     (
       mergeApplied(whole, { metadata: { finalizers: live } }, { metadata: { finalizers: applied } })
         .metadata.finalizers ?? []
     ).join("");
 
   it("follows the configuration's order, and keeps other managers' items in between", () => {
-    expect(merged(["a", "b"], [])).toBe("ab");
-    expect(merged(["a", "b"], ["c"])).toBe("abc");
-    expect(merged(["a", "b", "c"], ["c", "a"])).toBe("bca");
-    expect(merged(["a", "x", "b"], ["b", "n", "a"])).toBe("xbna");
-    expect(merged(["x", "a", "y"], ["n", "a", "m"])).toBe("xnaym");
+    expect(mergeFinalizers(["a", "b"], [])).toBe("ab");
+    expect(mergeFinalizers(["a", "b"], ["c"])).toBe("abc");
+    expect(mergeFinalizers(["a", "b", "c"], ["c", "a"])).toBe("bca");
+    expect(mergeFinalizers(["a", "x", "b"], ["b", "n", "a"])).toBe("xbna");
+    expect(mergeFinalizers(["x", "a", "y"], ["n", "a", "m"])).toBe("xnaym");
   });
 });
 

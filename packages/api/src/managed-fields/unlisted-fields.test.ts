@@ -83,9 +83,10 @@ describe.each(SCHEMAS)("applyConfiguration() if %s may have any fields", (_name,
 
   it("handles fields named like Object.prototype properties", () => {
     const [none, some] = [specOf({}), specOf({ constructor: 1 })];
-    const owned = (object: KubeObject): string => JSON.stringify(version.fieldsOfNew.of(object));
-    expect(owned(none)).not.toContain("constructor");
-    expect(owned(some)).toContain("f:constructor");
+    const ownedFieldsOf = (object: KubeObject): string =>
+      JSON.stringify(version.fieldsOfNew.of(object));
+    expect(ownedFieldsOf(none)).not.toContain("constructor");
+    expect(ownedFieldsOf(some)).toContain("f:constructor");
     expect(JSON.stringify(compareFields(version.ownable, some, none).removed)).toContain(
       "f:constructor",
     );

@@ -56,13 +56,13 @@ it("legacyIpError() and legacyRangeError() accept every form except ambiguous on
 });
 
 it("rangeHolds() checks the prefix and the address family", () => {
-  const holds = (range: string, ip: string): boolean | undefined => {
+  const rangeContains = (range: string, ip: string): boolean | undefined => {
     const [whole, address] = [parseRange(range), parseIp(ip)];
     return whole && address && rangeHolds(whole, address);
   };
-  expect(holds("10.1.0.0/16", "10.1.255.255")).toBe(true);
-  expect(holds("10.1.0.0/16", "10.2.0.0")).toBe(false);
-  expect(holds("::/0", "10.1.0.0")).toBe(false);
+  expect(rangeContains("10.1.0.0/16", "10.1.255.255")).toBe(true);
+  expect(rangeContains("10.1.0.0/16", "10.2.0.0")).toBe(false);
+  expect(rangeContains("::/0", "10.1.0.0")).toBe(false);
   const range = parseRange("10.1.2.3/16");
   expect(range && rangeText(range)).toBe("10.1.0.0/16");
 });

@@ -15,7 +15,7 @@ import {
   qualifiedNameErrors,
 } from "../meta/names.js";
 import {
-  all,
+  combineChecks,
   type Check,
   checkEach,
   checkFields,
@@ -77,7 +77,7 @@ const weight: Check<number> = (value, at, errors) => {
   if (value < 1 || value > 100) errors.invalid(at, value, "must be in the range 1-100");
 };
 
-const POD_TERM: Check<PodAffinityTerm> = all(
+const POD_TERM: Check<PodAffinityTerm> = combineChecks(
   checkFields<PodAffinityTerm>({
     labelSelector: checkLabelSelector,
     namespaceSelector: checkLabelSelector,

@@ -2,7 +2,7 @@
 import type { Container, ContainerPort } from "../gen/core-v1.js";
 import { portNameErrors } from "../meta/formats.js";
 import {
-  all,
+  combineChecks,
   checkRange,
   type Check,
   checkEach,
@@ -33,7 +33,10 @@ const ONE = checkFields<ContainerPort>({
   protocol: oneOf(...PROTOCOLS),
 });
 
-export const checkPorts: Check<readonly ContainerPort[]> = all(checkNames, checkEach(ONE));
+export const checkPorts: Check<readonly ContainerPort[]> = combineChecks(
+  checkNames,
+  checkEach(ONE),
+);
 
 function checkNames(ports: readonly ContainerPort[], at: string, errors: FieldErrors): void {
   const names = new Set<string>();

@@ -9,7 +9,7 @@ import type {
 import { backstepErrors, configKeyErrors, variableNameErrors } from "../meta/formats.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
 import {
-  all,
+  combineChecks,
   type Check,
   checkEach,
   checkFields,
@@ -41,7 +41,7 @@ const SOURCE = checkFields<EnvVarSource>({
 });
 
 export const checkVariables: Check<readonly EnvVar[]> = checkEach(
-  all(
+  combineChecks(
     checkFields<EnvVar>({ name: required(checkFormat(variableNameErrors)), valueFrom: SOURCE }),
     checkOne,
   ),

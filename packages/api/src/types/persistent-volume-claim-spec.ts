@@ -6,7 +6,7 @@ import type {
 } from "../gen/core-v1.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
 import {
-  all,
+  combineChecks,
   type Check,
   checkFields,
   checkFormat,
@@ -32,7 +32,7 @@ const CLASS: Check<string> = (name, at, errors) => {
   if (name !== "") checkFormat(dnsSubdomainErrors)(name, at, errors);
 };
 
-const SOURCE: Check<TypedObjectReference> = all(
+const SOURCE: Check<TypedObjectReference> = combineChecks(
   checkFields<TypedObjectReference>({ name: required(), kind: required() }),
   ({ apiGroup, kind, namespace }, at, errors) => {
     if (apiGroup) checkFormat(dnsSubdomainErrors)(apiGroup, `${at}.apiGroup`, errors);
@@ -44,7 +44,7 @@ const SOURCE: Check<TypedObjectReference> = all(
   },
 );
 
-export const checkClaimSpec: Check<PersistentVolumeClaimSpec> = all(
+export const checkClaimSpec: Check<PersistentVolumeClaimSpec> = combineChecks(
   checkFields<PersistentVolumeClaimSpec>({
     accessModes: required(checkAccessModes, "at least 1 access mode is required"),
     selector: checkLabelSelector,

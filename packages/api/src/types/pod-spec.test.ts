@@ -98,7 +98,7 @@ describe("the rules of a Deployment refuse", () => {
     const deployment = { metadata, spec } as Deployment; // Required fields may be missing.
     return errorsOf(DEPLOYMENT, deployment);
   };
-  const rolled = (strategy: object): object => ({
+  const specWithStrategy = (strategy: object): object => ({
     selector: { matchLabels: labels },
     template,
     strategy,
@@ -113,13 +113,17 @@ describe("the rules of a Deployment refuse", () => {
   });
 
   it("a rollout that could never progress, and an unknown strategy", () => {
-    expect(errors(rolled({ rollingUpdate: { maxSurge: 0, maxUnavailable: "0%" } }))).toEqual([
+    expect(
+      errors(specWithStrategy({ rollingUpdate: { maxSurge: 0, maxUnavailable: "0%" } })),
+    ).toEqual([
       'spec.strategy.rollingUpdate.maxUnavailable: Invalid value: "0%": may not be 0 when `maxSurge` is 0',
     ]);
-    expect(errors(rolled({ type: "Recreate", rollingUpdate: { maxSurge: 1 } }))).toEqual([
+    expect(errors(specWithStrategy({ type: "Recreate", rollingUpdate: { maxSurge: 1 } }))).toEqual([
       "spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'",
     ]);
-    expect(errors(rolled({ rollingUpdate: { maxSurge: 1, maxUnavailable: "101%" } }))).toEqual([
+    expect(
+      errors(specWithStrategy({ rollingUpdate: { maxSurge: 1, maxUnavailable: "101%" } })),
+    ).toEqual([
       'spec.strategy.rollingUpdate.maxUnavailable: Invalid value: "101%": must not be greater than 100%',
     ]);
   });

@@ -6,7 +6,7 @@ import type { PodResourceClaim, PodSpec, Volume } from "../gen/core-v1.js";
 import { isIn } from "../list-search.js";
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../meta/names.js";
 import {
-  all,
+  combineChecks,
   checkRange,
   type Check,
   checkDistinct,
@@ -103,9 +103,9 @@ function checkVolumes(
   return known;
 }
 
-const CLAIMS: Check<readonly PodResourceClaim[]> = all(
+const CLAIMS: Check<readonly PodResourceClaim[]> = combineChecks(
   checkEach(
-    all(
+    combineChecks(
       checkFields<PodResourceClaim>({
         name: required(checkFormat(dnsLabelErrors)),
         resourceClaimName: checkFormat(dnsSubdomainErrors),
@@ -146,7 +146,7 @@ function checkNetworkPorts({ containers }: PodSpec, at: string, { errors, isPod 
 const LABEL = checkFormat(dnsLabelErrors);
 const SUBDOMAIN = checkFormat(dnsSubdomainErrors);
 
-const REST: Check<PodSpec> = all(
+const REST: Check<PodSpec> = combineChecks(
   checkFields<PodSpec>({
     restartPolicy: oneOf("Always", "OnFailure", "Never"),
     dnsPolicy: oneOf("ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"),

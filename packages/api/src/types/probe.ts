@@ -1,6 +1,6 @@
 /** Probes: their intervals, thresholds and handlers. */
 import type { Probe } from "../gen/core-v1.js";
-import { all, type Check, checkFields, checkPositive } from "../validation/checks.js";
+import { combineChecks, type Check, checkFields, checkPositive } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
 import { checkNotNegative } from "../validation/validate-amount.js";
@@ -13,7 +13,7 @@ export const PROBE: TypeDefinition<Probe> = defineDefaults<Probe>({
   failureThreshold: 3,
 });
 
-const ANY = all(
+const ANY = combineChecks(
   checkQuestion,
   checkFields<Probe>({
     initialDelaySeconds: checkNotNegative,
@@ -26,20 +26,26 @@ const ANY = all(
 );
 
 /** Liveness and startup probes need only one success. */
-const ONCE = all(ANY, ({ successThreshold = 1 }: Probe, at: string, errors: FieldErrors) => {
-  if (successThreshold !== 1)
-    errors.invalid(`${at}.successThreshold`, successThreshold, "must be 1");
-});
+const ONCE = combineChecks(
+  ANY,
+  ({ successThreshold = 1 }: Probe, at: string, errors: FieldErrors) => {
+    if (successThreshold !== 1)
+      errors.invalid(`${at}.successThreshold`, successThreshold, "must be 1");
+  },
+);
 
 /** A failed readiness probe does not stop the container, so there is no grace period. */
-const READINESS = all(ANY, ({ terminationGracePeriodSeconds: grace }: Probe, at, errors) => {
-  if (grace !== undefined)
-    errors.invalid(
-      `${at}.terminationGracePeriodSeconds`,
-      grace,
-      "must not be set for readinessProbes",
-    );
-});
+const READINESS = combineChecks(
+  ANY,
+  ({ terminationGracePeriodSeconds: grace }: Probe, at, errors) => {
+    if (grace !== undefined)
+      errors.invalid(
+        `${at}.terminationGracePeriodSeconds`,
+        grace,
+        "must not be set for readinessProbes",
+      );
+  },
+);
 
 export const PROBES: Readonly<
   Record<"livenessProbe" | "readinessProbe" | "startupProbe", Check<Probe>>

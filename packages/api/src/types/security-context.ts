@@ -9,7 +9,7 @@ import type {
 import { relativePathErrors } from "../meta/formats.js";
 import { dnsSubdomainErrors } from "../meta/names.js";
 import {
-  all,
+  combineChecks,
   checkRange,
   type Check,
   checkEach,
@@ -79,7 +79,7 @@ const SHARED = {
   appArmorProfile: APP_ARMOR,
 };
 
-export const checkSecurityContext: Check<SecurityContext> = all(
+export const checkSecurityContext: Check<SecurityContext> = combineChecks(
   checkFields<SecurityContext>({ ...SHARED, procMount: oneOf("Default", "Unmasked") }),
   checkEscalation,
 );

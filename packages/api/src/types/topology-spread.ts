@@ -1,7 +1,7 @@
 /** Distribution of pods over zones and nodes (k8s.io/kubernetes validateTopologySpreadConstraints). */
 import type { TopologySpreadConstraint } from "../gen/core-v1.js";
 import {
-  all,
+  combineChecks,
   type Check,
   checkEach,
   checkFields,
@@ -16,7 +16,7 @@ import { checkLabelKeys } from "./label-keys.js";
 
 const POLICY = oneOf("Honor", "Ignore");
 
-const ONE: Check<TopologySpreadConstraint> = all(
+const ONE: Check<TopologySpreadConstraint> = combineChecks(
   checkFields<TopologySpreadConstraint>({
     maxSkew: evenIfMissing((skew = 0, ...to) => checkPositive(skew, ...to)),
     topologyKey: required(undefined, "can not be empty"),
@@ -39,7 +39,7 @@ const ONE: Check<TopologySpreadConstraint> = all(
 
 const ACTIONS = ["DoNotSchedule", "ScheduleAnyway"];
 
-export const checkSpread: Check<readonly TopologySpreadConstraint[]> = all(
+export const checkSpread: Check<readonly TopologySpreadConstraint[]> = combineChecks(
   checkEach(ONE),
   checkPairs,
 );

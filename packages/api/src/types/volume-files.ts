@@ -14,7 +14,7 @@ import type {
 } from "../gen/core-v1.js";
 import { volumePathErrors } from "../meta/formats.js";
 import {
-  all,
+  combineChecks,
   type Check,
   checkEach,
   checkFields,
@@ -91,7 +91,7 @@ const TOKEN = checkFields<ServiceAccountTokenProjection>({
   },
 });
 
-const BUNDLE: Check<ClusterTrustBundleProjection> = all(
+const BUNDLE: Check<ClusterTrustBundleProjection> = combineChecks(
   ({ name, signerName, labelSelector }, at, errors) => {
     if (name === undefined && signerName === undefined)
       errors.required(at, "either name or signerName must be specified");
@@ -110,7 +110,7 @@ const BUNDLE: Check<ClusterTrustBundleProjection> = all(
 
 const CERTIFICATE_PATHS = ["credentialBundlePath", "keyPath", "certificateChainPath"] as const;
 
-const CERTIFICATE: Check<PodCertificateProjection> = all(
+const CERTIFICATE: Check<PodCertificateProjection> = combineChecks(
   checkFields<PodCertificateProjection>({
     signerName: required(),
     keyType: oneOf("RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"),

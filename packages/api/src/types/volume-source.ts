@@ -34,7 +34,7 @@ import type {
 import { backstepErrors, relativePathErrors } from "../meta/formats.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
 import {
-  all,
+  combineChecks,
   checkRange,
   type Check,
   checkFields,
@@ -78,7 +78,7 @@ export const checkHostPath: Check<HostPathVolumeSource> = ({ path, type = "" }, 
   if (!HOST_PATH_TYPES.includes(type)) errors.notSupported(`${at}.type`, type, HOST_PATH_TYPES);
 };
 
-export const checkNfs: Check<NFSVolumeSource> = all(
+export const checkNfs: Check<NFSVolumeSource> = combineChecks(
   checkFields<NFSVolumeSource>({ server: required(), path: required() }),
   ({ path }, at, errors) => {
     if (!path?.startsWith("/"))
@@ -98,7 +98,7 @@ const INITIATOR: Check<string> = (name, at, errors) => {
   else if (!form.test(name)) errors.invalid(at, name, "must be valid format");
 };
 
-const ISCSI: Check<ISCSIVolumeSource> = all(
+const ISCSI: Check<ISCSIVolumeSource> = combineChecks(
   checkFields<ISCSIVolumeSource>({ targetPortal: required(), iqn: required(INITIATOR), lun: LUN }),
   ({ chapAuthDiscovery, chapAuthSession, secretRef, initiatorName }, at, errors) => {
     if ((chapAuthDiscovery || chapAuthSession) && !secretRef) errors.required(`${at}.secretRef`);
@@ -139,7 +139,7 @@ const QUOBYTE: Check<QuobyteVolumeSource> = ({ registry, tenant = "", volume }, 
   if (isEmpty(volume)) errors.required(`${at}.volume`);
 };
 
-const FLEX: Check<FlexVolumeSource> = all(
+const FLEX: Check<FlexVolumeSource> = combineChecks(
   checkFields<FlexVolumeSource>({ driver: required() }),
   ({ options = {} }, at, errors) => {
     for (const key of Object.keys(options)) {
@@ -155,7 +155,7 @@ const MANAGED_DISK =
   "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}";
 const BLOB = "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd";
 
-const AZURE_DISK: Check<AzureDiskVolumeSource> = all(
+const AZURE_DISK: Check<AzureDiskVolumeSource> = combineChecks(
   checkFields<AzureDiskVolumeSource>({
     diskName: required(),
     diskURI: required(),

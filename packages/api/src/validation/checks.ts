@@ -42,7 +42,7 @@ export function childPath(at: string, name: string): string {
   return at === "" ? name : `${at}.${name}`;
 }
 
-export function all<T>(...checks: readonly Check<T>[]): Check<T> {
+export function combineChecks<T>(...checks: readonly Check<T>[]): Check<T> {
   return (value, at, errors) => {
     for (const check of checks) check(value, at, errors);
   };

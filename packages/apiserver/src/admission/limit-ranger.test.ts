@@ -13,7 +13,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-async function limit(...limits: readonly LimitRangeItem[]): Promise<void> {
+async function createLimitRange(...limits: readonly LimitRangeItem[]): Promise<void> {
   const name = `range-${limits[0]?.type.toLowerCase()}`;
   const metadata = { namespace: "default", name };
   await cluster.client.create(LIMIT_RANGES, { metadata, spec: { limits } });
@@ -26,7 +26,7 @@ function run(spec: Partial<PodSpec> = {}): Promise<Pod> {
 }
 
 it("a container without resources gets its namespace's defaults and an annotation", async () => {
-  await limit({
+  await createLimitRange({
     type: "Container",
     default: { cpu: "1", memory: "1Gi" },
     defaultRequest: { cpu: "100m" },
@@ -50,7 +50,7 @@ it("a container without resources gets its namespace's defaults and an annotatio
 });
 
 it("a pod outside the limits is rejected with all its violations", async () => {
-  await limit({ type: "Container", max: { cpu: "1", memory: "1Gi" } });
+  await createLimitRange({ type: "Container", max: { cpu: "1", memory: "1Gi" } });
   const resources = { limits: { cpu: "2", memory: "2Gi" } };
   await expect(run({ containers: [{ name: "main", image: "i", resources }] })).rejects.toThrow(
     'pods "web" is forbidden: [maximum cpu usage per Container is 1, but limit is 2, maximum memory usage per Container is 1Gi, but limit is 2Gi]',
@@ -58,22 +58,22 @@ it("a pod outside the limits is rejected with all its violations", async () => {
 });
 
 it("an existing pod can be updated after limits tighten, but not resized past them", async () => {
-  const sized = (cpu: string): PodSpec => ({
+  const specWithCpu = (cpu: string): PodSpec => ({
     containers: [{ name: "main", image: "i", resources: { limits: { cpu }, requests: { cpu } } }],
   });
-  await run(sized("2"));
-  await limit({ type: "Container", max: { cpu: "1" } });
+  await run(specWithCpu("2"));
+  await createLimitRange({ type: "Container", max: { cpu: "1" } });
   const labels = { metadata: { labels: { a: "b" } } };
   await cluster.client.patch(PODS, KEY, labels, { type: "merge" });
   const resize = { type: "merge", subresource: "resize" } as const;
-  await expect(cluster.client.patch(PODS, KEY, { spec: sized("3") }, resize)).rejects.toThrow(
+  await expect(cluster.client.patch(PODS, KEY, { spec: specWithCpu("3") }, resize)).rejects.toThrow(
     'pods "web" is forbidden: maximum cpu usage per Container is 1, but limit is 3',
   );
-  await cluster.client.patch(PODS, KEY, { spec: sized("500m") }, resize);
+  await cluster.client.patch(PODS, KEY, { spec: specWithCpu("500m") }, resize);
 });
 
 it("a claim cannot request more storage than its namespace's limits allow", async () => {
-  await limit({ type: "PersistentVolumeClaim", max: { storage: "5Gi" } });
+  await createLimitRange({ type: "PersistentVolumeClaim", max: { storage: "5Gi" } });
   const resources = { requests: { storage: "9Gi" } };
   const spec = { accessModes: ["ReadWriteOnce"], resources };
   await expect(

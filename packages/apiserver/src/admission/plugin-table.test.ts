@@ -22,7 +22,7 @@ import { createAdmission } from "./create-admission.js";
 let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());
 
-async function cluster(settings: AdmissionSettings = {}) {
+async function openCluster(settings: AdmissionSettings = {}) {
   const admission = createAdmission(settings, { logger: silentLogger });
   opened = await openMemoryCluster({ clock: realClock(), admission });
   const { client } = opened;
@@ -44,7 +44,7 @@ const settingsEnabling = (name: string, configuration?: unknown): AdmissionSetti
 
 describe("default plug-ins", () => {
   it("RuntimeClass adds the class's overhead and scheduling rules to a pod", async () => {
-    const { create, pod } = await cluster();
+    const { create, pod } = await openCluster();
     const scheduling = {
       nodeSelector: { vm: "yes" },
       tolerations: [{ key: "vm", operator: "Exists" }],
@@ -68,7 +68,7 @@ describe("default plug-ins", () => {
   });
 
   it("DefaultTolerationSeconds restores default tolerations that an update omits", async () => {
-    const { client, pod } = await cluster();
+    const { client, pod } = await openCluster();
     const tolerations = [{ key: "a", operator: "Exists" }];
     const made = await pod({ tolerations });
     expect(made.spec?.tolerations).toHaveLength(3);
@@ -77,7 +77,7 @@ describe("default plug-ins", () => {
   });
 
   it("StorageObjectInUseProtection protects a claim that is in use", async () => {
-    const { create } = await cluster();
+    const { create } = await openCluster();
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
     const claim = await create(PERSISTENT_VOLUME_CLAIMS, {
       metadata: { namespace: "default", name: "c" },
@@ -87,7 +87,7 @@ describe("default plug-ins", () => {
   });
 
   it("PodTopologyLabels copies the node's zone to the pod", async () => {
-    const { client, create, pod } = await cluster();
+    const { client, create, pod } = await openCluster();
     const labels = { "topology.kubernetes.io/zone": "a", other: "b" };
     await create(NODES, { metadata: { name: "n", labels } });
     await client.list(NODES, { resourceVersion: "0" });
@@ -96,7 +96,7 @@ describe("default plug-ins", () => {
   });
 
   it("StartOrder gates a pod that waits for others, and reports a typo", async () => {
-    const { create } = await cluster();
+    const { create } = await openCluster();
     const pod = (text: string): Promise<Pod> =>
       create(PODS, {
         metadata: { namespace: "default", name: "p", annotations: { [WAIT_FOR]: text } },
@@ -109,25 +109,25 @@ describe("default plug-ins", () => {
   });
 
   it("can be disabled", async () => {
-    const { pod } = await cluster({ disabled: ["RuntimeClass"] });
+    const { pod } = await openCluster({ disabled: ["RuntimeClass"] });
     expect((await pod({ runtimeClassName: "none" })).spec?.runtimeClassName).toBe("none");
   });
 });
 
 describe("optional plug-ins", () => {
   it("AlwaysPullImages", async () => {
-    const { pod } = await cluster(settingsEnabling("AlwaysPullImages"));
+    const { pod } = await openCluster(settingsEnabling("AlwaysPullImages"));
     expect((await pod({})).spec?.containers[0]?.imagePullPolicy).toBe("Always");
   });
 
   it("NamespaceAutoProvision creates a missing namespace on a write", async () => {
-    const { client, create } = await cluster(settingsEnabling("NamespaceAutoProvision"));
+    const { client, create } = await openCluster(settingsEnabling("NamespaceAutoProvision"));
     await create(CONFIG_MAPS, { metadata: { namespace: "new", name: "a" } });
     expect((await client.get(NAMESPACES, { name: "new" })).metadata.name).toBe("new");
   });
 
   it("PodNodeSelector keeps the pods of a namespace on its nodes", async () => {
-    const { create, pod } = await cluster(
+    const { create, pod } = await openCluster(
       settingsEnabling("PodNodeSelector", {
         podNodeSelectorPluginConfig: { clusterDefaultNodeSelector: "a=b" },
       }),
@@ -146,7 +146,7 @@ describe("optional plug-ins", () => {
       { operator: "Exists", effect: "NoExecute" },
       { key: "a", operator: "Exists" },
     ];
-    const { pod } = await cluster(
+    const { pod } = await openCluster(
       settingsEnabling("PodTolerationRestriction", {
         default: [{ key: "a", operator: "Exists" }],
         whitelist: allowed,
@@ -160,7 +160,7 @@ describe("optional plug-ins", () => {
 
   it("EventRateLimit rejects events above the limit", async () => {
     const limits = [{ type: "Namespace", qps: 1, burst: 2 }];
-    const { create } = await cluster(settingsEnabling("EventRateLimit", { limits }));
+    const { create } = await openCluster(settingsEnabling("EventRateLimit", { limits }));
     const involvedObject = { kind: "Pod", namespace: "default", name: "p" };
     const event = (name: string) =>
       create(EVENTS, { metadata: { namespace: "default", name }, involvedObject });
@@ -176,7 +176,7 @@ describe("optional plug-ins", () => {
   });
 
   it("DenyServiceExternalIPs (CVE-2020-8554)", async () => {
-    const { create } = await cluster(settingsEnabling("DenyServiceExternalIPs"));
+    const { create } = await openCluster(settingsEnabling("DenyServiceExternalIPs"));
     const spec = { ports: [{ port: 80 }], externalIPs: ["192.0.2.1"] };
     await expect(
       create(SERVICES, { metadata: { namespace: "default", name: "s" }, spec }),

@@ -42,7 +42,7 @@ async function judge(
 describe("OwnerReferencesPermissionEnforcement", () => {
   const kind = CONFIG_MAP as unknown as KindDefinition; // The plug-in accepts all kinds.
   const owner = { apiVersion: "apps/v1", kind: "Deployment", name: "web", uid: "1" };
-  const owned = (blockOwnerDeletion?: boolean): KubeObject => ({
+  const ownedObject = (blockOwnerDeletion?: boolean): KubeObject => ({
     metadata: {
       namespace: "shop",
       name: "a",
@@ -51,15 +51,15 @@ describe("OwnerReferencesPermissionEnforcement", () => {
   });
 
   it("requires delete permission on an object to set its owner", async () => {
-    const refused = judge(OWNER_REFERENCES, { kind, object: owned() }, []);
+    const refused = judge(OWNER_REFERENCES, { kind, object: ownedObject() }, []);
     await expect(refused).rejects.toThrow("cannot set an ownerRef on a resource you can't delete");
-    await judge(OWNER_REFERENCES, { kind, object: owned() }, ["delete configmaps a"]);
+    await judge(OWNER_REFERENCES, { kind, object: ownedObject() }, ["delete configmaps a"]);
     // A write that does not change the owners needs no rights.
-    await judge(OWNER_REFERENCES, { kind, object: owned(), before: owned() }, []);
+    await judge(OWNER_REFERENCES, { kind, object: ownedObject(), before: ownedObject() }, []);
   });
 
   it("requires permission on the owner's finalizers to block its deletion", async () => {
-    const write = { kind, object: owned(true) };
+    const write = { kind, object: ownedObject(true) };
     const may = ["delete configmaps a"];
     await expect(judge(OWNER_REFERENCES, write, may)).rejects.toThrow(
       "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on",

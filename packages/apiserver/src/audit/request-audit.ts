@@ -110,14 +110,14 @@ export class RequestAudit implements DecisionListener {
   }
 
   /** Records the start of the response of a long-running request. */
-  started(code: number): void {
+  recordResponseStart(code: number): void {
     if (this.#hasStarted || !this.#start.isLong) return;
     this.#hasStarted = true;
     this.#emitStage("ResponseStarted", code);
   }
 
-  ended(code: number): void {
-    this.started(code);
+  recordResponseEnd(code: number): void {
+    this.recordResponseStart(code);
     for (const [key, value] of this.#notes?.annotations ?? []) this.#annotations[key] = value;
     this.#emitStage("ResponseComplete", code);
   }

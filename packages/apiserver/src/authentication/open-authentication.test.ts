@@ -174,18 +174,18 @@ describe("openAuthentication()", () => {
         () => true,
         () => false,
       );
-    const later =
+    const afterReload =
       <T>(look: () => T) =>
       () => {
         still.advance(5_000);
         return look();
       };
     write("anonymous: {enabled: true, conditions: [{path: /readyz}]}");
-    await expect.poll(later(() => isLetIn("/readyz"))).toBe(true);
+    await expect.poll(afterReload(() => isLetIn("/readyz"))).toBe(true);
     expect(await isLetIn("/livez")).toBe(false);
     write("jwt: [{}]");
     await expect
-      .poll(later(() => errors))
+      .poll(afterReload(() => errors))
       .toEqual(["the authentication configuration stays as it was"]);
     expect(await isLetIn("/readyz")).toBe(true);
     opened.close();

@@ -35,23 +35,23 @@ it("reloads the authorizers from the file, and keeps the old ones while it is in
     logger,
     replace: (authorizers) => void (latest = authorizers),
   });
-  const later =
+  const afterReload =
     <T>(look: () => T) =>
     () => {
       clock.advance(5_000);
       return look();
     };
   write("Node", "RBAC");
-  await expect.poll(later(() => latest)).toEqual(["Node", "RBAC"]);
+  await expect.poll(afterReload(() => latest)).toEqual(["Node", "RBAC"]);
   write("Node");
-  await expect.poll(later(() => errors)).toEqual(["missing required types: [RBAC]"]);
+  await expect.poll(afterReload(() => errors)).toEqual(["missing required types: [RBAC]"]);
   write("Nobody", "RBAC");
-  await expect.poll(later(() => errors.at(-1))).toContain('Unsupported value: "Nobody"');
+  await expect.poll(afterReload(() => errors.at(-1))).toContain('Unsupported value: "Nobody"');
   rmSync(file);
-  await expect.poll(later(() => errors.at(-1))).toContain("ENOENT");
+  await expect.poll(afterReload(() => errors.at(-1))).toContain("ENOENT");
   clock.advance(5_000);
   expect([errors.length, latest]).toEqual([3, ["Node", "RBAC"]]);
   write("RBAC", "Node");
-  await expect.poll(later(() => latest)).toEqual(["RBAC", "Node"]);
+  await expect.poll(afterReload(() => latest)).toEqual(["RBAC", "Node"]);
   close();
 });

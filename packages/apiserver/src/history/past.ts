@@ -109,7 +109,7 @@ export class Past {
     return value && this.#read(key, value);
   }
 
-  async now(key: string): Promise<StorageEntry | undefined> {
+  async readCurrent(key: string): Promise<StorageEntry | undefined> {
     const { store, read } = this.#dependencies;
     const { kvs } = await store.range({ key: encodeUtf8(`${STORE_ROOT}${key}`) });
     return kvs[0] && read(kvs[0]);

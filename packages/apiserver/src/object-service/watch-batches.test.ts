@@ -54,7 +54,7 @@ describe("WatchBatches", () => {
       resourceVersion: "7",
       labels: { l: "1" },
     };
-    const told = async (keepsObjects: boolean): Promise<unknown[]> => {
+    const collectBatches = async (keepsObjects: boolean): Promise<unknown[]> => {
       const batches = new WatchBatches(
         async function* () {
           yield { type: "MODIFIED", object: { metadata, spec: {} } } as WatchEvent; // The kind of object does not matter.
@@ -73,8 +73,8 @@ describe("WatchBatches", () => {
     };
     const whole = { metadata, spec: {} };
     const { labels: _labels, ...names } = metadata;
-    expect(await told(true)).toEqual([whole, { metadata: names }]);
-    expect(await told(false)).toEqual([whole, whole]);
+    expect(await collectBatches(true)).toEqual([whole, { metadata: names }]);
+    expect(await collectBatches(false)).toEqual([whole, whole]);
   });
 
   it("next() begins with an empty batch, then batches all available events", async () => {

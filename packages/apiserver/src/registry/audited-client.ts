@@ -169,7 +169,7 @@ export class AuditedClient implements ObjectClient {
     try {
       const result = await act();
       if (result !== undefined) audit.recordResponse(result);
-      audit.ended(request.verb === "create" ? 201 : 200);
+      audit.recordResponseEnd(request.verb === "create" ? 201 : 200);
       return result;
     } catch (error) {
       recordFailure(audit, error);
@@ -179,7 +179,7 @@ export class AuditedClient implements ObjectClient {
 }
 
 async function* auditWatch<T>(audit: RequestAudit, events: AsyncIterable<T>): AsyncGenerator<T> {
-  audit.started(200);
+  audit.recordResponseStart(200);
   let hasFailed = false;
   try {
     yield* events;
@@ -188,11 +188,11 @@ async function* auditWatch<T>(audit: RequestAudit, events: AsyncIterable<T>): As
     recordFailure(audit, error);
     throw error;
   } finally {
-    if (!hasFailed) audit.ended(200); // Also if the reader stops early.
+    if (!hasFailed) audit.recordResponseEnd(200); // Also if the reader stops early.
   }
 }
 
 function recordFailure(audit: RequestAudit, error: unknown): void {
   if (isApiError(error)) audit.recordResponse(error.toStatus());
-  audit.ended(isApiError(error) ? error.code : 500);
+  audit.recordResponseEnd(isApiError(error) ? error.code : 500);
 }

@@ -25,11 +25,11 @@ class SilentStorage extends MemoryStorage {
   }
 
   override watch(_prefix: string, _version: number, signal: AbortSignal): StorageWatch {
-    async function* nothing() {
+    async function* watchWithoutEvents() {
       await new Promise((resolve) => signal.addEventListener("abort", resolve));
       yield* [];
     }
-    return { [Symbol.asyncIterator]: nothing, requestProgress: () => {} };
+    return { [Symbol.asyncIterator]: watchWithoutEvents, requestProgress: () => {} };
   }
 }
 

@@ -40,7 +40,7 @@ async function inTime<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
 
 /** The storage as seen by one of several API servers: responses and changes arrive late. */
 function farFrom(storage: Storage, random: Random): Storage {
-  const late = async <T>(act: () => Promise<T>): Promise<T> => {
+  const runWithRandomDelay = async <T>(act: () => Promise<T>): Promise<T> => {
     await waitRandomTurns(random, 3);
     const result = await act();
     await waitRandomTurns(random, 3);
@@ -60,13 +60,13 @@ function farFrom(storage: Storage, random: Random): Storage {
     };
   };
   return {
-    get: (...asked) => late(() => storage.get(...asked)),
-    list: (...asked) => late(() => storage.list(...asked)),
-    create: (...asked) => late(() => storage.create(...asked)),
-    update: (...asked) => late(() => storage.update(...asked)),
-    delete: (...asked) => late(() => storage.delete(...asked)),
-    commit: (...asked) => late(() => storage.commit(...asked)),
-    currentVersion: () => late(() => storage.currentVersion()),
+    get: (...asked) => runWithRandomDelay(() => storage.get(...asked)),
+    list: (...asked) => runWithRandomDelay(() => storage.list(...asked)),
+    create: (...asked) => runWithRandomDelay(() => storage.create(...asked)),
+    update: (...asked) => runWithRandomDelay(() => storage.update(...asked)),
+    delete: (...asked) => runWithRandomDelay(() => storage.delete(...asked)),
+    commit: (...asked) => runWithRandomDelay(() => storage.commit(...asked)),
+    currentVersion: () => runWithRandomDelay(() => storage.currentVersion()),
     supportsProgressRequests: () => storage.supportsProgressRequests(),
     watch,
   };
@@ -91,10 +91,10 @@ it("concurrent creates on several API servers use the whole quota and never exce
       const controller = new ResourceQuotaController(context);
       const podsAt = async (version: number): Promise<number> =>
         (await storage.list("/pods/default/", { version })).items.length;
-      const anyClient = (): InProcessClient =>
+      const pickClient = (): InProcessClient =>
         clients[randomBelow(random, clients.length)] ?? first;
       const create = (name: string): Promise<unknown> =>
-        anyClient().create(PODS, {
+        pickClient().create(PODS, {
           metadata: { namespace: "default", name },
           spec: { containers: [{ name: "main", image: "i" }] },
         });
@@ -105,7 +105,8 @@ it("concurrent creates on several API servers use the whole quota and never exce
         const hard = { pods: String(LIMIT) };
         await first.create(RESOURCE_QUOTAS, { metadata: KEY, spec: { hard } });
         // The quota applies at a server as soon as the server knows it and its usage.
-        for (const client of clients) await until(async () => (await usedIn(client)) !== undefined);
+        for (const client of clients)
+          await until(async () => (await readQuotaUsage(client)) !== undefined);
         await Promise.all(Array.from({ length: 12 }, (_, i) => creator(`pod-${i}`)));
         for (let version = 1; version <= (await storage.currentVersion()); version++)
           expect(await podsAt(version)).toBeLessThanOrEqual(LIMIT);
@@ -123,7 +124,7 @@ it("concurrent creates on several API servers use the whole quota and never exce
       const until = async (condition: () => Promise<boolean>): Promise<void> => {
         while (!(await condition())) await waitRandomTurns(random, 3);
       };
-      const usedIn = async (client: InProcessClient): Promise<string | undefined> => {
+      const readQuotaUsage = async (client: InProcessClient): Promise<string | undefined> => {
         const { items } = await client.list(RESOURCE_QUOTAS, { resourceVersion: "0" });
         return items[0]?.status?.used?.["pods"];
       };
@@ -132,7 +133,7 @@ it("concurrent creates on several API servers use the whole quota and never exce
           try {
             await create(name);
             await waitRandomTurns(random, 20);
-            await anyClient().delete(PODS, { namespace: "default", name }, AT_ONCE);
+            await pickClient().delete(PODS, { namespace: "default", name }, AT_ONCE);
           } catch (error) {
             if (!isApiError(error, "Forbidden", "Conflict")) throw error;
             await waitRandomTurns(random, 20);

@@ -27,7 +27,7 @@ async function* watch(
 }
 
 /** Advances the clock until the promise is settled. */
-async function meanwhile<T>(clock: VirtualClock, waited: Promise<T>): Promise<T> {
+async function advanceUntilSettled<T>(clock: VirtualClock, waited: Promise<T>): Promise<T> {
   let isSettled = false;
   const settled = waited.finally(() => {
     isSettled = true;
@@ -43,7 +43,7 @@ async function withCluster(
   test: (cluster: MemoryCluster, clock: VirtualClock) => Promise<void>,
 ): Promise<void> {
   const clock = new VirtualClock();
-  const cluster = await meanwhile(clock, openMemoryCluster({ clock }));
+  const cluster = await advanceUntilSettled(clock, openMemoryCluster({ clock }));
   await test(cluster, clock);
   await cluster.close();
 }
@@ -57,7 +57,7 @@ describe("watchObjects()", () => {
     withCluster(async (cluster, clock) => {
       const events = watch(cluster, { allowWatchBookmarks: true, sendInitialEvents: false });
       const first = events.next();
-      await meanwhile(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
+      await advanceUntilSettled(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
       // Both are due in the same turn. The change must come first.
       const made = await cluster.client.create(CONFIG_MAPS, configMap("a"));
       clock.advance(MINUTE_MS);
@@ -75,14 +75,16 @@ describe("watchObjects()", () => {
 
   it("sends a resumed watch a bookmark as soon as it has caught up", () =>
     withCluster(async (cluster, clock) => {
-      await meanwhile(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
+      await advanceUntilSettled(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
       const from = await cluster.client.create(CONFIG_MAPS, configMap("a"));
       const missed = await cluster.client.create(CONFIG_MAPS, configMap("b"));
       const { resourceVersion } = from.metadata;
       const events = watch(cluster, { allowWatchBookmarks: true, resourceVersion });
       const beganMs = clock.monotonicMs();
-      expect((await meanwhile(clock, events.next())).value).toMatchObject({ type: "ADDED" });
-      const bookmark: SeenEvent = (await meanwhile(clock, events.next())).value;
+      expect((await advanceUntilSettled(clock, events.next())).value).toMatchObject({
+        type: "ADDED",
+      });
+      const bookmark: SeenEvent = (await advanceUntilSettled(clock, events.next())).value;
       expect(bookmark.type).toBe("BOOKMARK");
       expect(versionOf(bookmark)).toBe(Number(missed.metadata.resourceVersion));
       expect(clock.monotonicMs() - beganMs).toBeLessThan(1_000);
@@ -95,7 +97,7 @@ describe("watchObjects()", () => {
       const resourceVersion = String(Number(made.metadata.resourceVersion) + 1);
       const events = watch(cluster, { resourceVersion, allowWatchBookmarks: true });
       const first = events.next();
-      await meanwhile(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
+      await advanceUntilSettled(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
       for (let minutes = 0; minutes < 5; minutes++) {
         clock.advance(MINUTE_MS);
         await new Promise((resolve) => setImmediate(resolve));
@@ -110,23 +112,23 @@ describe("watchObjects()", () => {
     withCluster(async (cluster, clock) => {
       const query = { allowWatchBookmarks: true, sendInitialEvents: false, timeoutSeconds: 30 };
       const events = watch(cluster, query);
-      const last = await meanwhile(clock, events.next());
+      const last = await advanceUntilSettled(clock, events.next());
       expect(last.value).toMatchObject({ type: "BOOKMARK" });
-      expect((await meanwhile(clock, events.next())).done).toBe(true);
+      expect((await advanceUntilSettled(clock, events.next())).done).toBe(true);
     }));
 
   it("sends no bookmarks unless they are requested", () =>
     withCluster(async (cluster, clock) => {
       const events = watch(cluster, { timeoutSeconds: 150 });
       const end = events.next();
-      expect((await meanwhile(clock, end)).done).toBe(true);
+      expect((await advanceUntilSettled(clock, end)).done).toBe(true);
     }));
 
   it("ends normally at its timeout, which defaults to 30 to 60 minutes", () =>
     withCluster(async (cluster, clock) => {
       const events = watch(cluster, { sendInitialEvents: false });
       const end = events.next();
-      await meanwhile(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
+      await advanceUntilSettled(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
       let isOver = false;
       void end.then(() => {
         isOver = true;
@@ -144,7 +146,9 @@ describe("watchObjects()", () => {
     withCluster(async (cluster, clock) => {
       await cluster.client.create(CONFIG_MAPS, configMap("a"));
       const events = watch(cluster, { allowWatchBookmarks: true });
-      expect((await meanwhile(clock, events.next())).value).toMatchObject({ type: "ADDED" });
+      expect((await advanceUntilSettled(clock, events.next())).value).toMatchObject({
+        type: "ADDED",
+      });
       expect(clock.nextAtMs()).toBeDefined();
       await events.return(undefined);
       expect(clock.nextAtMs()).toBeUndefined();
@@ -154,10 +158,10 @@ describe("watchObjects()", () => {
     withCluster(async (cluster, clock) => {
       const events = watch(cluster, { sendInitialEvents: false });
       const end = events.next();
-      await meanwhile(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
-      await meanwhile(clock, cluster.close());
+      await advanceUntilSettled(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
+      await advanceUntilSettled(clock, cluster.close());
       expect((await end).done).toBe(true);
-      await expect(meanwhile(clock, watch(cluster).next())).resolves.toEqual({
+      await expect(advanceUntilSettled(clock, watch(cluster).next())).resolves.toEqual({
         done: true,
         value: undefined,
       });
@@ -168,7 +172,9 @@ describe("watchObjects()", () => {
       const { client } = cluster;
       await client.create(CONFIG_MAPS, configMap("a"));
       const events = watch(cluster, {});
-      expect((await meanwhile(clock, events.next())).value).toMatchObject({ type: "ADDED" });
+      expect((await advanceUntilSettled(clock, events.next())).value).toMatchObject({
+        type: "ADDED",
+      });
       for (let i = 0; i < 10_100; i++) {
         await client.update(CONFIG_MAPS, { ...configMap("a"), data: { i: `${i}` } });
       }

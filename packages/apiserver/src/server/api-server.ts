@@ -252,7 +252,7 @@ export class ApiServer {
     } finally {
       leave?.();
       exchange?.leaveSeat?.();
-      exchange?.audit?.ended(response.statusCode);
+      exchange?.audit?.recordResponseEnd(response.statusCode);
       end.release();
       const seconds = route?.kind === "long" ? undefined : (clock.monotonicMs() - startMs) / 1_000;
       this.#metrics.record({

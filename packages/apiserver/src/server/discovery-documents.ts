@@ -7,7 +7,7 @@ import { type CatalogueChange, notServed, type ResourceCatalogue } from "@sagong
 import { writeJson } from "@sagong/api/codec";
 import {
   toAggregatedDiscovery,
-  group,
+  apiGroupDocument,
   groupList,
   groupListOf,
   groupOf,
@@ -183,7 +183,7 @@ export class DiscoveryDocuments {
     if (root !== "apis" || first === "") return undefined;
     if (second !== "") return resourceList(resources, { group: first, version: second });
     const isOthers = this.#options.aggregated?.versions.some((one) => one.group === first);
-    return isOthers ? groupOf(this.#discovery("v2"), first) : group(resources, first);
+    return isOthers ? groupOf(this.#discovery("v2"), first) : apiGroupDocument(resources, first);
   }
 
   #openApiV2(accept: string): ServedDocument {

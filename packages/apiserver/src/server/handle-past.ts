@@ -207,7 +207,10 @@ async function checkKind(kind: KindDefinition, past: Past, revision: number): Pr
   const { group, resource } = kind;
   if (!kind.custom) return;
   const definition = `/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;
-  const [then, now] = await Promise.all([past.get(definition, revision), past.now(definition)]);
+  const [then, now] = await Promise.all([
+    past.get(definition, revision),
+    past.readCurrent(definition),
+  ]);
   if (!then && now) throw refusal(`there was no kind ${resource}.${group} yet`, "NotFound");
 }
 

@@ -44,7 +44,7 @@ export class RequestContext implements ResourceCall<ServedDefinition> {
   }
 
   onResponseStart(code: number): void {
-    this.audit?.started(code);
+    this.audit?.recordResponseStart(code);
     this.#leaveSeat?.();
   }
 

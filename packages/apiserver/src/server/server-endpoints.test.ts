@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-async function addresses(): Promise<unknown> {
+async function readAddresses(): Promise<unknown> {
   const { subsets = [] } = await cluster.client.get(ENDPOINTS, KUBERNETES);
   const slice = await cluster.client.get(ENDPOINT_SLICES, KUBERNETES);
   const listed = subsets.flatMap((subset) => subset.addresses?.map(({ ip }) => ip) ?? []);
@@ -25,15 +25,15 @@ it("the service `kubernetes` points to every running API server, and to no stopp
     (address) => new ServerEndpoints({ address, port: 6443 }, cluster),
   );
   await first?.renew();
-  expect(await addresses()).toEqual(["10.0.0.1"]);
+  expect(await readAddresses()).toEqual(["10.0.0.1"]);
   await second?.renew();
   await first?.renew();
-  expect(await addresses()).toEqual(["10.0.0.1", "10.0.0.2"]);
+  expect(await readAddresses()).toEqual(["10.0.0.1", "10.0.0.2"]);
   await first?.leave();
-  expect(await addresses()).toEqual(["10.0.0.2"]);
+  expect(await readAddresses()).toEqual(["10.0.0.2"]);
   // The last server stays listed, so that clients find it again after a restart.
   await second?.leave();
-  expect(await addresses()).toEqual(["10.0.0.2"]);
+  expect(await readAddresses()).toEqual(["10.0.0.2"]);
 });
 
 it("unchanged endpoints are not written again", async () => {

@@ -63,13 +63,13 @@ describe("Compactor", () => {
       clock,
       logger: silentLogger,
     });
-    await pass(clock);
+    await advanceTime(clock);
     expect(fake.compactions).toEqual([]);
     fake.revision = 50;
-    await pass(clock);
+    await advanceTime(clock);
     expect(fake.compactions).toEqual([10]);
     fake.revision = 90;
-    await pass(clock);
+    await advanceTime(clock);
     expect(fake.compactions).toEqual([10, 50]);
     await compactor.close();
   });
@@ -83,10 +83,10 @@ describe("Compactor", () => {
       clock,
       logger: silentLogger,
     });
-    await pass(clock);
+    await advanceTime(clock);
     fake.revision = 20;
-    await pass(clock);
-    await pass(clock);
+    await advanceTime(clock);
+    await advanceTime(clock);
     expect(fake.compactions).toEqual([10, 20]);
     await compactor.close();
   });
@@ -106,12 +106,12 @@ describe("Compactor", () => {
       logger: silentLogger,
       record,
     });
-    await pass(clock);
+    await advanceTime(clock);
     fails = true;
-    await pass(clock);
-    await pass(clock);
+    await advanceTime(clock);
+    await advanceTime(clock);
     expect(fake.compactions).toEqual([]);
-    await pass(clock);
+    await advanceTime(clock);
     expect(fake.compactions).toEqual([10]);
     expect(rests).toEqual(Array.from({ length: 4 }, () => INTERVAL_MS / 2));
     await compactor.close();
@@ -125,18 +125,18 @@ describe("Compactor with a full store", () => {
     const record = (): Promise<void> => Promise.reject(new Error("full"));
     const around = { store: fake.store, clock, logger: silentLogger, record };
     const compactor = new Compactor(INTERVAL_MS, around);
-    await pass(clock, 20_000);
+    await advanceTime(clock, 20_000);
     expect(fake.compactions).toEqual([]);
     fake.isFull = true;
-    await pass(clock, 10_000);
+    await advanceTime(clock, 10_000);
     expect(fake.compactions).toEqual([]);
-    await pass(clock, 10_000);
+    await advanceTime(clock, 10_000);
     fake.revision = 12; // Somebody has deleted objects.
-    await pass(clock, 10_000);
+    await advanceTime(clock, 10_000);
     expect(fake.compactions).toEqual([10, 12]);
     fake.isFull = false;
     fake.revision = 14;
-    await pass(clock, 20_000);
+    await advanceTime(clock, 20_000);
     expect(fake.compactions).toEqual([10, 12]);
     await compactor.close();
   });
@@ -153,7 +153,7 @@ describe("Compactor with a full store", () => {
       logger: silentLogger,
     });
     Object.assign(fake, { isFull: true, sizeBytes: 20 * MIB, errors: [error] });
-    for (let i = 0; i < 2; i++) await pass(clock, 10_000);
+    for (let i = 0; i < 2; i++) await advanceTime(clock, 10_000);
     expect(fake.compactions).toEqual([10]);
     await compactor.close();
   });
@@ -164,14 +164,14 @@ describe("Compactor with a full store", () => {
     const around = { store: fake.store, clock, logger: silentLogger };
     const compactor = new Compactor(INTERVAL_MS, around);
     Object.assign(fake, { isFull: true, sizeBytes: 20 * MIB });
-    for (let i = 0; i < 4; i++) await pass(clock, 10_000);
+    for (let i = 0; i < 4; i++) await advanceTime(clock, 10_000);
     expect(fake.compactions).toEqual([]);
     await compactor.close();
   });
 });
 
 /** Advances, by one interval unless told otherwise, and lets the resulting work finish. */
-async function pass(clock: VirtualClock, ms = INTERVAL_MS): Promise<void> {
+async function advanceTime(clock: VirtualClock, ms = INTERVAL_MS): Promise<void> {
   clock.advance(ms);
   for (let i = 0; i < 20; i++) await Promise.resolve();
 }

@@ -17,8 +17,8 @@ it("storeProblem() reports alarms that block writes", async () => {
 });
 
 it("storeProblem() ignores a permission error, and rejects if the store does not respond", async () => {
-  const failing = (code: StatusCode) =>
+  const problemForCode = (code: StatusCode) =>
     storeProblem({ alarms: () => Promise.reject(new RpcError(code, "refused")) });
-  expect(await failing(StatusCode.permissionDenied)).toBeUndefined();
-  await expect(failing(StatusCode.unavailable)).rejects.toThrow("refused");
+  expect(await problemForCode(StatusCode.permissionDenied)).toBeUndefined();
+  await expect(problemForCode(StatusCode.unavailable)).rejects.toThrow("refused");
 });

@@ -126,7 +126,7 @@ async function errorOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 /** Runs everything that is due within `ms`. */
-async function pass(clock: VirtualClock, ms: number): Promise<void> {
+async function advanceTime(clock: VirtualClock, ms: number): Promise<void> {
   for (let step = 0; step < 20; step++) {
     await turn();
     clock.advance(ms / 20);
@@ -339,7 +339,7 @@ describe("WatchCache", () => {
   it("waitForVersion() fails with a Timeout and its cause if the version never arrives", async () => {
     const { cache, clock } = open();
     const error = errorOf(cache.waitForVersion(1_000, 3_000));
-    await pass(clock, 4_000);
+    await advanceTime(clock, 4_000);
     expect(await error).toMatchObject({
       reason: "Timeout",
       message: "Timeout: Too large resource version: 1000, current: 1",
@@ -355,7 +355,7 @@ describe("WatchCache", () => {
     expect(await takeChanges(watch, 1)).toEqual([`a@${first}`]);
     storage.breakWatches();
     const second = await put(storage, "b");
-    await pass(clock, 1_000);
+    await advanceTime(clock, 1_000);
     expect(await takeChanges(watch, 1)).toEqual([`b@${second}`]);
     expect(storage.watches).toBe(2);
   });
@@ -370,9 +370,9 @@ describe("WatchCache", () => {
     await remove(storage, "gone");
     const version = await put(storage, "new");
     const end = errorOf(watch.next());
-    await pass(clock, 700);
+    await advanceTime(clock, 700);
     storage.watchError = undefined;
-    await pass(clock, 1_500);
+    await advanceTime(clock, 1_500);
     expect(await end).toMatchObject({ reason: "Expired" });
     const { items } = await cache.list();
     expect(items.map(({ object: { metadata } }) => metadata.name)).toEqual(["new"]);
@@ -389,11 +389,11 @@ describe("WatchCache", () => {
     storage.listError = new Error("no leader");
     const { cache, clock } = open(storage);
     const impatient = errorOf(cache.list());
-    await pass(clock, 11_000);
+    await advanceTime(clock, 11_000);
     expect(await impatient).toMatchObject({ reason: "ServiceUnavailable" });
     const patient = cache.list();
     storage.listError = undefined;
-    await pass(clock, 1_000);
+    await advanceTime(clock, 1_000);
     expect((await patient).items).toEqual([]);
   });
 

@@ -20,7 +20,7 @@ afterAll(() => server.close());
 const make = (path: string, body: object) => makeObject(server, path, body);
 
 /** Adds an admission policy: updates of this resource must fulfil the expression. */
-async function rule(name: string, resource: string, expression: string): Promise<void> {
+async function addPolicy(name: string, resource: string, expression: string): Promise<void> {
   const rules = [
     { apiGroups: [""], apiVersions: ["v1"], operations: ["UPDATE"], resources: [resource] },
   ];
@@ -45,7 +45,7 @@ const patch = (path: string, body: unknown, type = "merge-patch+json"): Promise<
   });
 
 it("CVE-2016-1905: a patch cannot bypass the admission rules for updates", async () => {
-  await rule("no-b", "configmaps", "!('b' in object.data)");
+  await addPolicy("no-b", "configmaps", "!('b' in object.data)");
   await make(CONFIG_MAPS, configMap("held"));
   const refused = { status: 422, text: expect.stringContaining("held by no-b") as string };
   const data = { b: "1" };
@@ -67,8 +67,8 @@ it("CVE-2021-25735: admission for nodes sees the old value of every field", asyn
   const taints = [{ key: "lock", effect: "NoSchedule" }];
   await make(nodes, { metadata: { name: "a", labels } });
   await make(nodes, { metadata: { name: "b" }, spec: { taints } });
-  await rule("labels", "nodes", "!('lock' in oldObject.metadata.?labels.orValue({}))");
-  await rule("taints", "nodes", "!oldObject.spec.taints.exists(t, t.key == 'lock')");
+  await addPolicy("labels", "nodes", "!('lock' in oldObject.metadata.?labels.orValue({}))");
+  await addPolicy("taints", "nodes", "!oldObject.spec.taints.exists(t, t.key == 'lock')");
   for (const [path, change, why] of [
     [`${nodes}/a`, { metadata: { labels: { lock: null } } }, "held by labels"],
     [`${nodes}/b`, { spec: { taints: null } }, "held by taints"],
@@ -105,7 +105,7 @@ describe("a service account that enforces mountable secrets", () => {
         spec: { serviceAccountName: "held", containers: [main], ...spec },
       },
     });
-  const told = async (answer: Promise<Answer>) => textAt((await answer).json(), "message");
+  const messageOf = async (answer: Promise<Answer>) => textAt((await answer).json(), "message");
   const unknown = "is not allowed because service account held does not reference that secret";
 
   beforeAll(() =>
@@ -137,14 +137,16 @@ describe("a service account that enforces mountable secrets", () => {
       'imagePullSecrets[0].name="other" is not allowed because service account held does not reference that imagePullSecret',
     ],
   ])("blocks other secrets in %j", async (spec, why) => {
-    expect(await told(create(spec))).toContain(why);
+    expect(await messageOf(create(spec))).toContain(why);
   });
 
   it("CVE-2024-3177: blocks other secrets in envFrom", async () => {
     const other = { ...main, name: "x", envFrom: [{ secretRef: { name: "other" } }] };
     const why = `with envFrom referencing secret.secretName="other" ${unknown}`;
-    expect(await told(create({ containers: [other] }))).toContain(`container x ${why}`);
-    expect(await told(create({ initContainers: [other] }))).toContain(`init container x ${why}`);
+    expect(await messageOf(create({ containers: [other] }))).toContain(`container x ${why}`);
+    expect(await messageOf(create({ initContainers: [other] }))).toContain(
+      `init container x ${why}`,
+    );
   });
 
   it("CVE-2023-2728: blocks other secrets in ephemeral containers", async () => {
@@ -157,10 +159,10 @@ describe("a service account that enforces mountable secrets", () => {
         "strategic-merge-patch+json",
       );
     const why = `referencing secret.secretName="other" ${unknown}`;
-    expect(await told(add({ env: [fromSecret("other")] }))).toContain(
+    expect(await messageOf(add({ env: [fromSecret("other")] }))).toContain(
       `ephemeral container debug with envVar A ${why}`,
     );
-    expect(await told(add({ envFrom: [{ secretRef: { name: "other" } }] }))).toContain(
+    expect(await messageOf(add({ envFrom: [{ secretRef: { name: "other" } }] }))).toContain(
       `ephemeral container debug with envFrom ${why}`,
     );
     expect((await add({ env: [fromSecret("own")] })).status).toBe(200);
@@ -170,7 +172,7 @@ describe("a service account that enforces mountable secrets", () => {
     const annotations = { "kubernetes.io/config.mirror": "1" };
     const volumes = [{ name: "v", secret: { secretName: "other" } }];
     const mirror = create({ serviceAccountName: undefined, volumes }, { annotations });
-    expect(await told(mirror)).toContain("a mirror pod may not reference secrets");
+    expect(await messageOf(mirror)).toContain("a mirror pod may not reference secrets");
   });
 });
 

@@ -44,13 +44,13 @@ beforeAll(async () => {
     asked.push(url);
     socket.write(refusal);
   });
-  const visited: RequestListener = (_request, response) => {
+  const countVisit: RequestListener = (_request, response) => {
     visits++;
     response.end();
   };
-  elsewhere = createServer(server.nodeTls, visited);
+  elsewhere = createServer(server.nodeTls, countVisit);
   folder = await mkdtemp(join(tmpdir(), "sagong-foreign-"));
-  foreign = createServer((await openPki(folder, { clock: server.clock })).apiServer, visited);
+  foreign = createServer((await openPki(folder, { clock: server.clock })).apiServer, countVisit);
   for (const one of [agent, elsewhere, foreign])
     await once(one.listen(0, "127.0.0.1"), "listening");
   await makeObject(server, "/api/v1/nodes", { metadata: { name: "node-1" } });

@@ -8,7 +8,10 @@ import { type Typed, typeCommand } from "../testing/type-command.js";
 import { imageCommand } from "./image-command.js";
 import { PullDisplay } from "./pull-display.js";
 
-function machine(): { readonly dir: string; readonly type: (...args: string[]) => Promise<Typed> } {
+function createMachine(): {
+  readonly dir: string;
+  readonly type: (...args: string[]) => Promise<Typed>;
+} {
   const dir = mkdtempSync(join(tmpdir(), "sagong-image-command-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const signal = new AbortController().signal;
@@ -19,7 +22,7 @@ function machine(): { readonly dir: string; readonly type: (...args: string[]) =
 
 describe("sagong image", () => {
   it("builds, lists and removes, by name and by id", async () => {
-    const { dir, type } = machine();
+    const { dir, type } = createMachine();
     mkdirSync(join(dir, "site"));
     writeFileSync(join(dir, "site/a"), "1");
     const words = ["--cmd", '["/bin/a b","c"]', "--env", "A=b=c", "--expose", "53/udp"];
@@ -69,7 +72,7 @@ describe("sagong image", () => {
     [["load", "/none.tar"], 1, "no such file or directory, open '/none.tar'"],
     [["run", "x"], 2, 'unknown command "run", expected one of ls, pull'],
   ])("%j exits with %i and says why", async (words, code, reason) => {
-    const typed = await machine().type(...words);
+    const typed = await createMachine().type(...words);
     expect(typed.code).toBe(code);
     expect(typed.err).toContain(reason);
   });
@@ -78,7 +81,7 @@ describe("sagong image", () => {
 describe("PullDisplay", () => {
   const blob = { digest: `sha256:${"a".repeat(64)}`, size: 1000 };
 
-  function shown(isTerminal: boolean): string {
+  function captureOutput(isTerminal: boolean): string {
     let text = "";
     const io = { err: (said: string) => (text += said), isTerminal, columns: 60 } as unknown as Io; // The mock has only the fields that are used.
     const clock = new VirtualClock();
@@ -100,11 +103,11 @@ describe("PullDisplay", () => {
   it("redraws a layer's progress bar on a terminal, and prints lines otherwise", () => {
     const bar = (full: number): string =>
       `aaaaaaaaaaaa ${"█".repeat(full)}${"░".repeat(30 - full)}`;
-    expect(shown(true).split("\u001b[1A")).toEqual([
+    expect(captureOutput(true).split("\u001b[1A")).toEqual([
       expect.stringContaining(bar(15)),
       expect.stringContaining(bar(30)),
       expect.stringContaining(bar(30)),
     ]);
-    expect(shown(false)).toBe("1.0 kB to download\naaaaaaaaaaaa: 1.0 kB\n");
+    expect(captureOutput(false)).toBe("1.0 kB to download\naaaaaaaaaaaa: 1.0 kB\n");
   });
 });

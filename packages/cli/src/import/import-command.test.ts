@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { type Typed, typeCommand } from "../testing/type-command.js";
 import { importCommand } from "./import-command.js";
 
-function project(files: Readonly<Record<string, string | Uint8Array>>): {
+function createProject(files: Readonly<Record<string, string | Uint8Array>>): {
   readonly dir: string;
   readonly type: (...args: string[]) => Promise<Typed>;
 } {
@@ -31,7 +31,7 @@ describe("sagong import", () => {
     const [source = "", manifests] = [...page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)].map(
       ([, text = ""]) => text,
     );
-    const { type } = project({ "compose.yaml": source });
+    const { type } = createProject({ "compose.yaml": source });
     const { code, out, err } = await type("compose.yaml");
     expect({ code, out }).toEqual({ code: 0, out: manifests });
     expect(page).toContain(err);
@@ -44,7 +44,7 @@ describe("sagong import", () => {
     ["empty documents around it", (text: string) => `---\n---\n${text}...\n---\n# end\n`, "utf8"],
     ["tabs in comments", (text: string) => `#\tx\n${text}\t\n`, "utf8"],
   ] as const)("reads a file with %s like a clean one", async (_name, change, encoding) => {
-    const { type } = project({
+    const { type } = createProject({
       "clean.yaml": COMPOSE,
       "other.yaml": Buffer.from(change(COMPOSE), encoding),
     });
@@ -54,7 +54,7 @@ describe("sagong import", () => {
   });
 
   it("reports why it cannot read a file", async () => {
-    const { dir, type } = project({
+    const { dir, type } = createProject({
       "latin.yaml": Buffer.from(COMPOSE, "latin1"),
       "two.yaml": "a: 1\n---\nb: 1\n",
     });
@@ -72,7 +72,7 @@ describe("sagong import", () => {
   });
 
   it("accepts a folder as docker compose does, and writes a file for each service", async () => {
-    const { dir, type } = project({
+    const { dir, type } = createProject({
       "docker-compose.yml": "services: {web: {image: nginx:1}, db: {image: redis:7}}",
       "docker-compose.override.yml": "services: {web: {image: nginx:2, ulimits: {nofile: 1}}}",
     });
@@ -90,7 +90,7 @@ describe("sagong import", () => {
   });
 
   it("builds images with --build, and writes no manifests if one fails", async () => {
-    const { dir, type } = project({
+    const { dir, type } = createProject({
       "compose.yaml": "name: shop\nservices: {web: {build: .}, db: {image: redis:7}}",
     });
     const hint = /^Note: services\.web\.build: .*\nNote: --build builds these images now\n$/;

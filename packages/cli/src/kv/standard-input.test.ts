@@ -25,11 +25,11 @@ describe("StandardInput", () => {
 
   it("readLine() ends when aborted", async () => {
     const stop = new AbortController();
-    async function* never(): AsyncGenerator<Uint8Array> {
+    async function* endlessInput(): AsyncGenerator<Uint8Array> {
       await new Promise(() => {});
       yield new Uint8Array(0);
     }
-    const line = new StandardInput(never(), stop.signal).readLine();
+    const line = new StandardInput(endlessInput(), stop.signal).readLine();
     stop.abort();
     await expect(line).rejects.toThrow("interrupted");
   });

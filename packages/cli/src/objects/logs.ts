@@ -163,7 +163,7 @@ async function followGroup(session: Session, of: LogChoice["of"], flags: LogFlag
     follower.update(pods);
     if (pods.length > 0 && pods.every(({ status }) => ENDED.includes(status?.phase ?? ""))) break;
   }
-  await follower.ended();
+  await follower.waitForEnd();
   signal.throwIfAborted();
 }
 

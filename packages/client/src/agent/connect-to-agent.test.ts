@@ -33,7 +33,7 @@ afterAll(() => {
 });
 
 /** Connects to an agent with this certificate. Returns whether it was verified, or the error. */
-async function outcome(
+async function tryConnect(
   certificate: keyof typeof shown,
   isKubelet: boolean,
   kubelets?: NodeClient["kubelets"],
@@ -58,25 +58,27 @@ describe("connectToAgent()", () => {
 
   it("accepts only the node's certificate from the cluster CA by default", async () => {
     for (const isKubelet of [true, false]) {
-      expect(await outcome("node", isKubelet)).toBe(true);
-      expect(await outcome("another", isKubelet)).toMatch(/expected that of node "node-1"$/);
-      expect(await outcome("foreign", isKubelet)).toMatch(/certificate/);
+      expect(await tryConnect("node", isKubelet)).toBe(true);
+      expect(await tryConnect("another", isKubelet)).toMatch(/expected that of node "node-1"$/);
+      expect(await tryConnect("foreign", isKubelet)).toMatch(/certificate/);
     }
   });
 
   it("accepts foreign certificates from kubelets without a kubelet CA, but not from agents", async () => {
-    expect(await outcome("foreign", true, ANY)).toBe(false);
-    expect(await outcome("foreign", false, ANY)).toMatch(/certificate/);
+    expect(await tryConnect("foreign", true, ANY)).toBe(false);
+    expect(await tryConnect("foreign", false, ANY)).toMatch(/certificate/);
   });
 
   it("never accepts a cluster certificate that belongs to another node", async () => {
     for (const kubelets of [ANY, { ca: cluster.ca }, { ca: `${other.ca}${cluster.ca}` }])
-      expect(await outcome("another", true, kubelets)).toMatch(/expected that of node "node-1"$/);
+      expect(await tryConnect("another", true, kubelets)).toMatch(
+        /expected that of node "node-1"$/,
+      );
   });
 
   it("verifies kubelets against the kubelet CA", async () => {
-    expect(await outcome("foreign", true, { ca: other.ca })).toBe(true);
-    expect(await outcome("foreign", true, { ca: cluster.ca })).toMatch(/certificate/);
-    expect(await outcome("node", true, { ca: cluster.ca })).toBe(true);
+    expect(await tryConnect("foreign", true, { ca: other.ca })).toBe(true);
+    expect(await tryConnect("foreign", true, { ca: cluster.ca })).toMatch(/certificate/);
+    expect(await tryConnect("node", true, { ca: cluster.ca })).toBe(true);
   });
 });

@@ -31,7 +31,7 @@ async function open(): Promise<void> {
   await cluster.elapse(100);
 }
 
-const places = async (): Promise<unknown> => {
+const listEndpointPlaces = async (): Promise<unknown> => {
   const { items } = await cluster.client.list(ENDPOINT_SLICES, { namespace: KEY.namespace });
   return items.map(({ endpoints, ports }) => [
     endpoints?.flatMap(({ addresses }) => addresses),
@@ -43,11 +43,11 @@ it("PublishedService creates a service that points to the component's address", 
   await open();
   const { spec } = await cluster.client.get(SERVICES, KEY);
   expect(spec).toMatchObject({ type: "LoadBalancer", ports: [{ port: 80 }, { port: 443 }] });
-  expect(await places()).toEqual([[["127.0.0.1"], ["http:10080"]]]);
+  expect(await listEndpointPlaces()).toEqual([[["127.0.0.1"], ["http:10080"]]]);
   await service.tried;
   service.setAddress({ address: "10.0.0.7", ports: { http: 1, https: 2 } });
   await cluster.elapse(100);
-  expect(await places()).toEqual([[["10.0.0.7"], ["http:1", "https:2"]]]);
+  expect(await listEndpointPlaces()).toEqual([[["10.0.0.7"], ["http:1", "https:2"]]]);
 });
 
 it("PublishedService recreates deleted objects, and keeps a user's settings", async () => {
@@ -73,11 +73,11 @@ it("PublishedService does not touch a service that a user has pointed at pods", 
   const { spec } = await cluster.client.get(SERVICES, KEY);
   expect(spec?.ports?.map(({ port }) => port)).toEqual([81]);
   // Otherwise some of the connections would still reach the component.
-  expect(await places()).toEqual([]);
+  expect(await listEndpointPlaces()).toEqual([]);
   const back = { spec: { selector: null } };
   await cluster.client.patch(SERVICES, KEY, back, { type: "merge" });
   await cluster.elapse(1_000);
-  expect(await places()).toEqual([[["127.0.0.1"], ["http:10080"]]]);
+  expect(await listEndpointPlaces()).toEqual([[["127.0.0.1"], ["http:10080"]]]);
 });
 
 it("PublishedService does not fight another instance in a tight loop", async () => {
@@ -122,14 +122,14 @@ async function openOnNodes(): Promise<void> {
   await cluster.elapse(10_000);
 }
 
-async function readiness(): Promise<unknown> {
+async function listReadiness(): Promise<unknown> {
   const { items } = await cluster.client.list(ENDPOINT_SLICES, { namespace: KEY.namespace });
   return items.map(({ endpoints }) => endpoints?.[0]?.conditions?.ready);
 }
 
 it("PublishedService points to the components on all ready nodes", async () => {
   await openOnNodes();
-  expect(await places()).toEqual([
+  expect(await listEndpointPlaces()).toEqual([
     [["10.0.0.1"], ["http:80"]],
     [["10.0.0.2"], ["http:80"]],
   ]);
@@ -140,16 +140,16 @@ it("withdraw() points the service to the other nodes, and waits for the proxies"
   let isDone = false;
   const withdrawn = service.withdraw().then(() => (isDone = true));
   await cluster.elapse(500);
-  expect([await readiness(), isDone]).toEqual([[true, false], false]);
+  expect([await listReadiness(), isDone]).toEqual([[true, false], false]);
   await cluster.elapse(10_000);
   await withdrawn;
-  expect(await readiness()).toEqual([true, false]);
+  expect(await listReadiness()).toEqual([true, false]);
 });
 
 it("withdraw() keeps the only endpoint, and does not wait", async () => {
   await open();
   await service.withdraw();
-  expect(await readiness()).toEqual([true]);
+  expect(await listReadiness()).toEqual([true]);
 });
 
 it("PublishedService omits a component whose node is gone", async () => {
@@ -172,5 +172,5 @@ it("PublishedService omits a component whose node is gone", async () => {
     },
   });
   await cluster.elapse(10_000);
-  expect(await places()).toEqual([[["10.0.0.1"], ["http:80"]]]);
+  expect(await listEndpointPlaces()).toEqual([[["10.0.0.1"], ["http:80"]]]);
 });

@@ -13,18 +13,18 @@ it("a work queue reports its depth, wait times and retries", async () => {
   };
   const dependencies = { clock, logger: silentLogger, queueMetrics: { registry, name: "q" } };
   const queue = new WorkQueue(work, dependencies, 1);
-  const told = (name: string): string | undefined =>
+  const readMetric = (name: string): string | undefined =>
     new RegExp(`^workqueue_${name}\\{name="q"\\} (.*)$`, "m").exec(registry.render())?.[1];
   queue.add("slow");
   await elapse(clock, 1);
   queue.add("fails");
   await elapse(clock, 2_000);
-  expect([told("depth"), told("adds_total")]).toEqual(["1", "2"]);
-  expect(Number(told("longest_running_processor_seconds"))).toBeGreaterThanOrEqual(2);
+  expect([readMetric("depth"), readMetric("adds_total")]).toEqual(["1", "2"]);
+  expect(Number(readMetric("longest_running_processor_seconds"))).toBeGreaterThanOrEqual(2);
   end();
   await elapse(clock, 1);
-  expect([told("depth"), told("retries_total")]).toEqual(["0", "1"]);
-  expect(Number(told("queue_duration_seconds_sum"))).toBeGreaterThanOrEqual(2);
-  expect(told("work_duration_seconds_count")).toBe("2");
+  expect([readMetric("depth"), readMetric("retries_total")]).toEqual(["0", "1"]);
+  expect(Number(readMetric("queue_duration_seconds_sum"))).toBeGreaterThanOrEqual(2);
+  expect(readMetric("work_duration_seconds_count")).toBe("2");
   await queue.close();
 });

@@ -49,14 +49,14 @@ describe("explainObject()", () => {
   });
 
   it("names the reason if the container was terminated externally", async () => {
-    const terminated = (reason: string) => ({
+    const terminatedState = (reason: string) => ({
       exitCode: 137,
       reason,
       startedAt: "",
       finishedAt: "",
     });
     const text = async (reason: string) =>
-      explain("pods", podWith({ state: { terminated: terminated(reason) } }));
+      explain("pods", podWith({ state: { terminated: terminatedState(reason) } }));
     expect(await text("OOMKilled")).toEqual([
       "container main ended with exit code 137 (OOMKilled), started 2 times",
     ]);

@@ -175,15 +175,15 @@ describe("threeWayPatch() of lists with keys", () => {
 });
 
 describe("threeWayPatch() and strategicMergePatch()", () => {
-  const named = <T>(item: (name: string) => fc.Arbitrary<T>): fc.Arbitrary<T[]> =>
+  const arbitraryNamedList = <T>(item: (name: string) => fc.Arbitrary<T>): fc.Arbitrary<T[]> =>
     fc
       .uniqueArray(fc.constantFrom("a", "b", "c", "d"), { maxLength: 4 })
       .chain((names) => fc.tuple(...names.map(item)));
   const image = fc.constantFrom("x:1", "x:2");
-  const env = named((name) => fc.record({ name: fc.constant(name), value: image }));
+  const env = arbitraryNamedList((name) => fc.record({ name: fc.constant(name), value: image }));
   const spec = fc.record(
     {
-      containers: named((name) =>
+      containers: arbitraryNamedList((name) =>
         fc.record({ name: fc.constant(name), image, env }, { requiredKeys: ["name"] }),
       ),
       nodeSelector: fc.dictionary(fc.constantFrom("k", "l"), image),

@@ -37,21 +37,21 @@ it("followCertificate() makes a scheduler serve its renewed kubeconfig certifica
     { metrics: new MetricsRegistry(), access: new DelegatedAccess({ client, clock }), clock },
   );
   const end = followCertificate(server, currentCertificate, { clock, logger: silentLogger });
-  const shown = async (): Promise<string> => {
+  const readServerCertificate = async (): Promise<string> => {
     const socket = connect({ port: server.port, host: "127.0.0.1", rejectUnauthorized: false });
     await once(socket, "secureConnect");
     const text = socket.getPeerX509Certificate()?.toString() ?? "";
     socket.destroy();
     return text.trim();
   };
-  expect(await shown()).toBe(first.trim());
+  expect(await readServerCertificate()).toBe(first.trim());
   clock.advance(340 * 86_400_000);
   await setImmediate();
   const renewed = await write();
   expect(renewed).not.toBe(first);
   clock.advance(86_400_000);
   await setImmediate();
-  expect(await shown()).toBe(renewed.trim());
+  expect(await readServerCertificate()).toBe(renewed.trim());
   await end();
   await server.close();
   await client.close();

@@ -58,7 +58,7 @@ async function tellInUse(name: string, volumesInUse: readonly string[]): Promise
   await cluster.elapse(100);
 }
 
-const nodes = async (): Promise<readonly string[]> =>
+const listAttachedNodes = async (): Promise<readonly string[]> =>
   (await cluster.client.list(ATTACHMENTS)).items.map(({ spec }) => spec.nodeName);
 
 describe("AttachDetachController", () => {
@@ -79,11 +79,11 @@ describe("AttachDetachController", () => {
     expect(node.status?.volumesAttached).toEqual([{ name: UNIQUE, devicePath: "" }]);
     await run("two", "n2");
     await end("one");
-    expect(await nodes()).toEqual(["n1"]);
+    expect(await listAttachedNodes()).toEqual(["n1"]);
     await tellInUse("n1", []);
-    expect(await nodes()).toEqual(["n2"]);
+    expect(await listAttachedNodes()).toEqual(["n2"]);
     await end("two");
-    expect(await nodes()).toEqual([]);
+    expect(await listAttachedNodes()).toEqual([]);
     const events = await cluster.events();
     expect(events).toContain(
       'SuccessfulAttachVolume: AttachVolume.Attach succeeded for volume "v" ',
@@ -98,6 +98,6 @@ describe("AttachDetachController", () => {
     await cluster.client.create(CSI_DRIVERS, { metadata: { name: DRIVER }, spec });
     await cluster.elapse(100);
     await run("one", "n1");
-    expect(await nodes()).toEqual([]);
+    expect(await listAttachedNodes()).toEqual([]);
   });
 });

@@ -56,10 +56,10 @@ describe("planCronJob()", () => {
   });
 
   it("runs only the last missed schedule, and warns if more than 100 were missed", () => {
-    const since = (lastScheduleTime: string) => plan(cronJob({}, { lastScheduleTime }));
-    const some = since("2026-01-01T10:20:00Z");
+    const planSince = (lastScheduleTime: string) => plan(cronJob({}, { lastScheduleTime }));
+    const some = planSince("2026-01-01T10:20:00Z");
     expect([some.due?.job.metadata.name, some.notes]).toEqual([`sum-${MINUTE}`, []]);
-    const many = since("2026-01-01T10:19:00Z");
+    const many = planSince("2026-01-01T10:19:00Z");
     expect(many.due?.job.metadata.name).toBe(`sum-${MINUTE}`);
     expect(many.notes).toMatchObject([{ type: "Warning", reason: "TooManyMissedTimes" }]);
     const limited = cronJob({ startingDeadlineSeconds: 60 }, { lastScheduleTime: CREATED });

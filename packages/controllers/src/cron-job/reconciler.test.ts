@@ -32,7 +32,7 @@ function make(spec: Partial<CronJobSpec> = {}): Promise<CronJob> {
 }
 
 const getCronJob = (): Promise<CronJob> => cluster.client.get(CRON_JOBS, KEY);
-const jobs = async (): Promise<readonly Job[]> => (await cluster.client.list(JOBS)).items;
+const listJobs = async (): Promise<readonly Job[]> => (await cluster.client.list(JOBS)).items;
 const countCreatedJobs = async (): Promise<number> =>
   (await cluster.events()).filter((one) => one.startsWith("SuccessfulCreate: Created job")).length;
 
@@ -41,7 +41,7 @@ describe("CronJobController", () => {
     await open();
     await make();
     await cluster.elapse(2.5 * MINUTE_MS);
-    const names = (await jobs()).map(({ metadata }) => metadata.name);
+    const names = (await listJobs()).map(({ metadata }) => metadata.name);
     expect(names).toHaveLength(2);
     const { status } = await getCronJob();
     expect(status?.active?.map(({ name }) => name)).toEqual(names);
@@ -58,7 +58,7 @@ describe("CronJobController", () => {
     await cluster.elapse(MINUTE_MS);
     link?.release();
     await cluster.elapse(MINUTE_MS);
-    expect([(await jobs()).length, await countCreatedJobs()]).toEqual([1, 1]);
+    expect([(await listJobs()).length, await countCreatedJobs()]).toEqual([1, 1]);
     expect((await getCronJob()).status?.active).toHaveLength(1);
   });
 
@@ -66,7 +66,7 @@ describe("CronJobController", () => {
     await open();
     await make({ concurrencyPolicy: "Replace" });
     await cluster.elapse(2.5 * MINUTE_MS);
-    expect((await jobs()).length).toBe(1);
+    expect((await listJobs()).length).toBe(1);
     expect(await countCreatedJobs()).toBe(2);
     expect((await getCronJob()).status?.active).toHaveLength(1);
   });
@@ -82,8 +82,8 @@ describe("CronJobController", () => {
       { type: "merge" },
     );
     await cluster.elapse(MINUTE_MS);
-    expect(await jobs()).toEqual([]);
+    expect(await listJobs()).toEqual([]);
     await cluster.elapse(4 * MINUTE_MS);
-    expect(await jobs()).toHaveLength(1);
+    expect(await listJobs()).toHaveLength(1);
   });
 });

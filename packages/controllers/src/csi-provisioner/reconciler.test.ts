@@ -86,7 +86,7 @@ async function forget(): Promise<void> {
   await cluster.client.delete(CLAIMS, DATA).catch(() => {}); // The claim may already be gone.
 }
 
-const volumes = async () =>
+const listVolumeNames = async () =>
   (await cluster.client.list(VOLUMES)).items.map(({ metadata }) => metadata.name);
 
 it("retries provisioning for a deleted claim until the driver gives a final result", async () => {
@@ -97,7 +97,7 @@ it("retries provisioning for a deleted claim until the driver gives a final resu
   expect(new Set(asked)).toEqual(new Set([first]));
   failure = undefined;
   await cluster.elapse(15_000);
-  expect(new Set(await volumes())).toEqual(new Set([first, second]));
+  expect(new Set(await listVolumeNames())).toEqual(new Set([first, second]));
 });
 
 it("stops retrying for a deleted claim after a final error from the driver", async () => {
@@ -108,7 +108,7 @@ it("stops retrying for a deleted claim after a final error from the driver", asy
   await cluster.elapse(1_000);
   [failure, asked] = [undefined, []];
   await cluster.elapse(15_000);
-  expect([asked, await volumes()]).toEqual([[], []]);
+  expect([asked, await listVolumeNames()]).toEqual([[], []]);
 });
 
 /** Binds the claim, which is normally the volume controller's task. */
@@ -128,14 +128,14 @@ it.each<[string, Partial<Volume>]>([
   answer = wrong;
   const copy = await claim("copy", { dataSource: { kind: "PersistentVolumeClaim", name: "data" } });
   expect(asked.slice(-2)).toEqual([copy, "delete"]);
-  expect(await volumes()).not.toContain(copy);
+  expect(await listVolumeNames()).not.toContain(copy);
   const { items } = await cluster.client.list(EVENTS);
   expect(items.map(({ message }) => message)).toContain(
     `failed to provision volume with StorageClass "disks": ${why}`,
   );
   answer = {};
   await cluster.elapse(15_000);
-  expect(await volumes()).toContain(copy);
+  expect(await listVolumeNames()).toContain(copy);
 });
 
 it("reschedules a claim if the driver has no capacity on the selected node", async () => {
@@ -179,7 +179,7 @@ it("protects the source claim of a clone until the driver has copied it", async 
   expect((await cluster.client.list(CLAIMS)).items).toHaveLength(1);
   failure = undefined;
   await cluster.elapse(15_000);
-  expect(await volumes()).toContain(copy);
+  expect(await listVolumeNames()).toContain(copy);
   expect((await cluster.client.list(CLAIMS)).items).toEqual([]);
 });
 

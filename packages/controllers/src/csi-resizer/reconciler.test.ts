@@ -59,7 +59,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-const capacities = async () => [
+const readCapacities = async () => [
   (await cluster.client.get(VOLUMES, { name: "v" })).spec?.capacity?.["storage"],
   (await cluster.client.get(CLAIMS, DATA)).status?.capacity?.["storage"],
 ];
@@ -70,10 +70,10 @@ it("expands a volume through the driver, and updates volume and claim capacity",
   const spec = { resources: { requests: { storage: "3Gi" } } };
   await cluster.client.patch(CLAIMS, DATA, { spec }, MERGE);
   await cluster.elapse(1_000);
-  expect([asked, await capacities()]).toEqual([[3 * GIB], ["1Gi", "1Gi"]]);
+  expect([asked, await readCapacities()]).toEqual([[3 * GIB], ["1Gi", "1Gi"]]);
   failure = "";
   await cluster.elapse(15_000);
-  expect([asked, await capacities()]).toEqual([
+  expect([asked, await readCapacities()]).toEqual([
     [3 * GIB, 3 * GIB],
     ["4Gi", "4Gi"],
   ]);

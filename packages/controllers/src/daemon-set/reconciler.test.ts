@@ -53,7 +53,7 @@ const turnTo = (image: string): Promise<DaemonSet> => {
 };
 const listActivePods = async (): Promise<Pod[]> =>
   (await cluster.pods()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-const images = async (): Promise<(string | undefined)[]> =>
+const listImages = async (): Promise<(string | undefined)[]> =>
   (await listActivePods()).map(({ spec }) => spec?.containers[0]?.image);
 const revisions = async (): Promise<readonly ControllerRevision[]> =>
   (await cluster.client.list(CONTROLLER_REVISIONS, { namespace: "default" })).items.toSorted(
@@ -67,7 +67,7 @@ async function rollOut(image: string): Promise<void> {
     await cluster.markPodsReady();
     const { status, metadata } = await getDaemonSet();
     const isSeen = status?.observedGeneration === metadata.generation;
-    const all = await images();
+    const all = await listImages();
     return isSeen && all.length === 2 && all.every((one) => one === image);
   });
   await cluster.markPodsReady();

@@ -197,13 +197,22 @@ describe("planDeployment()", () => {
 
 describe("planDeployment() status", () => {
   it("reports terminatingReplicas only if every replica set reports it", () => {
-    const seen = (one: Stored<ReplicaSet>, terminatingReplicas?: number): Stored<ReplicaSet> => ({
+    const withObservedStatus = (
+      one: Stored<ReplicaSet>,
+      terminatingReplicas?: number,
+    ): Stored<ReplicaSet> => ({
       ...one,
       status: { replicas: 0, ...one.status, observedGeneration: 1, terminatingReplicas },
     });
-    const sets = [seen(replicaSet(1), 3), seen(replicaSet(2, { size: 2 }), 0)];
+    const sets = [
+      withObservedStatus(replicaSet(1), 3),
+      withObservedStatus(replicaSet(2, { size: 2 }), 0),
+    ];
     expect(plan(deployment(2), sets).status.terminatingReplicas).toBe(3);
-    const silent = [seen(replicaSet(1)), seen(replicaSet(2, { size: 2 }), 0)];
+    const silent = [
+      withObservedStatus(replicaSet(1)),
+      withObservedStatus(replicaSet(2, { size: 2 }), 0),
+    ];
     expect(plan(deployment(2), silent).status).not.toHaveProperty("terminatingReplicas");
   });
 

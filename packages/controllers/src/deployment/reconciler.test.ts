@@ -39,9 +39,9 @@ const template = (image: string) => ({
 
 const change = (spec: object): Promise<Deployment> =>
   cluster.client.patch(DEPLOYMENTS, KEY, { spec }, { type: "merge" });
-const roll = (image: string): Promise<Deployment> => change({ template: template(image) });
+const rollOutImage = (image: string): Promise<Deployment> => change({ template: template(image) });
 const getDeployment = (): Promise<Deployment> => cluster.client.get(DEPLOYMENTS, KEY);
-const sets = async (): Promise<readonly ReplicaSet[]> =>
+const listReplicaSets = async (): Promise<readonly ReplicaSet[]> =>
   (await cluster.client.list(REPLICA_SETS, { namespace: "default" })).items;
 
 const imageOf = ({ spec }: Pod): string => spec?.containers[0]?.image ?? "";
@@ -83,7 +83,7 @@ describe("DeploymentController", () => {
   it("creates a replica set with the template's hash, and completes the rollout", async () => {
     await start();
     expect((await cluster.pods()).map(imageOf)).toEqual(["v1", "v1", "v1"]);
-    const [only] = await sets();
+    const [only] = await listReplicaSets();
     const { name, hash } = nameOf(await getDeployment());
     expect(only?.metadata).toMatchObject({
       name,
@@ -106,16 +106,16 @@ describe("DeploymentController", () => {
 
   it("rolls out a new template in steps, and rolls back as a new revision", async () => {
     await start({ strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } });
-    await roll("v2");
+    await rollOutImage("v2");
     const steps = await rollOut();
     expect(steps.length).toBeGreaterThan(3); // One pod at a time.
     expect(steps.at(-1)).toEqual(["v2", "v2", "v2"]);
     expect((await getDeployment()).metadata.annotations).toMatchObject({
       "deployment.kubernetes.io/revision": "2",
     });
-    await roll("v1");
+    await rollOutImage("v1");
     await rollOut();
-    const revisions = (await sets()).map(({ metadata, spec }) => [
+    const revisions = (await listReplicaSets()).map(({ metadata, spec }) => [
       spec?.template?.spec?.containers[0]?.image,
       spec?.replicas,
       metadata.annotations?.["deployment.kubernetes.io/revision"],
@@ -131,7 +131,7 @@ describe("DeploymentController", () => {
 
   it("Recreate creates no new pod until the last old one has terminated", async () => {
     await start({ strategy: { type: "Recreate" } });
-    await roll("v2");
+    await rollOutImage("v2");
     await cluster.elapse(5_000);
     expect((await cluster.pods()).map((pod) => [imageOf(pod), isGoing(pod)])).toEqual([
       ["v1", true],
@@ -157,12 +157,12 @@ describe("DeploymentController", () => {
     expect(await reasonOf()).toBe("DeploymentPaused");
     await change({ paused: false });
     await cluster.elapse(100);
-    expect((await sets()).length).toBe(2);
+    expect((await listReplicaSets()).length).toBe(2);
   });
 
   it("scales the old and new replica sets of a stuck rollout, then continues it", async () => {
     await start({ replicas: 4, strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } } });
-    await roll("broken");
+    await rollOutImage("broken");
     await cluster.elapse(100);
     const count = async (image: string): Promise<number> =>
       (await listActivePods()).filter((pod) => imageOf(pod) === image).length;
@@ -175,7 +175,7 @@ describe("DeploymentController", () => {
 
   it("reports a rollout that exceeds its progress deadline", async () => {
     await start({ progressDeadlineSeconds: 30 });
-    await roll("broken");
+    await rollOutImage("broken");
     await cluster.elapse(25_000);
     expect(await reasonOf()).toBe("ReplicaSetUpdated");
     await cluster.elapse(10_000);
@@ -194,7 +194,7 @@ describe("DeploymentController", () => {
     });
     await cluster.elapse(100);
     await start();
-    const [only, ...others] = await sets();
+    const [only, ...others] = await listReplicaSets();
     expect(others).toEqual([]);
     expect(only?.metadata.ownerReferences).toMatchObject([{ kind: "Deployment", name: "web" }]);
     expect(await listActivePods()).toHaveLength(3);
@@ -214,7 +214,7 @@ describe("DeploymentController", () => {
     expect(await getDeployment()).toMatchObject({
       status: { collisionCount: 1, availableReplicas: 3 },
     });
-    const names = (await sets()).map(({ metadata }) => metadata.name);
+    const names = (await listReplicaSets()).map(({ metadata }) => metadata.name);
     expect(names).toHaveLength(2);
     expect(names).toContain(name);
   });

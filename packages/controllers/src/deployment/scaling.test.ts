@@ -167,7 +167,7 @@ describe("scale()", () => {
 
 describe("isScalingEvent()", () => {
   it("uses the size annotation of active replica sets", () => {
-    const noted = (size: number, desired: string): Stored<ReplicaSet> => {
+    const withDesiredAnnotation = (size: number, desired: string): Stored<ReplicaSet> => {
       const one = replicaSet(1, { size });
       return {
         ...one,
@@ -177,11 +177,13 @@ describe("isScalingEvent()", () => {
     const wanted = deployment({ replicas: 3 }, 1);
     const scaledBy = (one: Stored<ReplicaSet>): boolean =>
       isScalingEvent(wanted, { fresh: one, old: [] });
-    expect([noted(2, "3"), noted(2, "5"), noted(0, "5")].map(scaledBy)).toEqual([
-      false,
-      true,
-      false,
-    ]);
+    expect(
+      [
+        withDesiredAnnotation(2, "3"),
+        withDesiredAnnotation(2, "5"),
+        withDesiredAnnotation(0, "5"),
+      ].map(scaledBy),
+    ).toEqual([false, true, false]);
   });
 });
 

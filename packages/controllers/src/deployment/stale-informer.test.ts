@@ -45,13 +45,13 @@ const template = (image: string) => ({
   spec: { containers: [{ name: "c", image }] },
 });
 
-async function roll(image: string): Promise<void> {
+async function rollOutImage(image: string): Promise<void> {
   const patch = { spec: { template: template(image) } };
   await cluster.client.patch(DEPLOYMENTS, KEY, patch, { type: "merge" });
   await cluster.elapse(3_000);
 }
 
-async function sizes(): Promise<number[]> {
+async function listSizes(): Promise<number[]> {
   const { items } = await cluster.client.list(REPLICA_SETS, { namespace: "default" });
   return items.map(({ spec }: ReplicaSet) => spec?.replicas ?? 1).toSorted((a, b) => b - a);
 }
@@ -59,30 +59,30 @@ async function sizes(): Promise<number[]> {
 describe("DeploymentController with a lagging informer", () => {
   it("counts a replica set that it created but the informer has not seen yet", async () => {
     link.hold(REPLICA_SETS);
-    await roll("v2");
-    expect(await sizes()).toEqual([3, 1]);
-    await roll("v3");
-    expect(await sizes()).toEqual([3, 1, 0]);
+    await rollOutImage("v2");
+    expect(await listSizes()).toEqual([3, 1]);
+    await rollOutImage("v3");
+    expect(await listSizes()).toEqual([3, 1, 0]);
   });
 
   it("counts a replica set whose create response was lost", async () => {
     link.hold(REPLICA_SETS);
     link.loseAnswer("create", REPLICA_SETS);
-    await roll("v2");
-    await roll("v3");
-    expect(await sizes()).toEqual([3, 1, 0]);
+    await rollOutImage("v2");
+    await rollOutImage("v3");
+    expect(await listSizes()).toEqual([3, 1, 0]);
   });
 
   it("continues when the informer has caught up with its writes", async () => {
     link.hold(REPLICA_SETS);
     link.loseAnswer("create", REPLICA_SETS);
-    await roll("v2");
+    await rollOutImage("v2");
     link.release();
     for (let i = 0; i < 8; i++) {
       await cluster.markPodsReady();
       await cluster.elapse(1_000);
       await cluster.finish();
     }
-    expect(await sizes()).toEqual([3, 0]);
+    expect(await listSizes()).toEqual([3, 0]);
   });
 });

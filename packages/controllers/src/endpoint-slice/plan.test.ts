@@ -232,22 +232,22 @@ describe("planEndpointSlices()", () => {
     const pods = Array.from({ length: 250 }, (_, i) => pod(`p${String(i).padStart(3, "0")}`));
     const present = slicesOf(service(), pods);
     const [first, second, third] = present.map(({ metadata }) => metadata.name);
-    const planned = (some: readonly Stored<Pod>[]) =>
+    const plannedSlices = (some: readonly Stored<Pod>[]) =>
       planEndpointSlices(service(), { pods: some, nodeOf, present })?.map(
         ({ metadata, endpoints }) => [metadata.name, endpoints.length],
       );
-    expect(planned(pods.slice(100))).toEqual([
+    expect(plannedSlices(pods.slice(100))).toEqual([
       [second, 100],
       [third, 50],
     ]);
     const more = Array.from({ length: 60 }, (_, i) => pod(`q${i}`));
-    expect(planned([...pods, ...more])).toMatchObject([
+    expect(plannedSlices([...pods, ...more])).toMatchObject([
       [first, 100],
       [second, 100],
       [third, 100],
       [expect.any(String), 10],
     ]);
-    expect(new Set(planned([...pods, ...more])?.map(([name]) => name)).size).toBe(4);
+    expect(new Set(plannedSlices([...pods, ...more])?.map(([name]) => name)).size).toBe(4);
   });
 
   it("updates the ports of a slice in place, and never lists a pod twice", () => {

@@ -38,7 +38,7 @@ function pod(name: string, labels: Record<string, string> = { app: "web" }): Pod
 
 const slices = async (): Promise<readonly EndpointSlice[]> =>
   (await cluster.client.list(ENDPOINT_SLICES, { namespace: "default" })).items;
-const names = async (): Promise<(string | undefined)[]> =>
+const listTargetNames = async (): Promise<(string | undefined)[]> =>
   (await slices()).flatMap(({ endpoints }) => endpoints.map(({ targetRef }) => targetRef?.name));
 const endpoints = (): Promise<Endpoints> => cluster.client.get(ENDPOINTS, KEY);
 
@@ -48,13 +48,13 @@ describe("EndpointSliceController", () => {
     for (const name of ["a", "b"]) await cluster.client.create(PODS, pod(name));
     await cluster.markPodsReady();
     await cluster.elapse(100);
-    expect(await names()).toEqual(["a", "b"]);
+    expect(await listTargetNames()).toEqual(["a", "b"]);
     expect((await endpoints()).subsets?.[0]?.addresses).toHaveLength(2);
 
     const metadata = { labels: { app: "else" } };
     await cluster.client.patch(PODS, keyOf(pod("a")), { metadata }, { type: "merge" });
     await cluster.elapse(100);
-    expect(await names()).toEqual(["b"]);
+    expect(await listTargetNames()).toEqual(["b"]);
 
     await cluster.client.delete(PODS, keyOf(pod("b")));
     await cluster.elapse(100);
@@ -64,7 +64,7 @@ describe("EndpointSliceController", () => {
     });
     await cluster.finish();
     await cluster.elapse(100);
-    expect(await names()).toEqual([]);
+    expect(await listTargetNames()).toEqual([]);
     expect((await endpoints()).subsets).toBeUndefined();
   });
 
@@ -77,11 +77,11 @@ describe("EndpointSliceController", () => {
     if (!before) throw new Error("the slice is missing");
     await cluster.client.update(ENDPOINT_SLICES, { ...before, endpoints: [] });
     await cluster.elapse(100);
-    expect(await names()).toEqual(["a"]);
+    expect(await listTargetNames()).toEqual(["a"]);
     await cluster.client.delete(ENDPOINT_SLICES, keyOf(before));
     await cluster.client.delete(ENDPOINTS, KEY);
     await cluster.elapse(100);
-    expect(await names()).toEqual(["a"]);
+    expect(await listTargetNames()).toEqual(["a"]);
     expect((await endpoints()).subsets).toHaveLength(1);
   });
 

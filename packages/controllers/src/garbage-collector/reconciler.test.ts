@@ -58,7 +58,7 @@ function refTo({ metadata }: ConfigMap, { block = false } = {}): OwnerReference 
   return { apiVersion: "v1", kind: "ConfigMap", name, uid, blockOwnerDeletion: block };
 }
 
-async function names(): Promise<string[]> {
+async function settleAndListNames(): Promise<string[]> {
   await cluster.elapse(100);
   const { items } = await cluster.client.list(CONFIG_MAPS, { namespace: "default" });
   return items.map(({ metadata }) => metadata.name ?? "").toSorted();
@@ -82,19 +82,19 @@ describe("GarbageCollector", () => {
     const child = await make("b", [owner]);
     await make("c", [child]);
     await make("free");
-    expect(await names()).toEqual(["a", "b", "c", "free"]);
+    expect(await settleAndListNames()).toEqual(["a", "b", "c", "free"]);
     await remove(owner, "Background");
-    expect(await names()).toEqual(["free"]);
+    expect(await settleAndListNames()).toEqual(["free"]);
   });
 
   it("keeps an object that has another owner, and removes the dangling reference", async () => {
     const [first, second] = [await make("a"), await make("b")];
     await make("c", [first, second]);
     await remove(first, "Background");
-    expect(await names()).toEqual(["b", "c"]);
+    expect(await settleAndListNames()).toEqual(["b", "c"]);
     expect((await get("c")).metadata.ownerReferences).toEqual([refTo(second)]);
     await remove(second, "Background");
-    expect(await names()).toEqual([]);
+    expect(await settleAndListNames()).toEqual([]);
   });
 
   it("Orphan: keeps dependents, and removes their owner reference", async () => {
@@ -102,7 +102,7 @@ describe("GarbageCollector", () => {
     await make("b", [owner]);
     await cluster.elapse(100);
     await remove(owner, "Orphan");
-    expect(await names()).toEqual(["b"]);
+    expect(await settleAndListNames()).toEqual(["b"]);
     expect((await get("b")).metadata.ownerReferences ?? []).toEqual([]);
   });
 
@@ -113,12 +113,12 @@ describe("GarbageCollector", () => {
     await make("d", [owner], { finalizers: ["example.com/x"] });
     await cluster.elapse(100);
     await remove(owner, "Foreground");
-    expect(await names()).toEqual(["a", "b", "c", "d"]);
+    expect(await settleAndListNames()).toEqual(["a", "b", "c", "d"]);
     for (const name of ["a", "b", "c", "d"]) {
       expect((await get(name)).metadata.deletionTimestamp).toBeDefined();
     }
     await release(grandchild);
-    expect(await names()).toEqual(["d"]); // The dependent does not block its owner.
+    expect(await settleAndListNames()).toEqual(["d"]); // The dependent does not block its owner.
   });
 
   it("Foreground: the owner is deleted once a dependent stops blocking it", async () => {
@@ -126,10 +126,10 @@ describe("GarbageCollector", () => {
     const child = await make("b", [owner], { block: true, finalizers: ["example.com/x"] });
     await cluster.elapse(100);
     await remove(owner, "Foreground");
-    expect(await names()).toEqual(["a", "b"]);
+    expect(await settleAndListNames()).toEqual(["a", "b"]);
     const metadata = { ownerReferences: [refTo(owner)] };
     await cluster.client.patch(CONFIG_MAPS, keyOf(child), { metadata }, { type: "merge" });
-    expect(await names()).toEqual(["b"]);
+    expect(await settleAndListNames()).toEqual(["b"]);
   });
 
   it("Foreground: deletes two objects that own each other", async () => {
@@ -139,17 +139,17 @@ describe("GarbageCollector", () => {
     await cluster.client.patch(CONFIG_MAPS, keyOf(a), { metadata }, { type: "merge" });
     await cluster.elapse(100);
     await remove(a, "Foreground");
-    expect(await names()).toEqual([]);
+    expect(await settleAndListNames()).toEqual([]);
   });
 
   it("deletes a new object whose owner was already deleted or replaced", async () => {
     const owner = await make("a");
     await remove(owner, "Background");
     await make("late", [owner]);
-    expect(await names()).toEqual([]);
+    expect(await settleAndListNames()).toEqual([]);
     await make("a"); // A new object with the same name.
     await make("later", [owner]);
-    expect(await names()).toEqual(["a"]);
+    expect(await settleAndListNames()).toEqual(["a"]);
   });
 
   it("keeps an object whose owner's kind is not served", async () => {
@@ -158,7 +158,7 @@ describe("GarbageCollector", () => {
       metadata: { namespace: "default", name: "b", ownerReferences: [reference] },
     });
     await cluster.elapse(60_000);
-    expect(await names()).toEqual(["b"]);
+    expect(await settleAndListNames()).toEqual(["b"]);
   });
 
   it("treats an owner in another namespace as missing", async () => {
@@ -198,7 +198,7 @@ describe("GarbageCollector", () => {
     };
     await remove(first, "Background");
     await settle();
-    expect(await names()).toEqual(["b", "c"]);
+    expect(await settleAndListNames()).toEqual(["b", "c"]);
     expect(adopted).toBe(true);
   });
 });

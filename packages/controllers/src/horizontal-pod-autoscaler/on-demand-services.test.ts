@@ -55,7 +55,7 @@ async function use(name: string): Promise<void> {
   });
 }
 
-const replicas = async () => (await cluster.client.get(DEPLOYMENTS, KEY)).spec?.replicas;
+const getReplicas = async () => (await cluster.client.get(DEPLOYMENTS, KEY)).spec?.replicas;
 const mark = async () =>
   (await cluster.client.get(SERVICES, KEY)).metadata.annotations?.[ON_DEMAND];
 
@@ -65,13 +65,13 @@ it("a workload stops after the idle timeout, and starts when its Service is used
   await cluster.elapse(50_000);
   await use("first");
   await cluster.elapse(50_000);
-  expect(await replicas()).toBe(1);
-  await cluster.until(async () => (await replicas()) === 0);
+  expect(await getReplicas()).toBe(1);
+  await cluster.until(async () => (await getReplicas()) === 0);
   await cluster.elapse(200_000);
-  expect(await replicas()).toBe(0);
+  expect(await getReplicas()).toBe(0);
   await use("second");
   await cluster.elapse(1_000);
-  expect(await replicas()).toBe(1);
+  expect(await getReplicas()).toBe(1);
 });
 
 it("the on-demand mark is removed with the autoscaler, or when minReplicas is not 0", async () => {
@@ -92,7 +92,7 @@ it("a workload with a network policy or unobservable traffic keeps one pod", asy
   });
   await autoscale();
   await cluster.elapse(200_000);
-  expect(await replicas()).toBe(1);
+  expect(await getReplicas()).toBe(1);
   expect(await mark()).toBeUndefined();
   await cluster.client.delete(NETWORK_POLICIES, KEY);
   await cluster.client.patch(
@@ -102,9 +102,9 @@ it("a workload with a network policy or unobservable traffic keeps one pod", asy
     MERGE,
   );
   await cluster.elapse(200_000);
-  expect(await replicas()).toBe(1);
+  expect(await getReplicas()).toBe(1);
   await cluster.client.patch(SERVICES, KEY, { spec: { ports: [{ port: 80 }] } }, MERGE);
-  await cluster.until(async () => (await replicas()) === 0);
+  await cluster.until(async () => (await getReplicas()) === 0);
 });
 
 it("an invalid idle timeout is rejected", async () => {

@@ -89,8 +89,8 @@ async function autoscale(name = "web", target = "web"): Promise<void> {
 
 const status = async (): Promise<HorizontalPodAutoscalerStatus | undefined> =>
   (await cluster.client.get(HORIZONTAL_POD_AUTOSCALERS, KEY)).status;
-const replicas = async () => (await cluster.client.get(DEPLOYMENTS, KEY)).spec?.replicas;
-const reasons = async () =>
+const getReplicas = async () => (await cluster.client.get(DEPLOYMENTS, KEY)).spec?.replicas;
+const listConditionReasons = async () =>
   (await status())?.conditions?.map((one) => `${one.type}=${one.status} ${one.reason}`);
 
 describe("HorizontalPodAutoscalerController", () => {
@@ -99,7 +99,7 @@ describe("HorizontalPodAutoscalerController", () => {
     await cluster.elapse(60_000);
     usedMilli = 200;
     await autoscale();
-    await cluster.until(async () => (await replicas()) === 4);
+    await cluster.until(async () => (await getReplicas()) === 4);
     await cluster.elapse(100);
     expect(await status()).toMatchObject({
       currentReplicas: 1,
@@ -108,19 +108,19 @@ describe("HorizontalPodAutoscalerController", () => {
       lastScaleTime: expect.any(String) as string,
     });
     await markPodsReady();
-    await cluster.until(async () => (await replicas()) === 6);
+    await cluster.until(async () => (await getReplicas()) === 6);
     await markPodsReady();
     await cluster.elapse(60_000);
-    expect(await reasons()).toEqual([
+    expect(await listConditionReasons()).toEqual([
       "AbleToScale=True ReadyForNewScale",
       "ScalingActive=True ValidMetricFound",
       "ScalingLimited=True TooManyReplicas",
     ]);
     usedMilli = 5;
     await cluster.elapse(270_000);
-    expect(await replicas()).toBe(6);
-    expect(await reasons()).toContain("AbleToScale=True ScaleDownStabilized");
-    await cluster.until(async () => (await replicas()) === 1);
+    expect(await getReplicas()).toBe(6);
+    expect(await listConditionReasons()).toContain("AbleToScale=True ScaleDownStabilized");
+    await cluster.until(async () => (await getReplicas()) === 1);
     const above = "cpu resource utilization (percentage of request) above target";
     expect(await cluster.events()).toEqual(
       expect.arrayContaining([
@@ -134,18 +134,21 @@ describe("HorizontalPodAutoscalerController", () => {
   it("reports why it cannot scale, and scales when the cause is fixed", async () => {
     await open();
     await autoscale("web", "later");
-    await cluster.until(async () => (await reasons())?.[0] === "AbleToScale=False FailedGetScale");
+    await cluster.until(
+      async () => (await listConditionReasons())?.[0] === "AbleToScale=False FailedGetScale",
+    );
     expect((await status())?.conditions?.[0]?.message).toBe(
       `the HPA controller was unable to get the target's current scale: deployments.apps "later" not found`,
     );
     const spec = { scaleTargetRef: { name: "web" } };
     await cluster.client.patch(HORIZONTAL_POD_AUTOSCALERS, KEY, { spec }, { type: "merge" });
     await cluster.until(
-      async () => (await reasons())?.[1] === "ScalingActive=False FailedGetResourceMetric",
+      async () =>
+        (await listConditionReasons())?.[1] === "ScalingActive=False FailedGetResourceMetric",
     );
     expect((await status())?.conditions?.[1]?.message).toContain("no metrics returned");
     usedMilli = 100;
-    await cluster.until(async () => (await replicas()) === 2);
+    await cluster.until(async () => (await getReplicas()) === 2);
   });
 
   it("does not undo a scale to zero that happens while it reads metrics", async () => {
@@ -156,9 +159,9 @@ describe("HorizontalPodAutoscalerController", () => {
     meanwhile = () => cluster.client.patch(DEPLOYMENTS, KEY, none, { type: "merge" });
     await autoscale();
     await cluster.until(
-      async () => (await reasons())?.[1] === "ScalingActive=False ScalingDisabled",
+      async () => (await listConditionReasons())?.[1] === "ScalingActive=False ScalingDisabled",
     );
-    expect(await replicas()).toBe(0);
+    expect(await getReplicas()).toBe(0);
     expect(await cluster.events()).toEqual(
       expect.not.arrayContaining([expect.stringContaining("Rescale")]),
     );
@@ -171,14 +174,14 @@ describe("HorizontalPodAutoscalerController", () => {
     await autoscale("other");
     await autoscale();
     await cluster.until(
-      async () => (await reasons())?.[1] === "ScalingActive=False AmbiguousSelector",
+      async () => (await listConditionReasons())?.[1] === "ScalingActive=False AmbiguousSelector",
     );
-    const now = await replicas();
+    const now = await getReplicas();
     await cluster.elapse(60_000);
-    expect(await replicas()).toBe(now);
+    expect(await getReplicas()).toBe(now);
     await cluster.client.delete(HORIZONTAL_POD_AUTOSCALERS, { ...KEY, name: "other" });
     await cluster.until(
-      async () => (await reasons())?.[1] === "ScalingActive=True ValidMetricFound",
+      async () => (await listConditionReasons())?.[1] === "ScalingActive=True ValidMetricFound",
     );
   });
 

@@ -34,7 +34,7 @@ function clientWithFailingList(client: ObjectClient): ObjectClient {
 
 const IN = { namespace: "going" };
 
-async function bound(name: string): Promise<Pod> {
+async function createBoundPod(name: string): Promise<Pod> {
   const pod = await cluster.client.create(PODS, {
     metadata: { ...IN, name },
     spec: { containers: [{ name: "c", image: "i" }] },
@@ -50,7 +50,7 @@ const findNamespace = async (): Promise<Namespace | undefined> => {
   return items.find(({ metadata }) => metadata.name === "going");
 };
 
-async function conditions(): Promise<Record<string, string>> {
+async function readConditions(): Promise<Record<string, string>> {
   const all = (await findNamespace())?.status?.conditions ?? [];
   return Object.fromEntries(
     all.filter(({ status }) => status === "True").map(({ type, message }) => [type, message ?? ""]),
@@ -70,13 +70,13 @@ describe("NamespaceController", () => {
   });
 
   it("deletes pods before all else, and reports what remains (CVE-2024-7598)", async () => {
-    const pod = await bound("p");
+    const pod = await createBoundPod("p");
     await cluster.client.create(SECRETS, { metadata: { ...IN, name: "needed" } });
     await cluster.client.delete(NAMESPACES, { name: "going" });
     await cluster.elapse(5_000);
     expect((await cluster.client.get(PODS, keyOf(pod))).metadata.deletionTimestamp).toBeDefined();
     expect((await cluster.client.list(SECRETS, IN)).items).toHaveLength(1);
-    expect(await conditions()).toEqual({
+    expect(await readConditions()).toEqual({
       NamespaceContentRemaining: "Some resources are remaining: pods. has 1 resource instances",
     });
     await cluster.client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
@@ -89,7 +89,7 @@ describe("NamespaceController", () => {
     await cluster.client.create(CONFIG_MAPS, held);
     await cluster.client.delete(NAMESPACES, { name: "going" });
     await cluster.elapse(5_000);
-    expect((await conditions())["NamespaceFinalizersRemaining"]).toBe(
+    expect((await readConditions())["NamespaceFinalizersRemaining"]).toBe(
       "Some content in the namespace has finalizers remaining: example.com/hold in 1 resource instances",
     );
     const patch = { metadata: { finalizers: [] } };
@@ -105,7 +105,7 @@ describe("NamespaceController", () => {
     await cluster.client.delete(NAMESPACES, { name: "going" });
     await cluster.elapse(5_000);
     expect((await cluster.client.list(CONFIG_MAPS, IN)).items).toEqual([]);
-    expect((await conditions())["NamespaceDeletionContentFailure"]).toBe(
+    expect((await readConditions())["NamespaceDeletionContentFailure"]).toBe(
       "Failed to delete all resource types, 1 remaining: secrets: not now",
     );
     failing = undefined;
@@ -118,7 +118,7 @@ describe("NamespaceController", () => {
     await cluster.client.delete(NAMESPACES, { name: "going" });
     await cluster.elapse(5_000);
     expect((await cluster.client.list(SECRETS, IN)).items).toEqual([]);
-    expect(await conditions()).toEqual({
+    expect(await readConditions()).toEqual({
       NamespaceDeletionDiscoveryFailure:
         "Discovery failed for some groups, 1 failing: unable to retrieve the complete list of server APIs: example.com/v1: not now",
     });

@@ -18,7 +18,7 @@ beforeEach(async () => {
 afterEach(() => cluster.close());
 
 const add = (name: string) => cluster.client.create(NODES, { metadata: { name } });
-const cidrs = async (name: string): Promise<readonly string[] | undefined> =>
+const getPodCidrs = async (name: string): Promise<readonly string[] | undefined> =>
   (await cluster.client.get(NODES, { name })).spec?.podCIDRs;
 
 describe("NodeIpamController", () => {
@@ -29,7 +29,7 @@ describe("NodeIpamController", () => {
       podCIDR: "10.244.1.0/24",
       podCIDRs: ["10.244.1.0/24", "fd00::/64"],
     });
-    expect(await cidrs("old")).toEqual(["10.244.0.0/24"]);
+    expect(await getPodCidrs("old")).toEqual(["10.244.0.0/24"]);
   });
 
   it("reports when no range is free, and reuses the range of a deleted node", async () => {
@@ -37,10 +37,10 @@ describe("NodeIpamController", () => {
     await cluster.elapse(100);
     await add("late");
     await cluster.elapse(100);
-    expect(await cidrs("late")).toBeUndefined();
+    expect(await getPodCidrs("late")).toBeUndefined();
     await cluster.client.delete(NODES, { name: "old" });
     await cluster.elapse(11_000);
-    expect((await cidrs("late"))?.[0]).toBe("10.244.0.0/24");
+    expect((await getPodCidrs("late"))?.[0]).toBe("10.244.0.0/24");
     expect(await cluster.events()).toEqual([
       "CIDRNotAvailable: Node late status is now: CIDRNotAvailable",
     ]);

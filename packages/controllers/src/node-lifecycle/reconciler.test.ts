@@ -47,7 +47,7 @@ async function report(name: string, status = "True"): Promise<void> {
 }
 
 /** Advances the time. Only the given nodes renew their leases. */
-async function pass(durationMs: number, ...living: string[]): Promise<void> {
+async function advanceTime(durationMs: number, ...living: string[]): Promise<void> {
   for (let leftMs = durationMs; leftMs > 0; leftMs -= 10_000) {
     for (const name of living) {
       const key = { namespace: "kube-node-lease", name };
@@ -59,9 +59,9 @@ async function pass(durationMs: number, ...living: string[]): Promise<void> {
 }
 
 const node = (name: string): Promise<Node> => cluster.client.get(NODES, { name });
-const readiness = async (name: string): Promise<string | undefined> =>
+const getReadyStatus = async (name: string): Promise<string | undefined> =>
   (await node(name)).status?.conditions?.find(({ type }) => type === "Ready")?.status;
-const taints = async (name: string): Promise<string[]> =>
+const listTaints = async (name: string): Promise<string[]> =>
   ((await node(name)).spec?.taints ?? []).map(({ key, effect }) => `${key}:${effect}`);
 
 async function runPod(
@@ -98,13 +98,19 @@ describe("NodeLifecycleController", () => {
   it("missed heartbeats make a node Unknown and tainted, and its pods not ready", async () => {
     const lost = await runPod("lost", "node-1", unreachableFor(300));
     const kept = await runPod("kept", "node-2", unreachableFor(300));
-    await pass(40_000, "node-2");
-    expect(await readiness("node-1")).toBe("True");
-    await pass(20_000, "node-2");
-    expect([await readiness("node-1"), await readiness("node-2")]).toEqual(["Unknown", "True"]);
-    expect([await taints("node-1"), await taints("node-2")]).toEqual([TAINTED.slice(0, 1), []]);
-    await pass(10_000, "node-2");
-    expect([await taints("node-1"), await taints("node-2")]).toEqual([TAINTED, []]);
+    await advanceTime(40_000, "node-2");
+    expect(await getReadyStatus("node-1")).toBe("True");
+    await advanceTime(20_000, "node-2");
+    expect([await getReadyStatus("node-1"), await getReadyStatus("node-2")]).toEqual([
+      "Unknown",
+      "True",
+    ]);
+    expect([await listTaints("node-1"), await listTaints("node-2")]).toEqual([
+      TAINTED.slice(0, 1),
+      [],
+    ]);
+    await advanceTime(10_000, "node-2");
+    expect([await listTaints("node-1"), await listTaints("node-2")]).toEqual([TAINTED, []]);
     expect([isReady(await getPod(lost)), isReady(await getPod(kept))]).toEqual([false, true]);
     expect((await getPod(lost)).status?.phase).toBe("Running");
     expect(await cluster.events()).toContain(
@@ -117,12 +123,12 @@ describe("NodeLifecycleController", () => {
     const impatient = await runPod("impatient", "node-1", unreachableFor(5));
     const eternal = await runPod("eternal", "node-1", [{ operator: "Exists" }]);
     const elsewhere = await runPod("elsewhere", "node-2");
-    await pass(80_000, "node-2");
+    await advanceTime(80_000, "node-2");
     expect(await isGoing(impatient)).toBe(true);
     expect(await isGoing(patient)).toBe(false);
-    await pass(240_000, "node-2");
+    await advanceTime(240_000, "node-2");
     expect(await isGoing(patient)).toBe(false);
-    await pass(60_000, "node-2");
+    await advanceTime(60_000, "node-2");
     expect(await isGoing(patient)).toBe(true);
     expect((await getPod(patient)).status?.conditions).toContainEqual(
       expect.objectContaining({
@@ -131,7 +137,7 @@ describe("NodeLifecycleController", () => {
         reason: "DeletionByTaintManager",
       }),
     );
-    await pass(600_000, "node-2");
+    await advanceTime(600_000, "node-2");
     expect([await isGoing(eternal), await isGoing(elsewhere)]).toEqual([false, false]);
     expect(await cluster.events()).toContain(
       "TaintManagerEviction: Marking for deletion Pod default/patient",
@@ -140,11 +146,11 @@ describe("NodeLifecycleController", () => {
 
   it("a node that comes back in time loses its taints and keeps its pods", async () => {
     const pod = await runPod("p", "node-1", unreachableFor(300));
-    await pass(120_000, "node-2");
-    expect(await taints("node-1")).toEqual(TAINTED);
+    await advanceTime(120_000, "node-2");
+    expect(await listTaints("node-1")).toEqual(TAINTED);
     await report("node-1");
-    await pass(600_000, "node-1", "node-2");
-    expect([await taints("node-1"), await isGoing(pod)]).toEqual([[], false]);
+    await advanceTime(600_000, "node-1", "node-2");
+    expect([await listTaints("node-1"), await isGoing(pod)]).toEqual([[], false]);
   });
 
   it("a manually added taint also evicts pods when their toleration expires", async () => {
@@ -153,9 +159,9 @@ describe("NodeLifecycleController", () => {
     ]);
     const spec = { taints: [{ key: "drain", effect: "NoExecute" }] };
     await cluster.client.patch(NODES, { name: "node-2" }, { spec }, { type: "merge" });
-    await pass(15_000, "node-1", "node-2");
+    await advanceTime(15_000, "node-1", "node-2");
     expect(await isGoing(pod)).toBe(false);
-    await pass(10_000, "node-1", "node-2");
+    await advanceTime(10_000, "node-1", "node-2");
     expect(await isGoing(pod)).toBe(true);
   });
 
@@ -164,52 +170,55 @@ describe("NodeLifecycleController", () => {
       await runPod("a", "node-1", unreachableFor(5)),
       await runPod("b", "node-2", unreachableFor(5)),
     ];
-    const going = () => Promise.all(pods.map(isGoing));
+    const areTerminating = () => Promise.all(pods.map(isGoing));
     // The last heartbeats of the two nodes are up to one renewal period apart.
-    await pass(10_000, "node-2");
-    await pass(3_600_000);
-    expect([await readiness("node-1"), await readiness("node-2")]).toEqual(["Unknown", "Unknown"]);
-    expect([await taints("node-1"), await taints("node-2")]).toEqual([
+    await advanceTime(10_000, "node-2");
+    await advanceTime(3_600_000);
+    expect([await getReadyStatus("node-1"), await getReadyStatus("node-2")]).toEqual([
+      "Unknown",
+      "Unknown",
+    ]);
+    expect([await listTaints("node-1"), await listTaints("node-2")]).toEqual([
       TAINTED.slice(0, 1),
       TAINTED.slice(0, 1),
     ]);
-    expect(await going()).toEqual([false, false]);
+    expect(await areTerminating()).toEqual([false, false]);
     await report("node-1");
-    await pass(10_000, "node-1");
-    expect(await going()).toEqual([false, false]);
+    await advanceTime(10_000, "node-1");
+    expect(await areTerminating()).toEqual([false, false]);
     await report("node-2");
-    await pass(600_000, "node-1", "node-2");
-    expect(await going()).toEqual([false, false]);
-    expect([await taints("node-1"), await taints("node-2")]).toEqual([[], []]);
+    await advanceTime(600_000, "node-1", "node-2");
+    expect(await areTerminating()).toEqual([false, false]);
+    expect([await listTaints("node-1"), await listTaints("node-2")]).toEqual([[], []]);
   });
 
   it("tolerations on an unreachable node start again when other nodes return", async () => {
     const pod = await runPod("a", "node-1", unreachableFor(300));
-    await pass(3_600_000);
+    await advanceTime(3_600_000);
     await report("node-2");
-    await pass(300_000, "node-2");
-    expect([await isGoing(pod), await taints("node-1")]).toEqual([false, TAINTED]);
-    await pass(30_000, "node-2");
+    await advanceTime(300_000, "node-2");
+    expect([await isGoing(pod), await listTaints("node-1")]).toEqual([false, TAINTED]);
+    await advanceTime(30_000, "node-2");
     expect(await isGoing(pod)).toBe(true);
   });
 
   it("tolerations on an unreachable node start again after the controller restarts", async () => {
     const pod = await runPod("a", "node-1", unreachableFor(300));
     const [first] = running;
-    await pass(80_000, "node-2");
-    expect(await taints("node-1")).toEqual(TAINTED);
+    await advanceTime(80_000, "node-2");
+    expect(await listTaints("node-1")).toEqual(TAINTED);
     await first?.close();
-    await pass(3_600_000);
+    await advanceTime(3_600_000);
     running.push(startAnother());
-    await pass(300_000, "node-2");
+    await advanceTime(300_000, "node-2");
     expect(await isGoing(pod)).toBe(false);
-    await pass(20_000, "node-2");
+    await advanceTime(20_000, "node-2");
     expect(await isGoing(pod)).toBe(true);
   });
 
   it("records events for added and removed nodes", async () => {
     await cluster.client.delete(NODES, { name: "node-1" });
-    await pass(5_000, "node-2");
+    await advanceTime(5_000, "node-2");
     const events = await cluster.events();
     expect(events).toContain(
       "RegisteredNode: Node node-2 event: Registered Node node-2 in Controller",
@@ -224,7 +233,10 @@ describe("NodeLifecycleController", () => {
       metadata: { name: "aaa", finalizers: ["example.com/x"] },
     });
     await cluster.client.delete(NODES, { name: "aaa" });
-    await pass(70_000);
-    expect([await readiness("node-1"), await readiness("node-2")]).toEqual(["Unknown", "Unknown"]);
+    await advanceTime(70_000);
+    expect([await getReadyStatus("node-1"), await getReadyStatus("node-2")]).toEqual([
+      "Unknown",
+      "Unknown",
+    ]);
   });
 });

@@ -32,7 +32,7 @@ const volume = (name: string): Promise<PersistentVolume> =>
       hostPath: { path: "/x" },
     },
   });
-const phases = async (): Promise<readonly unknown[]> => {
+const listPhases = async (): Promise<readonly unknown[]> => {
   const [claims, volumes] = [await cluster.client.list(CLAIMS), await cluster.client.list(VOLUMES)];
   const all = [...claims.items, ...volumes.items];
   return all.map(({ metadata, status }) => `${metadata.name} ${status?.phase}`);
@@ -44,10 +44,10 @@ describe("PersistentVolumeController", () => {
     await cluster.elapse(100);
     await volume("v1");
     await cluster.elapse(100);
-    expect((await phases()).filter((one) => String(one).endsWith("Bound"))).toHaveLength(2);
+    expect((await listPhases()).filter((one) => String(one).endsWith("Bound"))).toHaveLength(2);
     await volume("v2");
     await cluster.elapse(2_000);
-    expect(await phases()).toEqual(["a Bound", "b Bound", "v1 Bound", "v2 Bound"]);
+    expect(await listPhases()).toEqual(["a Bound", "b Bound", "v1 Bound", "v2 Bound"]);
     const { spec, status } = await cluster.client.get(CLAIMS, keyOf("a"));
     expect(status?.capacity).toEqual({ storage: "2Gi" });
     const taken = await cluster.client.get(VOLUMES, { name: spec?.volumeName ?? "" });
@@ -64,10 +64,10 @@ describe("PersistentVolumeController", () => {
     await cluster.client.delete(CLAIMS, keyOf("a"));
     await cluster.client.delete(VOLUMES, { name: "v" });
     await cluster.elapse(100);
-    expect(await phases()).toEqual(["a Bound", "v Bound"]);
+    expect(await listPhases()).toEqual(["a Bound", "v Bound"]);
     await cluster.client.delete(PODS, keyOf("p"), { gracePeriodSeconds: 0 });
     await cluster.elapse(100);
-    expect(await phases()).toEqual([]);
+    expect(await listPhases()).toEqual([]);
   });
 
   it("assigns the default class to claims without one, even if it is created later", async () => {

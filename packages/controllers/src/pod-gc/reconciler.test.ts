@@ -24,7 +24,7 @@ async function runPod(name: string, nodeName: string, finalizers: string[] = [])
   return pod;
 }
 
-const names = async (): Promise<(string | undefined)[]> =>
+const listPodNames = async (): Promise<(string | undefined)[]> =>
   (await cluster.pods()).map(({ metadata }) => metadata.name);
 
 describe("PodGarbageCollector", () => {
@@ -33,9 +33,9 @@ describe("PodGarbageCollector", () => {
     await runPod("kept", "node-2");
     await cluster.client.delete(NODES, { name: "node-1" });
     await cluster.elapse(39_000);
-    expect(await names()).toEqual(["kept", "orphan"]);
+    expect(await listPodNames()).toEqual(["kept", "orphan"]);
     await cluster.elapse(25_000);
-    expect(await names()).toEqual(["kept"]);
+    expect(await listPodNames()).toEqual(["kept"]);
   });
 
   it("marks a pod of a deleted node as failed, with the reason", async () => {
@@ -73,6 +73,6 @@ describe("PodGarbageCollector", () => {
     await cluster.elapse(30_000);
     await cluster.client.create(NODES, { metadata: { name: "node-1" } });
     await cluster.elapse(120_000);
-    expect(await names()).toEqual(["p"]);
+    expect(await listPodNames()).toEqual(["p"]);
   });
 });

@@ -139,11 +139,11 @@ describe("ReplicaSetController", () => {
     await cluster.until(async () => (await listActivePods()).length === 3);
     await cluster.markPodsReady();
     await scale(1);
-    const terminating = async () => (await getReplicaSet()).status?.terminatingReplicas;
-    await cluster.until(async () => (await terminating()) === 2);
+    const getTerminatingReplicas = async () => (await getReplicaSet()).status?.terminatingReplicas;
+    await cluster.until(async () => (await getTerminatingReplicas()) === 2);
     expect((await getReplicaSet()).status?.replicas).toBe(1);
     await cluster.finish();
-    await cluster.until(async () => (await terminating()) === 0);
+    await cluster.until(async () => (await getTerminatingReplicas()) === 0);
   });
 
   it("batches status updates when many pods change at once", async () => {

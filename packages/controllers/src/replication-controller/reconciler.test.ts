@@ -20,15 +20,15 @@ it("a replication controller maintains, adopts and counts its pods", async () =>
     metadata: KEY,
     spec: { replicas: 3, template: { metadata: { labels }, spec } },
   });
-  const owned = async () =>
+  const listOwnedPods = async () =>
     (await cluster.pods()).filter(({ metadata }) => {
       const [owner] = metadata.ownerReferences ?? [];
       const isGoing = metadata.deletionTimestamp !== undefined;
       return owner?.kind === "ReplicationController" && owner.name === "web" && !isGoing;
     });
-  await cluster.until(async () => (await owned()).length === 3);
-  expect((await owned()).map(({ metadata }) => metadata.name)).toContain("orphan");
-  await cluster.markPodsReady(await owned());
+  await cluster.until(async () => (await listOwnedPods()).length === 3);
+  expect((await listOwnedPods()).map(({ metadata }) => metadata.name)).toContain("orphan");
+  await cluster.markPodsReady(await listOwnedPods());
   const status = async () => (await cluster.client.get(REPLICATION_CONTROLLERS, KEY)).status;
   await cluster.until(async () => (await status())?.readyReplicas === 3);
   expect(await status()).toEqual({
@@ -39,11 +39,11 @@ it("a replication controller maintains, adopts and counts its pods", async () =>
     observedGeneration: 1,
   });
 
-  const [first] = await owned();
+  const [first] = await listOwnedPods();
   if (!first) throw new Error("the pod is missing");
   await cluster.client.delete(PODS, keyOf(first));
-  await cluster.until(async () => (await owned()).length === 3);
+  await cluster.until(async () => (await listOwnedPods()).length === 3);
   const fewer = { spec: { replicas: 1 } };
   await cluster.client.patch(REPLICATION_CONTROLLERS, KEY, fewer, { type: "merge" });
-  await cluster.until(async () => (await owned()).length === 1);
+  await cluster.until(async () => (await listOwnedPods()).length === 1);
 });

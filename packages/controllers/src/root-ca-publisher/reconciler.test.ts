@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-const data = async () => (await cluster.client.get(CONFIG_MAPS, KEY)).data;
+const getData = async () => (await cluster.client.get(CONFIG_MAPS, KEY)).data;
 
 describe("RootCaPublisher", () => {
   it("publishes the certificate in existing and new namespaces", async () => {
@@ -34,18 +34,18 @@ describe("RootCaPublisher", () => {
   it("restores a deleted or changed config map, and keeps its labels", async () => {
     await cluster.client.delete(CONFIG_MAPS, KEY);
     await cluster.elapse(100);
-    expect(await data()).toEqual({ "ca.crt": ROOT_CA });
+    expect(await getData()).toEqual({ "ca.crt": ROOT_CA });
     const patch = { metadata: { labels: { a: "1" } }, data: { "ca.crt": "other", more: "x" } };
     await cluster.client.patch(CONFIG_MAPS, KEY, patch, { type: "merge" });
     await cluster.elapse(100);
-    expect(await data()).toEqual({ "ca.crt": ROOT_CA });
+    expect(await getData()).toEqual({ "ca.crt": ROOT_CA });
     expect((await cluster.client.get(CONFIG_MAPS, KEY)).metadata.labels).toEqual({ a: "1" });
   });
 
   it("publishes a renewed certificate within a day", async () => {
     rootCa = `${ROOT_CA}renewed`;
     await cluster.elapse(86_400_000);
-    expect(await data()).toEqual({ "ca.crt": rootCa });
+    expect(await getData()).toEqual({ "ca.crt": rootCa });
   });
 
   it("skips terminating namespaces", async () => {

@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-async function namespaces(): Promise<string[]> {
+async function listNamespacesWithAccount(): Promise<string[]> {
   const { items } = await cluster.client.list(SERVICE_ACCOUNTS);
   return items
     .filter(({ metadata }) => metadata.name === "default")
@@ -22,10 +22,10 @@ async function namespaces(): Promise<string[]> {
 describe("ServiceAccountController", () => {
   it("creates the default account in existing and new namespaces", async () => {
     await cluster.elapse(100);
-    expect(await namespaces()).toEqual(["default"]);
+    expect(await listNamespacesWithAccount()).toEqual(["default"]);
     await cluster.client.create(NAMESPACES, { metadata: { name: "later" } });
     await cluster.elapse(100);
-    expect(await namespaces()).toEqual(["default", "later"]);
+    expect(await listNamespacesWithAccount()).toEqual(["default", "later"]);
   });
 
   it("recreates the account after deletion, except in a terminating namespace", async () => {
@@ -33,12 +33,12 @@ describe("ServiceAccountController", () => {
     const key = { namespace: "default", name: "default" };
     await cluster.client.delete(SERVICE_ACCOUNTS, key);
     await cluster.elapse(100);
-    expect(await namespaces()).toEqual(["default"]);
+    expect(await listNamespacesWithAccount()).toEqual(["default"]);
     await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
     await cluster.elapse(100);
     await cluster.client.delete(NAMESPACES, { name: "going" });
     await cluster.client.delete(SERVICE_ACCOUNTS, { namespace: "going", name: "default" });
     await cluster.elapse(10_000);
-    expect(await namespaces()).toEqual(["default"]);
+    expect(await listNamespacesWithAccount()).toEqual(["default"]);
   });
 });

@@ -44,7 +44,7 @@ export class ClaimControl {
   }
 
   /** Sets the owners of the pods' claims, which decide when a claim is deleted. */
-  async own(set: Stored<StatefulSet>, pods: readonly Stored<Pod>[]): Promise<void> {
+  async setClaimOwners(set: Stored<StatefulSet>, pods: readonly Stored<Pod>[]): Promise<void> {
     for (const pod of pods) {
       const ordinal = ordinalOf(set, pod) ?? 0;
       for (const { metadata } of claimsOf(set, ordinal)) {

@@ -60,7 +60,7 @@ const describeActivePods = async (): Promise<readonly string[]> =>
   (await listActivePods()).map((pod) => `${pod.metadata.name} ${pod.spec?.containers[0]?.image}`);
 
 /** Simulates the nodes until exactly these pods exist and are ready. */
-async function become(expected: readonly string[]): Promise<void> {
+async function runNodesUntil(expected: readonly string[]): Promise<void> {
   const wanted = { pods: expected, ready: expected.length, isSeen: true };
   let found: typeof wanted | undefined;
   for (let step = 0; step < 50 && !isDeepStrictEqual(found, wanted); step++) {
@@ -80,11 +80,11 @@ describe("StatefulSetController", () => {
     await make();
     await cluster.elapse(1_000);
     expect(await describeActivePods()).toEqual(["db-0 i:1"]);
-    await become(["db-0 i:1", "db-1 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     await change({ template: template("i:2") });
     await cluster.elapse(100);
     expect(await describeActivePods()).toEqual(["db-0 i:1"]);
-    await become(["db-0 i:2", "db-1 i:2"]);
+    await runNodesUntil(["db-0 i:2", "db-1 i:2"]);
     await cluster.until(async () => {
       const { currentRevision, updateRevision } = (await getStatefulSet()).status ?? {};
       return currentRevision === updateRevision;
@@ -92,14 +92,14 @@ describe("StatefulSetController", () => {
     const { items } = await cluster.client.list(CONTROLLER_REVISIONS, { namespace: "default" });
     const first = items.find(({ revision }) => revision === 1);
     await cluster.client.patch(STATEFUL_SETS, KEY, first?.data, { type: "strategic-merge" });
-    await become(["db-0 i:1", "db-1 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     expect((await getStatefulSet()).status?.updateRevision).toBe(first?.metadata.name);
   });
 
   it("blocks on a template that never becomes ready, until its pod is deleted", async () => {
     await open();
     await make();
-    await become(["db-0 i:1", "db-1 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     await cluster.elapse(100);
     await change({ template: template("bad") });
     await cluster.elapse(100);
@@ -117,9 +117,9 @@ describe("StatefulSetController", () => {
   it("creates a claim for each pod, and keeps it when the pod is deleted", async () => {
     await open();
     await make(CLAIMS);
-    await become(["db-0 i:1", "db-1 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     await change({ replicas: 0 });
-    await become([]);
+    await runNodesUntil([]);
     expect((await claims()).map(({ metadata }) => metadata.name)).toEqual([
       "data-db-0",
       "data-db-1",
@@ -131,14 +131,14 @@ describe("StatefulSetController", () => {
     await open();
     const policy = { whenDeleted: "Delete", whenScaled: "Delete" };
     await make({ ...CLAIMS, persistentVolumeClaimRetentionPolicy: policy });
-    await become(["db-0 i:1", "db-1 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     const owners = async (): Promise<(string | undefined)[]> =>
       (await claims()).map(({ metadata }) =>
         metadata.ownerReferences?.map(({ kind }) => kind).join(),
       );
     expect(await owners()).toEqual(["StatefulSet", "StatefulSet"]);
     await change({ replicas: 1 });
-    await become(["db-0 i:1"]);
+    await runNodesUntil(["db-0 i:1"]);
     expect(await owners()).toEqual(["StatefulSet", "Pod"]);
     await change({ replicas: 2 });
     await cluster.elapse(5_000);
@@ -148,14 +148,14 @@ describe("StatefulSetController", () => {
     // Removes the finalizer, as the volume controller does when no pod uses the claim.
     const released = { metadata: { finalizers: null } };
     await cluster.client.patch(PERSISTENT_VOLUME_CLAIMS, second, released, { type: "merge" });
-    await become(["db-0 i:1", "db-1 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     expect(await owners()).toEqual(["StatefulSet", "StatefulSet"]);
   });
 
   it("creates nothing for a set that is being deleted", async () => {
     await open();
     await make();
-    await become(["db-0 i:1", "db-1 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     const hold = { metadata: { finalizers: ["example.com/hold"] } };
     await cluster.client.patch(STATEFUL_SETS, KEY, hold, { type: "merge" });
     await cluster.client.delete(STATEFUL_SETS, KEY);
@@ -171,7 +171,7 @@ describe("StatefulSetController", () => {
   it("adopts the orphaned pods of a deleted set", async () => {
     await open();
     await make();
-    await become(["db-0 i:1", "db-1 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
     const before = (await listActivePods()).map(({ metadata }) => metadata.uid);
     await cluster.client.delete(STATEFUL_SETS, KEY);
     const revisions = await cluster.client.list(CONTROLLER_REVISIONS, { namespace: "default" });
@@ -193,7 +193,7 @@ describe("StatefulSetController", () => {
   it("does not delete a second pod for an update while the informer lags", async () => {
     await open();
     await make({ replicas: 3, podManagementPolicy: "Parallel" });
-    await become(["db-0 i:1", "db-1 i:1", "db-2 i:1"]);
+    await runNodesUntil(["db-0 i:1", "db-1 i:1", "db-2 i:1"]);
     await cluster.elapse(100);
     link.hold(PODS);
     link.loseAnswer("delete", PODS);
@@ -201,7 +201,7 @@ describe("StatefulSetController", () => {
     await cluster.elapse(10_000);
     expect(await describeActivePods()).toEqual(["db-0 i:1", "db-1 i:1"]);
     link.release();
-    await become(["db-0 i:2", "db-1 i:2", "db-2 i:2"]);
+    await runNodesUntil(["db-0 i:2", "db-1 i:2", "db-2 i:2"]);
   });
 
   it("reports a rejected pod or claim, and retries", async () => {

@@ -78,7 +78,7 @@ export class StatefulSetController implements Controller {
     await writeStatus(this.#context.client, STATEFUL_SETS, { object: set, wanted });
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (waitMs > 0) return this.#queue.addAfter(key, waitMs);
-    await this.#claims.own(set, pods);
+    await this.#claims.setClaimOwners(set, pods);
     const successorMs = this.#successors.waitMs(key, {
       present: pods.flatMap((pod) => ordinalOf(set, pod) ?? []),
       wanted: plan.create.map(({ ordinal }) => ordinal),

@@ -21,7 +21,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-async function filled(): Promise<Secret | undefined> {
+async function createFilledSecret(): Promise<Secret | undefined> {
   const annotations = { "kubernetes.io/service-account.name": "robot" };
   const type = "kubernetes.io/service-account-token";
   await cluster.client.create(SECRETS, { metadata: { ...KEY, annotations }, type });
@@ -35,7 +35,7 @@ const textOf = (secret: Secret | undefined, key: string): string =>
 describe("TokenSecretController", () => {
   it("populates a secret with a token that is valid until secret or account is deleted", async () => {
     await cluster.client.create(SERVICE_ACCOUNTS, { metadata: ACCOUNT });
-    const secret = await filled();
+    const secret = await createFilledSecret();
     expect([textOf(secret, "ca.crt"), textOf(secret, "namespace")]).toEqual([
       "authority",
       "default",
@@ -67,7 +67,7 @@ describe("TokenSecretController", () => {
 
   it("issues a token that is rejected once its secret is marked invalid", async () => {
     await cluster.client.create(SERVICE_ACCOUNTS, { metadata: ACCOUNT });
-    const token = textOf(await filled(), "token");
+    const token = textOf(await createFilledSecret(), "token");
     const { client, clock } = cluster;
     const labels = { "kubernetes.io/legacy-token-invalid-since": "2026-01-01" };
     await client.patch(SECRETS, KEY, { metadata: { labels } }, { type: "merge" });
@@ -77,6 +77,6 @@ describe("TokenSecretController", () => {
   });
 
   it("deletes a secret whose account does not exist", async () => {
-    expect(await filled()).toBeUndefined();
+    expect(await createFilledSecret()).toBeUndefined();
   });
 });

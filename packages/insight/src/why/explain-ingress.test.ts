@@ -42,18 +42,18 @@ describe("explain() of ingresses", () => {
   });
 
   it("reports annotations that block it or have no effect, if Sagong serves it", () => {
-    const why = (key: string, ingressClassName = "sagong") => {
+    const explainWithClass = (key: string, ingressClassName = "sagong") => {
       const one = ingress("web", 80, { ingressClassName });
       const annotated = { ...one, metadata: { ...one.metadata, annotations: { [key]: "a" } } };
       return whyOf(INGRESSES, { objects: [annotated, CLASS, BY_HAND] });
     };
     const key = "nginx.ingress.kubernetes.io/auth-url";
-    expect(why(key)).toMatchObject({
+    expect(explainWithClass(key)).toMatchObject({
       text: `answers all requests with 403: its annotation ${key} can restrict access, and Sagong cannot apply it`,
       field: `metadata.annotations[${key}]`,
     });
-    expect(why(key, "nginx").isWell).toBe(true);
-    expect(why("nginx.org/rewrites")).toMatchObject({
+    expect(explainWithClass(key, "nginx").isWell).toBe(true);
+    expect(explainWithClass("nginx.org/rewrites")).toMatchObject({
       isWell: true,
       causes: [{ text: "has annotations without effect: nginx.org/rewrites" }],
     });
@@ -158,7 +158,7 @@ describe("explain() of ingresses", () => {
 });
 
 describe("explain() of gateways and routes", () => {
-  const denied = (type: string, message: string) => [
+  const falseCondition = (type: string, message: string) => [
     { type, status: "False", reason: "X", message },
   ];
   const edge = (status: object, gatewayClassName = "sagong") =>
@@ -169,7 +169,9 @@ describe("explain() of gateways and routes", () => {
     [edge({}, "other"), "names the class other, which does not exist"],
     [edge({}), "waits for the controller of its class sagong, which has not reported on it yet"],
     [
-      edge({ listeners: [{ name: "tls", conditions: denied("ResolvedRefs", "no secret") }] }),
+      edge({
+        listeners: [{ name: "tls", conditions: falseCondition("ResolvedRefs", "no secret") }],
+      }),
       "has a listener tls that reports ResolvedRefs=False: no secret",
     ],
   ])("explains a gateway's status from its controller: %#", (gateway, text) => {
@@ -185,7 +187,7 @@ describe("explain() of gateways and routes", () => {
         parents: [
           {
             parentRef: { name: "edge" },
-            conditions: denied("ResolvedRefs", "there is no service a/b"),
+            conditions: falseCondition("ResolvedRefs", "there is no service a/b"),
           },
         ],
       },

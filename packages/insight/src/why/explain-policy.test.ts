@@ -117,14 +117,14 @@ describe("explainPolicy()", () => {
       status: { phase: "Pending" },
     };
     const nodeWith = (podCIDR: string) => ({ ...NODE, spec: { podCIDR } });
-    const toldOn = (podCIDR: string) =>
+    const explainOnRange = (podCIDR: string) =>
       whyOf(NETWORK_POLICIES, {
         objects: [policy("x/all", { podSelector: {} }), waiting, nodeWith(podCIDR)],
       }).text;
-    expect(toldOn("127.64.0.0/16")).toBe(
+    expect(explainOnRange("127.64.0.0/16")).toBe(
       "applies to no pod: no pod that it selects has its own network (pod/a)",
     );
-    expect(toldOn("10.1.0.0/24")).toMatch(/^applies to pod\/a; /);
+    expect(explainOnRange("10.1.0.0/24")).toMatch(/^applies to pod\/a; /);
   });
 
   it("is mentioned in the explanation of a pod that it selects", () => {

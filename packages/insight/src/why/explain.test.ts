@@ -148,14 +148,14 @@ describe("explain()", () => {
   it("uses backoffLimitPerIndex if a Job has one", () => {
     const spec = { completions: 4, backoffLimit: 2_147_483_647, backoffLimitPerIndex: 1 };
     const failed = pod("import-2", "import", { ...CRASHING, phase: "Failed" });
-    const about = (status: object) =>
+    const explainJob = (status: object) =>
       whyOf(JOBS, { objects: [object(JOBS, "import", { spec, status }), failed, NODE] });
-    expect(about({ succeeded: 3, failed: 1 })).toMatchObject({
+    expect(explainJob({ succeeded: 3, failed: 1 })).toMatchObject({
       text: "is not done: 3 of 4 done, 1 pod failed where 1 may for each index",
       field: "spec.backoffLimitPerIndex",
     });
     const conditions = [{ type: "Failed", status: "True", reason: "FailedIndexes" }];
-    expect(about({ conditions }).field).toBe("spec.backoffLimitPerIndex");
+    expect(explainJob({ conditions }).field).toBe("spec.backoffLimitPerIndex");
   });
 
   it.each([

@@ -159,7 +159,7 @@ describe("Applier", () => {
 });
 
 describe("range()", () => {
-  const filled = (): StateFixture => {
+  const createFilledFixture = (): StateFixture => {
     const fixture = new StateFixture();
     for (const key of ["a", "b", "c", "d"]) fixture.put(key, key);
     fixture.put("a", "z");
@@ -167,7 +167,7 @@ describe("range()", () => {
   };
 
   it("`count` ignores the limit, and `more` reports truncation", () => {
-    const { store } = filled();
+    const { store } = createFilledFixture();
     const all = { rangeEnd: text("\0") };
     expect(range(store, rangeRequest("a", { ...all, limit: 2 }))).toMatchObject({
       kvs: [{ key: text("a") }, { key: text("b") }],
@@ -199,7 +199,7 @@ describe("range()", () => {
   });
 
   it("sorts and filters before applying the limit, and `count` ignores the filters", () => {
-    const { store } = filled();
+    const { store } = createFilledFixture();
     const request = rangeRequest("a", {
       rangeEnd: text("\0"),
       sortTarget: SortTarget.MOD,

@@ -66,7 +66,7 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
       value: DeleteRangeRequest.create(keyRange(key, rangeEnd)),
     },
   });
-  const nested = (txn: Partial<TxnRequest>): RequestOp => ({
+  const nestedTxn = (txn: Partial<TxnRequest>): RequestOp => ({
     request: { kind: "requestTxn", value: TxnRequest.create(txn) },
   });
 
@@ -75,7 +75,7 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
     expect(hidden({ success: [put("a"), range("b")], failure: [remove("c")] })).toBeUndefined();
     expect(hidden({ success: [range("/", "0")], failure: [put("a")] })).toBeDefined();
     expect(
-      hidden({ failure: [nested({ failure: [remove("\0", "\0"), put("a")] })] }),
+      hidden({ failure: [nestedTxn({ failure: [remove("\0", "\0"), put("a")] })] }),
     ).toBeDefined();
   });
 
@@ -86,13 +86,13 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
     ["a range", { success: [range("/registry/a")] }],
     [
       "a deletion in a nested transaction",
-      { success: [nested({ success: [remove("/registry/")] })] },
+      { success: [nestedTxn({ success: [remove("/registry/")] })] },
     ],
     ["a comparison", { compare: [Compare.create(keyRange("/registry/a"))] }],
     ["a comparison of all keys", { compare: [Compare.create(keyRange("\0", "\0"))] }],
     [
       "a nested comparison",
-      { success: [nested({ compare: [Compare.create(keyRange("/registry/a"))] })] },
+      { success: [nestedTxn({ compare: [Compare.create(keyRange("/registry/a"))] })] },
     ],
   ])("refuses %s", (_what, txn) => {
     expect(() => guarded.hiddenFromTxn(TxnRequest.create(txn))).toThrow(DENIED);

@@ -184,11 +184,11 @@ describe("a log entry", () => {
 describe("Authorization", () => {
   it("GHSA-xg4h-6gfc-h4m8: read access to one key does not grant access to later keys", () => {
     const users = withAlice([READ_OPEN]);
-    const asked = (rangeEnd: string) => ({ key: text("open"), rangeEnd: text(rangeEnd) });
+    const rangeUpTo = (rangeEnd: string) => ({ key: text("open"), rangeEnd: text(rangeEnd) });
     const { authorization } = users;
-    expect(() => authorization.checkRange(users.as("alice"), asked(""))).not.toThrow();
+    expect(() => authorization.checkRange(users.as("alice"), rangeUpTo(""))).not.toThrow();
     for (const end of ["\0", "p", "zzz"]) {
-      expect(() => authorization.checkRange(users.as("alice"), asked(end))).toThrow(
+      expect(() => authorization.checkRange(users.as("alice"), rangeUpTo(end))).toThrow(
         "permission denied",
       );
     }

@@ -19,7 +19,7 @@ afterEach(() => rm(dir, { recursive: true, force: true }));
 
 /** Wraps a folder and records the calls in `calls`. */
 function recordingFiles(files: DatabaseFiles): DatabaseFiles {
-  const notedFile = (name: string, file: DatabaseFile): DatabaseFile => ({
+  const recordingFile = (name: string, file: DatabaseFile): DatabaseFile => ({
     sizeBytes: file.sizeBytes,
     write: (parts, position) => {
       calls.push(`write ${name} ${parts.length} at ${position}`);
@@ -36,13 +36,13 @@ function recordingFiles(files: DatabaseFiles): DatabaseFiles {
     readSync: (bytes, position) => file.readSync(bytes, position),
     close: () => file.close(),
   });
-  const short = (name: string): string => name.replace(/^0+/, "").replace(".blocks", "");
+  const shortenName = (name: string): string => name.replace(/^0+/, "").replace(".blocks", "");
   return {
     list: () => files.list(),
-    create: async (name) => notedFile(short(name), await files.create(name)),
-    open: async (name) => notedFile(short(name), await files.open(name)),
+    create: async (name) => recordingFile(shortenName(name), await files.create(name)),
+    open: async (name) => recordingFile(shortenName(name), await files.open(name)),
     remove: (name) => {
-      calls.push(`remove ${short(name)}`);
+      calls.push(`remove ${shortenName(name)}`);
       return files.remove(name);
     },
     syncNames: () => {

@@ -46,7 +46,7 @@ async function contentAfterCrash(limits: BlockFileLimits = {}): Promise<Map<stri
   const at = `crashed ${opened.length}`;
   await cp(`${dir}/store`, `${dir}/${at}`, { recursive: true });
   const backend = await open(at, limits);
-  const found = await contents(backend);
+  const found = await readContents(backend);
   await backend.close();
   return found;
 }
@@ -55,7 +55,7 @@ async function contentAfterCrash(limits: BlockFileLimits = {}): Promise<Map<stri
  * Returns the content by revision or by the key's text. A block is shown as its first byte and its
  * length.
  */
-async function contents(backend: LevelBackend): Promise<Map<string, string>> {
+async function readContents(backend: LevelBackend): Promise<Map<string, string>> {
   const all = new Map<string, string>();
   for await (const pairs of backend.scan()) {
     for (const [key, value] of pairs) {
@@ -109,7 +109,7 @@ describe("LevelBackend with blocks", () => {
     expect(Buffer.compare(list, backend.get(blockKey(4, 0, KIND_DEAD)) ?? block(0))).toBe(0);
     const again = await reopen(backend);
     expect(again.get(blockKey(4, 0))).toEqual(block(4));
-    expect([...(await contents(again)).keys()]).toEqual(["2", "3", "4"]);
+    expect([...(await readContents(again)).keys()]).toEqual(["2", "3", "4"]);
   });
 
   it("a crash before the sync keeps the writes before the block, and none after it", async () => {
@@ -156,7 +156,7 @@ describe("LevelBackend with blocks", () => {
     await cp(`${dir}/store/0000000000000001.blocks`, `${dir}/crashed/0000000000000002.blocks`);
     const next = await open("crashed");
     expect(blockFilesIn("crashed")).toHaveLength(2);
-    expect(await contents(next)).toEqual(new Map([["2", `2 × ${8 * KIB}`]]));
+    expect(await readContents(next)).toEqual(new Map([["2", `2 × ${8 * KIB}`]]));
     expect(blockFilesIn("crashed").map(({ size }) => size)).toEqual([16 * KIB]);
     commit(next, [3, block(4)]);
     await next.flush();
@@ -176,7 +176,7 @@ describe("LevelBackend with blocks", () => {
     await again.reclaim();
     expect(again.get(blockKey(3, 0))).toEqual(block(3, 1_500));
     await again.close();
-    const found = await contents(await open("store", SMALL));
+    const found = await readContents(await open("store", SMALL));
     expect([...found.keys()]).toEqual(["3", "4", "5", "6"]);
   });
 
@@ -186,12 +186,12 @@ describe("LevelBackend with blocks", () => {
     await old.close();
     expect(blockFilesIn()).toEqual([]);
     const backend = await open();
-    expect([...(await contents(backend)).keys()]).toEqual(["2", "3", "4"]);
+    expect([...(await readContents(backend)).keys()]).toEqual(["2", "3", "4"]);
     commit(backend, [2], [3, block(33)], [5, block(5)]);
     await backend.flush();
     expect(blockFilesIn().map(({ size }) => size)).toEqual([16 * KIB]);
     const again = await reopen(backend);
-    expect([...(await contents(again))]).toEqual([
+    expect([...(await readContents(again))]).toEqual([
       ["3", `33 × ${8 * KIB}`],
       ["4", `4 × ${8 * KIB}`],
       ["5", `5 × ${8 * KIB}`],
@@ -215,8 +215,8 @@ describe("LevelBackend with blocks", () => {
     await backend.close();
     await damage(`${dir}/store/0000000000000001.blocks`);
     const again = await open();
-    await expect(contents(again)).rejects.toThrow(sentence);
-    await expect(contents(again)).rejects.toMatchObject({ name: "BackendError" });
+    await expect(readContents(again)).rejects.toThrow(sentence);
+    await expect(readContents(again)).rejects.toMatchObject({ name: "BackendError" });
     expect(() => again.get(blockKey(3, 0))).toThrow(sentence);
     expect(blockFilesIn().length).toBeLessThanOrEqual(1);
   });
@@ -284,7 +284,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     commit(backend, [0], [4], [5], [6], [7]);
     await backend.reclaim();
     expect(blockFilesIn().map(({ name }) => Number.parseInt(name, 10))).toEqual([1, 3]);
-    expect([...(await contents(await reopen(backend, SMALL))).keys()]).toEqual(
+    expect([...(await readContents(await reopen(backend, SMALL))).keys()]).toEqual(
       ["1", "2", "3", "8", "9"].concat(["10", "11"]),
     );
   });
@@ -307,7 +307,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     const expected = [0, 8, 16, 24, 32].map((n) => [`${n + 4}`, `${100 + n} × 700`]);
     expect([...(await contentAfterCrash(SMALL))]).toEqual(expected);
     await backend.reclaim();
-    expect([...(await contents(await reopen(backend, SMALL)))]).toEqual(expected);
+    expect([...(await readContents(await reopen(backend, SMALL)))]).toEqual(expected);
     expect(failures).toEqual([]);
   });
 
@@ -331,7 +331,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     const reclaimed = backend.reclaim();
     await backend.close();
     await reclaimed;
-    const found = await contents(await open("store", SMALL));
+    const found = await readContents(await open("store", SMALL));
     expect(found.size).toBe(50);
     expect(failures).toEqual([]);
   });
@@ -346,7 +346,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     const other = await open("other", SMALL);
     await other.installSnapshot(snapshot.chunks, NO_STEPS);
     await snapshot.close();
-    expect((await contents(other)).size).toBe(40);
+    expect((await readContents(other)).size).toBe(40);
     expect(pinned).toBe(10);
     await backend.reclaim();
     expect(blockFilesIn()).toEqual([]);
@@ -367,7 +367,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     commit(backend, ...many(200, 201));
     const again = await reopen(backend, SMALL);
     expect(blockFilesIn().map(({ size }) => size)).toEqual([2_000, 500]);
-    expect([...(await contents(again)).keys()]).toEqual(["0", "10", "20", "30", "200"]);
+    expect([...(await readContents(again)).keys()]).toEqual(["0", "10", "20", "30", "200"]);
   });
 
   it.each([1, 2, 3, 4])(
@@ -398,7 +398,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
         else if (kind === 18 && below(4) === 0) {
           await Promise.all(underWay.splice(0));
           backend = await reopen(backend, SMALL);
-          found.push([await contents(backend), new Map(model)]);
+          found.push([await readContents(backend), new Map(model)]);
         } else if (below(4) === 0) {
           const snapshot = await backend.openSnapshot();
           await backend.installSnapshot(snapshot.chunks, NO_STEPS);

@@ -31,7 +31,7 @@ async function pairsOf(backend: LevelBackend): Promise<Pair[]> {
 }
 
 /** All values as text, by key. */
-async function contents(backend: LevelBackend): Promise<Record<string, string>> {
+async function readContents(backend: LevelBackend): Promise<Record<string, string>> {
   const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
   return Object.fromEntries((await pairsOf(backend)).map(([k, v]) => [text(k), text(v)]));
 }
@@ -83,7 +83,7 @@ describe("LevelBackend", () => {
     await backend.flush();
     await cp(`${dir}/store`, `${dir}/copy`, { recursive: true });
     const copy = await open(`${dir}/copy`);
-    expect(Object.keys(await contents(copy))).toHaveLength(50);
+    expect(Object.keys(await readContents(copy))).toHaveLength(50);
     await copy.close();
     await backend.close();
   });
@@ -121,7 +121,7 @@ describe("LevelBackend", () => {
     backend.put(...pair("dropped", "1"));
     await backend.close();
     const again = await open();
-    expect(await contents(again)).toEqual({ kept: "1" });
+    expect(await readContents(again)).toEqual({ kept: "1" });
     await again.close();
   });
 
@@ -139,7 +139,7 @@ describe("LevelBackend", () => {
     const other = await open(`${dir}/other`);
     await other.installSnapshot(snapshot.chunks, NO_STEPS);
     await snapshot.close();
-    expect(await contents(other)).toEqual({ a: "1", ma: "mark 1" });
+    expect(await readContents(other)).toEqual({ a: "1", ma: "mark 1" });
     await other.close();
     await backend.close();
   });
@@ -155,12 +155,12 @@ describe("LevelBackend", () => {
         backend.commit();
       },
     });
-    expect(await contents(backend)).toEqual({ new: "1", newer: "2" });
+    expect(await readContents(backend)).toEqual({ new: "1", newer: "2" });
     backend.put(...pair("later", "3"));
     backend.commit();
     await backend.close();
     const again = await open();
-    expect(await contents(again)).toEqual({ new: "1", newer: "2", later: "3" });
+    expect(await readContents(again)).toEqual({ new: "1", newer: "2", later: "3" });
     await again.close();
     expect(failures).toEqual([]);
   });
@@ -243,7 +243,7 @@ describe("LevelBackend", () => {
     backend.commit();
     await backend.close();
     const again = await open();
-    expect(await contents(again)).toEqual({ old: "1", "old 2": "1" });
+    expect(await readContents(again)).toEqual({ old: "1", "old 2": "1" });
     await again.close();
     expect(failures).toEqual([]);
   });
@@ -274,7 +274,7 @@ describe("LevelBackend", () => {
       backend.installSnapshot(encodeSnapshot(batches(SNAPSHOT)), { ...NO_STEPS, inspect }),
     ).rejects.toThrow("Cannot take the image: not what was said");
     await backend.flush();
-    expect(await contents(backend)).toEqual({ old: "1" });
+    expect(await readContents(backend)).toEqual({ old: "1" });
     await backend.close();
   });
 
@@ -328,7 +328,7 @@ describe("LevelBackend.open() after a crash during snapshot installation", () =>
   it.each(steps)("%s", async (_title, crash, expected) => {
     await crash();
     const backend = await open();
-    expect(await contents(backend)).toEqual(
+    expect(await readContents(backend)).toEqual(
       expected === "old" ? { old: "1" } : { new: "1", newer: "2" },
     );
     await backend.close();

@@ -41,7 +41,7 @@ describe("levelDatabases.open() with a damaged log", () => {
   afterEach(() => rm(root, { recursive: true, force: true }));
 
   /** Returns the numbers of the batches that are in the database. */
-  async function found(): Promise<number[]> {
+  async function findStoredBatches(): Promise<number[]> {
     const database = await open();
     const all = Array.from({ length: BATCHES }, (_, i) => i);
     const there = all.filter((i) => database.getSync(encodeUtf8(`key ${i}`)) !== undefined);
@@ -68,7 +68,7 @@ describe("levelDatabases.open() with a damaged log", () => {
       const at = Math.floor(part * log.length);
       log[at] = (log[at] ?? 0) ^ 1;
       writeFileSync(path, log);
-      const there = await found();
+      const there = await findStoredBatches();
       // The batches have no gaps. LevelDB alone would skip some in the middle.
       expect(there).toEqual(there.map((_, i) => i));
       expect(there.length).toBeLessThan(BATCHES);
@@ -81,17 +81,17 @@ describe("levelDatabases.open() with a damaged log", () => {
     const log = readFileSync(path);
     log.fill(0, 100 * 4_096, 101 * 4_096);
     writeFileSync(path, log);
-    const there = await found();
+    const there = await findStoredBatches();
     expect(there).toEqual(there.map((_, i) => i));
     expect(there.length).toBeLessThan(BATCHES);
-    const again = await found();
+    const again = await findStoredBatches();
     expect(again).toEqual(there);
   });
 
   it("drops only the torn last batch", async () => {
     const { size } = statSync(path);
     truncateSync(path, size - 1);
-    expect(await found()).toHaveLength(BATCHES - 1);
+    expect(await findStoredBatches()).toHaveLength(BATCHES - 1);
   });
 
   it("rejects a damaged log that is followed by another log", async () => {

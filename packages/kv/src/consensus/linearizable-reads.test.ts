@@ -52,7 +52,7 @@ const settle = (): Promise<void> => new Promise((done) => setImmediate(done));
  * Returns the error text of `promise`. The handler is attached now, so the result can be awaited
  * later.
  */
-function refusal(promise: Promise<unknown>): Promise<string> {
+function captureRefusal(promise: Promise<unknown>): Promise<string> {
   return promise.then(
     () => "not refused",
     (error: unknown) => errorText(error),
@@ -122,7 +122,7 @@ describe("LinearizableReads", () => {
 
   it("wait() fails with etcd's text when no answer comes in time", async () => {
     const { reads, clock } = setup();
-    const read = refusal(reads.wait());
+    const read = captureRefusal(reads.wait());
     await settle();
     for (let i = 0; i < 14; i++) clock.advance(500);
     expect(await read).toBe("etcdserver: request timed out");
@@ -130,7 +130,7 @@ describe("LinearizableReads", () => {
 
   it("close() fails the current round and later reads", async () => {
     const { reads } = setup();
-    const read = refusal(reads.wait());
+    const read = captureRefusal(reads.wait());
     await settle();
     reads.close();
     expect(await read).toBe("etcdserver: server stopped");

@@ -78,7 +78,7 @@ function putOf(bytes: number): EncodedRequest {
  * Returns the error text of `promise`. The handler is attached now, so the result can be awaited
  * later.
  */
-function refusal(promise: PromiseLike<unknown>): Promise<string> {
+function captureRefusal(promise: PromiseLike<unknown>): Promise<string> {
   return Promise.resolve(promise).then(
     () => "not refused",
     (error: unknown) => errorText(error),
@@ -99,7 +99,7 @@ describe("Proposals", () => {
     expect(proposals.complete(100, "a")).toBe(false);
     expect(proposals.complete(102, "refuse c")).toBe(true);
     expect(await Promise.all([a, b])).toEqual(["a", "b"]);
-    expect(await refusal(c)).toBe("refuse c");
+    expect(await captureRefusal(c)).toBe("refuse c");
   });
 
   it("propose() starts a new batch at 512 KiB", () => {
@@ -137,12 +137,12 @@ describe("Proposals", () => {
 
   it("propose() times out with etcd's messages, and a specific one after a leader change", async () => {
     const { proposals, clock, leaderChanges, endTurn } = setup();
-    const lost = refusal(proposals.propose(REQUEST));
+    const lost = captureRefusal(proposals.propose(REQUEST));
     endTurn();
     clock.advance(1_000);
     leaderChanges(2n);
     clock.advance(500);
-    const slow = refusal(proposals.propose(REQUEST));
+    const slow = captureRefusal(proposals.propose(REQUEST));
     endTurn();
     clock.advance(5_500);
     expect(await lost).toMatch(
@@ -156,7 +156,7 @@ describe("Proposals", () => {
 
   it("propose() drops a request that timed out while it waited for a leader", async () => {
     const { proposals, proposed, clock, leaderChanges, endTurn } = setup({ leaderId: undefined });
-    const lost = refusal(proposals.propose(REQUEST));
+    const lost = captureRefusal(proposals.propose(REQUEST));
     endTurn();
     clock.advance(7_000);
     expect(await lost).toMatch("request timed out");
@@ -170,7 +170,7 @@ describe("Proposals", () => {
     expect(() => proposals.propose(REQUEST)).toThrow("etcdserver: too many requests");
     state.commitIndex = 5;
     state.refusal = new Error("uncommitted entries over the limit");
-    const refused = refusal(proposals.propose(REQUEST));
+    const refused = captureRefusal(proposals.propose(REQUEST));
     endTurn();
     expect(await refused).toMatch("etcdserver: too many requests");
     expect(proposals.pendingCount).toBe(0);
@@ -187,9 +187,9 @@ describe("Proposals", () => {
     const offered = proposals.propose(REQUEST);
     endTurn();
     state.leaderId = undefined;
-    const waiting = refusal(proposals.propose(REQUEST));
+    const waiting = captureRefusal(proposals.propose(REQUEST));
     endTurn();
-    const gathered = refusal(proposals.propose(REQUEST));
+    const gathered = captureRefusal(proposals.propose(REQUEST));
     proposals.leave();
     endTurn();
     expect([await waiting, await gathered]).toEqual([
@@ -204,7 +204,7 @@ describe("Proposals", () => {
 
   it("close() fails pending and later requests", async () => {
     const { proposals, proposed, endTurn } = setup();
-    const waiting = refusal(proposals.propose(REQUEST));
+    const waiting = captureRefusal(proposals.propose(REQUEST));
     proposals.close(new Error("stopping"));
     expect(await waiting).toMatch("stopping");
     expect(() => proposals.propose(REQUEST)).toThrow("stopping");

@@ -9,7 +9,7 @@ function gauges(registry: MetricsRegistry): Record<string, number> {
   return Object.fromEntries([...samples].map(([, which, value]) => [which, Number(value)]));
 }
 
-async function turns(count: number): Promise<void> {
+async function waitTurns(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await new Promise((resolve) => setTimeout(resolve, 11));
 }
 
@@ -17,10 +17,10 @@ describe("registerEventLoopLag()", () => {
   it("gauges report a stall since the last scrape, and reset on the next", async () => {
     const registry = new MetricsRegistry();
     const stop = registerEventLoopLag(registry);
-    await turns(3);
+    await waitTurns(3);
     const began = performance.now();
     while (performance.now() - began < STALL_MS);
-    await turns(3);
+    await waitTurns(3);
     const stalled = gauges(registry);
     expect(Object.keys(stalled)).toEqual(["max", "p50", "p99"]);
     expect(stalled["max"]).toBeGreaterThan((STALL_MS - 11) / 1_000);

@@ -300,14 +300,14 @@ describe("a crash", () => {
         fixture.backend.write();
         for (const one of steps) {
           if (one === "write") fixture.backend.write();
-          else if (one === "restart") fixture = reopened(fixture.backend.durablePairs());
+          else if (one === "restart") fixture = reopen(fixture.backend.durablePairs());
           else if ("put" in one) fixture.put(one.put, "v".repeat(one.bytes));
           else if ("remove" in one) fixture.delete(one.remove, one.end);
           else if ("compact" in one) fixture.compact(fixture.store.revision - one.compact);
           else if ("cleanUp" in one) fixture.store.compactStep(one.cleanUp);
           mark(fixture);
           states.set(fixture.store.revision, pairsAt(fixture.store, 0));
-          const { store } = reopened(fixture.backend.durablePairs());
+          const { store } = reopen(fixture.backend.durablePairs());
           for (let r = Math.max(1, store.compactRevision); r <= store.revision; r++) {
             expect(pairsAt(store, r)).toEqual(states.get(r));
           }
@@ -315,7 +315,7 @@ describe("a crash", () => {
           // is written.
           if (one !== "write") continue;
           fixture.backend.write();
-          const twin = reopened(fixture.backend.durablePairs());
+          const twin = reopen(fixture.backend.durablePairs());
           expect(twin.hash()).toBe(fixture.hash());
         }
       }),
@@ -324,7 +324,7 @@ describe("a crash", () => {
   });
 
   /** Returns a fixture that continues from the pairs that a crash left. */
-  function reopened(pairs: Pairs): StateFixture {
+  function reopen(pairs: Pairs): StateFixture {
     const fixture = new StateFixture();
     for (const [name, value] of pairs) fixture.backend.put(name, value);
     fixture.backend.commit();

@@ -162,28 +162,28 @@ describe("VersionLog", () => {
       backend.commit();
       backend.write();
     }
-    const held = (): number => {
+    const countHeldBytes = (): number => {
       let bytes = 0;
       for (let i = 0; i < log.directory.size; i++)
         bytes += log.directory.at(i).held?.byteLength ?? 0;
       return bytes;
     };
     const isHeld = (main: number): boolean => log.directory.at(main - 2).held !== undefined;
-    expect(held()).toBeLessThan(2_001 * kibibyte);
+    expect(countHeldBytes()).toBeLessThan(2_001 * kibibyte);
     // A block that is read once does not evict others. A block that is read again does.
     expect([isHeld(2), isHeld(301)]).toEqual([false, true]);
     for (let main = 2; main < 302; main++) expect(mainOf(log.bytesAt(main, 0))).toBe(main);
     expect([isHeld(2), isHeld(301)]).toEqual([false, true]);
     log.bytesAt(2, 0);
     expect(isHeld(2)).toBe(true);
-    expect(held()).toBeLessThan(2_001 * kibibyte);
-    expect(held()).toBeGreaterThan(1_900 * kibibyte);
+    expect(countHeldBytes()).toBeLessThan(2_001 * kibibyte);
+    expect(countHeldBytes()).toBeGreaterThan(1_900 * kibibyte);
   });
 });
 
 describe("BlockCleaner", () => {
   /** Writes `count` versions in blocks of ten. */
-  function filled(count: number): ReturnType<typeof setUp> & { cleaner: BlockCleaner } {
+  function createFilledLog(count: number): ReturnType<typeof setUp> & { cleaner: BlockCleaner } {
     const { backend, log } = setUp();
     for (let main = 2; main < count + 2; main++) {
       log.append(version(main, 1_600), 0);
@@ -202,7 +202,7 @@ describe("BlockCleaner", () => {
   }
 
   it("drops dead blocks, rewrites mostly dead ones, and lists dead versions for the rest", () => {
-    const { backend, log, cleaner } = filled(30);
+    const { backend, log, cleaner } = createFilledLog(30);
     const [first = [], second = [], third = []] = writtenRevisions(backend);
     for (const main of first) cleaner.markDead(main, 0);
     for (const main of second.slice(2)) cleaner.markDead(main, 0);
@@ -223,7 +223,7 @@ describe("BlockCleaner", () => {
   });
 
   it("copies a version with its original checksum, even if it was never verified", () => {
-    const { backend, log, cleaner } = filled(10);
+    const { backend, log, cleaner } = createFilledLog(10);
     const [[key, block] = []] = writtenPairs(backend);
     if (!key || !block) throw new Error("nothing was written");
     const damaged = Uint8Array.from(block);

@@ -62,7 +62,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await put(database, "b", "");
       await database.close();
       const again = await databases.open(dir, OPTIONS);
-      expect(await contents(again)).toEqual({ a: "1", b: "" });
+      expect(await readContents(again)).toEqual({ a: "1", b: "" });
       await again.close();
     });
 
@@ -86,7 +86,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
               database = await databases.open(dir, OPTIONS);
             } else await write(database, one, model);
           }
-          expect(await contents(database)).toEqual(Object.fromEntries(model));
+          expect(await readContents(database)).toEqual(Object.fromEntries(model));
           for (const known of ["k", "ka", "kb", "kab"]) {
             const value = database.getSync(encodeUtf8(known));
             expect(value && decodeUtf8(value)).toBe(model.get(known));
@@ -122,12 +122,12 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       const iterator = database.iterator();
       await put(database, "a", "2");
       await put(database, "b", "2");
-      expect(await contents(snapshot)).toEqual({ a: "1" });
+      expect(await readContents(snapshot)).toEqual({ a: "1" });
       expect(decodeUtf8(snapshot.getSync(encodeUtf8("a")) ?? new Uint8Array(0))).toBe("1");
       expect((await iterator.nextv(9)).length).toBe(1);
       await iterator.close();
       await snapshot.close();
-      expect(await contents(database)).toEqual({ a: "2", b: "2" });
+      expect(await readContents(database)).toEqual({ a: "2", b: "2" });
       await database.close();
     });
 
@@ -138,7 +138,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       batch.put(encodeUtf8("a"), value);
       value[0] = 0;
       await batch.write({ sync: true });
-      expect(await contents(database)).toEqual({ a: "1" });
+      expect(await readContents(database)).toEqual({ a: "1" });
       await database.close();
     });
 
@@ -152,14 +152,14 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await databases.syncNames(dir);
       expect(await databases.exists(fresh)).toBe(false);
       const moved = await databases.open(ready, OPTIONS);
-      expect(await contents(moved)).toEqual({ a: "1" });
+      expect(await readContents(moved)).toEqual({ a: "1" });
       await moved.close();
       await databases.remove(ready);
       await databases.remove(ready);
       expect(await databases.exists(ready)).toBe(false);
       await expect(databases.rename(ready, dir)).rejects.toThrow("ENOENT");
       const empty = await databases.open(ready, OPTIONS);
-      expect(await contents(empty)).toEqual({});
+      expect(await readContents(empty)).toEqual({});
       await empty.close();
     });
 
@@ -278,7 +278,7 @@ async function write(
   await batch.write({ sync });
 }
 
-async function contents(reader: DatabaseReader): Promise<Record<string, string>> {
+async function readContents(reader: DatabaseReader): Promise<Record<string, string>> {
   const iterator = reader.iterator();
   const found: Record<string, string> = {};
   for (;;) {

@@ -60,12 +60,12 @@ export class RandomRequests {
   }
 
   #txn(depth: number): TxnRequest {
-    const some = <T>(most: number, make: () => T): T[] =>
+    const randomList = <T>(most: number, make: () => T): T[] =>
       Array.from({ length: randomBelow(this.#random, most + 1) }, make);
     return TxnRequest.create({
-      compare: some(1, () => this.#compare()),
-      success: some(4, () => this.#operation(depth)),
-      failure: some(2, () => this.#operation(depth)),
+      compare: randomList(1, () => this.#compare()),
+      success: randomList(4, () => this.#operation(depth)),
+      failure: randomList(2, () => this.#operation(depth)),
     });
   }
 

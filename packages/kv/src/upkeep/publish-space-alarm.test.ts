@@ -35,9 +35,11 @@ it("SpaceAlarmPublisher leaves rejecting writes to the log during a CORRUPT alar
 
 it("the leader disarms the alarm of a removed member, and no other alarm", async () => {
   const requests: AlarmRequest[] = [];
-  const full = (memberId: bigint): AlarmMember => ({ memberId, alarm: AlarmType.NOSPACE });
+  const noSpaceAlarm = (memberId: bigint): AlarmMember => ({ memberId, alarm: AlarmType.NOSPACE });
   // 1 is a member and 2 was one. 0 and 7 come from an operator.
-  const declarations = { alarms: [full(0n), full(7n), full(1n), full(2n)] };
+  const declarations = {
+    alarms: [noSpaceAlarm(0n), noSpaceAlarm(7n), noSpaceAlarm(1n), noSpaceAlarm(2n)],
+  };
   const leads = { isLeader: false };
   const alarm = new SpaceAlarmPublisher({
     memberId: 3n,

@@ -214,14 +214,14 @@ describe("WatchableStore", () => {
     };
     const fixture = new StateFixture({ clock: { monotonicMs } });
     const seens = Array.from({ length: 200 }, () => watch(fixture));
-    const delivered = (): number => seens.filter(({ events }) => events.length === 2).length;
+    const countDelivered = (): number => seens.filter(({ events }) => events.length === 2).length;
     for (const key of ["a", "b"]) fixture.put(key, "1");
     let calls: string[] = [];
     fixture.watchable.whenSynced(() => calls.push("current"));
-    expect(delivered()).toBeLessThan(200);
+    expect(countDelivered()).toBeLessThan(200);
     expect(calls).toEqual([]);
     catchUp(fixture);
-    expect(delivered()).toBe(200);
+    expect(countDelivered()).toBe(200);
     expect(calls).toEqual(["current"]);
     calls = [];
     fixture.watchable.whenSynced(() => calls.push("at once"));

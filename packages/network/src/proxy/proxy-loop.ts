@@ -190,7 +190,7 @@ export class ProxyLoop {
       if (this.#waiting.size > 0) this.#schedule(GATHER_MS);
       else health.recordUpdate();
     } catch (error) {
-      metrics.failed();
+      metrics.recordFailure();
       logger.warn("service rules could not be changed: retrying", { error: errorText(error) });
       this.#schedule(this.#backoff.nextMs());
     }

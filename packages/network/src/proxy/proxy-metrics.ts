@@ -81,7 +81,7 @@ export class ProxyMetrics {
     this.#queued.set(this.#clock.wallMs() / 1_000);
   }
 
-  failed(): void {
+  recordFailure(): void {
     this.#failures.increment();
   }
 

@@ -210,7 +210,7 @@ class Agent implements NodeAgent {
     if (network) ready.push(network.ready);
     await Promise.race([Promise.all(ready), closed]);
     if (signal.aborted || !pods) return;
-    nodeEvents.started(this.#dependencies.runtime.features);
+    nodeEvents.reportStart(this.#dependencies.runtime.features);
     assignedPods.onChange((now, _before, latest) => pods.onPodChange(latest.metadata.uid, now));
     assignedPods.start();
     await Promise.race([assignedPods.synced(), closed]);

@@ -8,8 +8,8 @@ async function captureOutputOn(signal: AbortSignal): Promise<string> {
     said += text;
   };
   const progress = new Progress({ err, signal }, new VirtualClock());
-  const broken = (): Promise<void> => Promise.reject(new Error("no answer"));
-  await expect(progress.step("Store", broken)).rejects.toThrow("no answer");
+  const rejectWithNoAnswer = (): Promise<void> => Promise.reject(new Error("no answer"));
+  await expect(progress.step("Store", rejectWithNoAnswer)).rejects.toThrow("no answer");
   return said;
 }
 

@@ -12,11 +12,11 @@ function setup() {
     report: (message) => said.push(message),
     start: () => {
       state.starts++;
-      restarts.started();
+      restarts.onStarted();
     },
     obstacle: () => state.obstacle,
   });
-  restarts.started();
+  restarts.onStarted();
   return { clock, said, state, restarts };
 }
 
@@ -24,7 +24,7 @@ describe("RestartBackoff", () => {
   it("reports a repeating failure once, and restarts the component every 10 s", () => {
     const { clock, said, state, restarts } = setup();
     for (let i = 0; i < 10; i++) {
-      restarts.ended("a ended", `\n  2026-01-01T00:00:0${i}.000Z no room`);
+      restarts.onEnded("a ended", `\n  2026-01-01T00:00:0${i}.000Z no room`);
       clock.advance(10_000);
     }
     expect(state.starts).toBe(10);
@@ -37,7 +37,7 @@ describe("RestartBackoff", () => {
     const { clock, said, restarts } = setup();
     for (let i = 0; i < 2; i++) {
       clock.advance(60_000);
-      restarts.ended("a ended (SIGKILL)");
+      restarts.onEnded("a ended (SIGKILL)");
     }
     expect(said.filter((text) => text.includes("SIGKILL"))).toHaveLength(2);
   });
@@ -45,7 +45,7 @@ describe("RestartBackoff", () => {
   it("waits while an obstacle prevents the restart, and reports it once", () => {
     const { clock, said, state, restarts } = setup();
     state.obstacle = "the disk is full";
-    restarts.ended("a ended");
+    restarts.onEnded("a ended");
     clock.advance(60_000);
     expect(said).toEqual(["a ended; restarting it as soon as this is resolved: the disk is full"]);
     expect(state.starts).toBe(0);
@@ -57,7 +57,7 @@ describe("RestartBackoff", () => {
 
   it("starts nothing after cancel()", () => {
     const { clock, state, restarts } = setup();
-    restarts.ended("a ended");
+    restarts.onEnded("a ended");
     restarts.cancel();
     clock.advance(60_000);
     expect(state.starts).toBe(0);

@@ -38,7 +38,7 @@ export class RestartBackoff {
     this.#options = options;
   }
 
-  started(): void {
+  onStarted(): void {
     this.#startedAtMs = this.#options.clock.monotonicMs();
   }
 
@@ -46,7 +46,7 @@ export class RestartBackoff {
    * Handles the end of the component. `how` is a sentence without its full stop; `details` are
    * printed on separate lines.
    */
-  ended(how: string, details = ""): void {
+  onEnded(how: string, details = ""): void {
     const { name, clock, obstacle } = this.#options;
     const ranMs = clock.monotonicMs() - this.#startedAtMs;
     if (ranMs >= STABLE_MS) {

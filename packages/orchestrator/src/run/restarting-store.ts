@@ -60,7 +60,7 @@ export class RestartingStore {
   }
 
   async #start(): Promise<void> {
-    this.#restarts.started();
+    this.#restarts.onStarted();
     const store = await this.#options.start();
     this.#store = store;
     this.#current = store.memoryChannel();
@@ -81,7 +81,7 @@ export class RestartingStore {
         await store?.close();
       })
       .catch((why: unknown) => report(`${name} did not stop cleanly: ${errorText(why)}`));
-    if (!this.#isClosed) this.#restarts.ended(how);
+    if (!this.#isClosed) this.#restarts.onEnded(how);
   }
 
   async #startAgain(): Promise<void> {

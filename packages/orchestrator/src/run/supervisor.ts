@@ -185,7 +185,7 @@ export class Supervisor {
     });
     child.stdin.on("error", () => {}); // Nothing is written to the pipe. Only its closing matters.
     running.child = child;
-    running.restarts.started();
+    running.restarts.onStarted();
     const [log, ...logsBeside] = running.logs;
     const outputs = [log, log, ...logsBeside];
     for (const [index, stream] of child.stdio.slice(1).entries()) {
@@ -222,7 +222,7 @@ export class Supervisor {
 
   #handleExit(running: Running, how: string): void {
     const last = running.lastOutput.trimEnd().split("\n").at(-1) ?? "";
-    running.restarts.ended(
+    running.restarts.onEnded(
       `${titleOf(running.part)} ended (${how})`,
       last === "" ? "" : `\n  last output: ${last}`,
     );

@@ -102,15 +102,21 @@ function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
     },
   );
   node.raft.campaign();
-  const say = (from: bigint, rest: object): void =>
+  const receiveFrom = (from: bigint, rest: object): void =>
     // The cast is safe, because the tests pass complete messages.
     node.step({ from, to: 1n, term: node.raft.term, ...rest } as Parameters<typeof node.step>[0]);
   const accept = (from: bigint, index: number): void =>
-    say(from, { kind: "append-response", index, rejected: false, hintIndex: 0, hintTerm: 0 });
-  const idle = (from: bigint, isIdle = true): void =>
-    say(from, { kind: "heartbeat-response", round: 0, idle: isIdle });
+    receiveFrom(from, {
+      kind: "append-response",
+      index,
+      rejected: false,
+      hintIndex: 0,
+      hintTerm: 0,
+    });
+  const reportIdle = (from: bigint, isIdle = true): void =>
+    receiveFrom(from, { kind: "heartbeat-response", round: 0, idle: isIdle });
   /** The messages that are sent, without heartbeats. Everything is on disk afterwards. */
-  const sent = (): string[] => {
+  const takeSentMessages = (): string[] => {
     const texts: string[] = [];
     while (node.hasReady) {
       const { messages, afterPersist } = node.ready();
@@ -122,27 +128,27 @@ function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
     return texts;
   };
   const propose = (): void => node.propose([new Uint8Array(1)]);
-  sent();
+  takeSentMessages();
   node.step({ from: 2n, to: 1n, term: 1, kind: "pre-vote-response", granted: true });
-  sent();
+  takeSentMessages();
   node.step({ from: 2n, to: 1n, term: 1, kind: "vote-response", granted: true });
-  sent();
+  takeSentMessages();
   accept(2n, 1);
   accept(3n, 1);
-  for (const id of [2n, 3n]) idle(id);
-  sent();
+  for (const id of [2n, 3n]) reportIdle(id);
+  takeSentMessages();
   /** Brings both followers up to date. Then a busy tick makes the leader delay one of them. */
   const spare = (): void => {
     propose();
     propose();
-    sent();
+    takeSentMessages();
     accept(3n, 3);
     accept(2n, 2);
     accept(2n, 3);
     node.tick();
-    sent();
+    takeSentMessages();
   };
-  return { node, accept, idle, sent, propose, spare };
+  return { node, accept, idle: reportIdle, sent: takeSentMessages, propose, spare };
 }
 
 describe("a leader that delays appends to a follower", () => {

@@ -7,9 +7,9 @@ describe("quorumIndex()", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 7 }), (matches) => {
         const index = quorumIndex(matches);
-        const having = (at: number): number => matches.filter((match) => match >= at).length;
-        expect(having(index)).toBeGreaterThanOrEqual(majorityOf(matches.length));
-        expect(having(index + 1)).toBeLessThan(majorityOf(matches.length));
+        const countAtLeast = (at: number): number => matches.filter((match) => match >= at).length;
+        expect(countAtLeast(index)).toBeGreaterThanOrEqual(majorityOf(matches.length));
+        expect(countAtLeast(index + 1)).toBeLessThan(majorityOf(matches.length));
       }),
     );
   });

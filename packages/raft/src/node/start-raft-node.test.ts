@@ -125,7 +125,7 @@ async function stopMember(i: number): Promise<void> {
 
 const runningMembers = (): Member[] => members.filter((member) => member !== undefined);
 
-function leader(): Promise<Member> {
+function waitForLeader(): Promise<Member> {
   return vi.waitFor(
     () => {
       const found = runningMembers().find(({ node }) => node.status().role === "leader");
@@ -136,7 +136,7 @@ function leader(): Promise<Member> {
   );
 }
 
-const everywhere = (text: string): Promise<void> =>
+const waitUntilAppliedEverywhere = (text: string): Promise<void> =>
   vi.waitFor(
     () => {
       for (const { machine } of runningMembers()) expect(machine.texts.at(-1)).toBe(text);
@@ -165,7 +165,7 @@ afterEach(async () => {
 
 describe("startRaftNode() over sockets", () => {
   it("replicates proposals from every member in the same order", async () => {
-    await leader();
+    await waitForLeader();
     for (const member of runningMembers()) {
       await vi.waitFor(() => expect(member.node.status().leaderId).toBeDefined());
       propose(member, `from ${member.id}`);
@@ -178,9 +178,9 @@ describe("startRaftNode() over sockets", () => {
   });
 
   it("readIndex() on a follower is not below what the leader has committed", async () => {
-    const first = await leader();
+    const first = await waitForLeader();
     propose(first, "x");
-    await everywhere("x");
+    await waitUntilAppliedEverywhere("x");
     const { commitIndex } = first.node.status();
     for (const { node } of runningMembers()) {
       expect(await node.readIndex()).toBeGreaterThanOrEqual(commitIndex);
@@ -188,24 +188,24 @@ describe("startRaftNode() over sockets", () => {
   });
 
   it("survives the loss of its leader, which catches up from disk after a restart", async () => {
-    const first = await leader();
+    const first = await waitForLeader();
     propose(first, "before");
-    await everywhere("before");
+    await waitUntilAppliedEverywhere("before");
     const i = IDS.indexOf(first.id);
     await stopMember(i);
-    const second = await leader();
+    const second = await waitForLeader();
     propose(second, "meanwhile");
-    await everywhere("meanwhile");
+    await waitUntilAppliedEverywhere("meanwhile");
     members[i] = await startMember(i); // Its state machine is new, so the log is replayed.
-    await everywhere("meanwhile");
+    await waitUntilAppliedEverywhere("meanwhile");
     expect(members[i]?.machine.texts).toEqual(second.machine.texts);
   });
 
   it("sends a snapshot to a member that needs compacted entries", async () => {
-    const first = await leader();
+    const first = await waitForLeader();
     const behind = IDS.findIndex((id) => id !== first.id);
     await stopMember(behind);
-    const now = await leader();
+    const now = await waitForLeader();
     for (let i = 0; i < 300; i++) {
       propose(now, `${i} ${"x".repeat(50)}`);
       // Every four proposals form one entry, and a compaction needs 60 entries.
@@ -217,19 +217,19 @@ describe("startRaftNode() over sockets", () => {
       }
     }
     members[behind] = await startMember(behind);
-    await everywhere(`299 ${"x".repeat(50)}`);
+    await waitUntilAppliedEverywhere(`299 ${"x".repeat(50)}`);
     expect(members[behind]?.machine.installed).toBe(1);
     expect(members[behind]?.machine.texts).toEqual(now.machine.texts);
   });
 
   it("shrinkLog() frees disk space without forcing a snapshot on a lagging member", async () => {
-    const first = await leader();
+    const first = await waitForLeader();
     const behind = IDS.findIndex((id) => id !== first.id);
     await stopMember(behind);
-    const now = await leader();
+    const now = await waitForLeader();
     const text = "x".repeat(1_100_000);
     propose(now, text);
-    await everywhere(text);
+    await waitUntilAppliedEverywhere(text);
     // An empty entry that is not applied yet may keep the segment, so the call is repeated.
     const isGone = (): boolean => {
       now.node.shrinkLog();
@@ -237,23 +237,23 @@ describe("startRaftNode() over sockets", () => {
     };
     await vi.waitUntil(isGone, { timeout: 20_000 });
     members[behind] = await startMember(behind);
-    await everywhere(text);
+    await waitUntilAppliedEverywhere(text);
     expect(members[behind]?.machine.installed).toBe(0);
   });
 
   it("transferLeadership() makes the target the leader", async () => {
-    const first = await leader();
+    const first = await waitForLeader();
     const target = IDS.find((id) => id !== first.id) ?? 0n;
     // A transfer gives up after one election timeout, which a busy machine can miss.
     await vi.waitFor(async () => {
-      const current = await leader();
+      const current = await waitForLeader();
       if (current.id !== target) await current.node.transferLeadership(target);
       for (const { node } of runningMembers()) expect(node.status().leaderId).toBe(target);
     });
   });
 
   it("transferLeadership() does not wait for a member that is down", async () => {
-    const first = await leader();
+    const first = await waitForLeader();
     const gone = IDS.findIndex((id) => id !== first.id);
     await stopMember(gone);
     await expect(first.node.transferLeadership(IDS[gone] ?? 0n)).rejects.toThrow(

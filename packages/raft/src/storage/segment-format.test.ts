@@ -54,13 +54,13 @@ describe("scanRecords()", () => {
 });
 
 describe("scanRecords() on a preallocated file", () => {
-  const prepared = (bytes: Uint8Array, zeros = 5_000): Uint8Array =>
+  const padWithZeros = (bytes: Uint8Array, zeros = 5_000): Uint8Array =>
     Buffer.concat([bytes, Buffer.alloc(zeros)]);
 
   it("ignores any number of zeros after the last record", () => {
     for (const zeros of [1, 11, 12, 511, 512, 513, 5_000]) {
       const bytes = segment();
-      const scan = scanRecords(prepared(bytes, zeros));
+      const scan = scanRecords(padWithZeros(bytes, zeros));
       expect(scan).toMatchObject({ end: bytes.length, rest: "nothing" });
       expect(scan.payloads).toHaveLength(RECORDS.length);
     }
@@ -69,7 +69,7 @@ describe("scanRecords() on a preallocated file", () => {
 
   it("treats a last record as torn if it is truncated at a sector boundary", () => {
     for (let at = (Math.floor(LAST / 512) + 1) * 512; at < segment().length; at += 512) {
-      const scan = scanRecords(prepared(segment().subarray(0, at), 6_000));
+      const scan = scanRecords(padWithZeros(segment().subarray(0, at), 6_000));
       expect(scan).toMatchObject({ end: LAST, rest: "torn" });
     }
   });
@@ -78,29 +78,29 @@ describe("scanRecords() on a preallocated file", () => {
     for (const inFirst of [1, 4, 8, 11]) {
       const before = payload(512 - inFirst - HEAD_BYTES, 1);
       const whole = Buffer.concat([before, payload(40, 2)].map(encodeRecord));
-      const scan = scanRecords(prepared(whole.subarray(0, 512)));
+      const scan = scanRecords(padWithZeros(whole.subarray(0, 512)));
       expect(scan).toMatchObject({ end: 512 - inFirst, rest: "torn" });
       whole.fill(0, 512 - inFirst, 512); // Or the other half.
-      expect(scanRecords(prepared(whole))).toMatchObject({ end: 512 - inFirst, rest: "torn" });
+      expect(scanRecords(padWithZeros(whole))).toMatchObject({ end: 512 - inFirst, rest: "torn" });
     }
   });
 
   it("treats a last record as torn if it is truncated anywhere and followed by zeros", () => {
     for (let length = 1; length < segment().length - LAST; length += 7) {
-      const scan = scanRecords(prepared(segment().subarray(0, LAST + length)));
+      const scan = scanRecords(padWithZeros(segment().subarray(0, LAST + length)));
       expect(scan).toMatchObject({ end: LAST, rest: "torn" });
     }
   });
 
   it("treats a partial header with nothing after it as torn", () => {
     for (let length = 1; length <= HEAD_BYTES; length++) {
-      const bytes = prepared(segment().subarray(0, LAST + length));
+      const bytes = padWithZeros(segment().subarray(0, LAST + length));
       expect(scanRecords(bytes)).toMatchObject({ end: LAST, rest: "torn" });
     }
   });
 
   it("treats a changed byte as corruption, even in the last record's header", () => {
-    const whole = prepared(segment(), 700);
+    const whole = padWithZeros(segment(), 700);
     for (let at = 0; at < segment().length; at++) {
       const bytes = Uint8Array.from(whole);
       bytes[at] = (bytes[at] ?? 0) ^ 0x10;
@@ -109,7 +109,7 @@ describe("scanRecords() on a preallocated file", () => {
   });
 
   it("treats a lost record before an intact one as corruption", () => {
-    const whole = prepared(segment());
+    const whole = padWithZeros(segment());
     whole.fill(0, HEAD_BYTES + 10, LAST); // Zeroes a part of the second of three records.
     expect(scanRecords(whole)).toMatchObject({ end: HEAD_BYTES + 10, rest: "corrupt" });
   });
@@ -117,7 +117,7 @@ describe("scanRecords() on a preallocated file", () => {
   it("treats a record with an empty sector as corrupt if a later write has begun", () => {
     for (let length = 1; length < 40; length++) {
       const later = encodeRecord(payload(40, 4)).subarray(0, length);
-      const whole = prepared(Buffer.concat([segment(), later]));
+      const whole = padWithZeros(Buffer.concat([segment(), later]));
       whole.fill(0, 1_024, 1_536);
       expect(scanRecords(whole)).toMatchObject({ end: LAST, rest: "corrupt" });
     }
@@ -130,7 +130,7 @@ describe("scanRecords() on a preallocated file", () => {
         fc.array(anyPayload, { minLength: 1, maxLength: 5 }),
         fc.nat(9),
         (payloads, which) => {
-          const whole = prepared(Buffer.concat(payloads.map(encodeRecord)), 700);
+          const whole = padWithZeros(Buffer.concat(payloads.map(encodeRecord)), 700);
           expect(scanRecords(whole).payloads.map((one) => [...one])).toEqual(
             payloads.map((one) => [...one]),
           );
@@ -155,7 +155,7 @@ describe("scanRecords() on a preallocated file", () => {
   });
 
   it("scans many megabytes of zeros quickly", () => {
-    const whole = prepared(segment(), 16 * 1024 * 1024);
+    const whole = padWithZeros(segment(), 16 * 1024 * 1024);
     const begun = performance.now();
     expect(scanRecords(whole).rest).toBe("nothing");
     whole[LAST + 1_500] = 9;

@@ -157,7 +157,7 @@ describe("WriteAheadLog after a crash", () => {
 });
 
 describe("WriteAheadLog with large batches", () => {
-  const large = (index: number, length: number): Entry => ({
+  const largeEntry = (index: number, length: number): Entry => ({
     index,
     term: 3,
     kind: "normal",
@@ -166,7 +166,7 @@ describe("WriteAheadLog with large batches", () => {
 
   it("writes the same bytes as the generated codec, and reads them back", async () => {
     const sizes = [4_095, 4_096, 5_000, 10, 300_000, 0];
-    const entries = sizes.map((length, i) => large(2 ** 31 + i, length));
+    const entries = sizes.map((length, i) => largeEntry(2 ** 31 + i, length));
     const hardState = { term: 5, vote: 6n, commit: 7 };
     const record = LogRecord.decode(Buffer.concat(encodeLogRecord({ hardState }, entries)));
     expect(record.hardState).toEqual(hardState);
@@ -175,7 +175,7 @@ describe("WriteAheadLog with large batches", () => {
 
   it("keeps batches that exceed the segment size, across restarts", async () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-log-`);
-    const entries = [1, 2, 3, 4, 5].map((index) => large(index, 3_000_000));
+    const entries = [1, 2, 3, 4, 5].map((index) => largeEntry(index, 3_000_000));
     const open = () => WriteAheadLog.open({ ...options(dir), segmentBytes: 6_000_000 });
     for (const one of entries) {
       const storage = await open();

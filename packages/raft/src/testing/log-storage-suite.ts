@@ -26,7 +26,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       }
     });
   };
-  const reopened = async (fixture: LogStorageFixture, storage: LogStorage) => {
+  const reopen = async (fixture: LogStorageFixture, storage: LogStorage) => {
     await storage.close();
     const again = await fixture.open();
     const { stored } = again;
@@ -53,7 +53,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       });
       await storage.append({ entries: [entry(2, 1, "b"), entry(3, 1)] });
       await storage.append({ hardState: { term: 2, vote: undefined, commit: 2 } });
-      const stored = await reopened(fixture, storage);
+      const stored = await reopen(fixture, storage);
       expect(stored.hardState).toEqual({ term: 2, vote: undefined, commit: 2 });
       expect(stored.entries).toEqual([entry(1, 1, "a"), entry(2, 1, "b"), entry(3, 1)]);
     });
@@ -62,7 +62,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       const storage = await fixture.open();
       await storage.append({ entries: [entry(1, 1), entry(2, 1), entry(3, 1)] });
       await storage.append({ entries: [entry(2, 2, "new")] });
-      const stored = await reopened(fixture, storage);
+      const stored = await reopen(fixture, storage);
       expect(stored.entries).toEqual([entry(1, 1), entry(2, 2, "new")]);
     });
 
@@ -76,7 +76,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
         hardState: { term: 3, vote: 1n, commit: 20 },
         entries: [entry(21, 3)],
       });
-      const stored = await reopened(fixture, storage);
+      const stored = await reopen(fixture, storage);
       expect(stored.snapshot).toEqual(snapshot);
       expect(stored.entries.map(({ index }) => index)).toEqual([16, 17, 18, 19, 20, 21]);
       expect(stored.hardState.vote).toBe(1n);
@@ -87,7 +87,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       await storage.append({ entries: [entry(1, 1), entry(2, 2), entry(3, 2), entry(4, 2)] });
       await storage.append({ entries: [entry(2, 3)] });
       await storage.compact({ ...INITIAL, index: 2, term: 3 });
-      const stored = await reopened(fixture, storage);
+      const stored = await reopen(fixture, storage);
       expect(stored).toMatchObject({ snapshot: { index: 2, term: 3 }, entries: [] });
     });
 
@@ -97,7 +97,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
           const storage = await fixture.open();
           await checkCalls(storage, calls);
           const expected = modelOf(calls);
-          expect(await reopened(fixture, storage)).toEqual(expected);
+          expect(await reopen(fixture, storage)).toEqual(expected);
           const again = await fixture.open();
           await again.reset(INITIAL);
           await again.append({ hardState: EMPTY_HARD_STATE });
@@ -116,7 +116,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       const snapshot = { index: 50, term: 4, confState: { voters: [1n] } };
       await storage.reset(snapshot);
       await storage.append({ entries: [entry(51, 5)] });
-      const stored = await reopened(fixture, storage);
+      const stored = await reopen(fixture, storage);
       expect(stored.snapshot).toEqual(snapshot);
       expect(stored.entries).toEqual([entry(51, 5)]);
       expect(stored.hardState).toEqual({ term: 2, vote: 1n, commit: 1 });

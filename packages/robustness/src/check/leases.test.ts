@@ -227,20 +227,25 @@ describe("checkLeases() on leases that are gone", () => {
 });
 
 describe("checkLeases() on TimeToLive responses and lease lists", () => {
-  const answering = (...lookups: NonNullable<LeaseRecord["lookups"]>): readonly string[] =>
-    findViolations([lease("7", { lookups })], [], { events: new Map() });
+  const violationsForLookups = (
+    ...lookups: NonNullable<LeaseRecord["lookups"]>
+  ): readonly string[] => findViolations([lease("7", { lookups })], [], { events: new Map() });
   const at = (calledMs: number) => ({ calledMs, answeredMs: calledMs + 10 });
 
   it("finds a lease that disappears early or reappears", () => {
-    expect(answering({ ...at(500), exists: false })).toEqual(["lease-not-early"]);
+    expect(violationsForLookups({ ...at(500), exists: false })).toEqual(["lease-not-early"]);
     const gone = { ...at(1_100), exists: false };
-    expect(answering(gone, { ...at(1_105), exists: true })).toEqual([]);
-    expect(answering(gone, { ...at(1_200), exists: true })).toEqual(["lease-stays-gone"]);
+    expect(violationsForLookups(gone, { ...at(1_105), exists: true })).toEqual([]);
+    expect(violationsForLookups(gone, { ...at(1_200), exists: true })).toEqual([
+      "lease-stays-gone",
+    ]);
   });
 
   it("allows the TTL and the extension of a new leader, and no more", () => {
-    expect(answering({ ...at(20), exists: true, ttlMs: 1_200 })).toEqual([]);
-    expect(answering({ ...at(20), exists: true, ttlMs: 1_201 })).toEqual(["lease-time-to-live"]);
+    expect(violationsForLookups({ ...at(20), exists: true, ttlMs: 1_200 })).toEqual([]);
+    expect(violationsForLookups({ ...at(20), exists: true, ttlMs: 1_201 })).toEqual([
+      "lease-time-to-live",
+    ]);
   });
 });
 
@@ -265,23 +270,25 @@ describe("checkLocks()", () => {
         { kind: "txn", revision, succeeded: true, answers: [done(revision)] },
       ],
     );
-  const found = (operations: readonly Operation[], leases: readonly LeaseRecord[]): number =>
-    checkLocks({ operations, leases, watches: [] }, BOUNDS).length;
+  const countViolations = (
+    operations: readonly Operation[],
+    leases: readonly LeaseRecord[],
+  ): number => checkLocks({ operations, leases, watches: [] }, BOUNDS).length;
   const second = lease("8", { grantCalledMs: 400, grantedMs: 410 });
 
   it("detects a second holder while the first holder's lease is alive", () => {
     const both = [take("x", 50, ["7", 2]), take("y", 500, ["8", 4])];
-    expect(found(both, [lease("7"), second])).toBe(1);
-    expect(found([take("x", 50, ["7", 2]), take("y", 1_001, ["8", 4])], [lease("7"), second])).toBe(
-      0,
-    );
+    expect(countViolations(both, [lease("7"), second])).toBe(1);
+    expect(
+      countViolations([take("x", 50, ["7", 2]), take("y", 1_001, ["8", 4])], [lease("7"), second]),
+    ).toBe(0);
   });
 
   it("a timely renewal extends the hold, but a late one does not", () => {
     const both = [take("x", 50, ["7", 2]), take("y", 1_300, ["8", 4])];
     const late = lease("8", { grantCalledMs: 1_200, grantedMs: 1_210 });
-    expect(found(both, [lease("7", { renewals: [renewal(500, 900)] }), late])).toBe(1);
-    expect(found(both, [lease("7", { renewals: [renewal(500, 1_100)] }), late])).toBe(0);
+    expect(countViolations(both, [lease("7", { renewals: [renewal(500, 900)] }), late])).toBe(1);
+    expect(countViolations(both, [lease("7", { renewals: [renewal(500, 1_100)] }), late])).toBe(0);
   });
 
   it("allows the next holder once the first releases the key or the lease", () => {
@@ -299,9 +306,9 @@ describe("checkLocks()", () => {
         { kind: "unknown", error: "lost" },
       ],
     );
-    expect(found([...both, release], [lease("7"), second])).toBe(0);
+    expect(countViolations([...both, release], [lease("7"), second])).toBe(0);
     const revoked = lease("7", { revoke: { calledMs: 300, answeredMs: undefined } });
-    expect(found(both, [revoked, second])).toBe(0);
+    expect(countViolations(both, [revoked, second])).toBe(0);
   });
 
   it("ignores deletions of other holders' keys, and skips ambiguous deletions", () => {
@@ -315,7 +322,7 @@ describe("checkLocks()", () => {
       failure: [],
     });
     const all = deletion({ kind: "delete", key: "\0", rangeEnd: "\0" });
-    expect(found([...both, guarded], [lease("7"), second])).toBe(1);
-    expect(found([...both, all], [lease("7"), second])).toBe(0);
+    expect(countViolations([...both, guarded], [lease("7"), second])).toBe(1);
+    expect(countViolations([...both, all], [lease("7"), second])).toBe(0);
   });
 });

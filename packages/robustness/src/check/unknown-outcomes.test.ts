@@ -23,7 +23,11 @@ describe("checkLinearizable() on unknown outcomes", () => {
     kind: "put",
     kv: pair("a", value, [2, revision, version]),
   });
-  const gone = (modRevision: number): WatchEvent => ({ kind: "delete", key: "a", modRevision });
+  const deleteEvent = (modRevision: number): WatchEvent => ({
+    kind: "delete",
+    key: "a",
+    modRevision,
+  });
 
   it("accepts an operation that took effect once or never", () => {
     const of = history(
@@ -66,9 +70,9 @@ describe("checkLinearizable() on unknown outcomes", () => {
     ];
     const events = new Map([
       [2, [event(2, "1", 1)]],
-      [3, [gone(3)]],
+      [3, [deleteEvent(3)]],
       [4, [{ kind: "put", kv: pair("a", "2", [4, 4, 1]) } as const]],
-      [5, [gone(5)]],
+      [5, [deleteEvent(5)]],
     ]);
     expect(violationsOf(history(...rows(6)), events)).toEqual([]);
     expect(violationsOf(history(...rows(10)), events).join()).toContain("nobody's");
@@ -87,9 +91,14 @@ describe("checkLinearizable() on unknown outcomes", () => {
       [2, [{ kind: "put", kv: { ...pair("a", "1", [2, 2, 1]), lease: "7" } }]],
       [3, [{ kind: "put", kv: { ...pair("b", "2", [3, 3, 1]), lease: "7" } }]],
     ];
-    const both: readonly WatchEvent[] = [gone(4), { kind: "delete", key: "b", modRevision: 4 }];
+    const both: readonly WatchEvent[] = [
+      deleteEvent(4),
+      { kind: "delete", key: "b", modRevision: 4 },
+    ];
     expect(violationsOf(of, new Map([...before, [4, both]]))).toEqual([]);
-    expect(violationsOf(of, new Map([...before, [4, [gone(4)]]])).join()).toContain("nobody's");
+    expect(violationsOf(of, new Map([...before, [4, [deleteEvent(4)]]])).join()).toContain(
+      "nobody's",
+    );
   });
 });
 

@@ -19,7 +19,7 @@ function violatedGuaranteesOf(
 describe("checkHistory() on a key that one transaction deletes, puts and deletes", () => {
   const gone: WatchEvent = { kind: "delete", key: "b", modRevision: 3 };
   const made: WatchEvent = { kind: "put", kv: pair("b", "new", [3, 3, 1]) };
-  const watching = (...events: readonly WatchEvent[]): string[] =>
+  const violationsForEvents = (...events: readonly WatchEvent[]): string[] =>
     violatedGuaranteesOf(
       { kind: "txn", compares: [], success: [OPEN, put("b", "new"), OPEN], failure: [] },
       {
@@ -51,10 +51,10 @@ describe("checkHistory() on a key that one transaction deletes, puts and deletes
     );
 
   it("expects each of the three events once and in order", () => {
-    expect(watching(gone, made, gone)).toEqual([]);
-    expect(watching(gone, made)).toEqual(["watch-atomic"]);
-    expect(watching(gone, gone, made)).toEqual(["watch-ordered"]);
-    expect(watching(gone, made, gone, gone)).toEqual(["watch-unique"]);
+    expect(violationsForEvents(gone, made, gone)).toEqual([]);
+    expect(violationsForEvents(gone, made)).toEqual(["watch-atomic"]);
+    expect(violationsForEvents(gone, gone, made)).toEqual(["watch-ordered"]);
+    expect(violationsForEvents(gone, made, gone, gone)).toEqual(["watch-unique"]);
   });
 });
 
@@ -62,7 +62,7 @@ describe("checkHistory() on a nested transaction", () => {
   it("compares a range in the state before the outer transaction", () => {
     const compare = { ...OPEN, target: "version", result: ">", operand: 0 } as const;
     const nested: TxnOp = { kind: "txn", compares: [compare], success: [], failure: [] };
-    const answered = (succeeded: boolean): string[] =>
+    const violationsForAnswer = (succeeded: boolean): string[] =>
       violatedGuaranteesOf(
         { kind: "txn", compares: [], success: [OPEN, nested], failure: [] },
         {
@@ -72,7 +72,7 @@ describe("checkHistory() on a nested transaction", () => {
           answers: [DELETED, { kind: "txn", revision: 0, succeeded, answers: [] }],
         },
       );
-    expect(answered(true)).toEqual([]);
-    expect(answered(false)).toEqual(["linearizable"]);
+    expect(violationsForAnswer(true)).toEqual([]);
+    expect(violationsForAnswer(false)).toEqual(["linearizable"]);
   });
 });

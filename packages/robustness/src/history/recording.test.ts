@@ -108,13 +108,13 @@ describe("HistoryRecorder", () => {
       returnedAt: undefined,
     });
     operation.recordAnswer({ kind: "range", revision: 1, kvs: [], count: 0, more: false });
-    operation.failed(new RpcError(StatusCode.unavailable, "late"));
+    operation.recordFailure(new RpcError(StatusCode.unavailable, "late"));
     expect(recording.history.operations[0]?.outcome.kind).toBe("answered");
   });
 
   it("rethrows an error that does not come from the store", () => {
     const operation = recorder().call(ASKING, { kind: "range", key: "a" });
-    expect(() => operation.failed(new TypeError("ours"))).toThrow("ours");
+    expect(() => operation.recordFailure(new TypeError("ours"))).toThrow("ours");
   });
 
   it("watch() records the request and every response", () => {

@@ -79,7 +79,7 @@ export class HistoryRecorder {
     try {
       return operation.recordAnswer(await callStore(channel, request, options));
     } catch (error) {
-      return operation.failed(error);
+      return operation.recordFailure(error);
     }
   }
 
@@ -145,7 +145,7 @@ class PendingOperation {
   }
 
   /** Throws `error` if it is not an `RpcError`. */
-  failed(error: unknown): Outcome {
+  recordFailure(error: unknown): Outcome {
     if (!(error instanceof RpcError)) throw error;
     return this.#end(outcomeOf(error));
   }

@@ -66,7 +66,7 @@ export class Host {
     }
   }
 
-  served(port: Port, path: string): ServedMethod | undefined {
+  findMethod(port: Port, path: string): ServedMethod | undefined {
     return this.listensOn(port) ? this.#ports.get(port)?.get(path) : undefined;
   }
 

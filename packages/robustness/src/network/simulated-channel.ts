@@ -214,7 +214,7 @@ export class SimulatedChannel implements Channel {
     refuse: (error: RpcError) => void,
   ): ServedMethod | undefined {
     const { port } = this.#options;
-    const served = host.served(port, method.path);
+    const served = host.findMethod(port, method.path);
     if (served) return served;
     const what = `The server does not implement the method ${method.path}`;
     refuse(

@@ -54,7 +54,7 @@ function set(folder: string, after: Deployment | ReplicaSet | Pod, before?: type
 }
 
 /** Simulates the controller writing a size while its cache is up to date. */
-function size(name: string, to: number, from?: number): void {
+function writeSize(name: string, to: number, from?: number): void {
   checker.onWrite(manager, from === undefined ? "create" : "change", `replicasets/${name}`);
   const before = from === undefined ? undefined : replicaSet(name, from);
   set("replicasets", replicaSet(name, to), before);
@@ -77,7 +77,7 @@ function take(name: string, of: string, isReady = true): void {
 function begin(): void {
   set("deployments", deployment(3));
   checker.onWatchEvent(manager, "deployments", deployment(3));
-  size("v1", 3);
+  writeSize("v1", 3);
   for (const name of ["a", "b", "c"]) make(name, "v1");
 }
 
@@ -86,27 +86,27 @@ const violatedGuarantees = (): string[] => checker.violations.map(({ guarantee }
 describe("RolloutChecker", () => {
   it("finds nothing wrong with a rollout within its bounds", () => {
     begin();
-    size("v2", 1);
+    writeSize("v2", 1);
     make("d", "v2", false);
-    size("v1", 2, 3);
+    writeSize("v1", 2, 3);
     take("a", "v1");
     expect(violatedGuarantees()).toEqual([]);
   });
 
   it("catches sizes beyond maxSurge", () => {
     begin();
-    size("v2", 2);
+    writeSize("v2", 2);
     expect(violatedGuarantees()).toEqual(["rollout-max-surge"]);
   });
 
   it("allows the controller to act on a stale Deployment for a limited time", async () => {
     begin();
     set("deployments", deployment(1), deployment(3));
-    size("v2", 1);
+    writeSize("v2", 1);
     expect(violatedGuarantees()).toEqual([]);
     checker.onWatchEvent(manager, "deployments", deployment(1));
     await world.runUntil(11_000);
-    size("v2", 2, 1);
+    writeSize("v2", 2, 1);
     expect(violatedGuarantees()).toEqual(["rollout-max-surge"]);
   });
 
@@ -124,7 +124,7 @@ describe("RolloutChecker", () => {
 
   it("catches available pods that are deleted beyond maxUnavailable", () => {
     begin();
-    size("v1", 1, 3);
+    writeSize("v1", 1, 3);
     take("a", "v1");
     expect(violatedGuarantees()).toEqual([]);
     take("b", "v1");
@@ -133,7 +133,7 @@ describe("RolloutChecker", () => {
 
   it("counts a failed pod as available while the controller may not know of the failure", async () => {
     begin();
-    size("v1", 1, 3);
+    writeSize("v1", 1, 3);
     set("pods", pod("c", "v1", false), pod("c", "v1"));
     take("a", "v1");
     expect(violatedGuarantees()).toEqual([]);
@@ -159,8 +159,8 @@ describe("RolloutChecker", () => {
     set("deployments", recreate, deployment(3));
     checker.onWatchEvent(manager, "deployments", recreate);
     return world.runUntil(11_000).then(() => {
-      size("v1", 0, 3);
-      size("v2", 3);
+      writeSize("v1", 0, 3);
+      writeSize("v2", 3);
       expect(violatedGuarantees()).toEqual(["rollout-recreate"]);
     });
   });
@@ -173,16 +173,16 @@ describe("RolloutChecker", () => {
       message,
       involvedObject: {},
     });
-    const tell = (message: string): void =>
+    const reportEvent = (message: string): void =>
       checker.onChange({
         key: "/events/default/e",
         version,
         before: undefined,
         after: event(message),
       });
-    tell("Scaled up replica set v1 from 0 to 3");
+    reportEvent("Scaled up replica set v1 from 0 to 3");
     expect(violatedGuarantees()).toEqual([]);
-    tell("Scaled down replica set v1 from 3 to 2");
+    reportEvent("Scaled down replica set v1 from 3 to 2");
     expect(violatedGuarantees()).toEqual(["rollout-events"]);
   });
 });

@@ -38,7 +38,7 @@ export class FailoverCaller {
       run.learn(response);
       return operation.recordAnswer(response);
     } catch (error) {
-      return operation.failed(error);
+      return operation.recordFailure(error);
     }
   }
 

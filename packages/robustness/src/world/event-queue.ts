@@ -23,7 +23,7 @@ class QueuedEvent implements Timer {
   cancel(): void {
     if (!this.callback) return;
     this.callback = undefined;
-    this.#queue.cancelled();
+    this.#queue.onCancelled();
   }
 }
 
@@ -70,12 +70,12 @@ export class EventQueue {
   }
 
   /** Adds an event at the present time, after all existing ones. */
-  now(nowMs: number, callback: () => void): void {
+  addNow(nowMs: number, callback: () => void): void {
     this.#present.push(new QueuedEvent(this, nowMs, this.#order++, callback));
   }
 
   /** Called when an event from `at` was cancelled. It stays in the heap for now. */
-  cancelled(): void {
+  onCancelled(): void {
     this.#cancelled++;
     if (this.#cancelled > this.#heap.size / 2 && this.#heap.size > CLEAN_MIN) this.#clean();
   }

@@ -64,7 +64,7 @@ export class SimulatedWorld implements World {
   }
 
   defer(callback: () => void): void {
-    this.#queue.now(this.#nowMs, callback);
+    this.#queue.addNow(this.#nowMs, callback);
   }
 
   /** The random numbers for a name. Each call with the same name continues the same stream. */

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { namesServer } from "./client-hello.js";
 
 /** The first message of Node's own client. */
-async function hello(servername: string): Promise<Buffer> {
+async function captureClientHello(servername: string): Promise<Buffer> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo; // A listening TCP server has this type of address.
@@ -33,7 +33,7 @@ it.each([
   ["web.test", true],
   ["", false],
 ])("detects whether a ClientHello for %j has a server name: %s", async (name, isNamed) => {
-  const bytes = await hello(name);
+  const bytes = await captureClientHello(name);
   for (const form of [bytes, inRecords(bytes, 50)]) {
     expect(namesServer(form)).toBe(isNamed);
     for (let end = 0; end < form.length; end++) {

@@ -88,7 +88,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
 
   it("speaks HTTP/2 before the client sends anything if ALPN selects h2", async () => {
     const { port } = await serve(SERVER_TLS);
-    const socket = await secure(port, { ALPNProtocols: ["h2", "http/1.1"] });
+    const socket = await connectSecurely(port, { ALPNProtocols: ["h2", "http/1.1"] });
     expect(socket.alpnProtocol).toBe("h2");
     if (transport === "grpc-js") socket.write(HELLO);
     expect((await bytesOf(socket, 4))[3]).toBe(SETTINGS_TYPE);
@@ -98,14 +98,14 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
   it("speaks HTTP/1.1 if ALPN selects it, and detects the protocol without ALPN", async () => {
     const { port } = await serve(SERVER_TLS);
     for (const ALPNProtocols of [["http/1.1"], undefined]) {
-      const socket = await secure(port, ALPNProtocols ? { ALPNProtocols } : {});
+      const socket = await connectSecurely(port, ALPNProtocols ? { ALPNProtocols } : {});
       expect(socket.alpnProtocol).toBe(ALPNProtocols?.[0] ?? false);
       socket.write("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
       expect(String(await bytesOf(socket, 12))).toMatch(/^HTTP\/1\.1 200/);
       socket.destroy();
     }
     if (transport === "grpc-js") return; // Node's HTTP/2 over TLS insists on ALPN.
-    const socket = await secure(port);
+    const socket = await connectSecurely(port);
     socket.write(HELLO.subarray(0, 5));
     await new Promise((resolve) => setImmediate(resolve));
     socket.write(HELLO.subarray(5));
@@ -121,26 +121,28 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
         const contextOf = (name: string) =>
           name === "named.test" ? createSecureContext(named) : undefined;
         const { port } = await serve({ ...own, contextOf }, { security });
-        const shown = async (servername?: string) => {
+        const readServerCertificate = async (servername?: string) => {
           const more = servername === undefined ? {} : { servername };
-          const socket = await secure(port, { rejectUnauthorized: false, ...more });
+          const socket = await connectSecurely(port, { rejectUnauthorized: false, ...more });
           const { subject } = socket.getPeerCertificate();
           socket.destroy();
           return subject.CN;
         };
         const ownName = own === RSA ? "rsa.example" : "localhost";
-        expect(await shown("named.test")).toBe("elsewhere");
+        expect(await readServerCertificate("named.test")).toBe("elsewhere");
         named = own === RSA ? OURS : RSA; // Simulates a change of the secret.
-        expect(await shown("named.test")).toBe(own === RSA ? "localhost" : "rsa.example");
-        expect(await shown("other.test")).toBe(ownName);
-        expect(await shown()).toBe(ownName);
+        expect(await readServerCertificate("named.test")).toBe(
+          own === RSA ? "localhost" : "rsa.example",
+        );
+        expect(await readServerCertificate("other.test")).toBe(ownName);
+        expect(await readServerCertificate()).toBe(ownName);
       }
     },
   );
 
   it("rejects a client during the handshake if it offers neither protocol", async () => {
     const { port } = await serve(SERVER_TLS);
-    await expect(secure(port, { ALPNProtocols: ["spdy/3"] })).rejects.toThrow(/./);
+    await expect(connectSecurely(port, { ALPNProtocols: ["spdy/3"] })).rejects.toThrow(/./);
   });
 
   it("rejects a missing or untrusted client certificate if one is required", async () => {
@@ -177,7 +179,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     expect(await check(port, OURS)).toBe(1);
     expect(identity()).toMatchObject({ commonName: "localhost" });
     await expect(check(port)).rejects.toMatchObject({ name: "RpcError" });
-    const socket = await secure(port, { ...OURS, ALPNProtocols: ["http/1.1"] });
+    const socket = await connectSecurely(port, { ...OURS, ALPNProtocols: ["http/1.1"] });
     socket.write("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
     expect(String(await bytesOf(socket, 12))).toMatch(/^HTTP\/1\.1 200/);
     socket.destroy();
@@ -336,7 +338,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
   });
 });
 
-async function secure(port: number, options: ConnectionOptions = {}): Promise<TLSSocket> {
+async function connectSecurely(port: number, options: ConnectionOptions = {}): Promise<TLSSocket> {
   const socket = connectTls({ host: "127.0.0.1", port, ca: OURS.cert, ...options });
   await once(socket, "secureConnect");
   return socket;

@@ -19,7 +19,7 @@ describe("createSwitchedChannel()", () => {
     const channel: Channel = createSwitchedChannel(() => reason);
     const request = HealthCheckRequest.create({ service: "a" });
     const { unary, stream, collect, duplex } = EchoService.methods;
-    const all = async (items: AsyncIterable<unknown>): Promise<void> => {
+    const expectNoItems = async (items: AsyncIterable<unknown>): Promise<void> => {
       for await (const _item of items) throw new Error("nothing can come");
     };
     async function* requests() {
@@ -27,9 +27,9 @@ describe("createSwitchedChannel()", () => {
     }
     await expect(channel.unary(unary, request)).rejects.toBe(reason);
     await expect(channel.clientStream(collect, requests())).rejects.toBe(reason);
-    await expect(all(channel.serverStream(stream, request))).rejects.toBe(reason);
+    await expect(expectNoItems(channel.serverStream(stream, request))).rejects.toBe(reason);
     const call = channel.duplex(duplex);
     await expect(call.send(request)).rejects.toBe(reason);
-    await expect(all(call.responses)).rejects.toBe(reason);
+    await expect(expectNoItems(call.responses)).rejects.toBe(reason);
   });
 });

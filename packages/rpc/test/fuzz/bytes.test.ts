@@ -214,7 +214,7 @@ describe("input split at any position", () => {
       rstStream(5, 7),
       ping(0, [1]),
     ];
-    const told = (chunks: readonly Uint8Array[]): unknown[] => {
+    const receiveChunks = (chunks: readonly Uint8Array[]): unknown[] => {
       const connection = client();
       const events = chunks.flatMap((chunk) => {
         connection.receive(chunk);
@@ -222,11 +222,11 @@ describe("input split at any position", () => {
       });
       return joinContent(events);
     };
-    const all = told(frames);
+    const all = receiveChunks(frames);
     expect(all).toHaveLength(7);
     const bytes = concatBytes(frames);
     for (let place = 0; place <= bytes.length; place++) {
-      expect(told([bytes.slice(0, place), bytes.slice(place)])).toEqual(all);
+      expect(receiveChunks([bytes.slice(0, place), bytes.slice(place)])).toEqual(all);
     }
   });
 });

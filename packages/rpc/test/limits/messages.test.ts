@@ -15,16 +15,16 @@ import { CALL_HEADERS } from "../support/grpc-caller.js";
 describe("one message in parts of one byte", () => {
   it("uses a bounded amount of memory", () => {
     const reader = new MessageReader({ messageBytesMax: 300_000 });
-    const used = (): number => {
+    const usedMemoryBytes = (): number => {
       const { heapUsed, arrayBuffers } = process.memoryUsage();
       return heapUsed + arrayBuffers;
     };
-    const before = used();
+    const before = usedMemoryBytes();
     reader.push(Uint8Array.of(0, 0, 0x04, 0x93, 0xe0));
     const part = Uint8Array.of(7);
     for (let i = 1; i < 300_000; i++) reader.push(part);
     // Keeping an array for each part would need 65 MB.
-    expect(used() - before).toBeLessThan(40_000_000);
+    expect(usedMemoryBytes() - before).toBeLessThan(40_000_000);
     const [message = part] = reader.push(part);
     expect(Buffer.compare(message, new Uint8Array(300_000).fill(7))).toBe(0);
   });

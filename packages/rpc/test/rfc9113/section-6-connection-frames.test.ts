@@ -357,9 +357,9 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
     client.connection.send(1, new Uint8Array(100));
     client.raw(settings([initialWindowSize, 0])).read();
     client.raw(windowUpdate(1, 10)); // From -10 to 0.
-    const sent = (): number =>
+    const countSentBytes = (): number =>
       client.frames.reduce((sum, one) => sum + (one.kind === "data" ? one.flowBytes : 0), 0);
-    expect(sent()).toBe(10);
-    expect(client.raw(windowUpdate(1, 1)) && sent()).toBe(11);
+    expect(countSentBytes()).toBe(10);
+    expect(client.raw(windowUpdate(1, 1)) && countSentBytes()).toBe(11);
   });
 });

@@ -29,14 +29,14 @@ describe("a server's socket", () => {
     await once(socket, "close");
     return frames;
   };
-  const opened = (): Socket => {
+  const openSocket = (): Socket => {
     const socket = connect(port, "127.0.0.1");
     socket.write(concatBytes([PREFACE, settings(), SETTINGS_ACK]));
     return socket;
   };
 
   it("answers earlier frames, then closes after a GOAWAY with an error", async () => {
-    const socket = opened();
+    const socket = openSocket();
     socket.write(concatBytes([ping(), data(0), ping()]));
     const types = (await framesOf(socket)).map(({ type }) => type);
     expect(types.at(-1)).toBe(Type.goaway);
@@ -44,7 +44,7 @@ describe("a server's socket", () => {
   });
 
   it("closes even if the client keeps sending", async () => {
-    const socket = opened();
+    const socket = openSocket();
     socket.on("error", () => {}); // The test writes to a closed socket on purpose.
     socket.write(data(0));
     const frames = framesOf(socket);

@@ -4,7 +4,7 @@
  */
 import type { TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import { checkNodeAffinity, checkSpread } from "@sagong/api/types";
-import { all, type Check, checkEach, checkFields } from "@sagong/api/validation";
+import { combineChecks, type Check, checkEach, checkFields } from "@sagong/api/validation";
 import type { ScoringStrategy, ShapePoint, WeighedResource } from "../plugins/allocation-score.js";
 import type { PluginSettings } from "../plugins/plugin-definitions.js";
 import type {
@@ -139,7 +139,7 @@ const SPREAD: ArgsDefinition<PodTopologySpreadArgs> = {
       errors.notSupported(path, defaultingType, ["List", "System"]);
     else if (defaultingType === "System" && defaultConstraints.length > 0)
       errors.invalid(path, defaultingType, "when .defaultConstraints are not empty");
-    all(checkEach(NO_SELECTOR), checkSpread)(
+    combineChecks(checkEach(NO_SELECTOR), checkSpread)(
       defaultConstraints,
       `${at}.defaultConstraints`,
       errors,

@@ -90,7 +90,7 @@ describe("configuredResourcesFit()", () => {
 
 describe("configuredNodeAffinity()", () => {
   const match = (key: string) => ({ matchExpressions: [{ key, operator: "Exists" }] });
-  const labelled = (name: string, ...keys: string[]): CandidateNode =>
+  const nodeWithLabels = (name: string, ...keys: string[]): CandidateNode =>
     nodeInfoOf(nodeOf(name, { labels: Object.fromEntries(keys.map((key) => [key, ""])) }));
 
   it("enforces the scheduler's added affinity together with the pod's own", () => {
@@ -99,9 +99,11 @@ describe("configuredNodeAffinity()", () => {
       requiredDuringSchedulingIgnoredDuringExecution: required,
     });
     const picky = podOf("p", { spec: { nodeSelector: { ssd: "" } } });
-    const reasons = [labelled("a"), labelled("b", "batch"), labelled("c", "batch", "ssd")].map(
-      (one) => refusalBy(told, picky, one)?.reasons[0],
-    );
+    const reasons = [
+      nodeWithLabels("a"),
+      nodeWithLabels("b", "batch"),
+      nodeWithLabels("c", "batch", "ssd"),
+    ].map((one) => refusalBy(told, picky, one)?.reasons[0]);
     expect(reasons).toEqual([
       "node(s) didn't match scheduler-enforced node affinity",
       "node(s) didn't match Pod's node affinity/selector",
@@ -114,7 +116,11 @@ describe("configuredNodeAffinity()", () => {
       preferredDuringSchedulingIgnoredDuringExecution: [{ weight, preference: match(key) }],
     });
     const pod = podOf("p", { spec: { affinity: { nodeAffinity: prefer(10, "ssd") } } });
-    const nodes = [labelled("a", "ssd"), labelled("b", "near"), labelled("c", "ssd", "near")];
+    const nodes = [
+      nodeWithLabels("a", "ssd"),
+      nodeWithLabels("b", "near"),
+      nodeWithLabels("c", "ssd", "near"),
+    ];
     expect(scoresBy(configuredNodeAffinity(prefer(30, "near")), pod, nodes)).toEqual({
       a: 25,
       b: 75,

@@ -22,18 +22,24 @@ describe("SchedulingQueue", () => {
 
   const pod = (name: string, priority?: number): Pod =>
     podOf(name, priority === undefined ? {} : { spec: { priority } });
-  const next = async (): Promise<string | undefined> => (await queue.next())?.metadata.name;
+  const nextPodName = async (): Promise<string | undefined> => (await queue.next())?.metadata.name;
   const key = (name: string): string => podKey(pod(name));
   /** Tries the pod once without success. */
   const fail = async (name: string, helpedBy = ROOM): Promise<void> => {
-    expect(await next()).toBe(name);
+    expect(await nextPodName()).toBe(name);
     queue.addUnschedulable(key(name), helpedBy);
   };
 
   it("next() takes the highest priority first, then the order of arrival (SQ1)", async () => {
     for (const one of [pod("a"), pod("b", 10), pod("c"), pod("d", 10), pod("e", -1)])
       queue.set(one);
-    const order = [await next(), await next(), await next(), await next(), await next()];
+    const order = [
+      await nextPodName(),
+      await nextPodName(),
+      await nextPodName(),
+      await nextPodName(),
+      await nextPodName(),
+    ];
     expect(order).toEqual(["b", "d", "a", "c", "e"]);
   });
 
@@ -46,13 +52,13 @@ describe("SchedulingQueue", () => {
   });
 
   it("next() waits for a pod if the queue is empty", async () => {
-    const waiting = next();
+    const waiting = nextPodName();
     queue.set(pod("late"));
     expect(await waiting).toBe("late");
   });
 
   it("next() ends when the queue is closed", async () => {
-    const waiting = next();
+    const waiting = nextPodName();
     queue.close();
     expect(await waiting).toBeUndefined();
     expect(clock.nextAtMs()).toBeUndefined();
@@ -62,13 +68,13 @@ describe("SchedulingQueue", () => {
     queue.set(pod("active"));
     queue.remove(key("active"));
     queue.set(pod("trying"));
-    expect(await next()).toBe("trying");
+    expect(await nextPodName()).toBe("trying");
     queue.remove(key("trying"));
     queue.addUnschedulable(key("trying"), ROOM);
     queue.onClusterEvent({ event: "pod-removed" });
     expect(queue.size).toBe(0);
     queue.set(pod("last"));
-    expect(await next()).toBe("last");
+    expect(await nextPodName()).toBe("last");
   });
 
   it("onClusterEvent() requeues only the pods that the event may help", async () => {
@@ -93,11 +99,11 @@ describe("SchedulingQueue", () => {
     await fail("c");
     await fail("a");
     queue.resume(key("a"));
-    expect([await next(), await next()]).toEqual(["a", "b"]);
+    expect([await nextPodName(), await nextPodName()]).toEqual(["a", "b"]);
     queue.set(pod("d"));
     queue.onClusterEvent({ event: "pod-removed" });
     queue.resume(key("c"));
-    expect([await next(), await next()]).toEqual(["c", "d"]);
+    expect([await nextPodName(), await nextPodName()]).toEqual(["c", "d"]);
   });
 
   it("resume() restores a pod's position even if it has become active meanwhile (SQ1)", async () => {
@@ -105,9 +111,9 @@ describe("SchedulingQueue", () => {
     await fail("a");
     queue.onClusterEvent({ event: "pod-removed" });
     clock.advance(10_000);
-    expect(await next()).toBe("b"); // Ends the delays that are over.
+    expect(await nextPodName()).toBe("b"); // Ends the delays that are over.
     queue.resume(key("a"));
-    expect([await next(), await next()]).toEqual(["a", "c"]);
+    expect([await nextPodName(), await nextPodName()]).toEqual(["a", "c"]);
   });
 
   it("fail() moves an unschedulable pod to the error backoff", async () => {
@@ -116,14 +122,14 @@ describe("SchedulingQueue", () => {
     queue.fail(key("a"));
     queue.onClusterEvent({ event: "pod-removed" });
     expect(queue.placeOf(key("a"))).toBe("failed");
-    const waiting = next();
+    const waiting = nextPodName();
     clock.advance(1_000);
     expect(await waiting).toBe("a");
   });
 
   it("onClusterEvent() applies to a pod that is being scheduled (SQ2)", async () => {
     queue.set(pod("a"));
-    expect(await next()).toBe("a");
+    expect(await nextPodName()).toBe("a");
     queue.onClusterEvent({ event: "pod-removed" });
     queue.addUnschedulable(key("a"), ROOM);
     expect(queue.placeOf(key("a"))).toBe("backoff");
@@ -141,8 +147,8 @@ describe("SchedulingQueue", () => {
     await fail("a");
     queue.onClusterEvent({ event: "pod-removed" });
     queue.set(pod("b"));
-    expect(await next()).toBe("b");
-    expect(await next()).toBe("a");
+    expect(await nextPodName()).toBe("b");
+    expect(await nextPodName()).toBe("a");
     expect(clock.monotonicMs()).toBe(0);
   });
 
@@ -153,18 +159,18 @@ describe("SchedulingQueue", () => {
     clock.advance(999);
     queue.set(pod("b"));
     queue.set(pod("c"));
-    expect(await next()).toBe("b");
+    expect(await nextPodName()).toBe("b");
     clock.advance(1);
-    expect(await next()).toBe("a");
-    expect(await next()).toBe("c");
+    expect(await nextPodName()).toBe("a");
+    expect(await nextPodName()).toBe("c");
   });
 
   it("addFailed() backs off from 1 s to 10 s, even if the queue is otherwise empty", async () => {
     queue.set(pod("a"));
-    expect(await next()).toBe("a");
+    expect(await nextPodName()).toBe("a");
     for (const waitMs of [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]) {
       queue.addFailed(key("a"));
-      const waiting = next();
+      const waiting = nextPodName();
       clock.advance(waitMs - 1);
       expect(queue.placeOf(key("a"))).toBe("failed");
       clock.advance(1);
@@ -194,7 +200,7 @@ describe("SchedulingQueue", () => {
     queue.onClusterEvent({ event: "node-added" });
     expect(queue.placeOf(key("a"))).toBe("gated");
     queue.set(pod("a"));
-    expect(await next()).toBe("a");
+    expect(await nextPodName()).toBe("a");
   });
 
   it("requeues a pod that has been unschedulable for 5 minutes", async () => {
@@ -203,6 +209,6 @@ describe("SchedulingQueue", () => {
     clock.advance(299_999);
     expect(queue.placeOf(key("a"))).toBe("unschedulable");
     clock.advance(30_000);
-    expect(await next()).toBe("a");
+    expect(await nextPodName()).toBe("a");
   });
 });

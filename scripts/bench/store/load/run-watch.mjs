@@ -278,8 +278,8 @@ class Writer {
       deliveries.onDone = () => this.#afterDelivery();
       const seconds = this.#job.seconds * 1_000;
       timers.push(setTimeout(() => this.#end(), seconds));
-      const tooLong = () => reject(new Error(this.#state()));
-      timers.push(setTimeout(tooLong, seconds + DRAIN_LIMIT_MS));
+      const rejectOnTimeout = () => reject(new Error(this.#state()));
+      timers.push(setTimeout(rejectOnTimeout, seconds + DRAIN_LIMIT_MS));
       if (this.#job.rate !== undefined) timers.push(setInterval(() => this.#pace(), TICK_MS));
       else for (let i = 0; i < (this.#job.window ?? 1); i++) this.#put();
     }).finally(() => {

@@ -30,9 +30,9 @@ test.each(SAMPLES.map((sample) => [nameOf(sample), sample]))(
     const all = casesOf(sample);
     const right = unpackAnswers(answers[name]);
     expect(right).toHaveLength(all.length);
-    const some = (list) => list.filter((_, i) => i % EACH === 0);
-    const own = await server.askAll(sample, some(all));
-    const differences = differencesOf(some(all), some(right), own);
+    const takeSample = (list) => list.filter((_, i) => i % EACH === 0);
+    const own = await server.askAll(sample, takeSample(all));
+    const differences = differencesOf(takeSample(all), takeSample(right), own);
     expect(differences.filter((one) => !isExplained(one))).toEqual([]);
   },
 );

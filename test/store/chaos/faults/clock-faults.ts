@@ -18,16 +18,16 @@ export const CLOCK_FAULTS: readonly ChaosFault[] = [
   {
     group: "clock",
     name: "jump-forward",
-    strike: async (scene) => await jump(scene, pickMember(scene), farOff(scene)),
+    strike: async (scene) => await jumpClock(scene, pickMember(scene), farOff(scene)),
   },
   {
     group: "clock",
     name: "jump-back",
-    strike: async (scene) => await jump(scene, pickMember(scene), -farOff(scene)),
+    strike: async (scene) => await jumpClock(scene, pickMember(scene), -farOff(scene)),
   },
-  { group: "clock", name: "skew", strike: skew },
-  { group: "clock", name: "strobe", strike: strobe },
-  { group: "clock", name: "drift", strike: drift },
+  { group: "clock", name: "skew", strike: skewClocks },
+  { group: "clock", name: "strobe", strike: strobeClock },
+  { group: "clock", name: "drift", strike: driftClock },
 ];
 
 /** A difference of seconds, or of a year. */
@@ -35,13 +35,13 @@ function farOff({ random }: Scene): number {
   return randomBelow(random, 2) === 0 ? randomBelow(random, 30 * SECOND_MS) : 365 * DAY_MS;
 }
 
-async function jump(scene: Scene, member: ChaosMember, byMs: number): Promise<void> {
+async function jumpClock(scene: Scene, member: ChaosMember, byMs: number): Promise<void> {
   scene.note(`its wall clock jumps by ${byMs} ms, and back`, member);
   setClock(member, byMs);
   await scene.hold(...WRONG_MS);
 }
 
-async function skew(scene: Scene): Promise<void> {
+async function skewClocks(scene: Scene): Promise<void> {
   for (const member of scene.cluster.members) {
     const byMs = randomBelow(scene.random, 120 * SECOND_MS) - 60 * SECOND_MS;
     scene.note(`its wall clock is ${byMs} ms off`, member);
@@ -50,7 +50,7 @@ async function skew(scene: Scene): Promise<void> {
   await scene.hold(...WRONG_MS);
 }
 
-async function strobe(scene: Scene): Promise<void> {
+async function strobeClock(scene: Scene): Promise<void> {
   const member = pickMember(scene);
   scene.note("its wall clock jumps back and forth by up to 100 s", member);
   for (let i = 0; i < STROBES; i++) {
@@ -59,7 +59,7 @@ async function strobe(scene: Scene): Promise<void> {
   }
 }
 
-async function drift(scene: Scene): Promise<void> {
+async function driftClock(scene: Scene): Promise<void> {
   const member = pickMember(scene);
   const perStepMs = randomBelow(scene.random, 2) === 0 ? 200 : -40;
   scene.note(`its wall clock gains ${perStepMs} ms in each 50`, member);

@@ -25,7 +25,7 @@ export const NETWORK_FAULTS: readonly ChaosFault[] = [
   { group: "network", name: "flapping", strike: flapLinks },
   { group: "network", name: "isolate-leader", strike: isolateLeader },
   { group: "network", name: "client-side-cut", strike: clientSideCut },
-  { group: "network", name: "loss", strike: loss },
+  { group: "network", name: "loss", strike: dropPackets },
   { group: "network", name: "delay", strike: delay },
   { group: "network", name: "slow-link", strike: slowDownLink },
   { group: "network", name: "stall", strike: stall },
@@ -105,7 +105,7 @@ async function clientSideCut(scene: Scene): Promise<void> {
   await cutFor(scene, bothWays([[CLIENTS, member.name]]));
 }
 
-async function loss(scene: Scene): Promise<void> {
+async function dropPackets(scene: Scene): Promise<void> {
   const { cluster, random } = scene;
   const share = (5 + randomBelow(random, 30)) / 100;
   const links = linksOfAll(cluster.members);

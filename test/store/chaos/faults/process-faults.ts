@@ -52,7 +52,7 @@ export const PROCESS_FAULTS: readonly ChaosFault[] = [
     strike: async (scene) => await pause(scene, await pickFollower(scene), LONG_PAUSE_MS),
   },
   { group: "process", name: "cpu-throttle", strike: throttle },
-  { group: "process", name: "memory-pressure", needsMemoryLimits: true, strike: squeeze },
+  { group: "process", name: "memory-pressure", needsMemoryLimits: true, strike: limitMemory },
 ];
 
 async function kill(scene: Scene, members: readonly ChaosMember[]): Promise<void> {
@@ -105,7 +105,7 @@ async function throttle(scene: Scene): Promise<void> {
  * pages that it can read again (the program's own code), and kills the process if that is not
  * enough.
  */
-async function squeeze(scene: Scene): Promise<void> {
+async function limitMemory(scene: Scene): Promise<void> {
   const member = pickMember(scene);
   const moreKib = randomBelow(scene.random, MORE_KIB_MAX);
   scene.note(`gets ${moreKib} KiB more memory, and no more`, member);

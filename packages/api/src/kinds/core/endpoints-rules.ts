@@ -10,7 +10,7 @@ import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../../m
 import { checkEndpointIp, checkIp } from "../../types/address.js";
 import { checkPortReference, PROTOCOLS } from "../../types/container-port.js";
 import {
-  all,
+  combineChecks,
   type Check,
   checkEach,
   checkFields,
@@ -33,7 +33,7 @@ const ADDRESSES = checkEach(
   }),
 );
 
-const PORTS: Check<readonly EndpointPort[]> = all(
+const PORTS: Check<readonly EndpointPort[]> = combineChecks(
   (ports, at, errors) => {
     for (const [i, { name }] of ports.entries())
       if (ports.length > 1 && isEmpty(name)) errors.required(`${at}[${i}].name`);
@@ -51,7 +51,7 @@ const PORTS: Check<readonly EndpointPort[]> = all(
 );
 
 const SUBSETS: Check<readonly EndpointSubset[]> = checkEach(
-  all(
+  combineChecks(
     ({ addresses, notReadyAddresses }, at, errors) => {
       if (isEmpty(addresses ?? []) && isEmpty(notReadyAddresses ?? []))
         errors.required(at, "must specify `addresses` or `notReadyAddresses`");

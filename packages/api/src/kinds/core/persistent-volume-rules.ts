@@ -14,7 +14,7 @@ import { checkAccessModes } from "../../types/persistent-volume-claim-spec.js";
 import { amountOf } from "../../types/resource-requirements.js";
 import { checkCsiDriver, checkHostPath, checkNfs } from "../../types/volume-source.js";
 import {
-  all,
+  combineChecks,
   type Check,
   checkFields,
   checkFormat,
@@ -56,7 +56,7 @@ const SOURCES = {
   }),
 } as const;
 
-const SPEC: Check<PersistentVolumeSpec> = all(
+const SPEC: Check<PersistentVolumeSpec> = combineChecks(
   checkFields<PersistentVolumeSpec>({ accessModes: required(checkAccessModes) }),
   checkCapacity,
   checkFields<PersistentVolumeSpec>({

@@ -15,7 +15,7 @@ import {
 import { checkEndpointIp, checkIp } from "../../types/address.js";
 import { PROTOCOLS } from "../../types/container-port.js";
 import {
-  all,
+  combineChecks,
   type Check,
   checkDistinct,
   checkEach,
@@ -46,7 +46,7 @@ const hints = (
 ): Check<readonly { readonly name: string }[]> =>
   atMost(
     MAX_HINTS,
-    all(checkDistinct("name"), checkEach(checkFields({ name: checkFormat(errorsOf) }))),
+    combineChecks(checkDistinct("name"), checkEach(checkFields({ name: checkFormat(errorsOf) }))),
   );
 
 const ENDPOINT = checkFields<Endpoint>({
@@ -65,7 +65,7 @@ const ENDPOINT = checkFields<Endpoint>({
 
 const PORTS: Check<readonly EndpointPort[]> = atMost(
   MAX_PORTS,
-  all(
+  combineChecks(
     checkEach(
       checkFields<EndpointPort>({
         name: (name, ...to) => {

@@ -20,7 +20,7 @@ import { warningsOfPods } from "./existing-pods.js";
 let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());
 
-async function cluster(configuration?: unknown) {
+async function openCluster(configuration?: unknown) {
   const configurations = new Map([["PodSecurity", configuration]]);
   const admission = createAdmission({ configurations }, { logger: silentLogger });
   opened = await openMemoryCluster({ clock: realClock(), admission });
@@ -48,7 +48,7 @@ const WHY = 'privileged (container "a" must not set securityContext.privileged=t
 
 describe("PodSecurity", () => {
   it("rejects a pod that violates its namespace's level, and warns about such a deployment", async () => {
-    const { create, namespace } = await cluster();
+    const { create, namespace } = await openCluster();
     await namespace("strict", { "pod-security.kubernetes.io/enforce": "baseline" });
     await expect(create(PODS, pod("strict"))).rejects.toThrow(
       `pods "p" is forbidden: violates PodSecurity "baseline:latest": ${WHY}`,
@@ -64,7 +64,7 @@ describe("PodSecurity", () => {
   });
 
   it("takes defaults and exemptions from the configuration", async () => {
-    const { create, namespace } = await cluster({
+    const { create, namespace } = await openCluster({
       defaults: { enforce: "baseline", "enforce-version": "v1.30" },
       exemptions: { namespaces: ["free"] },
     });
@@ -80,7 +80,7 @@ describe("PodSecurity", () => {
   });
 
   it("rejects an invalid label", async () => {
-    const { namespace } = await cluster();
+    const { namespace } = await openCluster();
     await expect(namespace("odd", { "pod-security.kubernetes.io/warn": "x" })).rejects.toThrow(
       'metadata.labels[pod-security.kubernetes.io/warn]: Invalid value: "x": must be one of privileged, baseline, restricted',
     );
@@ -95,26 +95,26 @@ describe("PodSecurity and host processes", () => {
   const HOST = 'host processes (container "h" must not use the image "host"';
 
   it("rejects every way to request host processes, in all versions", async () => {
-    const { client, create, namespace } = await cluster();
+    const { client, create, namespace } = await openCluster();
     await namespace("strict", {
       ...BASELINE,
       "pod-security.kubernetes.io/enforce-version": "v1.0",
     });
     await client.create(RUNTIME_CLASSES, { metadata: { name: "bare" }, handler: "process" });
-    const tried = (spec: object) =>
+    const createPod = (spec: object) =>
       create(PODS, { metadata, spec: { containers: [plain], ...spec } } as KubeObject);
-    await expect(tried({ containers: [host] })).rejects.toThrow(HOST);
-    await expect(tried({ initContainers: [host] })).rejects.toThrow(HOST);
-    await expect(tried({ runtimeClassName: "bare" })).rejects.toThrow(
+    await expect(createPod({ containers: [host] })).rejects.toThrow(HOST);
+    await expect(createPod({ initContainers: [host] })).rejects.toThrow(HOST);
+    await expect(createPod({ runtimeClassName: "bare" })).rejects.toThrow(
       'host processes (pod must not use runtime class "bare"',
     );
-    await tried({});
-    const patched = (spec: object, subresource?: string) =>
+    await createPod({});
+    const patchPod = (spec: object, subresource?: string) =>
       client.patch(PODS, metadata, { spec }, { type: "strategic-merge", subresource });
-    await expect(patched({ containers: [{ name: "a", image: "host" }] })).rejects.toThrow(
+    await expect(patchPod({ containers: [{ name: "a", image: "host" }] })).rejects.toThrow(
       "host processes",
     );
-    await expect(patched({ ephemeralContainers: [host] }, "ephemeralcontainers")).rejects.toThrow(
+    await expect(patchPod({ ephemeralContainers: [host] }, "ephemeralcontainers")).rejects.toThrow(
       HOST,
     );
     const labels = { app: "a" };
@@ -127,7 +127,7 @@ describe("PodSecurity and host processes", () => {
 
   it("answers the dry-run check only for nodes, and applies the cluster default", async () => {
     const name = "system:node:a";
-    const { create, namespace } = await cluster({
+    const { create, namespace } = await openCluster({
       defaults: { enforce: "restricted" },
       exemptions: { namespaces: ["free"], usernames: [name] },
     });

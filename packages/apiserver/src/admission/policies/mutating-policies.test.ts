@@ -17,7 +17,7 @@ import { createAdmission } from "../create-admission.js";
 let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());
 
-async function cluster(mutation: Mutation, more: Partial<MutatingAdmissionPolicySpec> = {}) {
+async function openCluster(mutation: Mutation, more: Partial<MutatingAdmissionPolicySpec> = {}) {
   const admission = createAdmission({}, { logger: silentLogger });
   opened = await openMemoryCluster({ clock: realClock(), admission });
   const { client, registry } = opened;
@@ -47,7 +47,7 @@ describe("a MutatingAdmissionPolicy", () => {
   it("merges an apply configuration into the request's object", async () => {
     const expression =
       'Object{metadata: Object.metadata{labels: {"team": "red"}}, data: {"b": object.data.a}}';
-    const create = await cluster({
+    const create = await openCluster({
       patchType: "ApplyConfiguration",
       applyConfiguration: { expression },
     });
@@ -61,13 +61,13 @@ describe("a MutatingAdmissionPolicy", () => {
   it("applies JSON patches with computed paths", async () => {
     const expression =
       '[JSONPatch{op: "add", path: "/metadata/labels/" + jsonpatch.escapeKey("example.com/team"), value: "red"}]';
-    const create = await cluster({ patchType: "JSONPatch", jsonPatch: { expression } });
+    const create = await openCluster({ patchType: "JSONPatch", jsonPatch: { expression } });
     expect((await create("x")).metadata.labels).toEqual({ own: "yes", "example.com/team": "red" });
   });
 
   it("is rejected if an expression cannot return an object or patches", async () => {
     const refused = async (mutation: Mutation, more?: Partial<MutatingAdmissionPolicySpec>) => {
-      const error = await cluster(mutation, more).catch((error: unknown) => String(error));
+      const error = await openCluster(mutation, more).catch((error: unknown) => String(error));
       await opened?.close();
       return error;
     };
@@ -91,12 +91,12 @@ describe("a MutatingAdmissionPolicy", () => {
       patchType: "ApplyConfiguration",
       applyConfiguration: { expression: "Object{data: object.none}" },
     };
-    const create = await cluster(mutation);
+    const create = await openCluster(mutation);
     await expect(create("x")).rejects.toThrow(
       /^policy 'p' with binding 'b' denied request: .*no such key: none/,
     );
     await opened?.close();
-    expect((await (await cluster(mutation, { failurePolicy: "Ignore" }))("x")).data).toEqual({
+    expect((await (await openCluster(mutation, { failurePolicy: "Ignore" }))("x")).data).toEqual({
       a: "1",
     });
   });
@@ -106,7 +106,7 @@ describe("a MutatingAdmissionPolicy", () => {
       patchType: "ApplyConfiguration",
       applyConfiguration: { expression: 'Object{data: {"b": "2"}}' },
     };
-    await cluster(mutation);
+    await openCluster(mutation);
     const { client, registry } = opened!; // `cluster()` has opened it.
     for (const kind of servedKinds("api/beta=true"))
       if (kind.resource.startsWith("mutatingadmission")) registry.catalogue.add(kind);
@@ -119,7 +119,7 @@ describe("a MutatingAdmissionPolicy", () => {
   });
 
   it("needs a binding that names it and matches object writes", async () => {
-    await cluster({ patchType: "JSONPatch", jsonPatch: { expression: "[]" } });
+    await openCluster({ patchType: "JSONPatch", jsonPatch: { expression: "[]" } });
     const refused = (spec: object) =>
       opened!.client // `cluster()` has opened it.
         .create(MUTATING_ADMISSION_POLICY_BINDING, { metadata: { name: "c" }, spec })

@@ -39,12 +39,15 @@ interface Bound {
   readonly paramRef?: ParamRef;
 }
 
-async function cluster() {
+async function openCluster() {
   const admission = createAdmission({}, { logger: silentLogger });
   opened = await openMemoryCluster({ clock: realClock(), admission, authorizer: ADMIN_ACCESS });
   const { client, registry } = opened;
   /** Creates an object, and waits until the API server's cache contains it. */
-  const known = async <T extends KubeObject>(resource: Resource<T>, object: T): Promise<void> => {
+  const createAndWaitForCache = async <T extends KubeObject>(
+    resource: Resource<T>,
+    object: T,
+  ): Promise<void> => {
     const { metadata } = await client.create(resource, object);
     await registry
       .cacheOf(resource as never)
@@ -56,9 +59,12 @@ async function cluster() {
     binding: Bound = {},
   ): Promise<void> => {
     const whole = { matchConstraints: { resourceRules: [MAPS] }, ...spec };
-    await known(VALIDATING_ADMISSION_POLICY, { metadata: { name }, spec: whole });
+    await createAndWaitForCache(VALIDATING_ADMISSION_POLICY, { metadata: { name }, spec: whole });
     const bound = { policyName: name, validationActions: ["Deny"], ...binding };
-    await known(VALIDATING_ADMISSION_POLICY_BINDING, { metadata: { name }, spec: bound });
+    await createAndWaitForCache(VALIDATING_ADMISSION_POLICY_BINDING, {
+      metadata: { name },
+      spec: bound,
+    });
   };
   const create = async (
     name: string,
@@ -77,7 +83,7 @@ async function cluster() {
 
 describe("a ValidatingAdmissionPolicy", () => {
   it("rejects a violating object with its own message", async () => {
-    const { enforce, create } = await cluster();
+    const { enforce, create } = await openCluster();
     await enforce("small", {
       variables: [{ name: "count", expression: "size(object.data)" }],
       validations: [
@@ -97,7 +103,7 @@ describe("a ValidatingAdmissionPolicy", () => {
   });
 
   it("can warn and audit instead of denying", async () => {
-    const { enforce, create } = await cluster();
+    const { enforce, create } = await openCluster();
     await enforce(
       "loud",
       {
@@ -117,7 +123,7 @@ describe("a ValidatingAdmissionPolicy", () => {
   });
 
   it("takes its parameters from an object that the binding names", async () => {
-    const { enforce, create } = await cluster();
+    const { enforce, create } = await openCluster();
     await create("limits", { most: "1" });
     const spec = {
       paramKind: { apiVersion: "v1", kind: "ConfigMap" },
@@ -134,7 +140,7 @@ describe("a ValidatingAdmissionPolicy", () => {
   });
 
   it("can use the namespace object and the authorizer", async () => {
-    const { enforce, create, client } = await cluster();
+    const { enforce, create, client } = await openCluster();
     await enforce("by-right", {
       validations: [
         { expression: "namespaceObject.metadata.name == 'default'" },
@@ -154,7 +160,7 @@ describe("a ValidatingAdmissionPolicy", () => {
   });
 
   it("rejects the request if evaluation fails, unless its failure policy is Ignore", async () => {
-    const { enforce, create, client } = await cluster();
+    const { enforce, create, client } = await openCluster();
     const validations = [{ expression: "object.spec.replicas > 1" }];
     await enforce("ignored", { validations, failurePolicy: "Ignore" });
     await create("a");
@@ -166,7 +172,7 @@ describe("a ValidatingAdmissionPolicy", () => {
   });
 
   it("is stopped if it would run forever", async () => {
-    const { enforce, create } = await cluster();
+    const { enforce, create } = await openCluster();
     const digits = "[1,2,3,4,5,6,7,8,9,10]";
     const expression = ["a", "b", "c", "d", "e", "f", "g", "h"].reduceRight(
       (body, name) => `${digits}.all(${name}, ${body})`,
@@ -177,14 +183,14 @@ describe("a ValidatingAdmissionPolicy", () => {
   });
 
   it("fails if a variable refers to itself", async () => {
-    const { enforce, create } = await cluster();
+    const { enforce, create } = await openCluster();
     const variables = [{ name: "a", expression: "dyn(variables).a" }];
     await enforce("cycle", { variables, validations: [{ expression: "variables.a == 1" }] });
     await expect(create("a")).rejects.toThrow('variable "a" refers to itself');
   });
 
   it("is rejected if it does not compile", async () => {
-    const { enforce } = await cluster();
+    const { enforce } = await openCluster();
     await expect(enforce("odd", { validations: [{ expression: "object.x ==" }] })).rejects.toThrow(
       /spec\.validations\[0\]\.expression: Invalid value: "object\.x ==": compilation failed: ERROR: <input>:1:12/,
     );
@@ -194,7 +200,7 @@ describe("a ValidatingAdmissionPolicy", () => {
   });
 
   it("sees the object converted to the version that its rules name", async () => {
-    const { enforce, client } = await cluster();
+    const { enforce, client } = await openCluster();
     const rule = {
       ...MAPS,
       apiGroups: ["apps"],

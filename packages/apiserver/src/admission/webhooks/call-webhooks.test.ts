@@ -62,7 +62,7 @@ const RULE: RuleWithOperations = {
   resources: ["configmaps"],
 };
 
-async function cluster() {
+async function openCluster() {
   const webhooks = new WebhookClient({
     clock: realClock(),
     connectToService: () => Promise.reject(new Error("there are no services")),
@@ -102,7 +102,7 @@ const create = (client: InProcessClient, name: string, labels?: Record<string, s
 
 describe("a mutating webhook", () => {
   it("changes an object, and its changes are validated like the request", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const server = await startWebhook(() =>
       patchTo({ op: "add", path: "/data", value: { by: "hook" } }),
     );
@@ -130,7 +130,7 @@ describe("a mutating webhook", () => {
   });
 
   it("is called in name order, and again if a later webhook changes the object", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const append = (letter: string) => (request: AskedRequest) => {
       const seen = request.object?.metadata.labels?.["seen"] ?? "";
       if (seen.endsWith(letter)) return {};
@@ -144,7 +144,7 @@ describe("a mutating webhook", () => {
   });
 
   it("receives and returns 64-bit integers without losing digits", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const path = "/spec/tolerations/0/tolerationSeconds";
     const server = await startWebhook(() =>
       patchTo(
@@ -172,7 +172,7 @@ describe("a mutating webhook", () => {
   });
 
   it("cannot change an object's namespace", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const path = "/metadata/namespace";
     const server = await startWebhook(() => patchTo({ op: "replace", path, value: "kube-system" }));
     await register(MUTATING_WEBHOOK_CONFIGURATION, "moves", server);
@@ -182,7 +182,7 @@ describe("a mutating webhook", () => {
 
 describe("a validating webhook", () => {
   it("rejects with its own message, and is called once", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const status = { code: 403, reason: "Forbidden", message: "not today" };
     const server = await startWebhook(() => ({ allowed: false, status }));
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "refuses", server);
@@ -195,7 +195,7 @@ describe("a validating webhook", () => {
   });
 
   it("sees deletions, and the old object of an update", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const server = await startWebhook();
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "sees", server);
     const { metadata } = await create(client, "a");
@@ -214,7 +214,7 @@ describe("a validating webhook", () => {
   });
 
   it("sees the number of replicas in a scale request", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const server = await startWebhook();
     const rule = { ...RULE, apiGroups: ["apps"], resources: ["deployments/scale"] };
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "scales", server, { rules: [rule] });
@@ -237,7 +237,7 @@ describe("a validating webhook", () => {
   });
 
   it("sees the body of a subresource request, not the resulting object", async () => {
-    const { client, register, registry } = await cluster();
+    const { client, register, registry } = await openCluster();
     const server = await startWebhook();
     const rules = [{ ...RULE, resources: ["pods/binding", "pods/exec"] }];
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "parts", server, { rules });
@@ -255,7 +255,7 @@ describe("a validating webhook", () => {
   });
 
   it("is not called if its selectors exclude the write", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const server = await startWebhook();
     const objectSelector = { matchLabels: { watched: "yes" } };
     const namespaceSelector = { matchLabels: { team: "red" } };
@@ -270,7 +270,7 @@ describe("a validating webhook", () => {
   });
 
   it("is called only for requests that meet its match conditions", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const server = await startWebhook();
     const expression = "has(object.data) && size(object.data) > 1 && request.name != 'b'";
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "picks", server, {
@@ -284,7 +284,7 @@ describe("a validating webhook", () => {
   });
 
   it("blocks writes when broken if its failure policy is Fail, but never its own removal", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const silent = await startWebhook(() => undefined);
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "ignored", silent, {
       failurePolicy: "Ignore",
@@ -301,7 +301,7 @@ describe("a validating webhook", () => {
   });
 
   it("is told that a write is a dry run", async () => {
-    const { client, register } = await cluster();
+    const { client, register } = await openCluster();
     const server = await startWebhook();
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "tells", server, {
       sideEffects: "NoneOnDryRun",

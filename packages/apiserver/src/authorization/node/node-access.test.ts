@@ -47,7 +47,7 @@ async function decide(
 ): Promise<Decision> {
   return access.decide(NODE, { verb, group: "", resource, namespace: NAMESPACE, ...more });
 }
-const may = async (...question: Parameters<typeof decide>): Promise<boolean> =>
+const isAllowed = async (...question: Parameters<typeof decide>): Promise<boolean> =>
   (await decide(...question)).verdict === "allow";
 
 describe("a node", () => {
@@ -59,13 +59,13 @@ describe("a node", () => {
       ["persistentvolumeclaims", "data"],
       ["pods", "web"],
     ] as const)
-      expect([name, await may("get", resource, { name })]).toEqual([name, true]);
-    expect(await may("get", "persistentvolumes", { name: "disk", namespace: "" })).toBe(true);
+      expect([name, await isAllowed("get", resource, { name })]).toEqual([name, true]);
+    expect(await isAllowed("get", "persistentvolumes", { name: "disk", namespace: "" })).toBe(true);
     expect(await decide("get", "secrets", { name: "password" })).toEqual({
       verdict: "none",
       reason: "no relationship found between node 'one' and this object",
     });
-    expect(await may("get", "secrets", { name: "tls", namespace: "other" })).toBe(false);
+    expect(await isAllowed("get", "secrets", { name: "tls", namespace: "other" })).toBe(false);
     expect(await decide("list", "secrets")).toMatchObject({ reason: "No Object name found" });
     expect(await decide("update", "secrets", { name: "tls" })).toMatchObject({
       reason: "can only get/list/watch this type",
@@ -73,25 +73,25 @@ describe("a node", () => {
   });
 
   it("gets tokens for accounts of its own pods only", async () => {
-    expect(await may("create", "serviceaccounts/token", { name: "web" })).toBe(true);
-    expect(await may("create", "serviceaccounts/token", { name: "default" })).toBe(false);
+    expect(await isAllowed("create", "serviceaccounts/token", { name: "web" })).toBe(true);
+    expect(await isAllowed("create", "serviceaccounts/token", { name: "default" })).toBe(false);
   });
 
   it("can update only its own lease, and read only its own Node and pods", async () => {
     const lease = { group: "coordination.k8s.io", namespace: "kube-node-lease" };
-    expect(await may("update", "leases", { ...lease, name: "one" })).toBe(true);
-    expect(await may("update", "leases", { ...lease, name: "two" })).toBe(false);
-    expect(await may("get", "nodes", { name: "one", namespace: "" })).toBe(true);
-    expect(await may("get", "nodes", { name: "two", namespace: "" })).toBe(false);
-    expect(await may("list", "pods", { fieldSelector: "spec.nodeName=one" })).toBe(true);
-    expect(await may("list", "pods", { fieldSelector: "spec.nodeName=two" })).toBe(false);
+    expect(await isAllowed("update", "leases", { ...lease, name: "one" })).toBe(true);
+    expect(await isAllowed("update", "leases", { ...lease, name: "two" })).toBe(false);
+    expect(await isAllowed("get", "nodes", { name: "one", namespace: "" })).toBe(true);
+    expect(await isAllowed("get", "nodes", { name: "two", namespace: "" })).toBe(false);
+    expect(await isAllowed("list", "pods", { fieldSelector: "spec.nodeName=one" })).toBe(true);
+    expect(await isAllowed("list", "pods", { fieldSelector: "spec.nodeName=two" })).toBe(false);
   });
 
   it("loses access to the objects of a deleted pod", async () => {
     put(pod("job", "one", { volumes: [{ name: "a", secret: { secretName: "once" } }] }));
-    expect(await may("get", "secrets", { name: "once" })).toBe(true);
+    expect(await isAllowed("get", "secrets", { name: "once" })).toBe(true);
     graph.setPod({ namespace: NAMESPACE, name: "job" }, undefined);
-    expect(await may("get", "secrets", { name: "once" })).toBe(false);
+    expect(await isAllowed("get", "secrets", { name: "once" })).toBe(false);
   });
 
   it("needs both a node's user name and the nodes group", async () => {

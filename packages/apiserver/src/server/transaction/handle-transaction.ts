@@ -70,7 +70,7 @@ export async function handleTransaction(call: Around): Promise<void> {
       const revision = dryRun === "All" ? 0 : await commitTransaction(transaction);
       if (revision === undefined) continue;
       // For a dry run, only the audit event of the whole transaction is written.
-      if (revision > 0) for (const audit of audits) audit.ended(200);
+      if (revision > 0) for (const audit of audits) audit.recordResponseEnd(200);
       sendWarnings(response, notes.warnings);
       const parts = jsonListParts({ revision }, "objects", encodeObjects(objects, revision));
       await sendParts(response, { code: 200, parts, request });

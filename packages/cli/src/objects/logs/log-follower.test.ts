@@ -43,12 +43,12 @@ it("LogFollower shows each container run once, including those of new pods", asy
   const { follower, shown, errors } = followLogs((path) => `${path.split("?")[1]}\n`);
   follower.update([podWith("a", "run-1"), podWith("waiting")]);
   follower.update([podWith("a", "run-1")]);
-  await follower.ended();
+  await follower.waitForEnd();
   expect(shown).toEqual(["a: container=app&follow=true&tailLines=1"]);
   // The second run has ended before its log was read.
   follower.update([podWith("a", "run-2"), podWith("b", "run-1")]);
   follower.update([podWith("a", "run-3")]);
-  await follower.ended();
+  await follower.waitForEnd();
   expect(shown.slice(1).toSorted()).toEqual([
     "a: container=app&follow=true",
     "a: container=app&previous=true",
@@ -63,6 +63,6 @@ it("LogFollower continues with the other logs if one cannot be read", async () =
     return "fine\n";
   });
   follower.update([podWith("a", "run-1"), podWith("b", "run-1")]);
-  await follower.ended();
+  await follower.waitForEnd();
   expect({ shown, errors }).toEqual({ shown: ["b: fine"], errors: [new Error("gone")] });
 });

@@ -55,7 +55,7 @@ export class LogFollower {
   }
 
   /** Resolves when all logs have ended. */
-  async ended(): Promise<void> {
+  async waitForEnd(): Promise<void> {
     await Promise.all([...this.#containers.values()].map(({ shown }) => shown));
   }
 

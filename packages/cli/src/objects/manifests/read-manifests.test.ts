@@ -27,7 +27,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const names = async (files: readonly string[], recursive = false, text = "") => {
+const readManifestNames = async (files: readonly string[], recursive = false, text = "") => {
   const { manifests, errors } = await readManifests({ filename: files, recursive }, stdin(text));
   return {
     names: manifests.map(({ object }) => object.metadata.name),
@@ -37,8 +37,8 @@ const names = async (files: readonly string[], recursive = false, text = "") => 
 
 describe("readManifests()", () => {
   it("reads a folder's manifests in name order, and recursively on request", async () => {
-    expect(await names([folder])).toEqual({ names: ["a", "b"], errors: [] });
-    expect(await names([folder], true)).toEqual({ names: ["a", "b", "c"], errors: [] });
+    expect(await readManifestNames([folder])).toEqual({ names: ["a", "b"], errors: [] });
+    expect(await readManifestNames([folder], true)).toEqual({ names: ["a", "b", "c"], errors: [] });
   });
 
   it("reads standard input, with characters split across chunks", async () => {
@@ -50,7 +50,7 @@ describe("readManifests()", () => {
   });
 
   it("reports missing files, and reads the rest", async () => {
-    const { names: found, errors } = await names([
+    const { names: found, errors } = await readManifestNames([
       `${folder}/x.yaml`,
       `${folder}/b.yaml`,
       `${folder}/empty`,
@@ -63,16 +63,16 @@ describe("readManifests()", () => {
   });
 
   it("expands a quoted glob pattern", async () => {
-    expect(await names([`${folder}/*.yaml`])).toEqual({ names: ["b"], errors: [] });
-    expect(await names([`${folder}/s*`])).toEqual({ names: ["c"], errors: [] });
-    expect(await names([`${folder}/*.none`])).toEqual({
+    expect(await readManifestNames([`${folder}/*.yaml`])).toEqual({ names: ["b"], errors: [] });
+    expect(await readManifestNames([`${folder}/s*`])).toEqual({ names: ["c"], errors: [] });
+    expect(await readManifestNames([`${folder}/*.none`])).toEqual({
       names: [],
       errors: [`the path "${folder}/*.none" does not exist`],
     });
   });
 
   it("reports a bad document, and reads the others", async () => {
-    const { names: found, errors } = await names(
+    const { names: found, errors } = await readManifestNames(
       ["-"],
       false,
       `${map("s")}---\na: b: c\n---\n${map("t")}`,
@@ -82,7 +82,7 @@ describe("readManifests()", () => {
   });
 
   it("says what to do with a URL", async () => {
-    const { errors } = await names(["https://example.com/x.yaml"]);
+    const { errors } = await readManifestNames(["https://example.com/x.yaml"]);
     expect(errors[0]).toContain("download it and pipe it to -f -");
   });
 });

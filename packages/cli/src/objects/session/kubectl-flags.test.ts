@@ -41,13 +41,16 @@ describe("kubectlArguments()", () => {
 });
 
 it("switchOption() declares a switch that can be given as true and as false", () => {
-  const watching = (...args: string[]): unknown => {
+  const parseWatchFlag = (...args: string[]): unknown => {
     const program = addOptions(new Command(), [switchOption("-w, --watch", "…", true)]);
     return program.parse(kubectlArguments(args), { from: "user" }).opts()["watch"];
   };
-  expect([watching(), watching("-w"), watching("--watch=false"), watching("--watch=true")]).toEqual(
-    [true, true, false, true],
-  );
+  expect([
+    parseWatchFlag(),
+    parseWatchFlag("-w"),
+    parseWatchFlag("--watch=false"),
+    parseWatchFlag("--watch=true"),
+  ]).toEqual([true, true, false, true]);
 });
 
 describe("goDurationMs()", () => {

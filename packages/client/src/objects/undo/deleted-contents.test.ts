@@ -21,7 +21,7 @@ const object = (name: string, rest: { metadata?: object; [field: string]: unknow
 });
 
 /** The restored object names and the notes for a namespace that contained `objects`. */
-async function contents(objects: readonly (readonly [Resource, readonly object[]])[]) {
+async function restoreContents(objects: readonly (readonly [Resource, readonly object[]])[]) {
   const known = new Map(objects.map(([{ resource }, items]) => [resource, items]));
   const list = async (resource: Resource) => {
     const items = known.get(resource.resource);
@@ -35,7 +35,7 @@ async function contents(objects: readonly (readonly [Resource, readonly object[]
 
 it("listDeletedContents() skips objects that controllers create", async () => {
   const ownerReferences = [{ kind: "Deployment", name: "web", uid: "web", controller: true }];
-  const { names } = await contents([
+  const { names } = await restoreContents([
     [EVENTS, [object("an-event")]],
     [CONFIG_MAPS, [object("settings"), object("kube-root-ca.crt")]],
     [ENDPOINTS, [object("web"), object("outside")]],
@@ -48,7 +48,7 @@ it("listDeletedContents() skips objects that controllers create", async () => {
 
 it("listDeletedContents() puts owners first and quotas last", async () => {
   const ownerReferences = [{ kind: "Deployment", name: "web", uid: "web" }];
-  const { names } = await contents([
+  const { names } = await restoreContents([
     [RESOURCE_QUOTAS, [object("quota")]],
     [PODS, [object("pod")]],
     [CONFIG_MAPS, [object("settings", { metadata: { ownerReferences } })]],
@@ -59,7 +59,7 @@ it("listDeletedContents() puts owners first and quotas last", async () => {
 
 it("listDeletedContents() does not rerun finished workloads, and reports that", async () => {
   const conditions = [{ type: "Complete", status: "True" }];
-  const { names, notes } = await contents([
+  const { names, notes } = await restoreContents([
     [JOBS, [object("migrate", { status: { conditions } })]],
     [PODS, [object("once", { status: { phase: "Succeeded" } })]],
   ]);
@@ -72,5 +72,5 @@ it("listDeletedContents() does not rerun finished workloads, and reports that", 
 
 it("listDeletedContents() refuses more than undo can hold", async () => {
   const many = Array.from({ length: 5_001 }, (_, at) => object(`c${at}`));
-  await expect(contents([[CONFIG_MAPS, many]])).rejects.toThrow("at most 5000");
+  await expect(restoreContents([[CONFIG_MAPS, many]])).rejects.toThrow("at most 5000");
 });

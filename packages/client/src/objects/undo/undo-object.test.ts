@@ -8,11 +8,11 @@ const settings: KubeObject = { metadata: key };
 
 /** A session whose server has the object `now`, and a history of only `changes`. */
 function session({ now, changes = [] }: { now?: KubeObject; changes?: readonly object[] }) {
-  const missing = () => Promise.reject(notFound(CONFIG_MAPS, key.name));
+  const rejectNotFound = () => Promise.reject(notFound(CONFIG_MAPS, key.name));
   const calls = {
-    get: () => (now ? Promise.resolve(now) : missing()),
+    get: () => (now ? Promise.resolve(now) : rejectNotFound()),
     json: () => Promise.resolve({ changes }),
-    below: () => ({ get: missing, json: () => Promise.resolve({}) }),
+    below: () => ({ get: rejectNotFound, json: () => Promise.resolve({}) }),
   };
   return { calls } as never;
 }

@@ -161,7 +161,7 @@ describe("explainPod()", () => {
 
   it("shows the event for this container's exit before the log, and no other events", () => {
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
-    const taken = (message: string, container: string, at: string): Event => ({
+    const portConflictEvent = (message: string, container: string, at: string): Event => ({
       ...event("PortConflict", message),
       ...isOf(container, at),
     });
@@ -169,11 +169,15 @@ describe("explainPod()", () => {
     const evidence = (...events: readonly Event[]) =>
       explainGivenPod([scheduledPod({}, { state: { terminated } }), NODE, ...events], ["in use"])
         .evidence;
-    expect(evidence(taken("taken by a", "main", late), taken("x", "other", late))).toEqual([
-      "taken by a",
+    expect(
+      evidence(
+        portConflictEvent("taken by a", "main", late),
+        portConflictEvent("x", "other", late),
+      ),
+    ).toEqual(["taken by a", "in use"]);
+    expect(evidence(portConflictEvent("taken by a", "main", "2026-01-01T00:07:00Z"))).toEqual([
       "in use",
     ]);
-    expect(evidence(taken("taken by a", "main", "2026-01-01T00:07:00Z"))).toEqual(["in use"]);
   });
 
   it.each([

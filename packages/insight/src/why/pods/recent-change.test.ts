@@ -106,17 +106,17 @@ it("suggests undoing the right change after later ones, and hides secret values"
 });
 
 it("names the files that sagong dev has updated since the last change", () => {
-  const updated = (time: string) => ({
+  const updateAnnotation = (time: string) => ({
     "sagong.dev/updated-files": `2026-01-01T00:${time}Z server.js\n2026-01-01T00:09:30Z later.js`,
   });
   const settings = [change("url")];
-  expect(causes({ settings }, [], false, updated("08:58"))).toEqual([
+  expect(causes({ settings }, [], false, updateAnnotation("08:58"))).toEqual([
     ["pod/web got new files from sagong dev 2s before that: server.js"],
   ]);
-  expect(causes({ settings }, [], false, updated("09:00.400"))?.flat()).toEqual([
+  expect(causes({ settings }, [], false, updateAnnotation("09:00.400"))?.flat()).toEqual([
     "pod/web got new files from sagong dev just before that: server.js",
   ]);
-  expect(causes({ settings }, [], false, updated("07:00"))?.flat()[0]).toContain(
+  expect(causes({ settings }, [], false, updateAnnotation("07:00"))?.flat()[0]).toContain(
     "configmap/settings was changed 60s before that",
   );
 });

@@ -67,7 +67,7 @@ function start(more: { readonly keepMs?: number } = {}): void {
 }
 
 /** Waits until the backup can be restored up to `revision`. */
-async function reach(revision: number): Promise<void> {
+async function waitUntilRestorable(revision: number): Promise<void> {
   const look = async (): Promise<void> => {
     expect((await readBackup(dir)).revisions.at(-1)?.to).toBeGreaterThanOrEqual(revision);
   };
@@ -121,15 +121,15 @@ it("restores any revision after arbitrary writes and restarts of the backup", as
   const random = seededRandom(7);
   for (let i = 0; i < 10; i++) await writeSomething(random);
   start();
-  await reach(1);
+  await waitUntilRestorable(1);
   let last = 0;
   for (let round = 0; round < 3; round++) {
     for (let i = 0; i < 30; i++) last = await writeSomething(random);
-    await reach(last);
+    await waitUntilRestorable(last);
     await running?.stop();
     for (let i = 0; i < 5; i++) last = await writeSomething(random);
     start();
-    await reach(last);
+    await waitUntilRestorable(last);
   }
   const { revisions } = await readBackup(dir);
   expect(revisions).toHaveLength(1);
@@ -145,10 +145,10 @@ it("restores any revision after arbitrary writes and restarts of the backup", as
 it("restores a requested time, and rejects an unknown time with the available range", async () => {
   start();
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
-  await reach(2);
+  await waitUntilRestorable(2);
   const { id } = await client.leaseGrant({ ttl: 500 });
   const { header } = await client.put({ key: encodeUtf8("b"), value: encodeUtf8("2"), lease: id });
-  await reach(header?.revision ?? 0);
+  await waitUntilRestorable(header?.revision ?? 0);
   const { periods } = await readBackup(dir);
   const atMs = periods.at(-1)?.toMs ?? 0;
   expect(await readRestoredState({ atMs })).toEqual(await readServedState(0));
@@ -165,13 +165,13 @@ it("restores a requested time, and rejects an unknown time with the available ra
 it("starts over with a snapshot if the store has compacted the missing revisions", async () => {
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   start();
-  await reach(2);
+  await waitUntilRestorable(2);
   await running?.stop();
   for (let i = 0; i < 10; i++)
     await client.put({ key: encodeUtf8("a"), value: encodeUtf8(`${i}`) });
   await client.compact({ revision: 10 });
   start();
-  await reach(12);
+  await waitUntilRestorable(12);
   expect(running?.told.join()).toContain("changes from revision 3 to 12 are missing");
   expect((await readBackup(dir)).revisions).toEqual([
     { from: 2, to: 2 },
@@ -198,10 +198,10 @@ it("rejects a snapshot older than the recorded changes, because the history diff
 it("tolerates a torn last record, and reports the position of other damage", async () => {
   start();
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
-  await reach(2);
+  await waitUntilRestorable(2);
   for (let i = 0; i < 5; i++) {
     const put = await client.put({ key: encodeUtf8("a"), value: encodeUtf8("x".repeat(50)) });
-    await reach(put.header?.revision ?? 0);
+    await waitUntilRestorable(put.header?.revision ?? 0);
   }
   await running?.stop();
   const name = (await readdir(dir)).findLast((file) => file.endsWith(".changes")) ?? "";
@@ -220,12 +220,12 @@ it("tolerates a torn last record, and reports the position of other damage", asy
   );
   await writeFile(path, whole);
   start();
-  await reach(7);
+  await waitUntilRestorable(7);
 });
 
 it("rejects a folder that another process uses or that holds no backup", async () => {
   start();
-  await reach(1);
+  await waitUntilRestorable(1);
   const again = continuousBackup({
     dir,
     client,
@@ -243,14 +243,14 @@ it("rejects a folder that another process uses or that holds no backup", async (
 
 it("continuousBackup() takes a snapshot after authentication is enabled", async () => {
   const { userAdd, userGrantRole, authEnable } = AuthService.methods;
-  const saved = (): Promise<void> =>
+  const waitForFullSave = (): Promise<void> =>
     vi.waitFor(() => expect(running?.told.join()).toContain("saved the whole store"), {
       timeout: 25_000,
     });
   await client.call(userAdd, AuthUserAddRequest.create({ name: "root", password: "secret" }));
   await client.call(userGrantRole, { user: "root", role: "root" });
   start();
-  await saved();
+  await waitForFullSave();
   await running?.stop();
   await client.call(authEnable, {});
   await client.close();
@@ -259,7 +259,7 @@ it("continuousBackup() takes a snapshot after authentication is enabled", async 
     { clock },
   );
   start();
-  await saved();
+  await waitForFullSave();
   const isEnabled = await withBackup(dir, {}, async (contents) => contents.authState()?.enabled);
   expect(isEnabled).toBe(true);
 }, 60_000);

@@ -4,14 +4,14 @@ import { ActiveConnections } from "./active-connections.js";
 it("ActiveConnections selects a fraction of the active connections, each at most once", () => {
   const active = new ActiveConnections();
   const connections = Array.from({ length: 8 }, () => ({ interval: 0 }));
-  const selected = () => connections.filter((one) => active.see(one)).length;
-  expect(selected()).toBe(0);
+  const countSelected = () => connections.filter((one) => active.see(one)).length;
+  expect(countSelected()).toBe(0);
   active.beginInterval(0.5);
-  expect([selected(), selected()]).toEqual([4, 0]);
+  expect([countSelected(), countSelected()]).toEqual([4, 0]);
   active.beginInterval(1);
-  expect(selected()).toBe(8);
+  expect(countSelected()).toBe(8);
   active.beginInterval(0);
-  expect(selected()).toBe(0);
+  expect(countSelected()).toBe(0);
 });
 
 it("ActiveConnections keeps the only connection of a process", () => {

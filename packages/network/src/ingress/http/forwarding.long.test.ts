@@ -38,7 +38,7 @@ describe("an ingress", () => {
     await cluster.until(URL_OF_WEB, ({ status }) => status !== 404);
   }
 
-  const saying = (text: string) =>
+  const serverAnswering = (text: string) =>
     createServer(
       (request, response) => void request.resume().once("end", () => response.end(text)),
     );
@@ -60,7 +60,7 @@ describe("an ingress", () => {
   }
 
   it("skips an endpoint that refuses connections, even for requests with a body", async () => {
-    await open([await closedPort(), await cluster.listen(saying("here"))]);
+    await open([await closedPort(), await cluster.listen(serverAnswering("here"))]);
     for (const method of ["GET", "POST", "GET", "POST"]) {
       const body = method === "POST" ? "a=1" : "";
       expect(await cluster.get(URL_OF_WEB, { method, body })).toMatchObject({
@@ -112,8 +112,8 @@ describe("an ingress", () => {
   });
 
   it("sends requests to the new service after a route changes", async () => {
-    await open([await cluster.listen(saying("old"))]);
-    await cluster.serve("other", [await cluster.listen(saying("new"))]);
+    await open([await cluster.listen(serverAnswering("old"))]);
+    await cluster.serve("other", [await cluster.listen(serverAnswering("new"))]);
     expect((await cluster.get(URL_OF_WEB)).text).toBe("old");
     const spec = ruleTo("other", { host: "web.localhost" });
     await cluster.client.update(INGRESSES, {
@@ -125,10 +125,10 @@ describe("an ingress", () => {
 
   it("uses terminating endpoints only if no other endpoint is left", async () => {
     const ending = { ready: false, serving: true, terminating: true };
-    const old = { port: await cluster.listen(saying("old")), conditions: ending };
+    const old = { port: await cluster.listen(serverAnswering("old")), conditions: ending };
     await open([old]);
     expect((await cluster.get(URL_OF_WEB)).text).toBe("old");
-    await cluster.serve("both", [old, await cluster.listen(saying("new"))]);
+    await cluster.serve("both", [old, await cluster.listen(serverAnswering("new"))]);
     await cluster.route("both", ruleTo("both", { host: "both" }));
     const answer = await cluster.until("http://both/", ({ status }) => status === 200);
     expect(answer.text).toBe("new");
@@ -180,7 +180,7 @@ describe("an ingress", () => {
   });
 
   it("proxies a WebSocket until either side closes it", async () => {
-    const server = saying("here");
+    const server = serverAnswering("here");
     const sockets = new WebSocketServer({ server });
     sockets.on("connection", (socket, { url }) => {
       socket.on("message", (data) => socket.send(`${url} ${String(data as Buffer)}`));
@@ -245,7 +245,7 @@ describe("an ingress", () => {
     expect(first.text).toBe("web.default.svc ");
     const answer = await cluster.get(URL_OF_WEB, { method: "POST", body: "a=1" });
     expect(answer.text).toBe("web.default.svc a=1");
-    const port = await cluster.listen(saying("outside"));
+    const port = await cluster.listen(serverAnswering("outside"));
     await cluster.client.create(SERVICES, {
       metadata: { namespace: "default", name: "outside" },
       spec: { type: "ExternalName", externalName: "localhost", ports: [{ port }] },
@@ -298,10 +298,12 @@ describe("an ingress", () => {
       type: "kubernetes.io/tls",
       data: data(first),
     });
-    await cluster.serve("web", [await cluster.listen(saying("here"))]);
+    await cluster.serve("web", [await cluster.listen(serverAnswering("here"))]);
     const tls = [{ hosts: ["web.localhost"], secretName: "cert" }];
     await cluster.route("web", { ...ruleTo("web", { host: "web.localhost" }), tls });
-    const shown = async (servername: string): Promise<{ socket: Socket; cert: string }> => {
+    const connectWithServerName = async (
+      servername: string,
+    ): Promise<{ socket: Socket; cert: string }> => {
       const port = cluster.ingress.ports.https ?? 0;
       const socket = connectTls({
         host: "127.0.0.1",
@@ -316,7 +318,7 @@ describe("an ingress", () => {
     const raw = ({ cert }: typeof first) => cert.replaceAll(/-----.*-----|\n/g, "");
     const until = async (expected: string): Promise<Socket> => {
       for (;;) {
-        const { socket, cert } = await shown("web.localhost");
+        const { socket, cert } = await connectWithServerName("web.localhost");
         if (cert === expected) return socket;
         socket.destroy();
       }
@@ -326,7 +328,7 @@ describe("an ingress", () => {
     (await until(raw(second))).destroy();
     old.write("GET / HTTP/1.1\r\nHost: web.localhost\r\nConnection: close\r\n\r\n");
     expect((await old.setEncoding("utf8").toArray()).join("")).toContain("here");
-    const { socket, cert } = await shown("unknown.localhost");
+    const { socket, cert } = await connectWithServerName("unknown.localhost");
     expect([raw(first), raw(second)]).not.toContain(cert);
     socket.destroy();
   });

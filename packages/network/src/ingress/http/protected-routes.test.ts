@@ -78,12 +78,12 @@ describe("protected routes", () => {
   });
 
   it("are reported in events", async () => {
-    const told = async () =>
+    const listEvents = async () =>
       (await cluster.client.list(EVENTS, { namespace })).items.map(
         ({ involvedObject, reason }) => `${involvedObject.name} ${reason}`,
       );
     await expect
-      .poll(told)
+      .poll(listEvents)
       .toEqual(["guard-0 IngressClosed", "guard-1 IngressClosed", "guard-5 AnnotationsIgnored"]);
   });
 

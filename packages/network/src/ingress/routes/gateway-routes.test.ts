@@ -68,16 +68,16 @@ describe("planGateways()", () => {
       ],
     });
     const table = new RouteTable(routes);
-    const found = (method: string, header?: string, query?: string) => {
+    const findRoute = (method: string, header?: string, query?: string) => {
       const request = { entry: "http" as const, host: "x", path: "/", method };
       const route = table.find({ ...request, header: () => header, query: () => query });
       return route?.action.type === "redirect" && route.action.host;
     };
     expect([
-      found("GET"),
-      found("GET", "1", "2"),
-      found("GET", "2", "2"),
-      found("POST", "2"),
+      findRoute("GET"),
+      findRoute("GET", "1", "2"),
+      findRoute("GET", "2", "2"),
+      findRoute("POST", "2"),
     ]).toEqual(["plain", "query", "header", "method"]);
   });
 

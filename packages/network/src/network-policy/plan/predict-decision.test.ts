@@ -75,7 +75,7 @@ describe("TrafficPlan", () => {
         take(plan);
         applyDifferences(fresh, now);
         const expected = fresh.takeChange().standings;
-        const sorted = (map: ReadonlyMap<string, PodPolicies | undefined>): unknown =>
+        const toSortedEntries = (map: ReadonlyMap<string, PodPolicies | undefined>): unknown =>
           [...map]
             .toSorted(([a], [b]) => (a < b ? -1 : 1))
             .map(([address, standing]) => ({
@@ -83,7 +83,7 @@ describe("TrafficPlan", () => {
               ...standing,
               selections: standing?.selections.toSorted(),
             }));
-        expect(sorted(known)).toEqual(sorted(expected));
+        expect(toSortedEntries(known)).toEqual(toSortedEntries(expected));
       }),
       RUNS,
     );
@@ -182,9 +182,9 @@ function isAllowedByTheBook(
 function isInBlock({ cidr, except = [] }: IPBlock, address: string): boolean {
   const type = isIPv4(address) ? "ipv4" : "ipv6";
   // BlockList in Node.js treats IPv4 addresses like their mapped IPv6 form, which ::/0 contains.
-  const holds = (range: string): boolean =>
+  const containsAddress = (range: string): boolean =>
     isIPv4(address) !== range.includes(":") && blockOf(range).check(address, type);
-  return holds(cidr) && !except.some(holds);
+  return containsAddress(cidr) && !except.some(containsAddress);
 }
 
 const blocks = new Map<string, BlockList>();

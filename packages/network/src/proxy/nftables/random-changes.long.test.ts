@@ -18,10 +18,10 @@ function randomRule(below: (limit: number) => number): ServiceRule {
     choices[below(choices.length)] ?? choices[0];
   const family = pick<IpFamily>("IPv4", "IPv6");
   const service = below(8);
-  const own = (v4: string, v6: string): string => (family === "IPv4" ? v4 : v6);
+  const byFamily = (v4: string, v6: string): string => (family === "IPv4" ? v4 : v6);
   const endpoints = Array.from({ length: below(6) }, (): Endpoint => {
     const last = 1 + below(30);
-    return { address: own(`10.1.0.${last}`, `fd00:1::${last}`), port: 80, isLocal: last < 9 };
+    return { address: byFamily(`10.1.0.${last}`, `fd00:1::${last}`), port: 80, isLocal: last < 9 };
   }).filter(({ address }, i, all) => all.findIndex((one) => one.address === address) === i);
   const here = endpoints.filter(({ isLocal }) => isLocal);
   const keepsSource = pick(true, false);
@@ -29,11 +29,14 @@ function randomRule(below: (limit: number) => number): ServiceRule {
   return exampleRule(`s${service}`, pick(endpoints, here), {
     family,
     protocol: pick("TCP", "UDP", "SCTP"),
-    clusterIp: own(`10.96.0.${service}`, `fd00:96::${service}`),
+    clusterIp: byFamily(`10.96.0.${service}`, `fd00:96::${service}`),
     nodePort: pick(undefined, 30_000 + service),
-    externalIps: pick([], [own("203.0.113.1", "fd00:2::1")]),
-    loadBalancerIps: pick([], [own(`198.51.100.${service}`, `fd00:51::${service}`)]),
-    sourceRanges: pick([], [own("10.0.0.0/8", "fd00::/16"), own("10.1.0.0/16", "fd00:1::/32")]),
+    externalIps: pick([], [byFamily("203.0.113.1", "fd00:2::1")]),
+    loadBalancerIps: pick([], [byFamily(`198.51.100.${service}`, `fd00:51::${service}`)]),
+    sourceRanges: pick(
+      [],
+      [byFamily("10.0.0.0/8", "fd00::/16"), byFamily("10.1.0.0/16", "fd00:1::/32")],
+    ),
     affinitySeconds: pick(undefined, undefined, 100, 200),
     external,
     hasEndpoints: endpoints.length > 0,

@@ -40,14 +40,14 @@ it("parseConnections() finds both ends of connections, and no listening sockets"
 describe("answering()", () => {
   const at = (address: string, port = 80) => ({ address, port, inode: address });
   const sockets = [at("0.0.0.0"), at("::"), at("127.64.0.1"), at("0.0.0.0", 81), at("::", 82)];
-  const found = (address: string | undefined, port: number): string[] =>
+  const findAddresses = (address: string | undefined, port: number): string[] =>
     findAcceptingSockets(sockets, { address, port }).map((socket) => socket.address);
 
   it("prefers a listener on the exact address to a wildcard listener", () => {
-    expect(found("127.64.0.1", 80)).toEqual(["127.64.0.1"]);
-    expect(found("127.64.0.2", 80)).toEqual(["0.0.0.0"]);
-    expect(found("127.64.0.2", 82)).toEqual(["::"]);
-    expect(found("127.64.0.2", 83)).toEqual([]);
-    expect(found(undefined, 80)).toHaveLength(3);
+    expect(findAddresses("127.64.0.1", 80)).toEqual(["127.64.0.1"]);
+    expect(findAddresses("127.64.0.2", 80)).toEqual(["0.0.0.0"]);
+    expect(findAddresses("127.64.0.2", 82)).toEqual(["::"]);
+    expect(findAddresses("127.64.0.2", 83)).toEqual([]);
+    expect(findAddresses(undefined, 80)).toHaveLength(3);
   });
 });

@@ -79,7 +79,7 @@ export class ServiceNetwork {
 }
 
 async function connectOutside(node: NetworkNamespace, outside: NetworkNamespace): Promise<void> {
-  await shell(node, [
+  await runShell(node, [
     `ip link add eth0 type veth peer name eth0 netns ${outside.pid}`,
     `ip addr add ${NODE.IPv4}/24 dev eth0`,
     `ip addr add ${NODE.IPv6}/64 dev eth0 nodad`,
@@ -88,7 +88,7 @@ async function connectOutside(node: NetworkNamespace, outside: NetworkNamespace)
     `ip route add default via ${OUTSIDE.IPv4}`,
     `ip -6 route add default via ${OUTSIDE.IPv6}`,
   ]);
-  await shell(outside, [
+  await runShell(outside, [
     `ip addr add ${OUTSIDE.IPv4}/24 dev eth0`,
     `ip addr add ${OUTSIDE.IPv6}/64 dev eth0 nodad`,
     "ip link set eth0 up",
@@ -110,7 +110,7 @@ async function separatePods(
   openNetwork: () => Promise<NetworkNamespace>,
   openPeer: (network: NetworkNamespace) => NetworkPeer,
 ): Promise<readonly [Pod, Pod]> {
-  await shell(node, [
+  await runShell(node, [
     "ip link add pods type bridge",
     "ip addr add 10.244.1.1/24 dev pods",
     "ip addr add fd00:244:1::1/64 dev pods nodad",
@@ -119,12 +119,12 @@ async function separatePods(
   const make = async (name: string, last: number): Promise<Pod> => {
     const network = await openNetwork();
     const addresses = { IPv4: `10.244.1.${last}`, IPv6: `fd00:244:1::${last}` };
-    await shell(node, [
+    await runShell(node, [
       `ip link add to-${name} type veth peer name eth0 netns ${network.pid}`,
       `ip link set to-${name} master pods up`,
       `bridge link set dev to-${name} hairpin on`,
     ]);
-    await shell(network, [
+    await runShell(network, [
       `ip addr add ${addresses.IPv4}/24 dev eth0`,
       `ip addr add ${addresses.IPv6}/64 dev eth0 nodad`,
       "ip link set eth0 up",
@@ -136,6 +136,6 @@ async function separatePods(
   return Promise.all([make("a", 2), make("b", 3)]);
 }
 
-async function shell(network: NetworkNamespace, commands: readonly string[]): Promise<void> {
+async function runShell(network: NetworkNamespace, commands: readonly string[]): Promise<void> {
   await network.run("sh", "-ec", commands.join("\n"));
 }

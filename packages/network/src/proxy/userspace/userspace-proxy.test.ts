@@ -307,7 +307,7 @@ describe("a port that is in use", () => {
 describe("a service over UDP", () => {
   it("replies from its own address, pins each client, and skips refusing endpoints", async () => {
     const gone = { address: HOST, port: await freePort(), isLocal: true };
-    const endpoints = [gone, await echo("a"), await echo("b")];
+    const endpoints = [gone, await startEchoServer("a"), await startEchoServer("b")];
     const rule = await ruleOf(endpoints, { protocol: "UDP" });
     await apply(rule);
     const seen = new Set<string>();
@@ -324,7 +324,7 @@ describe("a service over UDP", () => {
   });
 
   it("stops using a removed endpoint", async () => {
-    const [a, b] = [await echo("a"), await echo("b")];
+    const [a, b] = [await startEchoServer("a"), await startEchoServer("b")];
     const rule = await ruleOf([a], { protocol: "UDP" });
     await apply(rule);
     const client = createSocket("udp4");
@@ -337,7 +337,7 @@ describe("a service over UDP", () => {
   });
 });
 
-async function echo(name: string): Promise<Endpoint> {
+async function startEchoServer(name: string): Promise<Endpoint> {
   const socket = createSocket("udp4");
   socket.on("message", (data, { port, address }) =>
     socket.send(`${name}:${String(data)}`, port, address),

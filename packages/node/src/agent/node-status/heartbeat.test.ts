@@ -126,13 +126,13 @@ describe("Heartbeat", () => {
       const options = { type: "merge", subresource: "status" } as const;
       return cluster.client.patch(NODES, { name: "n" }, patch, options);
     };
-    const given = async () => (await node()).status?.allocatable?.["example.com/gpu"];
+    const getAllocatableGpus = async () => (await node()).status?.allocatable?.["example.com/gpu"];
     await advertise("4");
     await elapse(clock, 10_000);
-    expect(await given()).toBe("4");
+    expect(await getAllocatableGpus()).toBe("4");
     await advertise(null);
     await elapse(clock, 10_000);
-    expect(await given()).toBeUndefined();
+    expect(await getAllocatableGpus()).toBeUndefined();
   });
 
   it("updates the status immediately if the node was marked as unreachable", async () => {

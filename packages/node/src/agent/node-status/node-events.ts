@@ -29,7 +29,7 @@ export class NodeEvents {
   }
 
   /** Reports the start, and whether the runtime enforces limits. */
-  started({ unlimited }: ContainerRuntime["features"]): void {
+  reportStart({ unlimited }: ContainerRuntime["features"]): void {
     this.record("Starting", "Starting kubelet.");
     if (unlimited === undefined) return;
     const message = `Containers may use more than their limits: ${unlimited}`;

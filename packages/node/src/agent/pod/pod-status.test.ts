@@ -48,13 +48,13 @@ describe("podStatus()", () => {
   });
 
   it("keeps the status of an ended pod whose containers no longer exist on the node", () => {
-    const ended = (name: string) => ({ name, state: { terminated: { exitCode: 0 } } });
+    const terminatedStatus = (name: string) => ({ name, state: { terminated: { exitCode: 0 } } });
     const status = {
       phase: "Succeeded",
       podIP: "127.64.0.9",
       conditions: [{ type: "Initialized", status: "True", reason: "PodCompleted" }],
-      initContainerStatuses: [ended("init")],
-      containerStatuses: [ended("main")],
+      initContainerStatuses: [terminatedStatus("init")],
+      containerStatuses: [terminatedStatus("main")],
     } as unknown as PodStatus;
     const initContainers = [{ name: "init", image: "none" }];
     const spec = { containers: [{ name: "main", image: "none" }], initContainers };
@@ -101,13 +101,13 @@ describe("podStatus()", () => {
       ...pod,
       spec: { containers: [{ name: "main", image: "none", volumeMounts }] },
     };
-    const told = (supportsRecursiveReadOnly: boolean): unknown =>
+    const statusWithSupport = (supportsRecursiveReadOnly: boolean): unknown =>
       podStatus(observe(mounted, 10 * SECOND_MS, undefined), {
         ...CONTEXT,
         supportsRecursiveReadOnly,
       }).containerStatuses?.[0]?.volumeMounts?.map((one) => one.recursiveReadOnly);
-    expect(told(true)).toEqual([undefined, "Disabled", "Enabled"]);
-    expect(told(false)).toEqual([undefined, "Disabled", "Disabled"]);
+    expect(statusWithSupport(true)).toEqual([undefined, "Disabled", "Enabled"]);
+    expect(statusWithSupport(false)).toEqual([undefined, "Disabled", "Disabled"]);
   });
 
   it("updates a condition's transition time when its status changes", () => {

@@ -118,10 +118,13 @@ describe("loadArchive()", () => {
       "manifest.json": JSON.stringify([entry]),
       repositories: "{}",
     };
-    const named = async (name?: string) =>
+    const loadAndListNames = async (name?: string) =>
       (await loadArchive(store, tarOf(files), { name })).map((image) => image.name);
-    expect(await named()).toEqual(["docker.io/library/web:1", "docker.io/library/web:2"]);
-    expect(await named("localhost/x:3")).toEqual(["localhost/x:3"]);
+    expect(await loadAndListNames()).toEqual([
+      "docker.io/library/web:1",
+      "docker.io/library/web:2",
+    ]);
+    expect(await loadAndListNames("localhost/x:3")).toEqual(["localhost/x:3"]);
     const { target, name } = (await store.list())[0] ?? (await build("never"));
     expect((await store.openImage(target, platform, name)).manifest.layers).toMatchObject([
       { size: layer.length },

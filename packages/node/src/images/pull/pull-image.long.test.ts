@@ -62,7 +62,7 @@ function image(architecture = "amd64", layer: object = put(layerBytes)) {
  * Starts a registry that serves `blobs`, and `tagged` as the manifest of `web:1`. `handle` may
  * answer first.
  */
-async function registry(
+async function startTestRegistry(
   tagged: { digest: string },
   handle: Handler = () => false,
 ): Promise<string> {
@@ -96,7 +96,7 @@ function pull(name: string, options: PullOptions = {}): Promise<PulledImage> {
   return pullImage(store, name, { platform, ...options }, { clock, random: seededRandom(1) });
 }
 
-const names = async (): Promise<string[]> => (await store.list()).map(({ name }) => name);
+const listImageNames = async (): Promise<string[]> => (await store.list()).map(({ name }) => name);
 
 describe("pullImage()", () => {
   it("pulls the platform's image by tag and by digest, and downloads it only once", async () => {
@@ -112,10 +112,10 @@ describe("pullImage()", () => {
         ],
       }),
     );
-    const host = await registry(index);
+    const host = await startTestRegistry(index);
     const pulled = await pull(`${host}/web:1`);
     expect(pulled).toMatchObject({ digest: index.digest, target: { digest: own.digest } });
-    expect(await names()).toEqual([`${host}/web:1`, `${host}/web@${index.digest}`]);
+    expect(await listImageNames()).toEqual([`${host}/web:1`, `${host}/web@${index.digest}`]);
     expect((await store.blobs.list()).map(({ digest }) => digest)).not.toContain(sha("arm"));
     asked = [];
     await pull(`${host}/web@${index.digest}`);
@@ -135,7 +135,7 @@ describe("pullImage()", () => {
       ["a manifest", () => image()],
       ["an index", () => indexOf("arm64", "amd64")],
     ])("requests only the digest of %s, which rate limits do not count", async (_what, make) => {
-      const host = await registry(make());
+      const host = await startTestRegistry(make());
       const first = await pull(`${host}/web:1`);
       asked = [];
       expect(await pull(`${host}/web:1`)).toEqual(first);
@@ -144,14 +144,14 @@ describe("pullImage()", () => {
 
     it("follows a tag that has moved", async () => {
       const tagged = image();
-      const host = await registry(tagged);
+      const host = await startTestRegistry(tagged);
       await pull(`${host}/web:1`);
       tagged.digest = image("amd64", put(Buffer.from("newer"))).digest;
       expect((await pull(`${host}/web:1`)).target.digest).toBe(tagged.digest);
     });
 
     it("fetches the manifest for another platform", async () => {
-      const host = await registry(indexOf("arm64", "amd64"));
+      const host = await startTestRegistry(indexOf("arm64", "amd64"));
       await pull(`${host}/web:1`);
       const platform = { os: "linux", architecture: "arm64" };
       expect((await pull(`${host}/web:1`, { platform })).target).toMatchObject({ platform });
@@ -159,7 +159,7 @@ describe("pullImage()", () => {
 
     it("refetches a manifest and a layer that the store has lost", async () => {
       const target = image();
-      const host = await registry(target);
+      const host = await startTestRegistry(target);
       await pull(`${host}/web:1`);
       for (const digest of [target.digest, sha(layerBytes)]) {
         await store.blobs.remove(digest);
@@ -170,7 +170,7 @@ describe("pullImage()", () => {
 
     it("works with a registry that rejects HEAD, and fails if it denies access", async () => {
       let refuses: readonly string[] = ["HEAD"];
-      const host = await registry(image(), ({ method = "" }, response) => {
+      const host = await startTestRegistry(image(), ({ method = "" }, response) => {
         if (refuses.includes(method)) response.writeHead(403).end();
         return refuses.includes(method);
       });
@@ -184,7 +184,7 @@ describe("pullImage()", () => {
   it("resumes an interrupted download, even after a failed pull", async () => {
     const target = image();
     let breaks = 3;
-    const host = await registry(target, (request, response) => {
+    const host = await startTestRegistry(target, (request, response) => {
       if (!request.url?.endsWith(sha(layerBytes)) || breaks === 0) return false;
       breaks--;
       const start = Number(/bytes=(\d+)-/.exec(request.headers.range ?? "")?.[1] ?? 0);
@@ -204,9 +204,9 @@ describe("pullImage()", () => {
   });
 
   it("resumes a killed process's download, and starts over if it is corrupt", async () => {
-    const host = await registry(image());
+    const host = await startTestRegistry(image());
     const { pid } = spawnSync("true");
-    const left = (text: Uint8Array): void =>
+    const writePartialDownload = (text: Uint8Array): void =>
       writeFileSync(
         join(store.dir, `incoming/${sha(layerBytes).replace(":", "-")}.${pid}.0`),
         text,
@@ -216,18 +216,18 @@ describe("pullImage()", () => {
         .splice(0)
         .filter((line) => line.includes(sha(layerBytes)))
         .map((line) => line.split(" ")[2] ?? "all");
-    left(layerBytes.subarray(0, 100_000));
+    writePartialDownload(layerBytes.subarray(0, 100_000));
     await pull(`${host}/web:1`);
     expect(ranges()).toEqual(["bytes=100000-"]);
     await store.forget((await store.list()).map(({ name }) => name));
     await store.collect();
-    left(Buffer.alloc(100_000));
+    writePartialDownload(Buffer.alloc(100_000));
     await pull(`${host}/web:1`);
     expect(ranges()).toEqual(["bytes=100000-", "all"]);
   });
 
   it("gives up after five failed attempts, and reports the registry's error", async () => {
-    const host = await registry(image(), (_, response) => {
+    const host = await startTestRegistry(image(), (_, response) => {
       response.writeHead(503).end('{"errors":[{"code":"X","message":"maintenance"}]}');
       return true;
     });
@@ -238,7 +238,7 @@ describe("pullImage()", () => {
   });
 
   it("fails immediately if the connection is refused", async () => {
-    const host = await registry(image());
+    const host = await startTestRegistry(image());
     await new Promise((resolve) => server.close(resolve));
     const events: PullEvent[] = [];
     await expect(pull(`${host}/web:1`, { onEvent: (event) => events.push(event) })).rejects.toThrow(
@@ -249,7 +249,7 @@ describe("pullImage()", () => {
 
   it("resumes when a registry comes back after an outage during a download", async () => {
     let isFirst = true;
-    const host = await registry(image(), (request, response) => {
+    const host = await startTestRegistry(image(), (request, response) => {
       if (!request.url?.endsWith(sha(layerBytes)) || !isFirst) return false;
       isFirst = false;
       response.writeHead(200, { "content-length": layerBytes.length });
@@ -268,7 +268,7 @@ describe("pullImage()", () => {
     };
     await pull(`${host}/web:1`, { onEvent });
     expect(reasons).toContainEqual(expect.stringContaining("ECONNREFUSED"));
-    expect(await names()).toContain(`${host}/web:1`);
+    expect(await listImageNames()).toContain(`${host}/web:1`);
   });
 
   it.each([
@@ -295,15 +295,15 @@ describe("pullImage()", () => {
   ])("rejects a layer with %s, and discards it", async (_, layer, reason) => {
     put(layerBytes);
     blobs.set(sha("other"), layerBytes);
-    const host = await registry(image("amd64", layer));
+    const host = await startTestRegistry(image("amd64", layer));
     await expect(pull(`${host}/web:1`)).rejects.toThrow(reason);
-    expect(await names()).toEqual([]);
+    expect(await listImageNames()).toEqual([]);
     expect(readdirSync(join(store.dir, "incoming"))).toEqual([]);
   });
 
   it("rejects a manifest with the wrong digest", async () => {
     const target = image();
-    const host = await registry(target);
+    const host = await startTestRegistry(target);
     const wrong = sha("wrong");
     blobs.set(wrong, blobs.get(target.digest) ?? Buffer.alloc(0));
     await expect(pull(`${host}/web@${wrong}`)).rejects.toThrow(
@@ -314,7 +314,7 @@ describe("pullImage()", () => {
   it("exchanges the password for a token, and sends it nowhere else", async () => {
     const target = image();
     const told: (string | undefined)[] = [];
-    const host = await registry(target, (request, response) => {
+    const host = await startTestRegistry(target, (request, response) => {
       const { authorization } = request.headers;
       told.push(authorization);
       if (request.url?.startsWith("/token?")) {
@@ -342,7 +342,7 @@ describe("pullImage()", () => {
 
   it("reports errors of the registry or token server without leaking the password", async () => {
     let body = '{"details":"incorrect username or password"}';
-    const host = await registry(image(), (request, response) => {
+    const host = await startTestRegistry(image(), (request, response) => {
       const realm = `http://${request.headers.host}/token`;
       const isBasic = request.url?.includes("/basic/");
       const challenge = isBasic ? 'Basic realm="x"' : `Bearer realm="${realm}"`;
@@ -366,11 +366,11 @@ describe("pullImage()", () => {
   it("follows blob redirects without credentials", async () => {
     const target = image();
     const elsewhere: (string | undefined)[] = [];
-    const cdn = await registry(
+    const cdn = await startTestRegistry(
       target,
       (request) => void elsewhere.push(request.headers.authorization),
     );
-    const host = await registry(target, (request, response) => {
+    const host = await startTestRegistry(target, (request, response) => {
       if (request.headers.authorization === undefined) {
         response.writeHead(401, { "www-authenticate": 'Basic realm="x"' }).end();
         return true;
@@ -387,8 +387,8 @@ describe("pullImage()", () => {
 
   it("tries mirrors first, passes them the registry's name, and fails over", async () => {
     const target = image();
-    const broken = await registry({ digest: "none" });
-    const mirror = await registry(target);
+    const broken = await startTestRegistry({ digest: "none" });
+    const mirror = await startTestRegistry(target);
     const events: PullEvent[] = [];
     const settings = { mirrors: { "docker.io": [`http://${broken}`, `http://${mirror}/hub`] } };
     const pulled = await pull("web:1", { settings, onEvent: (event) => events.push(event) });
@@ -403,15 +403,15 @@ describe("pullImage()", () => {
   });
 
   it("fetches a layer once for two concurrent pulls", async () => {
-    const host = await registry(image());
+    const host = await startTestRegistry(image());
     await Promise.all([pull(`${host}/web:1`), pull(`${host}/other:1`)]);
     expect(asked.filter((line) => line.includes(`/blobs/${sha(layerBytes)}`))).toHaveLength(1);
-    expect(await names()).toHaveLength(4);
+    expect(await listImageNames()).toHaveLength(4);
   });
 
   it("stops when it is aborted, and keeps the downloaded data", async () => {
     const stop = new AbortController();
-    const host = await registry(image(), (request, response) => {
+    const host = await startTestRegistry(image(), (request, response) => {
       if (!request.url?.endsWith(sha(layerBytes))) return false;
       response.writeHead(200, { "content-length": layerBytes.length });
       response.write(layerBytes.subarray(0, 70_000));
@@ -424,6 +424,6 @@ describe("pullImage()", () => {
     await expect(pull(`${host}/web:1`, { signal: stop.signal, onEvent })).rejects.toThrow("enough");
     const kept = readdirSync(join(store.dir, "incoming"));
     expect(kept).toContainEqual(expect.stringContaining(sha(layerBytes).replace(":", "-")));
-    expect(await names()).toEqual([]);
+    expect(await listImageNames()).toEqual([]);
   });
 });

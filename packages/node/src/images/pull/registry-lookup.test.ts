@@ -14,7 +14,7 @@ import {
 import { isInventedName, RegistryLookup } from "./registry-lookup.js";
 
 /** A registry that has only the image `web:1`. Returns its address and the requests that it gets. */
-function registry(): Promise<StartedServer> {
+function startTestRegistry(): Promise<StartedServer> {
   return serve((url) => (["/v2/web/manifests/1", "/v2/"].includes(url) ? 200 : 404));
 }
 
@@ -25,7 +25,7 @@ interface StartedServer {
 
 /** An address of this test that refuses connections: the local end of an open connection. */
 async function closedAddress(): Promise<string> {
-  const { host } = await registry();
+  const { host } = await startTestRegistry();
   const socket = connect(Number(host.split(":")[1]), "127.0.0.1");
   onTestFinished(() => void socket.destroy());
   await once(socket, "connect");
@@ -48,7 +48,7 @@ async function serve(statusOf: (url: string) => number): Promise<StartedServer> 
 
 it("requireImage() requests only the manifest", async () => {
   const lookup = new RegistryLookup(realClock());
-  const { host, asked } = await registry();
+  const { host, asked } = await startTestRegistry();
   await lookup.requireImage(`${host}/web:1`, {});
   expect(asked).toEqual(["HEAD /v2/web/manifests/1"]);
   await expect(lookup.requireImage(`${host}/other:1`, {})).rejects.toThrow(
@@ -90,7 +90,7 @@ describe("requireImage() distinguishes a denied pull from an unreachable registr
   });
 
   it("a mirror does not have the image, and its registry is unreachable", async () => {
-    const { host, asked } = await registry();
+    const { host, asked } = await startTestRegistry();
     const closed = await closedAddress();
     const settings = { mirrors: { [closed]: [`http://${host}`] } };
     const found = new RegistryLookup(realClock()).requireImage(`${closed}/web:2`, { settings });
@@ -113,7 +113,7 @@ it("requireImage() fails fast, and does not retry the same registry immediately"
     },
   };
   const lookup = new RegistryLookup(clock);
-  const { host } = await registry();
+  const { host } = await startTestRegistry();
   const ask = (name: string): Promise<void> => lookup.requireImage(`${host}/${name}`, {});
   await expect(ask("web:1")).rejects.toThrow("no connection within 3 s");
   const before = waits;

@@ -11,7 +11,7 @@ import {
 } from "./credentials.js";
 
 const auth = (pair: string): { auth: string } => ({ auth: Buffer.from(pair).toString("base64") });
-const user = async (
+const findUsername = async (
   config: DockerConfig,
   registry: string,
   repository = "a/b",
@@ -27,14 +27,14 @@ describe("findCredentials()", () => {
       "*.example.com": auth("star:x"),
       "localhost:5000": auth("local:x"),
     };
-    expect(await user({ auths }, "docker.io")).toBe("hub");
-    expect(await user({ auths }, "ghcr.io")).toBe("all");
-    expect(await user({ auths }, "ghcr.io", "team/web")).toBe("team");
-    expect(await user({ auths }, "ghcr.io", "teams/web")).toBe("all");
-    expect(await user({ auths }, "eu.example.com")).toBe("star");
-    expect(await user({ auths }, "a.eu.example.com")).toBeUndefined();
-    expect(await user({ auths }, "localhost:5000")).toBe("local");
-    expect(await user({ auths }, "localhost:5001")).toBeUndefined();
+    expect(await findUsername({ auths }, "docker.io")).toBe("hub");
+    expect(await findUsername({ auths }, "ghcr.io")).toBe("all");
+    expect(await findUsername({ auths }, "ghcr.io", "team/web")).toBe("team");
+    expect(await findUsername({ auths }, "ghcr.io", "teams/web")).toBe("all");
+    expect(await findUsername({ auths }, "eu.example.com")).toBe("star");
+    expect(await findUsername({ auths }, "a.eu.example.com")).toBeUndefined();
+    expect(await findUsername({ auths }, "localhost:5000")).toBe("local");
+    expect(await findUsername({ auths }, "localhost:5001")).toBeUndefined();
     expect(await findCredentials([{ auths }], { registry: "ghcr.io", repository: "x" })).toEqual({
       username: "all",
       password: "x:y",
@@ -72,9 +72,9 @@ describe("findCredentials()", () => {
   });
 
   it("reports an invalid entry", async () => {
-    await expect(user({ auths: { "ghcr.io": { auth: "bm8=" } } }, "ghcr.io")).rejects.toThrow(
-      "Cannot use the credentials for ghcr.io",
-    );
+    await expect(
+      findUsername({ auths: { "ghcr.io": { auth: "bm8=" } } }, "ghcr.io"),
+    ).rejects.toThrow("Cannot use the credentials for ghcr.io");
   });
 });
 
@@ -84,7 +84,7 @@ it("readDockerConfig() finds the file through the user's environment", async () 
   expect(await readDockerConfig({ DOCKER_CONFIG: dir })).toEqual({});
   writeFileSync(join(dir, "config.json"), '{"auths":{"x.io":{"username":"ann","password":"p"}}}');
   chmodSync(join(dir, "config.json"), 0o600);
-  expect(await user(await readDockerConfig({ DOCKER_CONFIG: dir }), "x.io")).toBe("ann");
+  expect(await findUsername(await readDockerConfig({ DOCKER_CONFIG: dir }), "x.io")).toBe("ann");
   expect(() => parseDockerConfig("[]", "the secret")).toThrow(
     'Cannot read the secret: expected an object with "auths"',
   );

@@ -42,7 +42,7 @@ async function addImage(name: string, size: number, ageMs = 60_000): Promise<str
   return layer.digest;
 }
 
-const names = async (): Promise<string[]> =>
+const listImageNames = async (): Promise<string[]> =>
   (await store.list()).map(({ name }) => name).toSorted();
 
 describe("ImageStore", () => {
@@ -56,7 +56,7 @@ describe("ImageStore", () => {
     });
     expect(removed).toEqual(["old"]);
     expect(freedBytes).toBeGreaterThan(10_000);
-    expect(await names()).toEqual(["older-but-used", "young"]);
+    expect(await listImageNames()).toEqual(["older-but-used", "young"]);
     expect((await store.collect({ bytesMax: 0 })).names).toHaveLength(2);
     expect(await store.blobs.list()).toEqual([]);
   });
@@ -90,7 +90,7 @@ describe("ImageStore", () => {
     const target = { mediaType: "", digest: await store.blobs.put(Buffer.from("{}")), size: 2 };
     const all = Array.from({ length: 20 }, (_, at) => `name-${at}`);
     await Promise.all(all.map((name, at) => (at % 2 ? store : other).name([name], target)));
-    expect(await names()).toEqual(all.toSorted());
+    expect(await listImageNames()).toEqual(all.toSorted());
     expect(readdirSync(join(dir, "holds")).filter((file) => file.startsWith("lock"))).toHaveLength(
       1,
     );

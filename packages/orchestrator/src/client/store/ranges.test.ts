@@ -60,19 +60,19 @@ describe("StoreClient", () => {
 
   it("key() builds transaction conditions", async () => {
     const entry = await store.entry("a");
-    const holds = async (condition: ReturnType<ReturnType<typeof key>["exists"]>) =>
+    const evaluateCondition = async (condition: ReturnType<ReturnType<typeof key>["exists"]>) =>
       (await store.txn({ if: [condition] })).succeeded;
-    expect(await holds(key("a").exists())).toBe(true);
-    expect(await holds(key("a").isMissing())).toBe(false);
-    expect(await holds(key("a").isUnchangedSince(entry))).toBe(true);
-    expect(await holds(key("none").isUnchangedSince(undefined))).toBe(true);
+    expect(await evaluateCondition(key("a").exists())).toBe(true);
+    expect(await evaluateCondition(key("a").isMissing())).toBe(false);
+    expect(await evaluateCondition(key("a").isUnchangedSince(entry))).toBe(true);
+    expect(await evaluateCondition(key("none").isUnchangedSince(undefined))).toBe(true);
     const { succeeded } = await store.txn({ if: [key("a").is("A"), key("a").isNot("B")] });
     expect(succeeded).toBe(true);
     await store.put("a", "B");
-    expect(await holds(key("a").isUnchangedSince(entry))).toBe(false);
+    expect(await evaluateCondition(key("a").isUnchangedSince(entry))).toBe(false);
     const lease = await store.lease(60);
     await store.put("a", "C", { lease });
-    expect(await holds(key("a").endsWith(lease))).toBe(true);
+    expect(await evaluateCondition(key("a").endsWith(lease))).toBe(true);
   });
 });
 

@@ -72,7 +72,7 @@ export abstract class ClientCall extends DeadlineHolder {
     const { signal, timeoutMs } = this.#options;
     if (signal?.aborted) return this.finish(this.#cancelledError());
     try {
-      this.#ownFields = this.host.fields.own(this.#options);
+      this.#ownFields = this.host.fields.extraFieldsFor(this.#options);
     } catch (error) {
       return this.finish(toRpcError(error, StatusCode.internal));
     }
@@ -94,7 +94,7 @@ export abstract class ClientCall extends DeadlineHolder {
     const { timeoutMs } = this.#options;
     if (timeoutMs !== undefined && hasWaited) {
       const leftMs = this.#deadlineMs - this.host.monotonicMs();
-      this.#ownFields = this.host.fields.own({ ...this.#options, timeoutMs: leftMs });
+      this.#ownFields = this.host.fields.extraFieldsFor({ ...this.#options, timeoutMs: leftMs });
     }
     this.#attempts++;
     this.link = link;

@@ -24,7 +24,7 @@ function gzipMessage(message: Uint8Array): Uint8Array {
 }
 
 describe("Http2Channel: responses", () => {
-  const failing = async (answer: Answer, maxResponseBytes?: number): Promise<unknown> => {
+  const callAndCatch = async (answer: Answer, maxResponseBytes?: number): Promise<unknown> => {
     const { endpoint } = await serve(answer);
     const channel = open(endpoint, maxResponseBytes === undefined ? {} : { maxResponseBytes });
     return channel.unary(check, REQUEST).then(
@@ -46,7 +46,7 @@ describe("Http2Channel: responses", () => {
       [418, StatusCode.unknown],
     ];
     for (const [status, code] of codes) {
-      const error = await failing((stream) => {
+      const error = await callAndCatch((stream) => {
         stream.respond({ ":status": status });
         stream.end("<html>");
       });
@@ -56,7 +56,7 @@ describe("Http2Channel: responses", () => {
         message: expect.stringContaining(`${status}`),
       });
     }
-    const html = await failing((stream) => {
+    const html = await callAndCatch((stream) => {
       stream.respond({ ":status": 200, "content-type": "text/html" });
       stream.end("<html>");
     });
@@ -74,18 +74,20 @@ describe("Http2Channel: responses", () => {
         stream.on("wantTrailers", () => stream.sendTrailers(trailers));
         stream.end(prefixMessage(MESSAGE));
       };
-    expect(await failing(trailersOf({ a: "b" }))).toMatchObject({ code: StatusCode.unknown });
-    expect(await failing(trailersOf({ "grpc-status": "77", "grpc-message": "x" }))).toMatchObject({
+    expect(await callAndCatch(trailersOf({ a: "b" }))).toMatchObject({ code: StatusCode.unknown });
+    expect(
+      await callAndCatch(trailersOf({ "grpc-status": "77", "grpc-message": "x" })),
+    ).toMatchObject({
       code: StatusCode.unknown,
       message: expect.stringContaining("77"),
     });
-    const ended = await failing((stream) => {
+    const ended = await callAndCatch((stream) => {
       stream.respond(HEAD);
       stream.end(prefixMessage(MESSAGE));
     });
     expect(ended).toMatchObject({ code: StatusCode.internal });
     const refusal = { "grpc-status": "9", "grpc-message": "50%25 caf%C3%A9 %zz" };
-    expect(await failing(trailersOf({ ...refusal, "x-bin": "3q2+7w" }))).toMatchObject({
+    expect(await callAndCatch(trailersOf({ ...refusal, "x-bin": "3q2+7w" }))).toMatchObject({
       code: StatusCode.failedPrecondition,
       message: "50% café %zz",
       trailers: { "x-bin": "3q2+7w==" },
@@ -100,7 +102,7 @@ describe("Http2Channel: responses", () => {
       message.slice(0, 6),
     ];
     for (const content of contents) {
-      expect(await failing((stream) => succeed(stream, content))).toMatchObject({
+      expect(await callAndCatch((stream) => succeed(stream, content))).toMatchObject({
         name: "RpcError",
         code: StatusCode.internal,
       });
@@ -109,7 +111,7 @@ describe("Http2Channel: responses", () => {
 
   it("fails the call as internal if the response cannot be decoded", async () => {
     const content = prefixMessage(Uint8Array.of(0x0a, 0x7f));
-    expect(await failing((stream) => succeed(stream, content))).toMatchObject({
+    expect(await callAndCatch((stream) => succeed(stream, content))).toMatchObject({
       code: StatusCode.internal,
       message: expect.stringContaining("Cannot decode grpc.health.v1.HealthCheckResponse"),
     });
@@ -123,7 +125,7 @@ describe("Http2Channel: responses", () => {
       [constants.NGHTTP2_INTERNAL_ERROR, StatusCode.internal],
     ];
     for (const [reset, code] of codes) {
-      expect(await failing((stream) => stream.close(reset))).toMatchObject({ code });
+      expect(await callAndCatch((stream) => stream.close(reset))).toMatchObject({ code });
     }
   });
 
@@ -135,14 +137,14 @@ describe("Http2Channel: responses", () => {
         stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
         stream.end(gzipMessage(message));
       };
-    expect(await failing(answer(MESSAGE), 100)).toMatchObject({ status: 7 });
-    expect(await failing(answer(new Uint8Array(100_000)), 1_000)).toMatchObject({
+    expect(await callAndCatch(answer(MESSAGE), 100)).toMatchObject({ status: 7 });
+    expect(await callAndCatch(answer(new Uint8Array(100_000)), 1_000)).toMatchObject({
       code: StatusCode.resourceExhausted,
     });
-    expect(await failing((stream) => succeed(stream, gzipMessage(MESSAGE)))).toMatchObject({
+    expect(await callAndCatch((stream) => succeed(stream, gzipMessage(MESSAGE)))).toMatchObject({
       name: "RpcError",
     });
-    const brotli = await failing((stream) => {
+    const brotli = await callAndCatch((stream) => {
       stream.respond({ ...HEAD, "grpc-encoding": "br" });
       stream.end(gzipMessage(MESSAGE));
     });
@@ -152,7 +154,7 @@ describe("Http2Channel: responses", () => {
     });
     const corrupt = prefixMessage(Uint8Array.of(1, 2, 3));
     corrupt[0] = 1;
-    const broken = await failing((stream) => {
+    const broken = await callAndCatch((stream) => {
       stream.respond({ ...HEAD, "grpc-encoding": "gzip" });
       stream.end(corrupt);
     });

@@ -46,7 +46,7 @@ export class RequestFields {
    * The additional fields of a call; undefined if there are none. Throws `RpcError` if the metadata
    * contains invalid fields.
    */
-  own({ timeoutMs, metadata }: CallOptions): readonly HeaderField[] | undefined {
+  extraFieldsFor({ timeoutMs, metadata }: CallOptions): readonly HeaderField[] | undefined {
     const timeout = timeoutMs === undefined ? undefined : this.#timeout(timeoutMs);
     if (metadata === undefined) return timeout;
     const fields = fieldsOf(metadata);

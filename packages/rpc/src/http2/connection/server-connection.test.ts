@@ -187,15 +187,17 @@ describe("ServerConnection: stream states", () => {
   });
 
   it("§5.1, closed: frames after END_STREAM of both sides are a connection error STREAM_CLOSED", () => {
-    const closed = (): RawClient => {
+    const clientWithClosedStream = (): RawClient => {
       const client = new RawClient().open().request(1);
       client.connection.respond(1, OK, { endStream: true });
       return client.read().forget();
     };
-    expect(closed().data(1, 1).goaway).toBe(ErrorCode.streamClosed);
-    expect(closed().request(1).goaway).toBe(ErrorCode.streamClosed);
-    expect(closed().write((writer) => writer.windowUpdate(1, 1)).kinds).toEqual([]);
-    expect(closed().write((writer) => writer.rstStream(1, ErrorCode.cancel)).kinds).toEqual([]);
+    expect(clientWithClosedStream().data(1, 1).goaway).toBe(ErrorCode.streamClosed);
+    expect(clientWithClosedStream().request(1).goaway).toBe(ErrorCode.streamClosed);
+    expect(clientWithClosedStream().write((writer) => writer.windowUpdate(1, 1)).kinds).toEqual([]);
+    expect(
+      clientWithClosedStream().write((writer) => writer.rstStream(1, ErrorCode.cancel)).kinds,
+    ).toEqual([]);
   });
 
   it("§5.1, closed: frames after our RST_STREAM affect only HPACK and flow control", () => {
@@ -244,7 +246,7 @@ describe("ServerConnection: stream states", () => {
 });
 
 describe("ServerConnection: field blocks", () => {
-  const continued = (client: RawClient, parts: number): RawClient => {
+  const sendInContinuations = (client: RawClient, parts: number): RawClient => {
     const block = client.encoder.encode(GET);
     const bytes = Math.ceil(block.length / parts);
     return client.write((writer) =>
@@ -253,7 +255,7 @@ describe("ServerConnection: field blocks", () => {
   };
 
   it("§6.10: CONTINUATION frames complete a block", () => {
-    const client = continued(new RawClient().open(), 5);
+    const client = sendInContinuations(new RawClient().open(), 5);
     expect(client.events).toMatchObject([{ kind: "request", fields: GET }]);
   });
 

@@ -20,15 +20,15 @@ const vectors = readFileSync(TESTDATA, "utf8").split("\n\n").slice(1).map(parseV
 
 function parseVector(text: string): Vector {
   const [title = "", ...lines] = text.trim().split("\n");
-  const all = (key: string): string[] =>
+  const valuesOf = (key: string): string[] =>
     lines.filter((line) => line.startsWith(`${key} `)).map((line) => line.slice(key.length + 1));
   return {
     section: title.split(" ")[0] ?? "",
     title,
-    bytes: (all("bytes")[0] ?? "").replaceAll(" ", ""),
-    fields: all("field"),
-    size: Number(all("size")[0]),
-    entries: all("entry"),
+    bytes: (valuesOf("bytes")[0] ?? "").replaceAll(" ", ""),
+    fields: valuesOf("field"),
+    size: Number(valuesOf("size")[0]),
+    entries: valuesOf("entry"),
   };
 }
 
@@ -52,7 +52,7 @@ function tableOf({ table }: HpackDecoder | HpackEncoder): string[] {
   });
 }
 
-function decodes(decoder: HpackDecoder, vector: Vector): void {
+function expectDecoded(decoder: HpackDecoder, vector: Vector): void {
   const { fields } = decoder.decode(fromHex(vector.bytes) ?? new Uint8Array());
   expect(fields.map(textOf)).toEqual(vector.fields);
   expect(tableOf(decoder)).toEqual(vector.entries);
@@ -69,19 +69,19 @@ describe("RFC 7541 Appendix C", () => {
   });
 
   it.each(vectorsOf("C.2"))("$title: decode()", (vector) => {
-    decodes(new HpackDecoder({ listBytesMax: 1000 }), vector);
+    expectDecoded(new HpackDecoder({ listBytesMax: 1000 }), vector);
   });
 
   it.each(["C.3", "C.4"])("%s requests: decode() on one connection", (section) => {
     const decoder = new HpackDecoder({ listBytesMax: 1000 });
-    for (const vector of vectorsOf(section)) decodes(decoder, vector);
+    for (const vector of vectorsOf(section)) expectDecoded(decoder, vector);
   });
 
   it.each(["C.5", "C.6"])("%s responses: decode() with a table of 256", (section) => {
     const decoder = new HpackDecoder({ listBytesMax: 1000 });
     // 3f e1 01 sets the table size to 256, as in the RFC's examples.
     decoder.decode(Uint8Array.of(0x3f, 0xe1, 0x01));
-    for (const vector of vectorsOf(section)) decodes(decoder, vector);
+    for (const vector of vectorsOf(section)) expectDecoded(decoder, vector);
   });
 
   it("C.2.3 preserves the never-indexed flag when decoding and encoding", () => {

@@ -9,7 +9,7 @@ function queue(onTaken: () => void = () => {}): RequestQueue<HealthCheckRequest>
   return new RequestQueue(HealthCheckRequest, onTaken);
 }
 
-async function services(requests: AsyncIterable<HealthCheckRequest>): Promise<string[]> {
+async function collectServices(requests: AsyncIterable<HealthCheckRequest>): Promise<string[]> {
   const all: string[] = [];
   for await (const { service } of requests) all.push(service);
   return all;
@@ -20,7 +20,7 @@ describe("RequestQueue", () => {
     const requests = queue();
     requests.push(encodeRequest("a"));
     requests.push(encodeRequest("b"));
-    const all = services(requests);
+    const all = collectServices(requests);
     await new Promise((resolve) => setImmediate(resolve));
     requests.push(encodeRequest("c"));
     requests.end();

@@ -52,7 +52,11 @@ describe("DisruptionBudgets", () => {
     const [first, second] = all;
     if (!first || !second) throw new Error("there are three pods");
     const mine = budget(1, { app: "web" });
-    const told = (currentHealthy: number, disruptionsAllowed: number, disruptedPods = {}): void =>
+    const setBudgetStatus = (
+      currentHealthy: number,
+      disruptionsAllowed: number,
+      disruptedPods = {},
+    ): void =>
       known.set({
         ...mine,
         status: {
@@ -63,24 +67,24 @@ describe("DisruptionBudgets", () => {
           expectedPods: 2,
         },
       });
-    const violating = (): number => known.split([podInfo(second)]).violating.length;
+    const countViolating = (): number => known.split([podInfo(second)]).violating.length;
     for (const pod of all) known.setPod(pod);
-    told(2, 1);
+    setBudgetStatus(2, 1);
     const { shares } = known.split([podInfo(second)]);
-    expect([violating(), known.holds(shares)]).toEqual([0, true]);
+    expect([countViolating(), known.holds(shares)]).toEqual([0, true]);
     known.sendAway(first);
     known.setPod(first); // The status does not show it yet.
-    expect([violating(), known.holds(shares)]).toEqual([1, false]);
+    expect([countViolating(), known.holds(shares)]).toEqual([1, false]);
     known.takeBack(first);
-    expect([violating(), known.holds(shares)]).toEqual([0, true]);
+    expect([countViolating(), known.holds(shares)]).toEqual([0, true]);
     known.sendAway(first);
     known.deletePod(first);
-    expect(violating()).toBe(1);
+    expect(countViolating()).toBe(1);
     const third = podInfo(podOf("web-3", { labels: { app: "web" } })).pod;
     known.setPod({ ...third, status: ready });
-    told(2, 1);
-    expect(violating()).toBe(0);
-    told(1, 0, { "web-3": "2026-01-01T00:00:00Z" }); // Another client evicts web-3.
-    expect(violating()).toBe(1);
+    setBudgetStatus(2, 1);
+    expect(countViolating()).toBe(0);
+    setBudgetStatus(1, 0, { "web-3": "2026-01-01T00:00:00Z" }); // Another client evicts web-3.
+    expect(countViolating()).toBe(1);
   });
 });

@@ -88,7 +88,7 @@ describe.skipIf(lacks !== undefined)(
       await runtime.startContainer(id);
       return id;
     };
-    const ended = (id: string) =>
+    const waitForExit = (id: string) =>
       eventually(async () => {
         const state = (await runtime.listContainers()).find((one) => one.id === id);
         expect(state?.phase).toBe("exited");
@@ -130,13 +130,13 @@ describe.skipIf(lacks !== undefined)(
     it("runs a privileged container in a privileged sandbox", async () => {
       const sandbox = { isPrivileged: true };
       const id = await start("test -w /sys/kernel", { sandbox, security: { privileged: true } });
-      expect(await ended(id)).toMatchObject({ exitCode: 0 });
+      expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
     });
 
     it("reports an OOM-killed container", async () => {
       const limits = { memoryBytes: 16 * 1024 * 1024 };
       const id = await start("exec tail /dev/zero", { limits, sandbox: { hostNetwork: true } });
-      expect(await ended(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
+      expect(await waitForExit(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
     });
 
     it("updates limits and annotations while it runs, but not below the memory in use", async () => {
@@ -170,7 +170,7 @@ describe.skipIf(lacks !== undefined)(
       await expect(runtime.listContainers()).rejects.toThrow("does not answer");
       await containerd.startDaemon();
       await eventually(() => runtime.execSync(id, ["touch", "/data/go"], 20_000));
-      expect(await ended(id)).toMatchObject({ exitCode: 6, reason: "Error" });
+      expect(await waitForExit(id)).toMatchObject({ exitCode: 6, reason: "Error" });
     });
 
     it("pulls images with the credentials that the registry accepts, and removes them", async () => {

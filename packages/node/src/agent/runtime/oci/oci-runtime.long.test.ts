@@ -83,19 +83,19 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       await runtime.startContainer(id);
       return id;
     };
-    const ended = (id: string): Promise<ContainerState> =>
+    const waitForExit = (id: string): Promise<ContainerState> =>
       eventually(async () => {
         const found = (await runtime.listContainers()).find((one) => one.id === id);
         if (found?.phase !== "exited") throw new Error("it runs yet");
         return found;
       });
-    const said = ({ logPath }: ContainerState): readonly string[] =>
+    const readLogLines = ({ logPath }: ContainerState): readonly string[] =>
       readFileSync(logPath, "utf8").match(/(?<= F ).*/g) ?? [];
 
     it("lets containers see each other's processes in a shared PID namespace", async () => {
       await start("one", "exec sleep 1001");
       const script = "until ps | grep -v grep | grep -q 'sleep 1001'; do sleep 0.02; done";
-      expect(await ended(await start("two", script))).toMatchObject({ exitCode: 0 });
+      expect(await waitForExit(await start("two", script))).toMatchObject({ exitCode: 0 });
     });
 
     it("stops the init process of a shared PID namespace when the node or pod stops", async () => {
@@ -111,7 +111,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
           pod,
         );
         await runtime.startContainer(id);
-        expect(await ended(id)).toMatchObject({ exitCode: 0 });
+        expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
         expect(processes()).toContain(`sandboxes/${pod}`);
       };
       await runOnce("before");
@@ -132,8 +132,8 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       } as const;
       const script =
         "touch /x 2>/dev/null || echo read-only; grep -E '^(CapEff|NoNewPrivs|Seccomp):' /proc/self/status; unshare -U true 2>/dev/null || echo held";
-      const state = await ended(await start("held", script, { security }));
-      expect(said(state)).toEqual([
+      const state = await waitForExit(await start("held", script, { security }));
+      expect(readLogLines(state)).toEqual([
         "read-only",
         "CapEff:\t0000000000000000",
         "NoNewPrivs:\t1",
@@ -147,7 +147,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
     }) => {
       skip(!readAppArmor(), "needs a kernel with AppArmor");
       const script = "cat /proc/self/attr/current";
-      expect(said(await ended(await start("confined", script)))).toEqual([
+      expect(readLogLines(await waitForExit(await start("confined", script)))).toEqual([
         "sagong-default (enforce)",
       ]);
       const security = { appArmor: { type: "Localhost", name: "absent" } } as const;
@@ -159,11 +159,11 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
     it("exposes requested devices, and all devices to a privileged container", async () => {
       const script = "ls /dev/named /dev/kmsg 2>/dev/null; head -c 1 /dev/named | wc -c";
       const devices = [{ containerPath: "/dev/named", hostPath: "/dev/zero", permissions: "r" }];
-      const plain = await ended(await start("plain", script, { devices }));
-      expect(said(plain)).toEqual(["/dev/named", "1"]);
+      const plain = await waitForExit(await start("plain", script, { devices }));
+      expect(readLogLines(plain)).toEqual(["/dev/named", "1"]);
       const security = { privileged: true };
-      const all = await ended(await start("all", script, { devices, security }));
-      expect(said(all)).toEqual(["/dev/kmsg", "/dev/named", "1"]);
+      const all = await waitForExit(await start("all", script, { devices, security }));
+      expect(readLogLines(all)).toEqual(["/dev/kmsg", "/dev/named", "1"]);
     });
 
     it("mounts recursively read-only on request", async ({ skip }) => {
@@ -180,7 +180,10 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       ];
       const script =
         "for one in plain wholly; do touch /$one/below/x 2>/dev/null && echo $one; done; echo end";
-      expect(said(await ended(await start("below", script, { mounts })))).toEqual(["plain", "end"]);
+      expect(readLogLines(await waitForExit(await start("below", script, { mounts })))).toEqual([
+        "plain",
+        "end",
+      ]);
     });
 
     it("connects to a port of a hostNetwork pod", async () => {
@@ -197,7 +200,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
     it("reports an OOM-killed container", async ({ skip }) => {
       if (runtime.features.unlimited !== undefined) skip(runtime.features.unlimited);
       const limits = { memoryBytes: 32 * MIB };
-      const state = await ended(await start("large", "tail /dev/zero", { limits }));
+      const state = await waitForExit(await start("large", "tail /dev/zero", { limits }));
       expect(state).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
     });
 

@@ -79,15 +79,15 @@ describe("the process runtime after its agent was killed", () => {
       eventually(() => expect(readFileSync(log, "utf8")).toContain("one"));
     await kill(rootDir, { step: "started", after, script });
     const runtime = await open(rootDir);
-    const present = async (): Promise<ContainerState> => {
+    const getOnlyContainer = async (): Promise<ContainerState> => {
       const [only] = await runtime.listContainers();
       if (!only) throw new Error("the container is lost");
       return only;
     };
-    const { id, logPath, phase } = await present();
+    const { id, logPath, phase } = await getOnlyContainer();
     expect(phase).toBe("running");
     await runtime.execSync(id, ["touch", `${rootDir}/go`], 5_000);
-    await eventually(async () => expect(await present()).toMatchObject({ exitCode: 6 }));
+    await eventually(async () => expect(await getOnlyContainer()).toMatchObject({ exitCode: 6 }));
     expect(readFileSync(logPath, "utf8").match(/(one|two)$/gm)).toEqual(["one", "two"]);
     for (const one of await runtime.listPodSandboxes()) await runtime.removePodSandbox(one.id);
     await runtime.close();

@@ -44,7 +44,7 @@ async function serve(host: string): Promise<{ port: number; asked: () => void }>
   return { port: (server.address() as AddressInfo).port, asked };
 }
 
-const sandbox = (uid = "u"): Promise<string> =>
+const startSandbox = (uid = "u"): Promise<string> =>
   runtime.runPodSandbox({ namespace: "default", name: uid, uid, logDirectory: rootDir });
 
 describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
@@ -52,7 +52,7 @@ describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
     "does not connect to a host server that listens on %s",
     async (host) => {
       const { port, asked } = await serve(host);
-      const id = await sandbox();
+      const id = await startSandbox();
       await expect(runtime.portForward(id, port)).rejects.toThrow(
         /^dial tcp 127\.98\.0\.\d+:\d+: connect: connection refused$/,
       );
@@ -64,7 +64,7 @@ describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
     "connects to a pod's own server on %s, and not to another pod's",
     async (host) => {
       const port = await freePort();
-      const [own, other] = [await sandbox("own"), await sandbox("other")];
+      const [own, other] = [await startSandbox("own"), await startSandbox("other")];
       const script = `require("node:net").createServer((one) => one.end("own")).listen(${port}, "${host}")`;
       const id = await runtime.createContainer(own, {
         name: "main",
@@ -90,7 +90,7 @@ describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
 
   it("does not mistake a hidden process on the host's loopback address for the pod's", async () => {
     const { port, asked } = await serve("127.0.0.1");
-    const id = await sandbox();
+    const id = await startSandbox();
     // Simulate an agent without root: it sees the sockets of other users' processes, but not their
     // owners.
     vi.spyOn(process, "getuid").mockReturnValue(1_000);

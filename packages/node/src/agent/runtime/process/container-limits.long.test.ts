@@ -62,7 +62,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
   };
   const state = async (id: string): Promise<ContainerState | undefined> =>
     (await runtime.listContainers()).find((one) => one.id === id);
-  const exited = (id: string): Promise<ContainerState | undefined> =>
+  const waitForExit = (id: string): Promise<ContainerState | undefined> =>
     eventually(async () => {
       expect((await state(id))?.phase).toBe("exited");
       return state(id);
@@ -76,7 +76,8 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
       .filter(existsSync)
       .map((path) => readFileSync(path, "utf8").trim());
   /** Returns the folders that still exist. */
-  const left = (folders: readonly string[]): readonly string[] => folders.filter(existsSync);
+  const filterExisting = (folders: readonly string[]): readonly string[] =>
+    folders.filter(existsSync);
 
   beforeEach(async () => {
     rootDir = mkdtempSync(`${tmpdir()}/sagong-limits-`);
@@ -94,15 +95,16 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     const top = readGroup(rootDir)?.folders ?? [];
     await runtime.close();
     rmSync(rootDir, { recursive: true, force: true });
-    if (left(top).length > 0) throw new Error(`Control groups are left: ${left(top).join()}`);
+    if (filterExisting(top).length > 0)
+      throw new Error(`Control groups are left: ${filterExisting(top).join()}`);
   });
 
   it("is OOMKilled above its memory limit, and leaves no cgroup", async () => {
     const id = await run("tail /dev/zero", { memoryBytes: 16 * MIB });
     const folders = foldersOf(id);
     expect(folders.length).toBeGreaterThan(0);
-    expect(await exited(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
-    expect(left(folders)).toEqual([]);
+    expect(await waitForExit(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
+    expect(filterExisting(folders)).toEqual([]);
   });
 
   it("is OOMKilled while the agent is down, and the next agent removes its cgroup", async () => {
@@ -110,23 +112,23 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     const id = await run(script, { memoryBytes: 16 * MIB });
     const folders = foldersOf(id);
     await runtime.close();
-    expect(left(folders)).toEqual(folders);
+    expect(filterExisting(folders)).toEqual(folders);
     writeFileSync(join(rootDir, "containers", id, "root", "go"), "");
     await eventually(() => expect(existsSync(join(rootDir, "containers", id, "exit"))).toBe(true));
     runtime = await open();
     expect(await state(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
-    expect(left(folders)).toEqual([]);
+    expect(filterExisting(folders)).toEqual([]);
   });
 
   it("leaves no cgroup if the agent closes before it sees the exit", async () => {
     const id = await run('until [ -e "$SAGONG_ROOT/go" ]; do sleep 0.02; done', {});
     const top = readGroup(rootDir)?.folders ?? [];
-    expect(left(top)).toEqual(top);
+    expect(filterExisting(top)).toEqual(top);
     // The command blocks this process, so it cannot notice the container's end.
     const end = ": >root/go; until [ -e exit ]; do sleep 0.02; done";
     execFileSync("sh", ["-c", end], { cwd: join(rootDir, "containers", id) });
     await runtime.close();
-    expect(left(top)).toEqual([]);
+    expect(filterExisting(top)).toEqual([]);
     runtime = await open();
     expect(await state(id)).toMatchObject({ phase: "exited", exitCode: 0 });
   });
@@ -149,7 +151,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
         expect(processes).not.toContain("");
       });
       writeFileSync(join(rootDir, "containers", id, "root", "go"), "");
-      expect(await exited(id)).toMatchObject({ exitCode: 0 });
+      expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
     }
   });
 
@@ -181,7 +183,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     const beside = await runtime.exec(id, { command: ["sleep", "1002"], stdin: false, tty: false });
     expect(pids()).toHaveLength(3);
     await runtime.stopContainer(id, 1_000);
-    expect(left(folders)).toEqual([]);
+    expect(filterExisting(folders)).toEqual([]);
     expect(await beside.exited).toBeGreaterThan(128);
   });
 });

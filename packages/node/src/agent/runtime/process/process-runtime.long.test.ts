@@ -33,7 +33,7 @@ const config = (command: string[], more: Partial<ContainerConfig> = {}): Contain
   ...more,
 });
 
-const sandbox = (): Promise<string> =>
+const startSandbox = (): Promise<string> =>
   runtime.runPodSandbox({
     namespace: "default",
     name: "p",
@@ -73,7 +73,7 @@ afterEach(async () => {
 
 describe("ProcessRuntime", () => {
   it("starts no container after close()", async () => {
-    const id = await runtime.createContainer(await sandbox(), config(["sleep", "1000"]));
+    const id = await runtime.createContainer(await startSandbox(), config(["sleep", "1000"]));
     await runtime.close();
     await expect(runtime.startContainer(id)).rejects.toThrow("The runtime is closed");
     runtime = await open();
@@ -82,7 +82,7 @@ describe("ProcessRuntime", () => {
   it("reports a container's exit code even if its record cannot be written", async () => {
     const go = `${rootDir}/go`;
     const command = ["sh", "-c", `until [ -e ${go} ]; do sleep 0.02; done; exit 7`];
-    const id = await run(await sandbox(), config(command));
+    const id = await run(await startSandbox(), config(command));
     // Simulate a full disk: the temporary file of the record cannot be created.
     mkdirSync(`${rootDir}/containers/${id}/container.json.tmp`);
     writeFileSync(go, "");
@@ -91,7 +91,7 @@ describe("ProcessRuntime", () => {
 
   it("stopContainer() kills the whole group after the grace period", async () => {
     const id = await run(
-      await sandbox(),
+      await startSandbox(),
       config(["sh", "-c", "trap '' TERM; sleep 1000 & echo $!; while :; do sleep 0.02; done"]),
     );
     const { logPath } = await state(id);
@@ -106,7 +106,7 @@ describe("ProcessRuntime", () => {
   });
 
   it("createContainer() says what to do when there is no command", async () => {
-    await expect(runtime.createContainer(await sandbox(), config([]))).rejects.toMatchObject({
+    await expect(runtime.createContainer(await startSandbox(), config([]))).rejects.toMatchObject({
       reason: "CommandRequired",
       message: expect.stringMatching(/: set `command` .*, or .* containers: "images"/),
     });
@@ -114,16 +114,16 @@ describe("ProcessRuntime", () => {
 
   it("runs arguments that name a program, as `kubectl run tmp --image=busybox -- echo hello` sends them", async () => {
     const words = config([], { args: ["echo", "hello"] });
-    const id = await run(await sandbox(), words);
+    const id = await run(await startSandbox(), words);
     expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
     await expect(
-      runtime.createContainer(await sandbox(), config([], { args: ["--port=80"] })),
+      runtime.createContainer(await startSandbox(), config([], { args: ["--port=80"] })),
     ).rejects.toMatchObject({ reason: "CommandRequired" });
   });
 
   it("mounts appear under the container's root, which is its working folder", async () => {
     const id = await run(
-      await sandbox(),
+      await startSandbox(),
       config(["sh", "-c", "cat ./etc/config/x"], {
         mounts: [{ containerPath: "/etc/config/x", hostPath: "/etc/hostname", readOnly: true }],
       }),
@@ -132,14 +132,17 @@ describe("ProcessRuntime", () => {
   });
 
   it("tells the container where its root is, in its environment", async () => {
-    const id = await run(await sandbox(), config(["sh", "-c", 'test "$(pwd)" = "$SAGONG_ROOT"']));
+    const id = await run(
+      await startSandbox(),
+      config(["sh", "-c", 'test "$(pwd)" = "$SAGONG_ROOT"']),
+    );
     expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
   });
 
   it.runIf(process.platform === "linux")("sets the OOM score adjustment", async () => {
     const limits = { oomScoreAdjust: 500 };
     const id = await run(
-      await sandbox(),
+      await startSandbox(),
       config(["sh", "-c", 'test "$(cat /proc/self/oom_score_adj)" = 500'], { limits }),
     );
     expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
@@ -152,11 +155,11 @@ describe("ProcessRuntime", () => {
       ...config([]).env,
       ...Object.entries(given).map(([name, value]) => ({ name, value })),
     ];
-    const id = await run(await sandbox(), config(["sh", "-c", "sleep 1000"], { env }));
+    const id = await run(await startSandbox(), config(["sh", "-c", "sleep 1000"], { env }));
     const { stdout } = await runtime.execSync(id, ["env"], 20_000);
     for (const [name, value] of Object.entries(given))
       expect(stdout).toContain(`\n${name}=${value}\n`);
-    const program = await run(await sandbox(), config(["env"], { env, name: "program" }));
+    const program = await run(await startSandbox(), config(["env"], { env, name: "program" }));
     const { logPath } = await waitForExit(program);
     const log = readFileSync(logPath, "utf8");
     for (const [name, value] of Object.entries(given))
@@ -167,7 +170,7 @@ describe("ProcessRuntime", () => {
     const env = [{ name: "CONF", value: "$(SAGONG_ROOT)/etc" }];
     const args = ["-c", 'test "$1" = "$(pwd)/app" && test "$CONF" = "$(pwd)/etc"', "sh"];
     const place = { env, args: [...args, "$(SAGONG_ROOT)/app"] };
-    const id = await run(await sandbox(), config(["/bin/sh"], place));
+    const id = await run(await startSandbox(), config(["/bin/sh"], place));
     expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
   });
 
@@ -177,7 +180,7 @@ describe("ProcessRuntime", () => {
       const user = { uid: 4711, gid: 4712, nonRoot: true };
       const script = "id -u; id -g; echo mine > own; cat etc/c; while :; do sleep 0.02; done";
       const mounts = [{ containerPath: "/etc/c", hostPath: "/etc/hostname", readOnly: true }];
-      const id = await run(await sandbox(), config(["sh", "-c", script], { user, mounts }));
+      const id = await run(await startSandbox(), config(["sh", "-c", script], { user, mounts }));
       const { logPath } = await state(id);
       const lines = await eventually(() => {
         const found = readFileSync(logPath, "utf8").match(/(?<=F ).*/g) ?? [];
@@ -200,7 +203,7 @@ describe("ProcessRuntime", () => {
     const user = isRoot
       ? { uid: undefined, gid: undefined, nonRoot: true }
       : { uid: 4711, gid: undefined, nonRoot: false };
-    const id = await runtime.createContainer(await sandbox(), config(["true"], { user }));
+    const id = await runtime.createContainer(await startSandbox(), config(["true"], { user }));
     await expect(runtime.startContainer(id)).rejects.toMatchObject({
       reason: "CreateContainerConfigError",
     });
@@ -209,7 +212,7 @@ describe("ProcessRuntime", () => {
 
   it("leaves no process behind if the monitor process is killed", async () => {
     const id = await run(
-      await sandbox(),
+      await startSandbox(),
       config(["sh", "-c", "echo $$ $PPID; while :; do sleep 0.02; done"]),
     );
     const { logPath } = await state(id);
@@ -226,7 +229,7 @@ describe("ProcessRuntime", () => {
   it.skipIf(process.platform !== "linux")(
     "kills a container whose folder was removed while the agent was down",
     async () => {
-      const id = await run(await sandbox(), config(["sleep", "1000"]));
+      const id = await run(await startSandbox(), config(["sleep", "1000"]));
       await runtime.close();
       const before = processesIn(rootDir);
       rmSync(`${rootDir}/containers/${id}`, { recursive: true });
@@ -238,7 +241,7 @@ describe("ProcessRuntime", () => {
 
   it("keeps the last output of a container that exits while the agent is down", async () => {
     const script = `until [ -e ${rootDir}/go ]; do sleep 0.02; done; echo out; echo err >&2; printf half`;
-    const id = await run(await sandbox(), config(["sh", "-c", script]));
+    const id = await run(await startSandbox(), config(["sh", "-c", script]));
     const { wrapper } = JSON.parse(
       readFileSync(`${rootDir}/containers/${id}/container.json`, "utf8"),
     );
@@ -256,7 +259,7 @@ describe("ProcessRuntime", () => {
   });
 
   it("stopContainer() waits for a pending start, and then stops the container", async () => {
-    const id = await runtime.createContainer(await sandbox(), config(["sleep", "1000"]));
+    const id = await runtime.createContainer(await startSandbox(), config(["sleep", "1000"]));
     const starting = runtime.startContainer(id);
     const stopping = runtime.stopContainer(id, 0);
     await Promise.all([starting, stopping]);
@@ -265,7 +268,7 @@ describe("ProcessRuntime", () => {
 
   it("close() does not wait for a stop, or for a command", async () => {
     const id = await run(
-      await sandbox(),
+      await startSandbox(),
       config(["sh", "-c", "trap '' TERM; echo ready; while :; do sleep 0.02; done"]),
     );
     const { logPath } = await state(id);

@@ -78,7 +78,7 @@ export async function startContainerd(): Promise<TestContainerd> {
   };
   const answers = machine.stdout.setEncoding("utf8");
   /** Resolves when the machine has carried out the command. */
-  const tell = async (word: string): Promise<void> => {
+  const sendCommand = async (word: string): Promise<void> => {
     const done = once(answers, "data");
     machine.stdin.write(`${word}\n`);
     const gone = ended.then(() => {
@@ -90,7 +90,7 @@ export async function startContainerd(): Promise<TestContainerd> {
   };
   const startDaemon = async (): Promise<void> => {
     rmSync(socket, { force: true });
-    await tell("start");
+    await sendCommand("start");
     // If containerd has ended, the next command to the machine reports its log.
     while (!existsSync(socket) && machine.exitCode === null) await delay(realClock(), POLL_MS);
   };
@@ -108,7 +108,7 @@ export async function startContainerd(): Promise<TestContainerd> {
     pid = Number.parseInt(String(first), 10);
     await writeTestImages(join(folder, "images.tar"));
     await startDaemon();
-    await tell("import");
+    await sendCommand("import");
   } catch (error) {
     await close();
     throw error;
@@ -122,8 +122,8 @@ export async function startContainerd(): Promise<TestContainerd> {
       return Duplex.from({ writable: child.stdin, readable: child.stdout });
     },
     cgroups: { mounts: groups.map(mountLine).join("\n"), own: "" },
-    run: (line) => tell(`run\n${line}`),
-    stopDaemon: () => tell("stop"),
+    run: (line) => sendCommand(`run\n${line}`),
+    stopDaemon: () => sendCommand("stop"),
     startDaemon,
     close,
   };

@@ -92,15 +92,16 @@ describe.skipIf(missingForImages(process.env) !== undefined)("container monitors
     await runtime.startContainer(id);
     return id;
   };
-  const only = async (): Promise<ContainerState | undefined> =>
+  const getOnlyContainer = async (): Promise<ContainerState | undefined> =>
     (await runtime?.listContainers())?.[0];
   const go = (): void => writeFileSync(join(rootDir, "data/go"), "");
   const lines = (): readonly string[] =>
     readFileSync(join(rootDir, "logs/c/0.log"), "utf8").match(/(?<= stdout F ).*/g) ?? [];
-  const said = (line: string): Promise<void> => eventually(() => expect(lines()).toContain(line));
-  const ended = (): Promise<ContainerState | undefined> =>
+  const waitForLine = (line: string): Promise<void> =>
+    eventually(() => expect(lines()).toContain(line));
+  const waitForExit = (): Promise<ContainerState | undefined> =>
     eventually(async () => {
-      const state = await only();
+      const state = await getOnlyContainer();
       expect(state?.phase).toBe("exited");
       return state;
     });
@@ -125,18 +126,22 @@ describe.skipIf(missingForImages(process.env) !== undefined)("container monitors
     const images = { dir: join(dir, "images"), name: IMAGE };
     const script = COUNT.replace("/data/go", "/go");
     const options = { rootDir, podCidr: POD_CIDR, images, command: ["sh", "-c", script] };
-    await runAndKill(program, options, { step: "started", after: () => said("999") });
+    await runAndKill(program, options, { step: "started", after: () => waitForLine("999") });
     await open();
-    expect(await only()).toMatchObject({ phase: "running" });
-    await runtime?.execSync((await only())?.id ?? "", ["touch", "/go"], PROCESS_TEST_TIMEOUT_MS);
-    expect(await ended()).toMatchObject({ exitCode: 7 });
+    expect(await getOnlyContainer()).toMatchObject({ phase: "running" });
+    await runtime?.execSync(
+      (await getOnlyContainer())?.id ?? "",
+      ["touch", "/go"],
+      PROCESS_TEST_TIMEOUT_MS,
+    );
+    expect(await waitForExit()).toMatchObject({ exitCode: 7 });
     expect(lines()).toEqual(numbers);
   });
 
   it("leave a container running when they are killed, and lose only its exit code", async () => {
     await open();
     await start(COUNT);
-    await said("999");
+    await waitForLine("999");
     expect(recordedMonitors()).toEqual(monitors());
     const [killed = 0] = monitors();
     process.kill(killed, "SIGKILL");
@@ -145,7 +150,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)("container monitors
     await eventually(() => expect(recordedMonitors()).toEqual(monitors()));
     go();
     const message = "The exit code is unknown, because the process that waited for it was killed";
-    expect(await ended()).toMatchObject({
+    expect(await waitForExit()).toMatchObject({
       exitCode: 137,
       reason: "ContainerStatusUnknown",
       message,
@@ -158,12 +163,12 @@ describe.skipIf(missingForImages(process.env) !== undefined)("container monitors
     async () => {
       await open({ usesConmon: true });
       await start(COUNT);
-      await said("999");
+      await waitForLine("999");
       await runtime?.close();
       await open();
-      expect(await only()).toMatchObject({ phase: "running" });
+      expect(await getOnlyContainer()).toMatchObject({ phase: "running" });
       go();
-      expect(await ended()).toMatchObject({ exitCode: 7 });
+      expect(await waitForExit()).toMatchObject({ exitCode: 7 });
       expect(lines()).toEqual(numbers);
       expect(existsSync(join(rootDir, "monitor"))).toBe(false);
     },
@@ -177,8 +182,8 @@ describe.skipIf(missingForImages(process.env) !== undefined)("container monitors
     const streams = await runtime?.attach(id);
     streams?.resize({ columns: 70, rows: 20 });
     streams?.stdin?.write("a line\n");
-    await said("got a line");
-    expect(await ended()).toMatchObject({ exitCode: 4 });
+    await waitForLine("got a line");
+    expect(await waitForExit()).toMatchObject({ exitCode: 4 });
     streams?.close();
   });
 });
