@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { errorText } from "@sagong/base";
 import { renderHtml } from "@sagong/robustness";
-import { duplicateItems, selectFaults } from "./faults/all-faults.js";
+import { describeCatalogue, selectFaults } from "./faults/all-faults.js";
 import { streamProgress } from "./progress.js";
 import { historyLines, recordedRun, reportText, summaryOf } from "./report.js";
 import { type ChaosOptions, type ChaosResult, runChaos } from "./run.js";
@@ -31,7 +31,7 @@ interface Flags {
 async function main(): Promise<number> {
   const flags = readFlags();
   if (flags.listsFaults) {
-    console.log(duplicateItems());
+    console.log(describeCatalogue());
     return 0;
   }
   const folder = mkdtempSync(join(tmpdir(), "sagong-chaos-"));

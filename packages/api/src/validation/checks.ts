@@ -38,7 +38,7 @@ export function checkFields<T extends object>(checks: FieldChecks<T>): Check<T> 
 }
 
 /** The path of a field inside of the value at `at`. The object itself is at "". */
-export function childPath(at: string, name: string): string {
+function childPath(at: string, name: string): string {
   return at === "" ? name : `${at}.${name}`;
 }
 

@@ -374,6 +374,6 @@ export function newEntry(first: Revision, held: VersionSource): BlockEntry {
   };
 }
 
-export function missingValueError({ main, sub }: Revision): DamagedDatabaseError {
+function missingValueError({ main, sub }: Revision): DamagedDatabaseError {
   return new DamagedDatabaseError(`the value of revision ${main}.${sub} is missing`);
 }

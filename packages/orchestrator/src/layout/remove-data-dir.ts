@@ -1,3 +1,4 @@
+/** Deletes the data folder of a cluster that does not run. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { signalProcess } from "@sagong/base/real";

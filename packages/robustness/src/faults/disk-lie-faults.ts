@@ -178,7 +178,7 @@ function lyingDiskFault(
 }
 
 /** A fault that damages the disk while the member is down. */
-export function diskDamageFault(
+function diskDamageFault(
   name: string,
   item: string,
   strike: (member: SimulatedMember) => void,

@@ -36,7 +36,7 @@ export function selectFaults(words: readonly string[]): readonly ChaosFault[] {
 }
 
 /** Lists all faults, and the faults that are not covered, with one line each. */
-export function duplicateItems(): string {
+export function describeCatalogue(): string {
   return [
     ...CATALOGUE.map((fault) => {
       const notes = [

@@ -36,9 +36,9 @@ describe("Encryption", () => {
   });
 
   it("decrypts NaCl's example secretbox", async () => {
-    const { createSecretboxCipher: secretbox } = await import("./value-cipher.js");
+    const { createSecretboxCipher } = await import("./value-cipher.js");
     const hex = (text: string): Buffer => Buffer.from(text, "hex");
-    const cipher = await secretbox(
+    const cipher = await createSecretboxCipher(
       hex("1b27556473e985d462cd51197a9a46c76009549eac6474f206c4ee0844f68389"),
     );
     // Test vector from "Cryptography in NaCl", section 10.
