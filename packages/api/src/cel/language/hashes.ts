@@ -25,15 +25,21 @@ class Hasher {
   hasMetSet = false;
   readonly #isOrdered: boolean;
   readonly #numbers = new Map<unknown, number>();
+  /** Hashes of lists and maps. A value can contain one of them a million times. */
+  readonly #known = new Map<Value, number>();
 
   constructor(isOrdered: boolean) {
     this.#isOrdered = isOrdered;
   }
 
   hash(value: Value): number {
+    const isCollection = isList(value) || value instanceof MapValue;
+    const known = isCollection ? this.#known.get(value) : undefined;
+    if (known !== undefined) return known;
     const summary = this.#summary(value);
     const hash = this.#numbers.get(summary) ?? this.#numbers.size;
     this.#numbers.set(summary, hash);
+    if (isCollection) this.#known.set(value, hash);
     return hash;
   }
 

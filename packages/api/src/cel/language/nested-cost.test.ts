@@ -29,6 +29,14 @@ describe("the cost of shared values", () => {
     expect(get.mock.calls.length).toBeLessThan(1_000);
   });
 
+  it("covers a search, which hashes each value once", () => {
+    const get = vi.spyOn(PlainMap.prototype, "get");
+    onTestFinished(() => get.mockRestore());
+    const text = `[${doubled("{'a': 7}", 12)}, [], [], [], []].distinct().size()`;
+    expect(evaluate(text).value).toBe(2n);
+    expect(get.mock.calls.length).toBeLessThan(10);
+  });
+
   it.each([
     ["a map of the input", `${doubled("object", 9)} == ${doubled("oldObject", 9)}`],
     ["long bytes", `${doubled(`b'${"a".repeat(5_000)}'`, 12)} == []`],

@@ -10,6 +10,8 @@ import { isList, MapValue, ObjectValue, Optional, type Value } from "./values.js
 const FREE_ITEMS = 500;
 /** At this rate, a call that reads flat lists costs no more than in Kubernetes. */
 const ITEMS_PER_COST = 20;
+/** A visit to a map or an object takes as long as one to this many items of a list. */
+const ITEMS_PER_MAP = 10;
 /** A string above this length counts as many items, because `format()` copies it each time. */
 const LONG_CHARACTERS = 1_000;
 const CHARACTERS_PER_ITEM = 2;
@@ -92,7 +94,8 @@ class ItemCounter {
     }
     const [sizeBefore, inputsBefore] = [this.#size, this.#inputs.size];
     const parts = made ?? inputParts(value);
-    this.#add(parts.length, parts.length);
+    const items = parts.length + (isList(value) || value instanceof Optional ? 0 : ITEMS_PER_MAP);
+    this.#add(items, items);
     let levels = 0;
     for (const part of parts) {
       if (typeof part === "string" || part instanceof Uint8Array) this.#addText(part.length);
