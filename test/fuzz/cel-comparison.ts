@@ -5,6 +5,7 @@ import {
   CostExceeded,
   isList,
   kubernetesEnvironment,
+  typeText,
   Uint,
   type Value,
 } from "@sagong/api/cel";
@@ -38,6 +39,10 @@ const NOT_COMPARED = [
   /[.e]9{6}|lists\.range.*\d{7}/s,
   // The inner form of a quantity decides.
   /\.(?:isInteger|asInteger|asApproximateFloat)\(/,
+  // Go reads most quantities without digits as 0, such as `.` and `Ki`. We refuse them.
+  /uantity\('(?!')[+-]?\.?(?:[numkMGTPE]|[KMGT]i|[eE][+-]?\d+)?'/,
+  // The checker takes items of an open type for ints. Only Go then refuses other items at run time.
+  /dyn\(.*\.flatten\(\)\)*\.(?:max|min|sum|isSorted|sort)\(/s,
   // Go accepts other types than the declared ones, and an hour with one digit.
   /dyn\(.*\)\)\.or(?:Value)?\(|null|T\d:/,
 ];
@@ -82,6 +87,12 @@ function questionOf(input: Buffer): Question | undefined {
     // kube-apiserver refuses the name `timestamp` only after it has checked that the rule is a bool.
     const rule = compiled.error.includes("undeclared reference") ? `size([${text}\n]) == 1` : text;
     return { input, rule, ours: "is refused", detail: compiled.error };
+  }
+  // In Go, a conditional removes one level from an optional that contains an optional.
+  for (const [expr, type] of compiled.program.checked.types) {
+    const isConditional = expr.kind === "call" && expr.name === "_?_:_";
+    if (isConditional && typeText(type).startsWith("optional_type(optional_type("))
+      return undefined;
   }
   const result = unlessRefused(CostExceeded, () => compiled.program.evaluate({}, COST_MAX));
   if (!result) return undefined;
