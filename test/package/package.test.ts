@@ -10,6 +10,7 @@ import { SAGONG_VERSION } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BareRoot, hasBareRoots } from "./support/bare-root.js";
 import { differencesAsScripts } from "./support/differences-as-scripts.js";
+import { loadedBytes } from "./support/loaded-bytes.js";
 import { LocalCluster } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { installRunners, runExample, RUNNERS } from "./support/runner-examples.js";
@@ -52,6 +53,16 @@ describe("npm pack", () => {
     console.log(`${files.length} files, ${unpackedSize} bytes, ${size} packed`);
     expect(files.map(({ path }) => path).filter((path) => !SHIPPED.test(path))).toEqual([]);
     expect(size).toBeLessThan(PACKED_BYTES_MAX);
+  });
+
+  // The limits are a fifth above the measured sizes. The rules of all kinds alone add 300 kB.
+  it.each([
+    ["get", 680],
+    ["kv", 820],
+    ["completion", 930],
+    ["why", 1_500],
+  ])("sagong %s loads less than %i kB of code", (command, kilobytes) => {
+    expect(loadedBytes(join(root, "dist"), command)).toBeLessThan(kilobytes * 1_000);
   });
 
   it("has cacheable scripts with the same exports as their modules", async () => {

@@ -41,7 +41,7 @@ export async function bundlePrograms({ root, folder, external }) {
     // Chunk groups that omit some of their imported modules need this option. The entries still
     // export the same names.
     preserveEntrySignatures: "allow-extension",
-    plugins: [commitPlugin(root), printedPlugin()],
+    plugins: [commitPlugin(root), lazyEntriesPlugin(root), printedPlugin()],
     onLog: (level, log) => {
       throw new Error(`Cannot bundle: ${level}: ${log.message}`);
     },
@@ -89,6 +89,36 @@ function commitPlugin(root) {
     transform: {
       filter: { id: versions },
       handler: (code) => withCommit(code, commitOf(root)),
+    },
+  };
+}
+
+/**
+ * Gives each `import("@sagong/…")` a module of its own, which re-exports that package entry. If the
+ * entry itself were loaded on demand, the bundler would count all of its modules as needed by every
+ * command that imports one name from it, and would put them into the same chunks.
+ * @param {string} root
+ * @returns {import("rolldown").Plugin}
+ */
+function lazyEntriesPlugin(root) {
+  /** Added module → source file of the entry. @type {Map<string, string>} */
+  const entries = new Map();
+  return {
+    name: "lazy-entries",
+    resolveId: {
+      filter: { id: /^@sagong\// },
+      async handler(source, importer, { kind }) {
+        if (kind !== "dynamic-import") return null;
+        const entry = await this.resolve(source, importer);
+        if (!entry) return null;
+        const id = `${root}packages/lazy-${source.replace("@sagong/", "").replaceAll("/", "-")}.js`;
+        entries.set(id, entry.id);
+        return id;
+      },
+    },
+    load: {
+      filter: { id: /\/packages\/lazy-[^/]+$/ },
+      handler: (id) => `export * from ${JSON.stringify(entries.get(id))};`,
     },
   };
 }
