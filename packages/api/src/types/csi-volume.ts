@@ -5,6 +5,7 @@
 import type { CSIVolumeSource, PersistentVolume, Pod, SecretReference } from "../gen/core-v1.js";
 import type { CSIDriver } from "../gen/storage-v1.js";
 import { AccessModeKind, type Entry, type VolumeCapability } from "../gen/grpc/csi.js";
+import type { Stored } from "../resource.js";
 
 export interface CsiVolume {
   /** The name of the persistent volume, or of the volume in the pod. */
@@ -27,11 +28,14 @@ export interface CsiVolume {
 }
 
 /** The CSI volume. Undefined if the persistent volume has another source. */
-export function csiVolumeOf({ metadata, spec = {} }: PersistentVolume): CsiVolume | undefined {
+export function csiVolumeOf({
+  metadata,
+  spec = {},
+}: Stored<PersistentVolume>): CsiVolume | undefined {
   const { csi, accessModes = [], mountOptions = [], volumeMode } = spec;
   if (!csi) return undefined;
   return {
-    name: metadata.name ?? "",
+    name: metadata.name,
     driver: csi.driver,
     handle: csi.volumeHandle,
     attributes: csi.volumeAttributes ?? {},
@@ -107,15 +111,15 @@ export function capabilityOf(
 /** The volume's attributes for the driver, including information about the pod if the driver requests it. */
 export function contextOf(
   { attributes, isInline }: CsiVolume,
-  { metadata, spec }: Pod,
+  { metadata, spec }: Stored<Pod>,
   driver: CSIDriver | undefined,
 ): Readonly<Record<string, string>> {
   if (!driver?.spec.podInfoOnMount) return attributes;
   return {
     ...attributes,
-    "csi.storage.k8s.io/pod.name": metadata.name ?? "",
+    "csi.storage.k8s.io/pod.name": metadata.name,
     "csi.storage.k8s.io/pod.namespace": metadata.namespace ?? "",
-    "csi.storage.k8s.io/pod.uid": metadata.uid ?? "",
+    "csi.storage.k8s.io/pod.uid": metadata.uid,
     "csi.storage.k8s.io/serviceAccount.name": spec?.serviceAccountName ?? "",
     "csi.storage.k8s.io/ephemeral": String(isInline),
   };

@@ -87,11 +87,11 @@ export function isAllowedOn({ allowedTopologies = [] }: StorageClass, { metadata
 }
 
 /** The volume that is reserved for the claim, or else the smallest one that fits. */
-export function findVolume(
+export function findVolume<T extends PersistentVolume>(
   claim: PersistentVolumeClaim,
-  volumes: readonly PersistentVolume[],
+  volumes: readonly T[],
   node?: Node,
-): PersistentVolume | undefined {
+): T | undefined {
   const fitting = volumes.filter(
     (volume) => fits(volume, claim) && (!node || isWithinReach(volume, node)),
   );

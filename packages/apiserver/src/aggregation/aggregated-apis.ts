@@ -4,7 +4,7 @@
  * each APIService with a service, checks regularly whether its server answers and what it serves.
  * Without such APIServices, the only cost is one watch.
  */
-import { isApiError } from "@sagong/api";
+import { isApiError, type Stored } from "@sagong/api";
 import type { ApiPriorities, RemoteVersion } from "@sagong/api/discovery";
 import type { APIService, APIServiceCondition } from "@sagong/api/gen/apiregistration-v1";
 import { API_SERVICES, LOCALLY_AVAILABLE } from "@sagong/api/kinds";
@@ -81,7 +81,7 @@ export class AggregatedApis {
         error: errorText(error),
       }),
     );
-    this.#services.onChange((now, before) => this.#follow(now, before));
+    this.#services.onChange((now, _, { metadata }) => this.#follow(metadata.name, now));
     dependencies.metrics?.readEach(UNAVAILABLE, () =>
       [...this.#found.values()].map(
         ({ api: { name, isAvailable } }) => [{ name }, Number(!isAvailable)] as const,
@@ -161,8 +161,7 @@ export class AggregatedApis {
     };
   }
 
-  #follow(now: APIService | undefined, before: APIService | undefined): void {
-    const name = (now ?? before)?.metadata.name ?? "";
+  #follow(name: string, now: Stored<APIService> | undefined): void {
     const api = now && remoteApiOf(now);
     const known = this.#found.get(name);
     if (known && api && isSameServer(known.api, api)) {

@@ -1,4 +1,5 @@
 /** An APIService that another server provides, with the data that requests to it need. Pure. */
+import type { Stored } from "@sagong/api";
 import type { APIService } from "@sagong/api/gen/apiregistration-v1";
 import type { ServicePort } from "../webhook/service-agent.js";
 
@@ -20,14 +21,14 @@ export interface RemoteApi {
 const SERVICE_PORT = 443;
 
 /** Undefined if this server provides the API itself. */
-export function remoteApiOf({ metadata, spec, status }: APIService): RemoteApi | undefined {
+export function remoteApiOf({ metadata, spec, status }: Stored<APIService>): RemoteApi | undefined {
   const { group = "", version = "", service, caBundle, insecureSkipTLSVerify } = spec ?? {};
   // The core group cannot be provided by another server.
   if (!service || group === "") return undefined;
   const { namespace = "", name = "", port = SERVICE_PORT } = service;
   const ca = caBundle ? { ca: Buffer.from(caBundle, "base64").toString("utf8") } : {};
   return {
-    name: metadata.name ?? "",
+    name: metadata.name,
     group,
     version,
     service: { namespace, name, port },

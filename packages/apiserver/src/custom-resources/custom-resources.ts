@@ -8,7 +8,7 @@
  * CR2 A definition is only removed after its last object.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isApiError, keyOf } from "@sagong/api";
+import { isApiError, keyOf, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import {
@@ -61,7 +61,9 @@ export class CustomResources {
     this.#served = new ServedDefinitions({ ...dependencies, catalogue });
     this.#queue = new WorkQueue((name) => this.#reconcile(name), dependencies, 1);
     this.#definitions = new Informer({ resource: CUSTOM_RESOURCE_DEFINITIONS }, dependencies);
-    this.#definitions.onChange((now, before) => this.#follow(now, before));
+    this.#definitions.onChange((now, before, { metadata }) =>
+      this.#follow(metadata.name, now, before),
+    );
     this.#definitions.start();
     catalogue.expect(this.#definitions.synced());
   }
@@ -72,10 +74,10 @@ export class CustomResources {
   }
 
   #follow(
-    now: CustomResourceDefinition | undefined,
-    before: CustomResourceDefinition | undefined,
+    name: string,
+    now: Stored<CustomResourceDefinition> | undefined,
+    before: Stored<CustomResourceDefinition> | undefined,
   ): void {
-    const name = (now ?? before)?.metadata.name ?? "";
     if (now && isServed(now)) this.#serve(now);
     if (!now) this.#served.remove(name);
     this.#queue.add(name);
@@ -86,7 +88,7 @@ export class CustomResources {
   }
 
   /** Returns false if the definition is invalid. Another server may have stored it with other rules. */
-  #serve(definition: CustomResourceDefinition): boolean {
+  #serve(definition: Stored<CustomResourceDefinition>): boolean {
     try {
       this.#served.serve(definition);
       return true;
@@ -112,7 +114,10 @@ export class CustomResources {
       return;
     }
     const others = this.#definitions.list().filter((one) => one.metadata.name !== name);
-    const now = withStatus(definition, others, this.#nowText());
+    const now = {
+      ...withStatus(definition, others, this.#nowText()),
+      metadata: definition.metadata,
+    };
     if (equalTrees(now.status, definition.status)) return;
     if (isServed(now) && !this.#serve(now)) return;
     await this.#write(now);

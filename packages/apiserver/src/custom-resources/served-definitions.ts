@@ -2,7 +2,7 @@
  * Adds the kinds of custom resource definitions to the server's catalogue. If a definition changes,
  * its kinds are replaced. The watches of the former kinds end, and clients start new ones.
  */
-import type { ResourceCatalogue } from "@sagong/api";
+import type { ResourceCatalogue, Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type {
   CustomResourceDefinition,
@@ -27,7 +27,7 @@ export interface ServedDefinitionsDependencies extends ConversionWebhookDependen
 
 interface Served {
   /** The latest version of the definition, which may be terminating. */
-  definition: CustomResourceDefinition;
+  definition: Stored<CustomResourceDefinition>;
   readonly kinds: readonly KindDefinition<WithParts>[];
   /** The storage version of the kind, which is not necessarily served. */
   readonly stored: KindDefinition<WithParts>;
@@ -58,8 +58,8 @@ export class ServedDefinitions {
     );
   }
 
-  serve(definition: CustomResourceDefinition): void {
-    const { name = "" } = definition.metadata;
+  serve(definition: Stored<CustomResourceDefinition>): void {
+    const { name } = definition.metadata;
     const before = this.#served.get(name);
     if (before && isSameKind(before.definition, definition)) {
       before.definition = definition;
@@ -88,7 +88,7 @@ export class ServedDefinitions {
     return convertByWebhook(definition, webhook, this.#dependencies);
   }
 
-  #buildServed(definition: CustomResourceDefinition): Served {
+  #buildServed(definition: Stored<CustomResourceDefinition>): Served {
     const { schema } = this.#dependencies;
     const { versions } = definition.spec;
     const convert = this.#converterOf(definition);
@@ -99,7 +99,7 @@ export class ServedDefinitions {
       throw new Error("the definition has no version to keep objects in: expected one");
     const isEnding = (): boolean =>
       isConditionTrue(
-        this.#served.get(definition.metadata.name ?? "")?.definition ?? definition,
+        this.#served.get(definition.metadata.name)?.definition ?? definition,
         "Terminating",
       );
     const kindOf = (version: CustomResourceDefinitionVersion, form: VersionForm) => {

@@ -3,6 +3,7 @@ import {
   badRequest,
   invalidOptions,
   isApiError,
+  keyOf,
   type KubeObject,
   type ObjectKey,
   runInTurns,
@@ -52,11 +53,10 @@ export async function handleDeleteCollection(call: ResourceCall): Promise<void> 
     ...parseListOptions(call),
     resourceVersion: undefined,
   });
-  for (const { metadata } of list.items) {
+  for (const object of list.items) {
     if (call.signal.aborted) break;
-    const key = { namespace: metadata.namespace, name: metadata.name ?? "" };
     try {
-      await deleteOne(call, key, deletion);
+      await deleteOne(call, keyOf(object), deletion);
     } catch (error) {
       // Another client has already deleted the object.
       if (!isApiError(error, "NotFound")) throw error;

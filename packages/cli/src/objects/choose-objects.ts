@@ -88,7 +88,7 @@ async function select(
   return items.map(({ metadata }) => ({
     resource,
     namespace: metadata.namespace,
-    name: metadata.name ?? "",
+    name: metadata.name,
   }));
 }
 

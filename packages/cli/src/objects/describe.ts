@@ -1,5 +1,5 @@
 /** `sagong describe`: shows details of objects, with related objects and events. */
-import { isApiError, type KubeObject } from "@sagong/api";
+import { isApiError, type Stored } from "@sagong/api";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import type { Command } from "../terminal.js";
 import {
@@ -74,7 +74,7 @@ async function describe(
 async function objectsOf(
   { calls }: Session,
   { resource, namespace, name }: ChosenObject & { readonly resource: ServerResource },
-): Promise<readonly KubeObject[]> {
+): Promise<readonly Stored[]> {
   try {
     return [await calls.get(resource, keyIn(namespace, { resource, name }))];
   } catch (error) {

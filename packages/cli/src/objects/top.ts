@@ -85,7 +85,7 @@ async function nodes(
     items.map((node) => {
       const status = "status" in node && isRecord(node.status) ? node.status : {};
       const { allocatable = {} } = status as { readonly allocatable?: Usage }; // The format of a node's status.
-      return [node.metadata.name ?? "", allocatable];
+      return [node.metadata.name, allocatable];
     }),
   );
   return nodeRows(measured, { capacities, order: orderOf(flags) });

@@ -1,4 +1,5 @@
 /** Reads the address and the supported protocols of a node's agent from the node's status. */
+import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 
 export interface AgentAddress {
@@ -19,7 +20,7 @@ export interface AgentAddress {
 const NEW_PROTOCOLS = "ExtendWebSocketsToKubelet";
 
 /** Undefined if the status contains no address. */
-export function agentAddress(node: Node): AgentAddress | undefined {
+export function agentAddress(node: Stored<Node>): AgentAddress | undefined {
   const { metadata, status } = node;
   const host = status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
   const port = status?.daemonEndpoints?.kubeletEndpoint?.Port;
@@ -27,7 +28,7 @@ export function agentAddress(node: Node): AgentAddress | undefined {
   const isKubelet = runsKubelet(node);
   const { declaredFeatures = [] } = status;
   const hasNewProtocols = !isKubelet || declaredFeatures.includes(NEW_PROTOCOLS);
-  return { nodeName: metadata.name ?? "", host, port, isKubelet, hasNewProtocols };
+  return { nodeName: metadata.name, host, port, isKubelet, hasNewProtocols };
 }
 
 /** Whether a kubelet of Kubernetes has registered the node. Sagong's agents name themselves in the version. */

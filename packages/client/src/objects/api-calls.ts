@@ -137,13 +137,17 @@ export class ApiCalls {
   }
 
   /** Reads all pages of a list. */
-  async list(resource: Resource, call: ListCall = {}): Promise<ObjectList> {
-    const parts: ObjectList[] = [];
+  async list(resource: Resource, call: ListCall = {}): Promise<ObjectList<Stored>> {
+    const parts: ObjectList<Stored>[] = [];
     let next: string | undefined;
     do {
       const path = listPath(resource, call, { limit: CHUNK, continue: next });
       // The server answers a list path with its resource's list.
-      const part = (await this.json({ method: "GET", path, signal: call.signal })) as ObjectList;
+      const part = (await this.json({
+        method: "GET",
+        path,
+        signal: call.signal,
+      })) as ObjectList<Stored>;
       parts.push(part);
       next = part.metadata.continue;
     } while (next);
@@ -173,7 +177,7 @@ export class ApiCalls {
     } while (next);
   }
 
-  watch(resource: Resource, call: WatchCall): AsyncGenerator<RawEvent<KubeObject>> {
+  watch(resource: Resource, call: WatchCall): AsyncGenerator<RawEvent<Stored>> {
     return this.#watch(resource, call, undefined);
   }
 
@@ -300,7 +304,7 @@ export class ApiCalls {
 }
 
 /** Adds the type to list items, which Kubernetes' API server omits. */
-function withItemType(item: KubeObject, list: ObjectList): KubeObject {
+function withItemType(item: Stored, list: ObjectList): Stored {
   if (item.kind !== undefined || !list.kind?.endsWith("List")) return item;
   return { apiVersion: list.apiVersion, kind: list.kind.slice(0, -"List".length), ...item };
 }

@@ -1,5 +1,5 @@
 /** Watches objects, for commands that wait or keep something up to date (wait, delete, logs, dev). */
-import { isApiError, type KubeObject, type ObjectKey, type Resource } from "@sagong/api";
+import { isApiError, type ObjectKey, type Resource, type Stored } from "@sagong/api";
 import { delay } from "@sagong/base";
 import type { ListCall } from "./api-calls.js";
 import type { ObjectSession } from "./object-session.js";
@@ -17,7 +17,7 @@ export async function* followObject(
   session: Watcher,
   resource: Resource,
   { signal, namespace, name }: ObjectKey & { readonly signal: AbortSignal },
-): AsyncGenerator<KubeObject | undefined> {
+): AsyncGenerator<Stored | undefined> {
   const one = { namespace, fieldSelector: `metadata.name=${name}`, signal };
   for await (const found of followObjects(session, resource, one))
     yield found.values().next().value;
@@ -32,10 +32,9 @@ export async function* followObjects(
   { calls, clock }: Watcher,
   resource: Resource,
   selection: ListCall & { readonly signal: AbortSignal },
-): AsyncGenerator<ReadonlyMap<string, KubeObject>> {
+): AsyncGenerator<ReadonlyMap<string, Stored>> {
   const { signal } = selection;
-  const keyOf = ({ metadata }: KubeObject): string =>
-    `${metadata.namespace ?? ""}/${metadata.name ?? ""}`;
+  const keyOf = ({ metadata }: Stored): string => `${metadata.namespace ?? ""}/${metadata.name}`;
   for (;;) {
     const { items, metadata } = await calls.list(resource, selection);
     const found = new Map(items.map((object) => [keyOf(object), object]));

@@ -1,5 +1,5 @@
 /** Finds the containers whose logs are requested: of a pod, of a workload's pods, or of selected pods. */
-import { PODS } from "@sagong/api";
+import { PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { DEFAULT_CONTAINER, defaultContainer } from "./default-container.js";
 import { keyIn, type ServerResource, formatObjectName } from "./discovery.js";
@@ -33,18 +33,21 @@ export async function findLogSources(
   return pods.flatMap((pod) => containersOf(session, pod, choice));
 }
 
-async function findPods(session: ObjectSession, choice: LogChoice): Promise<readonly Pod[]> {
+async function findPods(
+  session: ObjectSession,
+  choice: LogChoice,
+): Promise<readonly Stored<Pod>[]> {
   const { calls, namespace } = session;
   const { of, note } = choice;
   if (typeof of === "string") {
     const { items } = await calls.list(PODS, { namespace, labelSelector: of });
     if (items.length === 0) note(`No resources found in ${namespace} namespace.`);
-    return items as readonly Pod[]; // The resource determines the type.
+    return items as readonly Stored<Pod>[]; // The resource determines the type.
   }
   const { resource, name } = of;
   const object = await calls.get(resource, keyIn(namespace, { resource, name }));
   // The cast is safe, because the condition checks that the object is a pod.
-  if (resource.group === "" && resource.resource === "pods") return [object as Pod];
+  if (resource.group === "" && resource.resource === "pods") return [object as Stored<Pod>];
   const pods = await objectPods(session, object);
   if (!pods) {
     throw new ObjectError(
@@ -57,18 +60,18 @@ async function findPods(session: ObjectSession, choice: LogChoice): Promise<read
     throw new ObjectError(`${formatObjectName(resource, name)} has no pods`);
   }
   if (pods.length > 1) {
-    note(`Found ${pods.length} pods, using pod/${first.metadata.name ?? ""}`);
+    note(`Found ${pods.length} pods, using pod/${first.metadata.name}`);
   }
   return [first];
 }
 
 function containersOf(
   { namespace }: ObjectSession,
-  pod: Pod,
+  pod: Stored<Pod>,
   choice: LogChoice,
 ): readonly LogSource[] {
   const { metadata, spec } = pod;
-  const place = { namespace: metadata.namespace ?? namespace, pod: metadata.name ?? "" };
+  const place = { namespace: metadata.namespace ?? namespace, pod: metadata.name };
   const containers = (spec?.containers ?? []).map(({ name }) => name);
   const inits = (spec?.initContainers ?? []).map(({ name }) => name);
   const ephemeral = (spec?.ephemeralContainers ?? []).map(({ name }) => name);

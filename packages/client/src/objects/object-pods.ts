@@ -1,4 +1,4 @@
-import { type KubeObject, PODS } from "@sagong/api";
+import { type KubeObject, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { selectorText } from "@sagong/api/selectors";
@@ -13,12 +13,12 @@ import type { ObjectSession } from "./object-session.js";
 export async function objectPods(
   { calls }: Pick<ObjectSession, "calls">,
   object: KubeObject,
-): Promise<readonly Pod[] | undefined> {
+): Promise<readonly Stored<Pod>[] | undefined> {
   const labelSelector = podSelector(object);
   if (labelSelector === undefined) return undefined;
   const { namespace } = object.metadata;
   const { items } = await calls.list(PODS, { namespace, labelSelector });
-  const pods = items as readonly Pod[]; // The resource determines the type.
+  const pods = items as readonly Stored<Pod>[]; // The resource determines the type.
   const rank = (pod: Pod): number =>
     (isReady(pod) ? 0 : pod.status?.phase === "Running" ? 2 : 4) +
     (pod.metadata.deletionTimestamp === undefined ? 0 : 1);

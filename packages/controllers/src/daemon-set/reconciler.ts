@@ -67,7 +67,7 @@ export class DaemonSetController implements Controller {
     const revisions = await this.#history.sync(daemonSet);
     if (!revisions) return; // The status change triggers the next run.
     const { present } = revisions;
-    const hash = present.metadata.labels?.[HASH_LABEL] ?? present.metadata.name ?? "";
+    const hash = present.metadata.labels?.[HASH_LABEL] ?? present.metadata.name;
     const pods = await this.#pods.claim(daemonSet);
     this.#queue.throttle(key, pods.length);
     const nowMs = this.#context.clock.wallMs();

@@ -9,6 +9,7 @@ import {
   NODES,
   PODS,
   SERVICES,
+  type Stored,
 } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Endpoints, Node, Pod, Service } from "@sagong/api/gen/core-v1";
@@ -81,9 +82,9 @@ export class EndpointSliceController implements Controller {
     this.#pods.onChange((now, before) => {
       for (const pod of [now, before]) if (pod) this.#enqueueServicesOf(pod);
     });
-    this.#nodes.onChange((now, before) => {
+    this.#nodes.onChange((now, before, node) => {
       if (now && before && zoneOf(now) === zoneOf(before)) return;
-      this.#enqueueServicesOn(now ?? before);
+      this.#enqueueServicesOn(node);
     });
   }
 
@@ -104,8 +105,8 @@ export class EndpointSliceController implements Controller {
     }
   }
 
-  #enqueueServicesOn(node: Node | undefined): void {
-    const pods = this.#pods.index(BY_NODE).get(node?.metadata.name ?? "");
+  #enqueueServicesOn(node: Stored<Node>): void {
+    const pods = this.#pods.index(BY_NODE).get(node.metadata.name);
     for (const pod of pods) this.#enqueueServicesOf(pod);
   }
 

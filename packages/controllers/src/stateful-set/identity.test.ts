@@ -33,7 +33,11 @@ describe("podOf()", () => {
       metadata: { labels: { app: "db" } },
       spec: { containers: [], volumes: [{ name: "data", emptyDir: {} }, { name: "tmp" }] },
     };
-    const revision = { metadata: { name: "db-abc" }, revision: 1, data: dataOf(template) };
+    const revision = asStored({
+      metadata: { name: "db-abc" },
+      revision: 1,
+      data: dataOf(template),
+    });
     expect(podOf(SET, { ordinal: 3, revision })).toEqual({
       name: "db-3",
       template: {

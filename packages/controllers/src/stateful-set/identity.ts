@@ -46,7 +46,10 @@ export function revisionOf({ metadata }: Pod): string | undefined {
 /** Builds the pod with this ordinal from the template in the revision. */
 export function podOf(
   set: StatefulSet,
-  { ordinal, revision }: { readonly ordinal: number; readonly revision: ControllerRevision },
+  {
+    ordinal,
+    revision,
+  }: { readonly ordinal: number; readonly revision: Stored<ControllerRevision> },
 ): WantedPod {
   const name = podNameOf(set, ordinal);
   const { metadata, spec = { containers: [] } } = templateOf(revision);
@@ -54,7 +57,7 @@ export function podOf(
     ...metadata?.labels,
     [POD_NAME_LABEL]: name,
     [POD_INDEX_LABEL]: String(ordinal),
-    [REVISION_LABEL]: revision.metadata.name ?? "",
+    [REVISION_LABEL]: revision.metadata.name,
   };
   const subdomain = set.spec?.serviceName;
   const template: PodTemplateSpec = {

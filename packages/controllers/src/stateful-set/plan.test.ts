@@ -6,7 +6,8 @@ import { describe, expect, it } from "vitest";
 import { planStatefulSet, type StatefulSetPlan } from "./plan.js";
 
 const NOW = Date.parse("2026-01-01T00:10:00Z");
-const revision = (name: string): ControllerRevision => ({ metadata: { name }, revision: 1 });
+const revision = (name: string): Stored<ControllerRevision> =>
+  asStored({ metadata: { name }, revision: 1 });
 
 /** Creates a pod from a text like `0 old ready`: ordinal, revision and state. */
 function pod(text: string): Stored<Pod> {

@@ -29,15 +29,15 @@ export interface StatefulSetObservation {
   /** All pods that the set owns, in any state. */
   readonly pods: readonly Stored<Pod>[];
   /** Revision of the pods that the update has not reached yet. */
-  readonly current: ControllerRevision;
+  readonly current: Stored<ControllerRevision>;
   /** Revision of the current template. */
-  readonly update: ControllerRevision;
+  readonly update: Stored<ControllerRevision>;
   readonly nowMs: number;
 }
 
 export interface NumberedPod {
   readonly ordinal: number;
-  readonly revision: ControllerRevision;
+  readonly revision: Stored<ControllerRevision>;
 }
 
 export interface StatefulSetChange {
@@ -180,7 +180,7 @@ function statusOf(
   { set, pods, current, update }: StatefulSetObservation,
   availability: Availability,
 ): StatefulSetStatus {
-  const [before, after] = [current.metadata.name ?? "", update.metadata.name ?? ""];
+  const [before, after] = [current.metadata.name, update.metadata.name];
   const lasting = pods.filter((pod) => !isBeingDeleted(pod));
   const readyReplicas = pods.filter(isReady).length;
   const updatedReplicas = lasting.filter((pod) => revisionOf(pod) === after).length;

@@ -3,6 +3,7 @@
  * serviceaccount-token).
  */
 import type { KeyObject } from "node:crypto";
+import type { Stored } from "@sagong/api";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import { ACCOUNT_NAME, ACCOUNT_UID, signSecretToken } from "@sagong/client/pki";
 
@@ -16,8 +17,8 @@ export interface TokenSecretParts {
  * The completed secret. Undefined if nothing is missing. An existing token is kept without a check.
  */
 export function planTokenSecret(
-  secret: Secret,
-  account: ServiceAccount,
+  secret: Stored<Secret>,
+  account: Stored<ServiceAccount>,
   { rootCa, openTokenKey }: TokenSecretParts,
 ): Secret | undefined {
   const { data = {}, metadata } = secret;
@@ -26,8 +27,8 @@ export function planTokenSecret(
   if (data["token"] && data["namespace"] && data["ca.crt"] === authority) return undefined;
   const annotations = {
     ...metadata.annotations,
-    [ACCOUNT_NAME]: account.metadata.name ?? "",
-    [ACCOUNT_UID]: account.metadata.uid ?? "",
+    [ACCOUNT_NAME]: account.metadata.name,
+    [ACCOUNT_UID]: account.metadata.uid,
   };
   return {
     ...secret,

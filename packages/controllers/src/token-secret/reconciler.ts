@@ -2,7 +2,15 @@
  * Fills secrets of type `kubernetes.io/service-account-token`, and deletes them with their service
  * account.
  */
-import { ifFound, isApiError, keyOf, keyText, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api";
+import {
+  ifFound,
+  isApiError,
+  keyOf,
+  keyText,
+  SECRETS,
+  SERVICE_ACCOUNTS,
+  type Stored,
+} from "@sagong/api";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
@@ -76,7 +84,7 @@ export class TokenSecretController implements Controller {
    * The service account of the secret. The API server is asked if the informer does not show a new
    * account yet.
    */
-  async #accountOf(secret: Secret): Promise<ServiceAccount | undefined> {
+  async #accountOf(secret: Secret): Promise<Stored<ServiceAccount> | undefined> {
     const key = accountOf(secret);
     const uid = secret.metadata.annotations?.[ACCOUNT_UID];
     const isOurs = (one?: ServiceAccount): boolean => !uid || one?.metadata.uid === uid;

@@ -4,7 +4,7 @@
  * snapshot's status repeats the status of the content. A plan has only one step; its changes lead
  * to the next plan. Pure.
  */
-import { VOLUME_SNAPSHOTS } from "@sagong/api";
+import { type Stored, VOLUME_SNAPSHOTS } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type {
   VolumeSnapshot,
@@ -36,7 +36,7 @@ export interface SnapshotObservation {
   readonly claim: PersistentVolumeClaim | undefined;
   /** The volume of the claim. */
   readonly volume: PersistentVolume | undefined;
-  readonly classes: readonly VolumeSnapshotClass[];
+  readonly classes: readonly Stored<VolumeSnapshotClass>[];
   /** Whether another snapshot of the claim is in progress. */
   readonly isClaimShared: boolean;
   /** Whether a claim that restores this snapshot has no volume yet. */
@@ -124,7 +124,7 @@ function planClass({
   const [first, ...others] = defaults;
   if (!first) return refuse("cannot find default snapshot class");
   if (others.length > 0) return refuse(`${defaults.length} default snapshot classes were found`);
-  return { kind: "set-class", name: first.metadata.name ?? "" };
+  return { kind: "set-class", name: first.metadata.name };
 }
 
 /** The volume of the claim, or a message that says why there is none. */

@@ -86,8 +86,8 @@ function deletedClaimHelp(
 }
 
 interface Storage {
-  readonly classes: readonly StorageClass[];
-  readonly volumes: readonly PersistentVolume[];
+  readonly classes: readonly Stored<StorageClass>[];
+  readonly volumes: readonly Stored<PersistentVolume>[];
 }
 
 function explainUnbound(
@@ -101,11 +101,11 @@ function explainUnbound(
   const storageClass = storage.classes.find(({ metadata }) => metadata.name === className);
   const found = findVolume(claim, storage.volumes);
   if (found)
-    return problemAnswer(about, `is being bound to persistentvolume/${found.metadata.name ?? ""}`);
+    return problemAnswer(about, `is being bound to persistentvolume/${found.metadata.name}`);
   const { volumeName } = claim.spec ?? {};
   if (volumeName && !storage.volumes.some(({ metadata }) => metadata.name === volumeName))
     return missingVolume(claim, "has no volume");
-  const names = storage.classes.map(({ metadata }) => metadata.name ?? "");
+  const names = storage.classes.map(({ metadata }) => metadata.name);
   if (className !== undefined && className !== "" && !storageClass) {
     return problemAnswer(about, `has no volume: storageclass/${className} does not exist`, {
       field,

@@ -17,13 +17,13 @@ const FIELD = "spec.dataSource";
 export function explainDataSource(
   facts: Facts,
   claim: Stored<PersistentVolumeClaim>,
-  { provisioner, metadata }: StorageClass,
+  { provisioner, metadata }: Stored<StorageClass>,
 ): Answer | undefined {
   const { kind, name, apiGroup = "" } = claim.spec?.dataSource ?? {};
   if (name === undefined) return undefined;
   const about = nameOf("persistentvolumeclaim", claim);
   if (provisioner === LOCAL_PROVISIONER) {
-    const text = `gets no volume: it has a data source, but volumes of storageclass/${metadata.name ?? ""} always start empty`;
+    const text = `gets no volume: it has a data source, but volumes of storageclass/${metadata.name} always start empty`;
     const help = [
       "a claim of a class whose provisioner is a storage driver (CSI) that supports data sources",
     ];

@@ -6,7 +6,7 @@ import type {
   IngressClassParametersReference,
 } from "../../gen/networking-v1.js";
 import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
+import type { Given, Stored } from "../../resource.js";
 import { INGRESS_CLASSES } from "../../resources.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column } from "../columns.js";
@@ -27,7 +27,7 @@ export const DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-c
  */
 export function isOurIngress(
   { metadata, spec }: Ingress,
-  classes: readonly IngressClass[],
+  classes: readonly Stored<IngressClass>[],
 ): boolean {
   const named =
     spec?.ingressClassName ??
@@ -42,9 +42,11 @@ export function isOurIngress(
  * The default class for ingresses without a class. If several are marked as default, the newest one
  * wins, then the first by name.
  */
-export function defaultIngressClassOf(classes: readonly IngressClass[]): string | undefined {
+export function defaultIngressClassOf(
+  classes: readonly Stored<IngressClass>[],
+): string | undefined {
   const made = ({ metadata }: IngressClass): string => metadata.creationTimestamp ?? "";
-  const nameOf = ({ metadata }: IngressClass): string => metadata.name ?? "";
+  const nameOf = ({ metadata }: Stored): string => metadata.name;
   const found = classes
     .filter(isMarkedDefault)
     .toSorted((a, b) => compareText(made(b), made(a)) || compareText(nameOf(a), nameOf(b)));

@@ -1,5 +1,5 @@
 /** All policies of one kind with their bindings, prepared for matching against writes. */
-import type { KubeObject, ResourceCatalogue } from "@sagong/api";
+import type { KubeObject, ResourceCatalogue, Stored } from "@sagong/api";
 import type { MatchResources, ParamKind, ParamRef } from "@sagong/api/gen/admissionregistration-v1";
 import { WriteMatcher } from "../matching/write-matcher.js";
 import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
@@ -26,10 +26,10 @@ export interface Binding extends KubeObject {
 }
 
 export interface BoundPolicy<P extends Policy, B extends Binding> {
-  readonly policy: P;
+  readonly policy: Stored<P>;
   readonly matcher: WriteMatcher;
   readonly bindings: readonly {
-    readonly binding: B;
+    readonly binding: Stored<B>;
     /** Undefined: the binding applies to everything that the policy matches. */
     readonly matcher: WriteMatcher | undefined;
   }[];
@@ -38,7 +38,11 @@ export interface BoundPolicy<P extends Policy, B extends Binding> {
 export class PolicyList<P extends Policy, B extends Binding> {
   readonly #concerned: WriteKindCache<readonly BoundPolicy<P, B>[]>;
 
-  constructor(policies: readonly P[], bindings: readonly B[], catalogue: ResourceCatalogue) {
+  constructor(
+    policies: readonly Stored<P>[],
+    bindings: readonly Stored<B>[],
+    catalogue: ResourceCatalogue,
+  ) {
     const bound = policies.flatMap((policy) => {
       const own = bindings.filter(({ spec }) => spec?.policyName === policy.metadata.name);
       const match = policy.spec?.matchConstraints;

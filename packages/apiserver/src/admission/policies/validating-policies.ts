@@ -3,7 +3,7 @@
  * (plugin/policy/validating/dispatcher.go). Changes nothing. A write without matching policies
  * costs only a lookup in a list.
  */
-import { detailsOf, forbidden, type KubeObject, type StatusReason } from "@sagong/api";
+import { detailsOf, forbidden, type KubeObject, type StatusReason, type Stored } from "@sagong/api";
 import type {
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding,
@@ -126,8 +126,8 @@ async function evaluatePolicy(
 }
 
 interface FailedRule {
-  readonly policy: ValidatingAdmissionPolicy;
-  readonly binding: ValidatingAdmissionPolicyBinding;
+  readonly policy: Stored<ValidatingAdmissionPolicy>;
+  readonly binding: Stored<ValidatingAdmissionPolicyBinding>;
   readonly denial: Denial;
 }
 
@@ -137,7 +137,7 @@ function applyValidationActions(
   { request }: VersionedAttributes,
 ): Found {
   const { validationActions: actions = [] } = binding.spec ?? {};
-  const [policyName, bindingName] = [policy.metadata.name ?? "", binding.metadata.name ?? ""];
+  const [policyName, bindingName] = [policy.metadata.name, binding.metadata.name];
   const { message, index } = denial;
   if (actions.includes("Warn"))
     request.context.notes?.warn(

@@ -1,5 +1,5 @@
 /** All webhooks of one kind, sorted by configuration name and prepared for matching against writes. */
-import type { ResourceCatalogue } from "@sagong/api";
+import type { ResourceCatalogue, Stored } from "@sagong/api";
 import type {
   MutatingWebhook,
   MutatingWebhookConfiguration,
@@ -23,9 +23,9 @@ export interface Hook {
 export class WebhookList {
   readonly #concerned: WriteKindCache<readonly Hook[]>;
 
-  constructor(configurations: readonly Configuration[], catalogue: ResourceCatalogue) {
+  constructor(configurations: readonly Stored<Configuration>[], catalogue: ResourceCatalogue) {
     const hooks = configurations
-      .toSorted((a, b) => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1))
+      .toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
       .flatMap((configuration) => hooksOf(configuration, catalogue));
     this.#concerned = new WriteKindCache((write) =>
       hooks.filter(({ matcher }) => matcher.mayConcern(write)),

@@ -1,4 +1,5 @@
 /** Asks a running cluster about its components and nodes, and lets the nodes check their pods. */
+import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
@@ -11,7 +12,7 @@ const CHECKED_NODES_MAX = 10;
 
 /** Nodes and component statuses have their conditions in different places. */
 interface ObjectList {
-  readonly items: readonly (Node & Pick<NonNullable<Node["status"]>, "conditions">)[];
+  readonly items: readonly (Stored<Node> & Pick<NonNullable<Node["status"]>, "conditions">)[];
 }
 
 export async function readClusterFacts(
@@ -58,7 +59,7 @@ export async function readClusterFacts(
 
 function stateOf(
   kind: "component" | "node",
-  { metadata }: Node,
+  { metadata }: Stored<Node>,
   condition:
     | { readonly status?: string | undefined; readonly message?: string | undefined }
     | undefined,
@@ -69,7 +70,7 @@ function stateOf(
 } {
   const fault =
     condition?.status === "True" ? undefined : (condition?.message ?? "it gives no reason");
-  return { kind, name: metadata.name ?? "", fault };
+  return { kind, name: metadata.name, fault };
 }
 
 function checkNode(

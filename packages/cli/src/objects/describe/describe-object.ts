@@ -9,6 +9,7 @@ import {
   qualifiedResource,
   REPLICA_SETS,
   type Resource,
+  type Stored,
 } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
@@ -32,12 +33,12 @@ import type { Describer, RelatedObjects } from "./describer.js";
 interface Entry {
   readonly describe: Describer<KubeObject>;
   /** Reads the related objects. */
-  readonly related?: (session: Session, object: KubeObject) => Promise<RelatedObjects>;
+  readonly related?: (session: Session, object: Stored) => Promise<RelatedObjects>;
 }
 
 function entry<T extends KubeObject>(
   describe: Describer<T>,
-  related?: (session: Session, object: T) => Promise<RelatedObjects>,
+  related?: (session: Session, object: Stored<T>) => Promise<RelatedObjects>,
 ): Entry {
   // Entries are looked up by the object's resource, so the types match.
   return { describe, ...(related ? { related } : {}) } as Entry;
@@ -52,14 +53,14 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     pods: await listItems(session, PODS, selectedBy(owner)),
   })),
   services: entry(describeService, async (session, { metadata }) => {
-    const labelSelector = `kubernetes.io/service-name=${metadata.name ?? ""}`;
+    const labelSelector = `kubernetes.io/service-name=${metadata.name}`;
     const call = { namespace: metadata.namespace, labelSelector };
     return { endpointSlices: await listItems(session, ENDPOINT_SLICES, call) };
   }),
   endpoints: entry(describeEndpoints),
   "endpointslices.discovery.k8s.io": entry(describeEndpointSlice),
   nodes: entry(describeNode, async (session, { metadata }) => {
-    const { name = "" } = metadata;
+    const { name } = metadata;
     const call = { fieldSelector: `spec.nodeName=${name}` };
     return { pods: await listItems(session, PODS, call), lease: await leaseOf(session, name) };
   }),
@@ -71,7 +72,7 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
 
 export async function describeObject(
   session: Session,
-  { resource, object }: { readonly resource: ServerResource; readonly object: KubeObject },
+  { resource, object }: { readonly resource: ServerResource; readonly object: Stored },
   options: { readonly showEvents: boolean },
 ): Promise<string> {
   const found = ENTRIES[qualifiedResource(resource)] ?? entry(describeAnything);
@@ -94,8 +95,8 @@ async function listItems<T extends KubeObject>(
   { calls }: Session,
   resource: Resource<T>,
   call: ListCall,
-): Promise<readonly T[]> {
-  return (await calls.list(resource, call)).items as readonly T[]; // The resource determines the type.
+): Promise<readonly Stored<T>[]> {
+  return (await calls.list(resource, call)).items as readonly Stored<T>[]; // The resource determines the type.
 }
 
 function selectedBy({ metadata, spec }: Deployment | ReplicaSet): ListCall {

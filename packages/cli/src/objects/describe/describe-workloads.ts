@@ -1,4 +1,5 @@
 /** Deployments and replica sets in the output of `describe`. Pure. */
+import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet, ReplicaSetCondition } from "@sagong/api/gen/apps-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
@@ -44,7 +45,7 @@ export const describeDeployment: Describer<Deployment> = (text, deployment, cont
 function describeReplicaSets(
   text: DescribeText,
   { metadata, spec }: Deployment,
-  all: readonly ReplicaSet[],
+  all: readonly Stored<ReplicaSet>[],
 ): void {
   const owned = all.filter((replicaSet) =>
     (replicaSet.metadata.ownerReferences ?? []).some(({ uid }) => uid === metadata.uid),
@@ -68,8 +69,8 @@ function describeReplicaSets(
   text.field(0, "NewReplicaSet", formatReplicaSets(current ? [current] : []));
 }
 
-function createdAt({ metadata }: ReplicaSet): string {
-  return `${metadata.creationTimestamp ?? ""} ${metadata.name ?? ""}`;
+function createdAt({ metadata }: Stored<ReplicaSet>): string {
+  return `${metadata.creationTimestamp ?? ""} ${metadata.name}`;
 }
 
 /** The template without the label that the controller adds, so that revisions can be compared. */

@@ -3,7 +3,7 @@
  * kubectl 1.35. `npm test -- describe --update` updates the expected texts; review the difference.
  */
 import { fileURLToPath } from "node:url";
-import type { KubeObject } from "@sagong/api";
+import type { KubeObject, Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type {
   ConfigMap,
@@ -17,6 +17,7 @@ import type {
   ServiceAccount,
 } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.js";
 import { describeNode } from "./describe-node.js";
@@ -197,19 +198,20 @@ const DEPLOYMENT: Deployment = {
   },
 };
 
-const replicaSet = (name: string, image: string, replicas: number): ReplicaSet => ({
-  metadata: {
-    name,
-    namespace: "default",
-    uid: name,
-    creationTimestamp: CREATED,
-    ownerReferences: [
-      { apiVersion: "apps/v1", kind: "Deployment", name: "web", uid: "u1", controller: true },
-    ],
-  },
-  spec: { replicas, selector: { matchLabels: { app: "web" } }, template: template(image) },
-  status: { replicas },
-});
+const replicaSet = (name: string, image: string, replicas: number): Stored<ReplicaSet> =>
+  asStored({
+    metadata: {
+      name,
+      namespace: "default",
+      uid: name,
+      creationTimestamp: CREATED,
+      ownerReferences: [
+        { apiVersion: "apps/v1", kind: "Deployment", name: "web", uid: "u1", controller: true },
+      ],
+    },
+    spec: { replicas, selector: { matchLabels: { app: "web" } }, template: template(image) },
+    status: { replicas },
+  });
 
 const SERVICE: Service = {
   metadata: METADATA,

@@ -1,5 +1,5 @@
 /** Interface of the functions that describe one kind. */
-import type { KubeObject } from "@sagong/api";
+import type { KubeObject, Stored } from "@sagong/api";
 import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
@@ -16,7 +16,7 @@ export interface DescribeContext {
 
 export interface RelatedObjects {
   readonly pods?: readonly Pod[];
-  readonly replicaSets?: readonly ReplicaSet[];
+  readonly replicaSets?: readonly Stored<ReplicaSet>[];
   readonly endpointSlices?: readonly EndpointSlice[];
   readonly lease?: Lease | undefined;
 }

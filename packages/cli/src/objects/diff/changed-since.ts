@@ -2,7 +2,7 @@
  * `sagong diff --at`: compares current objects with their past state, without the fields that the
  * server manages.
  */
-import { type ApiError, ifFound, isApiError, type KubeObject } from "@sagong/api";
+import { type ApiError, ifFound, isApiError, type KubeObject, type Stored } from "@sagong/api";
 import { type ApiCalls, keyIn, openPastSession, type ServerResource } from "@sagong/client/objects";
 import { type FileFlags, readTargets } from "../manifests/read-manifests.js";
 import { parseTargets } from "../session/resource-arguments.js";
@@ -128,7 +128,7 @@ async function objectsAt(
   );
   return new Map(
     shown.map((object) => {
-      const place = { namespace: object.metadata.namespace, name: object.metadata.name ?? "" };
+      const place = { namespace: object.metadata.namespace, name: object.metadata.name };
       return [fileName({ resource, ...place }), withoutState(object)];
     }),
   );
@@ -137,7 +137,7 @@ async function objectsAt(
 async function read(
   calls: ApiCalls,
   { resource, namespace, name }: Place,
-): Promise<readonly KubeObject[]> {
+): Promise<readonly Stored[]> {
   const place = resource.namespaced ? namespace : undefined;
   if (name !== undefined) {
     const found = await ifFound(calls.get(resource, keyIn(place, { resource, name })));

@@ -1,4 +1,6 @@
+import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import { asStored } from "@sagong/api/testing";
 import { REVISION_ANNOTATION } from "@sagong/api/types";
 import { LAST_APPLIED } from "@sagong/client/objects";
 import { describe, expect, it } from "vitest";
@@ -26,13 +28,14 @@ const replicaSet = (revision: number, image: string): readonly [number, ReplicaS
   },
 ];
 
-const deployment = (image: string, paused = false): Deployment => ({
-  metadata: {
-    name: "web",
-    annotations: { [REVISION_ANNOTATION]: "3", [LAST_APPLIED]: "{}", note: "r3" },
-  },
-  spec: { paused, selector: {}, template: template(image) },
-});
+const deployment = (image: string, paused = false): Stored<Deployment> =>
+  asStored({
+    metadata: {
+      name: "web",
+      annotations: { [REVISION_ANNOTATION]: "3", [LAST_APPLIED]: "{}", note: "r3" },
+    },
+    spec: { paused, selector: {}, template: template(image) },
+  });
 
 const REVISIONS = [replicaSet(1, "a"), replicaSet(2, "b"), replicaSet(3, "c")];
 

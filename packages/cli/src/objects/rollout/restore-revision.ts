@@ -1,4 +1,5 @@
 /** Plans `rollout undo`: restores the pod template of an earlier revision. */
+import type { Stored } from "@sagong/api";
 import { equalTrees, type Integer } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { REVISION_ANNOTATION, revisionOf } from "@sagong/api/types";
@@ -25,7 +26,7 @@ const OWN_ANNOTATIONS = [
 
 /** `toRevision` 0 means the previous revision. Throws `CommandError`. */
 export function planRestore(
-  deployment: Deployment,
+  deployment: Stored<Deployment>,
   revisions: readonly (readonly [Integer, ReplicaSet])[],
   toRevision: Integer,
 ): RestorePlan {
@@ -36,9 +37,7 @@ export function planRestore(
   }
   const replicaSet = toRevision > 0 ? revisionAt(revisions, toRevision) : revisions.at(-2)?.[1];
   if (!replicaSet) {
-    throw new CommandError(
-      `no rollout history found for deployment "${deployment.metadata.name ?? ""}"`,
-    );
+    throw new CommandError(`no rollout history found for deployment "${deployment.metadata.name}"`);
   }
   const template = withoutHashLabel(replicaSet.spec?.template);
   if (equalTrees(template, withoutHashLabel(deployment.spec?.template))) {

@@ -1,5 +1,5 @@
 /** Common code of the `rollout` commands: the choice of objects, and the error for unsupported kinds. */
-import { type KubeObject, qualifiedResource } from "@sagong/api";
+import { qualifiedResource, type Stored } from "@sagong/api";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import type { Option } from "commander";
 import { type Choice, chooseObjects, type ChosenObject, forEachObject } from "../choose-objects.js";
@@ -8,7 +8,7 @@ import { CommandError } from "../session/errors.js";
 import type { Session } from "../session/session.js";
 
 export interface RolledObject extends ChosenObject {
-  readonly object: KubeObject;
+  readonly object: Stored;
 }
 
 export const CHOICE_OPTIONS: readonly Option[] = [

@@ -1,4 +1,5 @@
 /** `sagong rollout undo`: returns to an earlier revision. */
+import type { Stored } from "@sagong/api";
 import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { keyIn, formatObjectName } from "@sagong/client/objects";
@@ -62,7 +63,7 @@ async function undo(
     throw new CommandError(`cannot undo ${shown}: only deployments are supported`);
   }
   const dryRun = parseDryRun(flags.dryRun);
-  const deployment = object as Deployment; // The resource determines the type.
+  const deployment = object as Stored<Deployment>; // The resource determines the type.
   const revisions = await revisionsOf(session, deployment);
   const { patch, replicaSet } = planRestore(deployment, revisions, flags.toRevision);
   if (dryRun === "client") {

@@ -54,7 +54,7 @@ export async function overviewObjects(
       );
       const own = list.items.filter((object) => !isExplainedByOwner(object));
       for (const { metadata } of own)
-        chosen.push({ resource, namespace: metadata.namespace, name: metadata.name ?? "" });
+        chosen.push({ resource, namespace: metadata.namespace, name: metadata.name });
     } catch (error) {
       if (!isApiError(error, "Forbidden")) throw error;
       unseen.push(`${resource.resource}: permission is missing`);

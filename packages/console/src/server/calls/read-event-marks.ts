@@ -3,7 +3,7 @@
  * ones are read from the history. One list per full hour covers all of them. These lists do not
  * change, so each is read only once.
  */
-import { EVENTS, isApiError, PODS, qualifiedResource } from "@sagong/api";
+import { EVENTS, isApiError, PODS, qualifiedResource, type Stored } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { historyOf, type ObjectSession, openPastSession } from "@sagong/client/objects";
 import type { MarkedObject, RestartMark, WarningMark } from "../../protocol/timeline.js";
@@ -110,9 +110,9 @@ async function readEvents(
   present: ObjectSession,
   namespace: string | undefined,
 ): Promise<ReadEvents> {
-  const list = async (fieldSelector: string): Promise<readonly Event[]> => {
+  const list = async (fieldSelector: string): Promise<readonly Stored<Event>[]> => {
     const { items } = await calls.list(EVENTS, { namespace, fieldSelector });
-    return items as readonly Event[]; // The resource determines the type.
+    return items as readonly Stored<Event>[]; // The resource determines the type.
   };
   const [warnings, starts] = await Promise.all([list("type=Warning"), list("reason=Started")]);
   return {
@@ -122,14 +122,14 @@ async function readEvents(
 }
 
 /** Undefined for objects of types that no longer exist. */
-function warningOf(event: Event, session: ObjectSession): WarningMark | undefined {
+function warningOf(event: Stored<Event>, session: ObjectSession): WarningMark | undefined {
   const { metadata, involvedObject, reason = "", message = "", series, count = 1 } = event;
   const { apiVersion = "v1", kind = "", namespace, name = "" } = involvedObject;
   const resource = session.resources.byKind(apiVersion, kind);
   if (!resource) return undefined;
   return {
     kind: "warning",
-    id: `warning-${metadata.uid ?? ""}`,
+    id: `warning-${metadata.uid}`,
     atMs: firstTimeOf(event),
     about: { type: qualifiedResource(resource), kind, namespace, name },
     reason,
@@ -138,16 +138,16 @@ function warningOf(event: Event, session: ObjectSession): WarningMark | undefine
   };
 }
 
-function firstTimeOf({ firstTimestamp, eventTime, metadata }: Event): number {
+function firstTimeOf({ firstTimestamp, eventTime, metadata }: Stored<Event>): number {
   return Date.parse(firstTimestamp ?? eventTime ?? metadata.creationTimestamp ?? "");
 }
 
-function repeatedStartOf(event: Event): RepeatedStart | undefined {
+function repeatedStartOf(event: Stored<Event>): RepeatedStart | undefined {
   const { metadata, involvedObject, count = 1, lastTimestamp } = event;
   if (count <= 1) return undefined;
   const { namespace, name = "" } = involvedObject;
   return {
-    uid: metadata.uid ?? "",
+    uid: metadata.uid,
     about: { type: "pods", kind: "Pod", namespace, name },
     count,
     lastMs: Date.parse(lastTimestamp ?? "") || firstTimeOf(event),

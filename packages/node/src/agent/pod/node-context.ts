@@ -44,7 +44,7 @@ export interface PodSources {
   /** Returns a token of the pod's service account, renewed before it expires. Rejects with `ApiError`. */
   accountToken(pod: Pod, projection: ServiceAccountTokenProjection): Promise<string>;
   /** Returns the volume that a claim is bound to. Rejects with `VolumeError` while there is none. */
-  volumeOfClaim(name: string): Promise<PersistentVolume>;
+  volumeOfClaim(name: string): Promise<Stored<PersistentVolume>>;
   /** Mounts a storage driver's volume for the pod and returns the path. Rejects with `VolumeError`. */
   mountCsi(request: PublishRequest): Promise<string>;
   /** Unpacks the files of an image into a folder. Rejects with `VolumeError`. */

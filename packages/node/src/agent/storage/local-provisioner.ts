@@ -99,7 +99,7 @@ export class LocalProvisioner {
    * Returns the volume that a claim is bound to. Creates it if the claim's class requires this.
    * Rejects with `VolumeError`.
    */
-  async ofClaim(key: ObjectKey): Promise<PersistentVolume> {
+  async ofClaim(key: ObjectKey): Promise<Stored<PersistentVolume>> {
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const claim = await this.#find(PERSISTENT_VOLUME_CLAIMS, key);
       if (!claim) throw new VolumeError(`persistentvolumeclaim "${key.name}" not found`);

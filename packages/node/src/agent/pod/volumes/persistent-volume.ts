@@ -4,6 +4,7 @@
  */
 import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { Stored } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { csiVolumeOf } from "@sagong/api/types";
 import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
@@ -40,11 +41,11 @@ export function setLink(link: string, path: string): void {
 
 async function pathOf(
   { pod, podDir, sources }: VolumeContext,
-  volume: PersistentVolume,
+  volume: Stored<PersistentVolume>,
   { link, isReadOnly, group }: ClaimMount,
 ): Promise<string> {
   const { metadata, spec = {} } = volume;
-  const { name = "" } = metadata;
+  const { name } = metadata;
   if (spec.hostPath) {
     prepareHostPath(spec.hostPath);
     return spec.hostPath.path; // Owners are not changed, as in a hostPath volume.

@@ -68,7 +68,7 @@ interface DeviceErrorOptions extends ErrorOptions {
 }
 
 export interface PublishRequest {
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   readonly podDir: string;
   readonly volume: CsiVolume;
   readonly isReadOnly: boolean;
