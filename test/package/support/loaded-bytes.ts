@@ -1,4 +1,4 @@
-/** How much of the bundle a command loads before it runs. */
+/** Measures the code that a command of the bundle loads before it runs. */
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 
