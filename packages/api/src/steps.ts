@@ -9,6 +9,21 @@ export type Pause = () => Promise<void> | undefined;
 /** Never pauses. Clusters in virtual time use it, because their work takes no time. */
 export const NO_PAUSE: Pause = () => undefined;
 
+const VALUES_PER_STEP = 2_000;
+
+/** Counts the values that a recursive walk visits. A walk through a usual object never yields. */
+export class StepCounter {
+  #values = 0;
+
+  /** Adds the values. Returns true if they complete a step, and the walk should yield. */
+  add(values = 1): boolean {
+    this.#values += values;
+    if (this.#values < VALUES_PER_STEP) return false;
+    this.#values = 0;
+    return true;
+  }
+}
+
 /** Runs all steps without an interruption. */
 export function runAtOnce<T>(steps: Steps<T>): T {
   for (;;) {

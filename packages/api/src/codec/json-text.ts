@@ -24,15 +24,20 @@ export function sortFields(value: unknown): unknown {
   );
 }
 
-const ESCAPED = ["&", "<", ">", "\u2028", "\u2029"];
+const ESCAPES: readonly (readonly [character: string, escape: string])[] = [
+  ["&", "\\u0026"],
+  ["<", "\\u003c"],
+  [">", "\\u003e"],
+  ["\u2028", "\\u2028"],
+  ["\u2029", "\\u2029"],
+];
 
 /** Escapes the characters with a meaning in HTML, as Go does. */
 export function escapeHtmlCharacters(json: string): string {
-  // Most texts contain none of them, and a search for a single character is much faster than a
-  // regular expression.
-  if (!ESCAPED.some((character) => json.includes(character))) return json;
-  return json.replaceAll(
-    /[<>&\u2028\u2029]/g,
-    (character) => `\\u${character.codePointAt(0)?.toString(16).padStart(4, "0")}`,
-  );
+  let text = json;
+  // Most texts contain none of them, and a search for a single character is fast. With many
+  // matches, `replaceAll()` takes several times longer than `split()` and `join()`.
+  for (const [character, escape] of ESCAPES)
+    if (text.includes(character)) text = text.split(character).join(escape);
+  return text;
 }

@@ -3,6 +3,11 @@ import { isRecord } from "@sagong/base";
 
 export type Tree = Readonly<Record<string, unknown>>;
 
+/** Whether the value is neither a map nor a list. */
+export function isScalar(value: unknown): boolean {
+  return typeof value !== "object" || value === null;
+}
+
 /** Reads a field with a user-chosen name. Ignores inherited properties such as `constructor`. */
 export function fieldOf(tree: Tree, name: string): unknown {
   const value = tree[name];

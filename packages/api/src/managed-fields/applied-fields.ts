@@ -1,5 +1,7 @@
 /** The fields that an applied configuration sets. */
 import { compareText, isRecord } from "@sagong/base";
+import { isScalar } from "../codec/json-tree.js";
+import { runAtOnce, StepCounter, type Steps } from "../steps.js";
 import {
   difference,
   type FieldSet,
@@ -14,47 +16,69 @@ import { itemsByStep } from "./list-items.js";
 import { fieldStep } from "./path-element.js";
 
 export function appliedFields(shape: FieldShape, object: object): FieldSet {
-  return difference(fieldsBelow(shape, object) ?? LEAF, METADATA);
+  return runAtOnce(appliedFieldsInSteps(shape, object));
+}
+
+/** Like `appliedFields()`. */
+export function* appliedFieldsInSteps(shape: FieldShape, object: object): Steps<FieldSet> {
+  const fields = yield* fieldsBelow(shape, object, { isOwned: false, counter: new StepCounter() });
+  return difference(fields ?? LEAF, METADATA);
 }
 
 /** The `metadata` struct itself. Every object has it, so it has no owner. */
 export const METADATA: FieldSet = { "f:metadata": LEAF };
+
+interface Place {
+  /** Whether the applier owns the value itself, in addition to the fields below it. */
+  readonly isOwned: boolean;
+  readonly counter: StepCounter;
+}
 
 /**
  * The owned fields below a value. Undefined if the value is owned as a whole. The applier does not
  * own a struct, map or list itself, because other managers may add to it. The applier does own its
  * list items and map entries, because it wants them to exist.
  */
-function fieldsBelow(given: FieldShape, value: unknown): FieldSet | undefined {
+function* fieldsBelow(
+  given: FieldShape,
+  value: unknown,
+  { isOwned, counter }: Place,
+): Steps<FieldSet | undefined> {
   const shape = shapeOfValue(given, value);
-  const fields: GrowingSet = {};
+  const owned = { isOwned: true, counter };
+  let fields: GrowingSet | undefined;
+  const add = (step: string, below: FieldSet = LEAF): void => {
+    (fields ??= isOwned ? { [ITSELF]: LEAF } : {})[step] = below;
+  };
   if (shape.type === "struct" && isRecord(value)) {
-    for (const { name, step, shape: inner, isUnlisted } of shape.fields) {
+    for (const { name, step, shape: inner, isUnlisted = false } of shape.fields) {
       const item = value[name];
       if (item === undefined) continue;
-      const below = fieldsBelow(inner, item);
-      if (isUnlisted) fields[step] = withItself(below);
-      else if (!below || !isEmptySet(below) || isEmptyTree(item)) fields[step] = below ?? LEAF;
+      const below = isScalar(item)
+        ? undefined
+        : yield* fieldsBelow(inner, item, { isOwned: isUnlisted, counter });
+      if (isUnlisted || !below || !isEmptySet(below) || isEmptyTree(item)) add(step, below);
     }
-    return fields;
+    return fields ?? LEAF;
   }
   if (shape.type === "map" && isRecord(value)) {
-    for (const name of Object.keys(value).toSorted(compareText))
-      if (value[name] !== undefined)
-        fields[fieldStep(name)] = withItself(fieldsBelow(shape.items, value[name]));
-    return fields;
+    for (const name of Object.keys(value).toSorted(compareText)) {
+      const item = value[name];
+      if (item === undefined) continue;
+      add(fieldStep(name), isScalar(item) ? LEAF : yield* fieldsBelow(shape.items, item, owned));
+      if (counter.add()) yield;
+    }
+    return fields ?? LEAF;
   }
   if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(value)) {
     const items = shape.type === "keyed" ? shape.items : WHOLE;
-    for (const [step, [item, ...others]] of itemsByStep(shape, value))
-      fields[step] = others.length > 0 ? LEAF : withItself(fieldsBelow(items, item));
-    return inOrder(fields);
+    for (const [step, [item, ...others]] of itemsByStep(shape, value)) {
+      add(step, others.length > 0 ? LEAF : yield* fieldsBelow(items, item, owned));
+      if (counter.add()) yield;
+    }
+    return fields ? inOrder(fields) : LEAF;
   }
   return undefined;
-}
-
-function withItself(below: FieldSet | undefined): FieldSet {
-  return !below || isEmptySet(below) ? LEAF : { [ITSELF]: LEAF, ...below };
 }
 
 function isEmptyTree(value: unknown): boolean {

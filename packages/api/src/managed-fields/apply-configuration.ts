@@ -4,8 +4,8 @@
  * (https://kubernetes.io/docs/reference/using-api/server-side-apply).
  */
 import type { KubeObject } from "../resource.js";
-import { NO_PAUSE, type Pause } from "../steps.js";
-import { appliedFields } from "./applied-fields.js";
+import { NO_PAUSE, type Pause, runInTurns } from "../steps.js";
+import { appliedFieldsInSteps } from "./applied-fields.js";
 import { type FieldConflict, findConflicts } from "./apply-conflict.js";
 import { isEmptySet, union } from "./field-set.js";
 import { type FieldManager, isSameManager, type ManagedEntry } from "./managers.js";
@@ -55,7 +55,8 @@ export async function applyConfiguration(application: Application): Promise<Appl
   await pause();
   const nulls = nullFields(version.ownable, application.sent);
   await pause();
-  const fields = union(appliedFields(version.ownable, config), nulls.all);
+  const given = await runInTurns(appliedFieldsInSteps(version.ownable, config), pause);
+  const fields = union(given, nulls.all);
   const own = { ...applier, fields, time: nowText };
   await pause();
   const applied = mergeApplied(version.whole, live, config);
@@ -63,10 +64,14 @@ export async function applyConfiguration(application: Application): Promise<Appl
   const merged = removeFields(version.whole, applied, nulls.unset);
   const pruning = { version, findVersion, entries: [...others, own], pause };
   const object = last ? await pruneApplied(merged, { ...pruning, last }) : merged;
-  await pause();
   const written = { version, before: live, after: object };
   const apiVersions = others.map((entry) => entry.apiVersion);
-  const changesIn = await changesOf(written, { findVersion, apiVersions, unconverted: fail });
+  const changesIn = await changesOf(written, {
+    findVersion,
+    apiVersions,
+    unconverted: fail,
+    pause,
+  });
   await pause();
   const conflicts = findConflicts(others, changesIn, nulls.unset);
   await pause();
@@ -76,12 +81,17 @@ export async function applyConfiguration(application: Application): Promise<Appl
 
 /** The entries of the object. If it has none, all its fields belong to one manager, `before-first-apply`. */
 async function knownEntries(application: Application): Promise<readonly ManagedEntry[]> {
-  const { version, findVersion, live, entries, nowText } = application;
+  const { version, findVersion, live, entries, nowText, pause = NO_PAUSE } = application;
   if (entries.length > 0) return entries;
   const { apiVersion } = version;
   const writer = { manager: "before-first-apply", operation: "Update", apiVersion } as const;
   const written = { version, before: undefined, after: live };
-  const changesIn = await changesOf(written, { findVersion, apiVersions: [], unconverted: fail });
+  const changesIn = await changesOf(written, {
+    findVersion,
+    apiVersions: [],
+    unconverted: fail,
+    pause,
+  });
   return updateOwners([], { writer, changesIn, nowText });
 }
 

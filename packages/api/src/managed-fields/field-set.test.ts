@@ -9,7 +9,7 @@ import {
   pathsOf,
   union,
 } from "./field-set.js";
-import { canonicalStep, keyStep, pathText, stepOrder, valueStep } from "./path-element.js";
+import { canonicalStep, keyStep, pathText, sortSteps, valueStep } from "./path-element.js";
 
 const STEPS = ["f:a", "f:b", 'k:{"name":"x"}', 'v:"y"'];
 
@@ -71,9 +71,9 @@ describe("steps", () => {
     expect(canonicalStep("i:one")).toBeUndefined();
   });
 
-  it("stepOrder() sorts fields first, then keys by value, so 9 precedes 10", () => {
+  it("sortSteps() sorts fields first, then keys by value, so 9 precedes 10", () => {
     const steps = ["i:1", 'v:"a"', 'k:{"port":10}', 'k:{"port":9}', "f:b", "f:a", "."];
-    expect(steps.toSorted(stepOrder())).toEqual([
+    expect(sortSteps(steps)).toEqual([
       ".",
       "f:a",
       "f:b",

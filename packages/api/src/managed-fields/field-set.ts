@@ -10,7 +10,7 @@
  * Sets are immutable and share their parts. An operation that changes nothing returns the set that
  * it was given.
  */
-import { stepOrder } from "./path-element.js";
+import { sortSteps } from "./path-element.js";
 
 export interface FieldSet {
   readonly [step: string]: FieldSet;
@@ -80,23 +80,24 @@ function unionBelow(a: FieldSet, b: FieldSet): FieldSet {
  * parents and children.
  */
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
-  if (isEmptySet(b)) return a;
+  if (a === LEAF || isEmptySet(b)) return a;
+  const steps = Object.keys(a);
   let left: GrowingSet | undefined;
-  for (const step of Object.keys(a)) {
+  for (const [at, step] of steps.entries()) {
     const own = a[step] ?? LEAF;
     const other = b[step];
-    if (other === undefined || step === ITSELF) continue;
-    const rest = differenceBelow(own, other);
-    if (rest === own) continue;
-    left ??= { ...a };
-    if (rest === undefined) delete left[step];
-    else left[step] = rest;
+    const rest = other === undefined || step === ITSELF ? own : differenceBelow(own, other);
+    if (!left && rest === own) continue;
+    // Copying a large set and deleting most of it would be much slower.
+    left ??= withSteps(a, steps.slice(0, at));
+    if (rest !== undefined) left[step] = rest;
   }
   return left ?? a;
 }
 
 /** The difference below one field. Undefined if nothing is left. */
 function differenceBelow(a: FieldSet, b: FieldSet): FieldSet | undefined {
+  if (a === b) return undefined;
   const rest = difference(a, b);
   const isMember = hasItself(a) && !hasItself(b);
   const fields = withoutItself(rest);
@@ -107,17 +108,29 @@ function differenceBelow(a: FieldSet, b: FieldSet): FieldSet | undefined {
 
 /** The fields that are in both sets. */
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {
-  const both: GrowingSet = {};
+  return commonFields(a, b, false) ?? {};
+}
+
+/** Undefined if the sets have no common fields. With `isMember`, the result starts with ".". */
+function commonFields(a: FieldSet, b: FieldSet, isMember: boolean): FieldSet | undefined {
+  if (a === LEAF || b === LEAF) return undefined;
+  let both: GrowingSet | undefined;
   for (const step of Object.keys(a)) {
     const own = a[step] ?? LEAF;
     const other = b[step];
     if (other === undefined || step === ITSELF) continue;
-    const isMember = hasItself(own) && hasItself(other);
-    const fields = withoutItself(intersection(own, other));
-    if (!isEmptySet(fields)) both[step] = isMember ? { [ITSELF]: LEAF, ...fields } : fields;
-    else if (isMember) both[step] = LEAF;
+    const isInBoth = hasItself(own) && hasItself(other);
+    const below = commonFields(own, other, isInBoth) ?? (isInBoth ? LEAF : undefined);
+    if (below) (both ??= isMember ? { [ITSELF]: LEAF } : {})[step] = below;
   }
   return both;
+}
+
+/** A new set with these steps of the set, in their order. */
+function withSteps(set: FieldSet, steps: readonly string[]): GrowingSet {
+  const some: GrowingSet = {};
+  for (const step of steps) some[step] = set[step] ?? LEAF;
+  return some;
 }
 
 function withoutItself(set: FieldSet): FieldSet {
@@ -152,12 +165,6 @@ export function hasPath(set: FieldSet, path: readonly string[]): boolean {
 /** The set with its steps in Kubernetes' order. */
 export function inOrder(set: GrowingSet): FieldSet {
   const steps = Object.keys(set);
-  const compare = stepOrder();
-  for (let i = 1; i < steps.length; i++) {
-    if (compare(steps[i - 1] ?? "", steps[i] ?? "") <= 0) continue;
-    const sorted: GrowingSet = {};
-    for (const step of steps.toSorted(compare)) sorted[step] = set[step] ?? LEAF;
-    return sorted;
-  }
-  return set;
+  const ordered = sortSteps(steps);
+  return ordered === steps ? set : withSteps(set, ordered);
 }

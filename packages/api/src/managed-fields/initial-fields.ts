@@ -4,7 +4,8 @@
  */
 import { isRecord } from "@sagong/base";
 import { fieldOf } from "../codec/json-tree.js";
-import { compareFields, type FieldChanges } from "./compare-fields.js";
+import { runAtOnce, type Steps } from "../steps.js";
+import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
 import { type FieldShape, shapeOfValue, type StructShape } from "./field-shape.js";
 import { isSameItem } from "./list-items.js";
 
@@ -26,11 +27,16 @@ export class InitialFields {
   }
 
   of(object: object): FieldChanges {
+    return runAtOnce(this.inSteps(object));
+  }
+
+  /** Like `of()`. */
+  *inSteps(object: object): Steps<FieldChanges> {
     const known = this.#remembered.find((one) => hasSameFields(this.#shape, one.object, object));
     if (known && known === this.#remembered[0]) return known.changes;
     const found = known ?? {
       object,
-      changes: compareFields(this.#shape, { metadata: {} }, object),
+      changes: yield* compareFieldsInSteps(this.#shape, { metadata: {} }, object),
     };
     const others = this.#remembered.filter((one) => one !== known);
     this.#remembered = [found, ...others.slice(0, MAX_REMEMBERED - 1)];

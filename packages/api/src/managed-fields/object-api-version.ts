@@ -4,7 +4,8 @@
  * own version.
  */
 import type { KubeObject } from "../resource.js";
-import { compareFields, type FieldChanges } from "./compare-fields.js";
+import { NO_PAUSE, type Pause, runInTurns, type Steps } from "../steps.js";
+import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
 import { isEmptySet, LEAF } from "./field-set.js";
 import type { StructShape } from "./field-shape.js";
 import type { InitialFields } from "./initial-fields.js";
@@ -68,25 +69,32 @@ export interface Comparing {
   readonly apiVersions: readonly string[];
   /** Called if the objects cannot be converted. Returns the changes to assume, or throws. */
   readonly unconverted: (error: unknown) => FieldChanges;
+  /** Called between the steps. Default: the comparison runs without pauses. */
+  readonly pause?: Pause;
 }
 
 export const NO_CHANGES: FieldChanges = { written: LEAF, removed: LEAF };
 
-/** Compares the objects once per version. If nothing changed, only the written version is compared. */
+/**
+ * Pauses, and then compares the objects once per version. If nothing changed, only the written
+ * version is compared.
+ */
 export async function changesOf(
   { version, before, after }: WrittenObject,
-  { findVersion, apiVersions, unconverted }: Comparing,
+  { findVersion, apiVersions, unconverted, pause = NO_PAUSE }: Comparing,
 ): Promise<ChangesIn> {
-  const own = before
-    ? compareFields(version.ownable, before, after)
-    : version.fieldsOfNew.of(after);
+  const own = await runInTurns(compareVersion({ version, before, after }), pause);
   const isSame = isEmptySet(own.written) && isEmptySet(own.removed);
   const changesFor = async (to: ObjectApiVersion): Promise<FieldChanges> => {
     if (isSame) return NO_CHANGES;
-    if (!before) return to.fieldsOfNew.of(await convertObject(after, { from: version, to }));
+    if (!before)
+      return runInTurns(
+        to.fieldsOfNew.inSteps(await convertObject(after, { from: version, to })),
+        pause,
+      );
     const both = [before, after] as const;
     const [was, is] = await allConverted(both, { from: version, to });
-    return compareFields(to.ownable, was, is);
+    return runInTurns(compareFieldsInSteps(to.ownable, was, is), pause);
   };
   const changes = new Map<string, FieldChanges | undefined>([[version.apiVersion, own]]);
   for (const apiVersion of apiVersions) {
@@ -95,4 +103,11 @@ export async function changesOf(
     changes.set(apiVersion, other && (await changesFor(other).catch(unconverted)));
   }
   return (apiVersion) => changes.get(apiVersion);
+}
+
+function* compareVersion({ version, before, after }: WrittenObject): Steps<FieldChanges> {
+  yield;
+  return yield* before
+    ? compareFieldsInSteps(version.ownable, before, after)
+    : version.fieldsOfNew.inSteps(after);
 }

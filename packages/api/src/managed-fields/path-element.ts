@@ -84,18 +84,30 @@ function stepText(step: string): string {
 const KINDS = ".fkvi";
 
 /**
- * Returns the order of steps: "." first, then fields, keys, values and positions, each sorted by its
- * own rules. The function parses each step at most once.
+ * Sorts steps: "." first, then fields, keys, values and positions, each by its own rules. Returns
+ * the given list if it is already sorted.
  */
-export function stepOrder(): (a: string, b: string) => number {
-  let parsed: Map<string, unknown> | undefined;
-  const contentOf = (step: string): unknown => {
-    const content = parsed?.get(step);
-    if (content !== undefined) return content;
-    (parsed ??= new Map()).set(step, readJson(step.slice(2)));
-    return parsed.get(step);
-  };
-  return (a, b) => compareAsText(a, b) ?? compareValues(contentOf(a), contentOf(b));
+export function sortSteps(steps: readonly string[]): readonly string[] {
+  if (steps.length < 2) return steps;
+  const all = steps.map((step): SortedStep => ({ step, content: undefined }));
+  if (all.every((one, i) => i === 0 || compareSteps(all[i - 1] ?? one, one) <= 0)) return steps;
+  return all.toSorted(compareSteps).map(({ step }) => step);
+}
+
+interface SortedStep {
+  readonly step: string;
+  /** The parsed step. It is set by the first comparison that needs it. */
+  content: unknown;
+}
+
+function compareSteps(a: SortedStep, b: SortedStep): number {
+  return (
+    compareAsText(a.step, b.step) ??
+    compareValues(
+      (a.content ??= readJson(a.step.slice(2))),
+      (b.content ??= readJson(b.step.slice(2))),
+    )
+  );
 }
 
 /** Undefined if the steps may differ in a number. Sorting by text works for everything else. */

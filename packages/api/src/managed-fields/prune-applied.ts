@@ -5,8 +5,8 @@
  */
 import { addToGroup } from "@sagong/base";
 import type { KubeObject } from "../resource.js";
-import type { Pause } from "../steps.js";
-import { appliedFields, METADATA } from "./applied-fields.js";
+import { type Pause, runInTurns } from "../steps.js";
+import { appliedFieldsInSteps, METADATA } from "./applied-fields.js";
 import {
   difference,
   type FieldSet,
@@ -120,7 +120,7 @@ async function fieldsOf(
   pause: Pause,
 ): Promise<FieldSet> {
   await pause();
-  const applied = appliedFields(ownable, object);
+  const applied = await runInTurns(appliedFieldsInSteps(ownable, object), pause);
   await pause();
   const fields = withStructs(whole, applied);
   await pause();

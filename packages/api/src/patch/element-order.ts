@@ -18,13 +18,17 @@ export function inOrder<T>(
   { wanted, live }: Orders,
 ): readonly T[] {
   const wantedPlaces = firstPositionsOf(wanted);
-  const livePlaces = firstPositionsOf(live);
   const sorted = (some: readonly T[], by: ReadonlyMap<unknown, number>): readonly T[] =>
-    some.toSorted((a, b) => (by.get(keyOf(a)) ?? 0) - (by.get(keyOf(b)) ?? 0));
+    some
+      .map((item) => ({ item, place: by.get(keyOf(item)) ?? 0 }))
+      .toSorted((a, b) => a.place - b.place)
+      .map(({ item }) => item);
   const named = sorted(
     items.filter((item) => wantedPlaces.has(keyOf(item))),
     wantedPlaces,
   );
+  if (named.length === items.length) return named;
+  const livePlaces = firstPositionsOf(live);
   const others = sorted(
     items.filter((item) => !wantedPlaces.has(keyOf(item))),
     livePlaces,

@@ -3,6 +3,7 @@ import { isRecord } from "@sagong/base";
 import { plainError } from "../api-status.js";
 import { writeJson } from "../codec/json.js";
 import type { Tree } from "../codec/json-tree.js";
+import type { StepCounter, Steps } from "../steps.js";
 import { inOrder, firstPositionsOf } from "./element-order.js";
 
 export function mergeScalars(
@@ -15,7 +16,8 @@ export function mergeScalars(
 
 export interface KeyedMerge {
   readonly mergeKey: string | undefined;
-  readonly merge: (live: Tree, patch: Tree) => Tree;
+  readonly merge: (live: Tree, patch: Tree) => Steps<Tree>;
+  readonly counter: StepCounter;
   /** Creates an item that is not in the live list yet. */
   readonly added: (patch: unknown) => unknown;
   /** Called before the patch merges into an item that it has already named. */
@@ -23,11 +25,11 @@ export interface KeyedMerge {
 }
 
 /** Merges lists by key. Items with `$patch: replace` or `delete` are directives for the live items. */
-export function mergeKeyed(
+export function* mergeKeyed(
   live: readonly unknown[],
   patch: readonly unknown[],
-  { mergeKey, merge, added, onRepeated }: KeyedMerge,
-): readonly unknown[] {
+  { mergeKey, merge, added, onRepeated, counter }: KeyedMerge,
+): Steps<readonly unknown[]> {
   const keyOf = (item: unknown): unknown => keyOfItem(item, mergeKey);
   const items = patch.filter((item) => directiveOf(item) === undefined);
   const directives = patch.filter((item) => directiveOf(item) !== undefined);
@@ -53,7 +55,8 @@ export function mergeKeyed(
     const other = merged[at]?.[1];
     if (named.has(key)) onRepeated(other);
     named.add(key);
-    merged[at] = [key, isRecord(other) && isRecord(item) ? merge(other, item) : added(item)];
+    merged[at] = [key, isRecord(other) && isRecord(item) ? yield* merge(other, item) : added(item)];
+    if (counter.add()) yield;
   }
   const orders = { wanted: items.map(keyOf), live: keys };
   return inOrder(merged, ([key]) => key, orders).map(([, item]) => item);

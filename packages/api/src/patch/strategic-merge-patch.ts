@@ -16,6 +16,7 @@ import { writeJson } from "../codec/json.js";
 import type { Tree } from "../codec/json-tree.js";
 import { MAX_REMERGED_VALUES, tooMany } from "../limits.js";
 import type { Schema, TypeRef } from "../schema/schema.js";
+import { runAtOnce, StepCounter, type Steps } from "../steps.js";
 import { inOrder } from "./element-order.js";
 import { keyOfItem, liveOrder, mergeKeyed, mergeScalars, assertPatchOrder } from "./merge-lists.js";
 import { type PatchField, patchFieldOf } from "./patch-field.js";
@@ -30,21 +31,31 @@ const RETAIN = "$retainKeys";
 export function strategicMergePatch(
   schema: Schema,
   typeName: string,
-  { document, patch }: { readonly document: unknown; readonly patch: unknown },
+  input: { readonly document: unknown; readonly patch: unknown },
 ): unknown {
+  return runAtOnce(strategicMergePatchInSteps(schema, typeName, input));
+}
+
+/** Like `strategicMergePatch()`. */
+export function* strategicMergePatchInSteps(
+  schema: Schema,
+  typeName: string,
+  { document, patch }: { readonly document: unknown; readonly patch: unknown },
+): Steps<unknown> {
   if (!isRecord(patch)) return patch;
-  return new Merger(schema).merge(typeName, isRecord(document) ? document : {}, patch);
+  return yield* new Merger(schema).merge(typeName, isRecord(document) ? document : {}, patch);
 }
 
 class Merger {
   readonly #schema: Schema;
+  readonly #counter = new StepCounter();
   #remerged = 0;
 
   constructor(schema: Schema) {
     this.#schema = schema;
   }
 
-  merge(type: TypeRef | undefined, document: Tree, patch: Tree): Tree {
+  *merge(type: TypeRef | undefined, document: Tree, patch: Tree): Steps<Tree> {
     if (patch["$patch"] !== undefined) return applyPatchDirective(patch);
     const result = copyRetainedKeys(document, patch);
     const fieldOf = (key: string): PatchField => patchFieldOf(this.#schema, type, key);
@@ -55,13 +66,13 @@ class Merger {
     const keys = Object.keys(patch);
     for (const key of keys) {
       if (isDirective(key) || Object.hasOwn(patch, `${ORDER}${key}`)) continue;
-      set(key, this.#mergeField(fieldOf(key), result[key], patch[key]));
+      set(key, yield* this.#mergeField(fieldOf(key), result[key], patch[key]));
     }
     for (const directive of keys) {
       if (!directive.startsWith(ORDER)) continue;
       const key = directive.slice(ORDER.length);
       const lists = { live: result[key], patch: patch[key], order: patch[directive] };
-      set(key, this.#mergeWithOrder(fieldOf(key), key, lists));
+      set(key, yield* this.#mergeWithOrder(fieldOf(key), key, lists));
     }
     for (const directive of keys) {
       if (!directive.startsWith(DELETE_SCALARS)) continue;
@@ -80,24 +91,25 @@ class Merger {
   }
 
   /** The field after `value` is merged into it. Undefined if it is removed. */
-  #mergeField(field: PatchField, live: unknown, value: unknown): unknown {
+  *#mergeField(field: PatchField, live: unknown, value: unknown): Steps<unknown> {
     if (value === null) return undefined;
     if (isRecord(live) && isRecord(value)) {
-      return field.strategy === "replace" ? value : this.merge(field.type, live, value);
+      return field.strategy === "replace" ? value : yield* this.merge(field.type, live, value);
     }
     if (Array.isArray(live) && Array.isArray(value)) {
-      return field.strategy === "merge" ? this.#mergeList(field, live, value) : value;
+      return field.strategy === "merge" ? yield* this.#mergeList(field, live, value) : value;
     }
     return withoutNullsAndDirectives(value);
   }
 
-  #mergeList(
+  *#mergeList(
     { type, mergeKey }: PatchField,
     live: readonly unknown[],
     patch: readonly unknown[],
-  ): readonly unknown[] {
+  ): Steps<readonly unknown[]> {
     if (![...live, ...patch].some(isRecord)) return mergeScalars(live, patch);
-    return mergeKeyed(live, patch, {
+    return yield* mergeKeyed(live, patch, {
+      counter: this.#counter,
       mergeKey,
       merge: (item, change) => this.merge(type, item, change),
       added: withoutNullsAndDirectives,
@@ -105,18 +117,19 @@ class Merger {
     });
   }
 
-  #mergeWithOrder(
+  *#mergeWithOrder(
     field: PatchField,
     key: string,
     lists: { readonly live: unknown; readonly patch: unknown; readonly order: unknown },
-  ): unknown {
+  ): Steps<unknown> {
     const order = listOf(`${ORDER}${key}`, lists.order);
     if (lists.patch === null) return undefined;
     const live = lists.live === undefined ? undefined : listOf(key, lists.live);
     const patch = lists.patch === undefined ? undefined : listOf(key, lists.patch);
     assertPatchOrder(patch ?? [], order, field.mergeKey);
-    const merged = patch === undefined ? live : this.#mergeField(field, live, patch);
+    const merged = patch === undefined ? live : yield* this.#mergeField(field, live, patch);
     if (!Array.isArray(merged)) return merged;
+    if (this.#counter.add(merged.length)) yield;
     const keyOf = (item: unknown): unknown => keyOfItem(item, field.mergeKey);
     return inOrder(merged, keyOf, {
       wanted: order.map(keyOf),

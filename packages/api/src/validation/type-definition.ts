@@ -23,11 +23,14 @@ export function withDefaults<T extends object>(value: T, defaults: Partial<T>): 
   let complete: T | undefined;
   for (const key of Object.keys(defaults) as (keyof T)[]) {
     if (value[key] !== undefined) continue;
-    complete ??= { ...value };
+    // V8 adds fields to a plain `{ ...value }` many times slower than to this copy.
+    complete ??= { ...NO_FIELDS, ...value };
     complete[key] = defaults[key] as T[typeof key]; // One of the given defaults.
   }
   return complete ?? value;
 }
+
+const NO_FIELDS = {};
 
 /** A type that has defaults but no checks. */
 export function defineDefaults<T extends object>(defaults: Partial<T>): TypeDefinition<T> {

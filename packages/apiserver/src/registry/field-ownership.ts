@@ -93,7 +93,6 @@ export class FieldOwnership {
       before: before && version.fromStored(withoutManagedFields(before)),
       after: version.fromStored(after),
     };
-    await this.#pause();
     const changesIn = await changesOf(written, {
       findVersion: this.#finder(kind, subresource),
       apiVersions: known.map((entry) => entry.apiVersion),
@@ -102,6 +101,7 @@ export class FieldOwnership {
         if (!isApiError(error)) throw error;
         return NO_CHANGES;
       },
+      pause: this.#pause,
     });
     await this.#pause();
     const entries = updateOwners(known, { writer, changesIn, nowText });

@@ -13,7 +13,7 @@ import {
   jsonPatchInSteps,
   markWholeFloats,
   mergePatch,
-  strategicMergePatch,
+  strategicMergePatchInSteps,
 } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import { isRecord } from "@sagong/base";
@@ -104,7 +104,10 @@ function* applyPatch(
       // Accepts 1.0 for an integer, as in Kubernetes.
       const typeName = schema.typeNameOf(expected) ?? "";
       return {
-        value: strategicMergePatch(schema, typeName, { document, patch: withoutType(patch) }),
+        value: yield* strategicMergePatchInSteps(schema, typeName, {
+          document,
+          patch: withoutType(patch),
+        }),
       };
     }
   }

@@ -1,6 +1,7 @@
 /** Sends a response in parts, compressed if it is large, together with its warnings. */
 import { pipeline, Readable } from "node:stream";
 import { createGzip } from "node:zlib";
+import { runInTurns, type Steps } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
 import { headerValue } from "@sagong/client/rest";
@@ -31,11 +32,14 @@ export async function sendParts(
 ): Promise<void> {
   if (response.headersSent) return;
   const source = parts[Symbol.iterator]();
-  let first = takeParts(source, STREAM_FROM_BYTES);
-  for (; first === TURN; first = takeParts(source, STREAM_FROM_BYTES)) {
-    await yieldTurn();
+  const steps = takeParts(source, STREAM_FROM_BYTES);
+  let step = steps.next();
+  for (; !step.done; step = steps.next()) {
+    // The first turn can come right after the current callback, before any connection is read.
+    await yieldTurn().then(yieldTurn);
     if (response.headersSent) return;
   }
+  const first = step.value;
   response.statusCode = code;
   if (!response.hasHeader("content-type")) response.setHeader("content-type", "application/json");
   if (first.length <= STREAM_FROM_BYTES) {
@@ -79,10 +83,7 @@ export function* jsonListParts(
   yield encodeUtf8("]}");
 }
 
-async function stream(
-  response: HttpResponse,
-  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-): Promise<void> {
+async function stream(response: HttpResponse, chunks: AsyncIterable<Uint8Array>): Promise<void> {
   for await (const chunk of chunks) {
     if (response.writableEnded) return;
     if (response.write(chunk)) await yieldTurn();
@@ -92,7 +93,7 @@ async function stream(
 }
 
 /** Compresses the chunks. zlib runs in its own threads, and new chunks are only created when it can accept them. */
-async function* gzipChunks(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* gzipChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const zip = createGzip({ level: 1, chunkSize: CHUNK_BYTES });
   // `pipeline` forwards errors between the two streams. The reader gets them.
   const source = Readable.from(chunks, { objectMode: true, highWaterMark: 1 });
@@ -100,24 +101,27 @@ async function* gzipChunks(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Ar
   for await (const part of zip) yield part as Buffer; // A stream without an encoding returns Buffers.
 }
 
-function* chunksOf(first: Uint8Array, source: Iterator<Uint8Array>): Generator<Uint8Array> {
+async function* chunksOf(
+  first: Uint8Array,
+  source: Iterator<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
   yield first;
   for (;;) {
-    const chunk = takeParts(source, CHUNK_BYTES);
+    const chunk = await runInTurns(takeParts(source, CHUNK_BYTES), yieldTurn);
     if (chunk.length === 0) return;
     yield chunk;
   }
 }
 
-/** The next parts, until they exceed `bytes` or there are no more. */
-function takeParts(source: Iterator<Uint8Array>, bytes: number): Uint8Array {
+/** The next parts, until they exceed `bytes` or there are no more. Each `TURN` ends a step. */
+function* takeParts(source: Iterator<Uint8Array>, bytes: number): Steps<Uint8Array> {
   const parts: Uint8Array[] = [];
   let length = 0;
   while (length <= bytes) {
     const { done, value } = source.next();
     if (done) break;
-    if (value === TURN && length === 0) return TURN;
-    parts.push(value);
+    if (value === TURN) yield;
+    else parts.push(value);
     length += value.length;
   }
   const [only] = parts;

@@ -1,9 +1,10 @@
 /** Parses a YAML body with one document into its JSON value, in steps. */
 import { runAtOnce, type Steps } from "@sagong/api";
-import { checkTree, KUBERNETES_YAML, YamlMeasure } from "@sagong/api/codec";
+import { checkTree, YamlMeasure } from "@sagong/api/codec";
 import { MAX_YAML_DEPTH_LEVELS, MAX_YAML_TOKENS, tooMany } from "@sagong/api/limits";
 import { withoutQuotedYaml } from "@sagong/base/yaml";
-import { Composer, type CST, type Document, Lexer, LineCounter, Parser } from "yaml";
+import { type CST, Lexer, LineCounter, Parser } from "yaml";
+import { composeYaml } from "./compose-yaml.js";
 import { YamlSyntaxError, YamlValues } from "./yaml-value.js";
 
 export interface ParsedYaml {
@@ -27,10 +28,16 @@ export function* parseYamlInSteps(text: string): Steps<ParsedYaml> {
   const lines = new LineCounter();
   const tokens = yield* parseTokens(yield* lex(text), lines);
   yield;
-  const document = compose(tokens, { length: text.length, lines });
+  const { contents, cutItems, error, secondOffset } = yield* composeYaml(tokens, text.length);
+  const refusal = (offset: number, why: string): Error =>
+    new YamlSyntaxError(`yaml: line ${lines.linePos(offset).line}: ${why}`);
+  if (error) throw refusal(error.pos[0], withoutQuotedYaml(error.message));
+  if (secondOffset !== undefined)
+    throw refusal(secondOffset, "the body contains multiple documents, expected one");
   yield;
-  const values = new YamlValues();
-  const value = values.of(document?.contents);
+  const values = new YamlValues(cutItems);
+  const value = values.of(contents);
+  yield;
   // Aliases can repeat long texts, and nest one deep value in another.
   checkTree(value, "the body with its aliases");
   const duplicates = values.duplicates.map(
@@ -66,31 +73,4 @@ function* parseTokens(words: readonly string[], lines: LineCounter): Steps<reado
     if (index % TOKENS_PER_STEP === 0) yield;
   }
   return [...tokens, ...parser.end()];
-}
-
-function compose(
-  tokens: readonly CST.Token[],
-  { length, lines }: { readonly length: number; readonly lines: LineCounter },
-): Document | undefined {
-  const composer = new Composer({ ...KUBERNETES_YAML, uniqueKeys: false });
-  const refusal = (offset: number, why: string): Error =>
-    new YamlSyntaxError(`yaml: line ${lines.linePos(offset).line}: ${why}`);
-  // The library creates an error for each error in the text, of which only one is reported. Their
-  // stack traces would take most of the time.
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
-  try {
-    const [document, second] = composer.compose(tokens, true, length);
-    const [error] = document?.errors ?? [];
-    if (error) throw refusal(error.pos[0], withoutQuotedYaml(error.message));
-    if (second)
-      throw refusal(second.range[0], "the body contains multiple documents, expected one");
-    return document;
-  } catch (error) {
-    // The library is recursive, so deeply nested text can exhaust the stack.
-    if (error instanceof RangeError) throw new YamlSyntaxError(`yaml: ${error.message}`);
-    throw error;
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-  }
 }

@@ -7,7 +7,16 @@
  */
 import { MAX_BODY_VALUES, tooMany } from "@sagong/api/limits";
 import { compareText, isRecord } from "@sagong/base";
-import { isAlias, isMap, isNode, isScalar, isSeq, type YAMLMap } from "yaml";
+import {
+  type CST,
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  type YAMLMap,
+  type YAMLSeq,
+} from "yaml";
 
 /** The message begins with `yaml: `. */
 export class YamlSyntaxError extends Error {
@@ -20,11 +29,19 @@ export interface DuplicateKey {
   readonly offset: number;
 }
 
+/** The first items of long collections, which were composed separately, by the collection's token. */
+export type CutItems = ReadonlyMap<CST.Token, readonly unknown[]>;
+
 export class YamlValues {
   readonly duplicates: DuplicateKey[] = [];
   /** The value of each anchor, and its number of values after the expansion of aliases. */
   readonly #anchors = new Map<string, { readonly value: unknown; readonly count: number }>();
+  readonly #cutItems: CutItems;
   #count = 0;
+
+  constructor(cutItems: CutItems) {
+    this.#cutItems = cutItems;
+  }
 
   /** Keys are sorted, like in Kubernetes. Throws `YamlSyntaxError`, or `ApiError` past the limit. */
   of(node: unknown): unknown {
@@ -45,14 +62,19 @@ export class YamlValues {
 
   #content(node: unknown): unknown {
     if (isMap(node)) return this.#map(node);
-    if (isSeq(node)) return node.items.map((item) => this.of(item));
+    if (isSeq(node)) return this.#itemsOf(node).map((item) => this.of(item));
     return isScalar(node) ? node.value : null;
   }
 
-  #map({ items }: YAMLMap): unknown {
+  #itemsOf<T>({ srcToken, items }: Pick<YAMLSeq<T>, "items" | "srcToken">): readonly T[] {
+    const cut = srcToken && this.#cutItems.get(srcToken);
+    return cut ? [...(cut as readonly T[]), ...items] : items; // Both come from the same collection.
+  }
+
+  #map(map: YAMLMap): unknown {
     const fields = new Map<string, unknown>();
     const seen = new Set<unknown>();
-    for (const { key, value } of items) {
+    for (const { key, value } of this.#itemsOf(map)) {
       if (!isScalar(key)) throw new YamlSyntaxError("yaml: a key is a collection or an alias");
       if (key.anchor) this.#anchors.set(key.anchor, { value: key.value, count: 1 });
       if (seen.has(key.value))

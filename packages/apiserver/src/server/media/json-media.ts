@@ -8,7 +8,14 @@ import {
 } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
-import type { ListParts, Media, Parts, StreamMedia, Tree } from "./media.js";
+import {
+  type ListParts,
+  type Media,
+  type Parts,
+  type StreamMedia,
+  type Tree,
+  TURN,
+} from "./media.js";
 import { yamlBytes } from "./yaml-parts.js";
 
 /** Cache of encoded prefixes: one per object kind and per event type. There are only a few. */
@@ -76,10 +83,17 @@ export const PRETTY_JSON_MEDIA: Media = {
   },
 };
 
+/** Other requests get a turn after an object of this size is parsed. */
+const TURN_FROM_BYTES = 64 * 1024;
+
 export const YAML_MEDIA: Media = {
   ...JSON_MEDIA,
   contentType: "application/yaml",
-  object: (type, body) => yamlBytes({ ...type, ...parseJsonBytes(body) }),
+  *object(type, body) {
+    const value = { ...type, ...parseJsonBytes(body) };
+    if (body.length >= TURN_FROM_BYTES) yield TURN;
+    yield* yamlBytes(value);
+  },
   *list({ type, head, itemsName, items, itemType }: ListParts) {
     yield encodeUtf8(`${stringify({ ...type, ...head }, KUBERNETES_YAML)}${itemsName}:`);
     let isEmpty = true;

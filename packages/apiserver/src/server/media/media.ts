@@ -9,10 +9,7 @@ export type Tree = Readonly<Record<string, unknown>>;
 /** Chunks of bytes that are sent in this order. */
 export type Parts = readonly Uint8Array[];
 
-/**
- * An empty part that lets other requests run before the next part. Only used before the first bytes
- * of a response.
- */
+/** An empty part that lets other requests run before the next part. */
 export const TURN: Uint8Array = new Uint8Array(0);
 
 export interface ListParts {

@@ -1,7 +1,8 @@
 import { KUBERNETES_YAML } from "@sagong/api/codec";
 import { expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { yamlParts } from "./yaml-parts.js";
+import { TURN } from "./media.js";
+import { yamlBytes, yamlParts } from "./yaml-parts.js";
 
 it("writes a typical object in one part, as the library does", () => {
   const value = { a: [1, { b: "x\ny\n" }], c: {} };
@@ -15,6 +16,14 @@ it("writes large maps and lists in small parts that parse to the same value", ()
   const parts = [...yamlParts(value)];
   expect(Math.max(...parts.map((part) => part.split("\n").length))).toBeLessThan(2_050);
   expect(parse(parts.join(""), KUBERNETES_YAML)).toEqual(value);
+});
+
+it("lets other requests run after each large part", () => {
+  const countTurns = (length: number): number =>
+    [...yamlBytes({ list: Array.from({ length }, () => 1) })].filter((part) => part === TURN)
+      .length;
+  expect(countTurns(100)).toBe(0);
+  expect(countTurns(6_000)).toBe(3);
 });
 
 it("writes the deepest value that a body may have", () => {

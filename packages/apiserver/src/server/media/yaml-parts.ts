@@ -2,16 +2,21 @@
 import { KUBERNETES_YAML } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
-import type { Tree } from "./media.js";
+import { type Tree, TURN } from "./media.js";
 
 /** Maximum number of values in one part. */
 const PART_VALUES = 2_000;
 /** Maximum depth of one part, because the library is recursive. */
 const PART_LEVELS = 50;
+/** A part with the maximum number of values is longer than this. Usual objects are shorter. */
+const TURN_FROM_CHARACTERS = 3 * PART_VALUES;
 
-/** Like `yamlParts()`, as UTF-8. */
+/** Like `yamlParts()`, as UTF-8. Other requests get a turn after each large part. */
 export function* yamlBytes(value: Tree | readonly unknown[]): Generator<Uint8Array> {
-  for (const part of yamlParts(value)) yield encodeUtf8(part);
+  for (const part of yamlParts(value)) {
+    yield encodeUtf8(part);
+    if (part.length >= TURN_FROM_CHARACTERS) yield TURN;
+  }
 }
 
 /** Yields the YAML text of a non-empty map or list, in parts that are created on demand. */
@@ -45,6 +50,8 @@ function countValues(value: unknown, depth: number): number {
   if (typeof value !== "object" || value === null) return 1;
   if (depth > PART_LEVELS) return Infinity;
   let count = 1;
+  // `Object.values()` is several times slower than `Object.keys()` for a large map.
+  if (!Array.isArray(value) && Object.keys(value).length > PART_VALUES) return Infinity;
   for (const inner of Array.isArray(value) ? value : Object.values(value)) {
     count += countValues(inner, depth + 1);
     if (count > PART_VALUES) break;
