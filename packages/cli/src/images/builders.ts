@@ -24,15 +24,18 @@ interface Builder {
   readonly save: (image: BuiltImage, file: string) => readonly string[];
 }
 
+/** The default format of buildah and podman is OCI, which drops HEALTHCHECK, SHELL and ONBUILD. */
+const DOCKER_FORMAT = ["--format", "docker"];
+
 /** Builders in search order. The first two need no daemon. */
 export const BUILDERS: Readonly<Record<BuilderName, Builder>> = {
   buildah: {
     // Without `--layers`, buildah has no cache.
-    build: ["build", "--layers"],
+    build: ["build", "--layers", ...DOCKER_FORMAT],
     save: ({ id }, file) => ["push", "--quiet", id, `docker-archive:${file}`],
   },
   podman: {
-    build: ["build"],
+    build: ["build", ...DOCKER_FORMAT],
     save: ({ id }, file) => ["save", "--quiet", "--format", "docker-archive", "--output", file, id],
   },
   // With containerd's image store and no attestations, Docker does not know the id that it reports.
