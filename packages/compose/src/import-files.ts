@@ -3,6 +3,7 @@ import type { Variables } from "./compose/interpolate.js";
 import { withAddresses } from "./addresses.js";
 import type { LiveSettings } from "./compose/compose-context.js";
 import { readCompose } from "./compose/compose-to-workloads.js";
+import { loadProject, projectName } from "./compose/load-project.js";
 import { readMarathon } from "./marathon/read-marathon.js";
 import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.js";
 import { ImportError } from "./source/import-error.js";
@@ -18,6 +19,8 @@ export interface ImportChoice {
   readonly environment: Variables;
   readonly envFiles?: readonly string[] | undefined;
   readonly profiles: readonly string[];
+  /** Like `docker compose -p`. */
+  readonly projectName?: string | undefined;
   /**
    * Set if the project runs on the developer's machine. Containers then use the project's own files
    * and folders, and `develop` is read.
@@ -25,7 +28,17 @@ export interface ImportChoice {
   readonly live?: LiveSettings;
 }
 
+export interface ImportedProject {
+  /** The name that Compose gives the project. It may contain `_`. */
+  readonly name: string;
+  /** Base folder of relative paths. */
+  readonly folder: string;
+  /** The files that were merged. */
+  readonly files: readonly string[];
+}
+
 export interface Imported {
+  readonly project: ImportedProject;
   readonly workloads: readonly Workload[];
   readonly files: readonly ManifestFile[];
   readonly remarks: readonly Remark[];
@@ -45,13 +58,25 @@ export function importFiles(choice: ImportChoice): Imported {
   const isMarathon =
     Array.isArray(tree) ||
     (isSourceMap(tree) && ["id", "apps", "groups"].some((key) => key in tree));
-  const read = isMarathon
-    ? paths.flatMap((path) => readMarathon(files.tree(path), remarks))
-    : readCompose({ ...choice, remarks });
+  const loaded = isMarathon ? undefined : loadProject({ ...choice, remarks });
+  const read = loaded
+    ? readCompose(loaded, { ...choice, remarks })
+    : paths.flatMap((path) => readMarathon(files.tree(path), remarks));
+  const folder = loaded?.folder ?? files.folderOf(first);
+  const project = {
+    name: loaded?.name ?? projectName(folder),
+    folder,
+    files: loaded?.files ?? paths,
+  };
   if (read.length === 0) {
     const [why] = remarks.all.filter(({ text }) => text.startsWith("not converted"));
     throw new ImportError(`${first} has no services${why ? `: ${why.path} is ${why.text}` : ""}`);
   }
   const workloads = withAddresses(read, remarks);
-  return { workloads, files: writeManifests(workloads, remarks.all), remarks: remarks.all };
+  return {
+    project,
+    workloads,
+    files: writeManifests(workloads, remarks.all),
+    remarks: remarks.all,
+  };
 }

@@ -10,7 +10,7 @@ import type { ComposeContext, LiveSettings, NamedService } from "./compose-conte
 import { awaitedWorkloads, needsOf } from "./depends-on.js";
 import { watchRulesOf } from "./develop.js";
 import { readinessOf } from "./healthcheck.js";
-import { type ComposeInput, loadProject } from "./load-project.js";
+import type { ComposeInput, ComposeProject } from "./load-project.js";
 import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
 import { lifeOf } from "./service-life.js";
@@ -28,9 +28,8 @@ export interface ComposeChoice extends ComposeInput {
   readonly live?: LiveSettings | undefined;
 }
 
-export function readCompose(choice: ComposeChoice): readonly Workload[] {
+export function readCompose(project: ComposeProject, choice: ComposeChoice): readonly Workload[] {
   const { files, remarks, profiles, live } = choice;
-  const project = loadProject(choice);
   const context: ComposeContext = {
     project,
     files,

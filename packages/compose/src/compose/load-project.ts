@@ -27,6 +27,8 @@ export interface ComposeInput {
   readonly environment: Variables;
   /** Files to read instead of `.env`. */
   readonly envFiles?: readonly string[] | undefined;
+  /** Has priority over `COMPOSE_PROJECT_NAME` and `name`. */
+  readonly projectName?: string | undefined;
   readonly remarks: Remarks;
 }
 
@@ -34,6 +36,8 @@ export interface ComposeProject {
   readonly name: string;
   /** Folder of the first file. */
   readonly folder: string;
+  /** The files that were merged. */
+  readonly files: readonly string[];
   readonly variables: Variables;
   readonly services: SourceMap;
   readonly volumes: SourceMap;
@@ -56,13 +60,17 @@ export function loadProject(input: ComposeInput): ComposeProject {
   const loading = new Loading(input);
   const variables = loading.variablesIn(folder, input.envFiles, input.environment);
   const name =
-    variables["COMPOSE_PROJECT_NAME"] || loading.nameIn(paths, variables) || projectName(folder);
+    input.projectName ||
+    variables["COMPOSE_PROJECT_NAME"] ||
+    loading.nameIn(paths, variables) ||
+    projectName(folder);
   const known = { ...variables, COMPOSE_PROJECT_NAME: name };
   const tree = loading.filesAsOne(paths, { folder, variables: known, above: [] });
   const part = (key: string): SourceMap => asMap(tree[key] ?? {});
   return {
     name,
     folder,
+    files: paths,
     variables: known,
     services: part("services"),
     volumes: part("volumes"),
@@ -76,7 +84,7 @@ export function loadProject(input: ComposeInput): ComposeProject {
  * The default project name: the folder's name with only the characters that Compose allows. `My
  * Shop` becomes `myshop`; `my_shop` is kept.
  */
-function projectName(folder: string): string {
+export function projectName(folder: string): string {
   const name = /([^/\\]*)[/\\]*$/.exec(folder)?.[1] ?? "";
   return name
     .toLowerCase()
