@@ -5,6 +5,7 @@ import { isSourceList } from "../source/source-tree.js";
 import type { ContainerSettings, PodSettings } from "../workload.js";
 import { hookCommand } from "./hook-command.js";
 import { durationSeconds } from "./healthcheck.js";
+import { groupIdsOf, userIdsOf } from "./service-user.js";
 
 type SecurityContext = NonNullable<ContainerSettings["securityContext"]>;
 
@@ -73,11 +74,6 @@ function securityOf(service: Fields): SecurityContext {
   const [add, drop] = [service.texts("cap_add"), service.texts("cap_drop")].map((names) =>
     names.map((name) => name.toUpperCase().replace(/^CAP_/, "")),
   );
-  const user = service.text("user");
-  const [, uid, gid] = /^(\d+)(?::(\d+))?$/.exec(user ?? "") ?? [];
-  if (user !== undefined && user !== "" && uid === undefined && user !== "root") {
-    service.remarks.lose(service.at("user"), `${user} is a name: use the numeric id`);
-  }
   const options = service.texts("security_opt").map((option) => option.replace(/[:=]/, " "));
   const known = options.filter((option) =>
     /^(?:no-new-privileges|seccomp unconfined|apparmor unconfined)/.test(option),
@@ -86,9 +82,7 @@ function securityOf(service: Fields): SecurityContext {
     service.remarks.lose(service.at("security_opt"), "has a profile from a file on this machine");
   }
   return {
-    ...(user === "root" ? { runAsUser: 0 } : {}),
-    ...(uid === undefined ? {} : { runAsUser: Number(uid) }),
-    ...(gid === undefined ? {} : { runAsGroup: Number(gid) }),
+    ...userIdsOf(service),
     ...(service.flag("privileged") ? { privileged: true } : {}),
     ...(service.flag("read_only") ? { readOnlyRootFilesystem: true } : {}),
     ...(known.some((option) => /^no-new-privileges(?! false)/.test(option))
@@ -106,7 +100,7 @@ export function podSettings(service: Fields): PodSettings {
   const grace = service.text("stop_grace_period");
   const hostname = service.text("hostname");
   const network = service.text("network_mode") ?? "";
-  const groups = service.texts("group_add").map(Number).filter(Number.isSafeInteger);
+  const groups = groupIdsOf(service);
   const sysctls = Object.entries(service.pairs("sysctls")).map(([name, value]) => ({
     name,
     value: value ?? "",
