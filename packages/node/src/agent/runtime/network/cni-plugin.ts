@@ -44,6 +44,8 @@ export async function callPlugin(
   const what = `plugin type="${config.type}" failed (${call.command.toLowerCase()})`;
   const result = output.trim() === "" ? undefined : parse(output);
   if (code === 0 && (result || output.trim() === "")) return result;
+  // The output is at fault here, and a warning on standard error would hide it.
+  if (code === 0) throw new Error(`${what}: ${output.trim()}`);
   const { msg, details } = result ?? {};
   const said = [msg, details].filter((text) => typeof text === "string" && text !== "").join("; ");
   throw new Error(`${what}: ${said || errors.trim() || output.trim() || `exit code ${code}`}`);
