@@ -62,8 +62,8 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         const { acknowledged, failures, repeated, longestGapMs } = await load.stop();
         const figures = `${acknowledged.length} writes acknowledged, ${repeated} after a retry, ${failures.length} failed`;
         console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
-        // The failures are joined, because the report of a retry shows only the length of a list.
-        expect(failures.join("\n")).toBe("");
+        // The report of a retry would shorten the values of an assertion.
+        if (failures.length > 0) throw new Error(`Writes have failed: ${failures.join("\n")}`);
         const maps = await client.configMaps.list();
         await client.close();
         const found = new Set(maps.map(({ metadata }) => metadata.name));

@@ -1,10 +1,12 @@
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import { createServer as createHttpsServer } from "node:https";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import type { Duplex } from "node:stream";
-import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { testAuthority } from "@sagong/rpc/testing";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { Kubeconfig } from "./kubeconfig.js";
 import { RestConnection } from "./rest-connection.js";
@@ -62,6 +64,53 @@ it("a write is not sent twice", async () => {
   const second = connection.json({ method: "POST", path: "/", body: {} });
   await expect(second).rejects.toThrow("Cannot reach the API server");
   expect(asked).toEqual(["POST", "POST"]);
+});
+
+describe("a write on a new TLS connection", () => {
+  /** Closes the first connections in their handshake, and others at a request for `/cut`. */
+  async function closingServer(closedHandshakes: number): Promise<RestConnection> {
+    const authority = testAuthority();
+    const { cert, key } = authority.issue({ addresses: ["127.0.0.1"] });
+    const secure = createHttpsServer({ cert, key }, (request, response) => {
+      asked.push(request.method ?? "");
+      if (request.url === "/cut") request.socket.destroy();
+      else response.end("{}");
+    });
+    let count = 0;
+    const server = createTcpServer((socket) => {
+      if (count++ < closedHandshakes) socket.once("data", () => socket.destroy());
+      else secure.emit("connection", socket);
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { port } = server.address() as AddressInfo; // The address of a listening TCP server.
+    const url = `https://127.0.0.1:${port}`;
+    const client = new RestConnection({ ...config, server: url, caData: authority.ca });
+    onTestFinished(() => {
+      client.close();
+      server.close();
+    });
+    return client;
+  }
+
+  it("is sent on another one if the handshake was cut off", async () => {
+    const client = await closingServer(1);
+    expect(await client.json({ method: "POST", path: "/", body: {} })).toEqual({});
+    expect(asked).toEqual(["POST"]);
+  });
+
+  it("fails if the second handshake is cut off, too", async () => {
+    const client = await closingServer(2);
+    await expect(client.json({ method: "POST", path: "/", body: {} })).rejects.toThrow(
+      /^Cannot reach the API server .* before secure TLS connection was established$/,
+    );
+  });
+
+  it("is not sent twice if the server may have seen it", async () => {
+    const client = await closingServer(0);
+    const write = client.json({ method: "POST", path: "/cut", body: {} });
+    await expect(write).rejects.toThrow("socket hang up");
+    expect(asked).toEqual(["POST"]);
+  });
 });
 
 it("a token file is read again for each request", async () => {

@@ -234,9 +234,10 @@ export class RestConnection {
     });
   }
 
-  async #send(request: RestRequest): Promise<IncomingMessage> {
+  async #send(request: RestRequest, isRepeated = false): Promise<IncomingMessage> {
     const body = request.body === undefined ? undefined : writeJson(request.body);
     const call = this.#call(request, this.#headers(request, body));
+    const isUnsent = watchHandshake(call);
     // With a string, Node.js would send the headers in UTF-8 too, and so encode a user's name twice.
     call.end(body === undefined ? undefined : Buffer.from(body));
     try {
@@ -245,9 +246,11 @@ export class RestConnection {
       return response;
     } catch (error) {
       if (request.signal?.aborted) throw request.signal.reason;
+      if (!hasCode(error, "ECONNRESET")) throw this.#unreachableError(error);
       // The server has closed an idle connection at the same moment. Requests without side effects are repeated.
-      const isSafe = request.method === "GET" && call.reusedSocket;
-      if (isSafe && hasCode(error, "ECONNRESET")) return this.#send(request);
+      if (request.method === "GET" && call.reusedSocket) return this.#send(request, isRepeated);
+      // A server that stops closes new connections, too. A balancer gives the next one to another server.
+      if (isUnsent() && !isRepeated) return this.#send(request, true);
       throw this.#unreachableError(error);
     }
   }
@@ -272,6 +275,17 @@ export class RestConnection {
       ...(this.#config.impersonated ? userHeaders(this.#config.impersonated, "impersonate-") : {}),
     };
   }
+}
+
+/** Returns a function that tells whether the call still waits for TLS, so that no server has seen it. */
+function watchHandshake(call: ClientRequest): () => boolean {
+  let isWaiting = false;
+  call.once("socket", (socket) => {
+    if (call.reusedSocket || call.protocol !== "https:") return;
+    isWaiting = true;
+    socket.once("secureConnect", () => (isWaiting = false));
+  });
+  return () => isWaiting;
 }
 
 function pingOf(socket: WebSocket): () => void {
