@@ -154,14 +154,29 @@ describe("scanRecords() on a preallocated file", () => {
     );
   });
 
-  it("scans many megabytes of zeros quickly", () => {
-    const whole = padWithZeros(segment(), 16 * 1024 * 1024);
-    const begun = performance.now();
-    expect(scanRecords(whole).rest).toBe("nothing");
-    whole[LAST + 1_500] = 9;
-    expect(scanRecords(whole).rest).toBe("corrupt");
-    expect(performance.now() - begun).toBeLessThan(1_000);
-  });
+  it.each([
+    ["nothing", () => {}],
+    ["torn", (bytes: Uint8Array) => bytes.fill(0, LAST + 1_500)],
+    ["corrupt", (bytes: Uint8Array) => bytes.fill(9, LAST + 1_500, LAST + 1_501)],
+  ] as const)(
+    "does not search the prepared zeros for records if the rest is %s",
+    (rest, damage) => {
+      /** The search reads the length of the file at each position that it tries. */
+      const lengthReads = (zeros: number): number => {
+        const bytes = padWithZeros(segment(), zeros);
+        damage(bytes);
+        const { length } = bytes;
+        let reads = 0;
+        const get = (): number => {
+          reads++;
+          return length;
+        };
+        expect(scanRecords(Object.defineProperty(bytes, "length", { get })).rest).toBe(rest);
+        return reads;
+      };
+      expect(lengthReads(1024 * 1024)).toBe(lengthReads(8 * 1024));
+    },
+  );
 });
 
 describe("recordHead()", () => {
