@@ -8,7 +8,7 @@ const HELP = `npm run verify -- matrix [--all] [ROWS …]
 
   Starts a cluster, runs a pod from an image, reaches it by its service's name and by an ingress,
   stops the cluster, and checks that nothing is left. Each row is a new machine, made of namespaces.
-  Needs Linux, root and \`npm run tools\`. Without arguments, it runs the rows of CI.
+  Needs Linux, root and \`npm run tools\`. Without arguments, it runs the rows of CI and three more.
 
   ROWS     all rows with these comma-separated values:
            20|24|26, debian|recent, root|ordinary, host|pods, open|drop, near|far
@@ -25,7 +25,8 @@ const { flags, words } = readCommandLine(
 );
 prepare();
 // Imported after the build, which creates these modules.
-const { allRows, nameOf, ROWS, selectRows } = await import("../../test/dist/matrix/rows.js");
+const { allRows, MORE_ROWS, nameOf, ROWS, selectRows } =
+  await import("../../test/dist/matrix/rows.js");
 const { canRunMatrix, makeKit } = await import("../../test/dist/matrix/kit.js");
 const { runRow } = await import("../../test/dist/matrix/run-row.js");
 
@@ -57,7 +58,9 @@ process.exitCode = counts.passed === rows.length ? 0 : 1;
 function chooseRows() {
   if (flags.all) return allRows();
   try {
-    return words.length === 0 ? ROWS : words.flatMap((values) => selectRows(values));
+    return words.length === 0
+      ? [...ROWS, ...MORE_ROWS]
+      : words.flatMap((values) => selectRows(values));
   } catch (error) {
     return refuse(error instanceof Error ? error.message : String(error));
   }

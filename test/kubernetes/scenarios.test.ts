@@ -1,4 +1,7 @@
-/** Types the files in `scenarios` into a shell with each supported version of kubectl. */
+/**
+ * Types the files in `scenarios` into a shell. `npm run verify -- repetitions` does so with each
+ * supported version of kubectl.
+ */
 import {
   copyFileSync,
   existsSync,
@@ -13,6 +16,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
+import { REPEATS_ALL } from "../support/repetitions.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { isAsExpected, parseScenario } from "../support/scenario.js";
 import { findTool, run } from "../support/tools.js";
@@ -37,18 +41,18 @@ const found = CLIENTS.flatMap((name) => {
   return path === undefined ? [] : [[name, path] as const];
 });
 
-/** Files in which the versions of kubectl differ most. Each version runs them. */
-const FOR_EACH: ReadonlySet<string> = new Set(["kubectl/apply.txt", "kubectl/objects.txt"]);
+/** Files in which the versions of kubectl differ most. */
+const FOR_OLDEST: ReadonlySet<string> = new Set(["kubectl/apply.txt", "kubectl/objects.txt"]);
 
 /**
- * The newest kubectl runs all files, the oldest runs all files about kubectl, and the versions
- * between them run `FOR_EACH`.
+ * The newest kubectl runs all files, and the oldest runs `FOR_OLDEST`. With all repetitions, each
+ * version runs all files about kubectl.
  */
 function filesFor(name: string): readonly string[] {
   const isTyped = (path: string): boolean =>
     name === found.at(-1)?.[0] ||
-    (name === found[0]?.[0] && path.startsWith("kubectl/")) ||
-    FOR_EACH.has(path);
+    (name === found[0]?.[0] && FOR_OLDEST.has(path)) ||
+    (REPEATS_ALL && path.startsWith("kubectl/"));
   return readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".txt") && isTyped(path))
     .toSorted();
@@ -64,7 +68,7 @@ describe.skipIf(found.length === 0)("scenarios", () => {
     rmSync(root, { recursive: true, force: true });
   });
 
-  describe.each(found)("%s", (name, path) => {
+  describe.each(found.filter(([name]) => filesFor(name).length > 0))("%s", (name, path) => {
     it.concurrent.for(filesFor(name))("%s", async (file, { skip }) => {
       const shell = await openShell(`${basename(file, ".txt")}-${name.replaceAll(".", "-")}`, path);
       if (file === "import.txt" && process.getuid?.() !== 0) skip(NO_NAMES);

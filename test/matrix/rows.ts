@@ -16,6 +16,11 @@ export type Row = { readonly [Name in Dimension]: (typeof DIMENSIONS)[Name][numb
 export const ROWS: readonly Row[] = [
   "24,debian,root,host,open,far",
   "20,debian,root,pods,drop,near",
+  "26,recent,ordinary,pods,drop,far",
+].flatMap(selectRows);
+
+/** The rows that `npm run verify -- matrix` adds. They have the same values in other combinations. */
+export const MORE_ROWS: readonly Row[] = [
   "26,recent,root,pods,drop,far",
   "24,recent,ordinary,pods,open,far",
   "20,debian,ordinary,pods,drop,near",

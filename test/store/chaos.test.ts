@@ -1,6 +1,6 @@
 /**
  * Three members as processes, with clients that read and write on all of them. The leader is killed
- * ten times. Afterwards everything that the clients were told must be true.
+ * several times. Afterwards everything that the clients were told must be true.
  *
  * Checked:
  *
@@ -36,10 +36,11 @@ import {
 import { type Channel, createChannel } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EventCollector, type KvEvent } from "./support/event-collector.js";
+import { REPEATS_ALL } from "../support/repetitions.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { until } from "../support/until.js";
 
-const KILLS = 10;
+const KILLS = REPEATS_ALL ? 10 : 4;
 const CLIENTS = 12;
 const KEYS = 6;
 /** Mean pause between two operations of a client. It keeps the history small. */

@@ -3,7 +3,7 @@
  * what they served before, and what the store holds. Each seed is a sequence of writes and rebuilds,
  * with reads from a random server after each step.
  *
- * To run other seeds: REBUILD_SEEDS=1-200 npm test -- --project unit packages/apiserver/test/rebuild
+ * To run other seeds: REBUILD_SEEDS=1-200 npm test -- packages/apiserver/test/rebuild
  */
 import { errorText, seededRandom } from "@sagong/base";
 import { openDefinition } from "@sagong/fixtures/custom-resources";
@@ -39,7 +39,7 @@ const WEIGHTS: readonly (readonly [Step, number])[] = [
 ];
 const STEPS = WEIGHTS.flatMap(([step, weight]) => Array.from({ length: weight }, () => step));
 
-it.each(parseSeeds(process.env["REBUILD_SEEDS"] ?? "1-4"))(
+it.each(parseSeeds(process.env["REBUILD_SEEDS"] ?? "1-2"))(
   "API servers serve the same objects, events and history after each rebuild (seed %i)",
   async (seed) => {
     const plane = await ControlPlane.open();

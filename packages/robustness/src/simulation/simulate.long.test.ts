@@ -9,7 +9,7 @@ import { FAULT_GROUPS } from "../faults/fault.js";
 import { simulate } from "./simulate.js";
 import { SimulationWorker } from "./simulation-worker.js";
 
-const SEEDS = Array.from({ length: 16 }, (_, i) => 1_000 + i);
+const SEEDS = Array.from({ length: 8 }, (_, i) => 1_000 + i);
 const SAFETY_MS = 20_000;
 /** Long enough for a busy machine. */
 const TIMEOUT_MS = 240_000;

@@ -1,0 +1,23 @@
+// @ts-check
+/** `npm run verify -- repetitions`: runs tests of the long suites with more versions, rounds and seeds. */
+import { readCommandLine } from "../lib/command-line.mjs";
+import { prepare } from "../lib/prepare.mjs";
+import { LONG_TESTS, runTests } from "../test/run-tests.mjs";
+
+const HELP = `npm run verify -- repetitions
+
+  Runs what the long suites leave out, because it repeats their checks: the scenarios with each
+  version of kubectl, ten kills of a leader, and more seeds of the API server's rebuilds.
+  Needs \`npm run tools\`.`;
+
+const FILES = [
+  "test/kubernetes/scenarios.test.ts",
+  "test/store/chaos.test.ts",
+  "packages/apiserver/test/rebuild/rebuild.long.test.ts",
+];
+
+readCommandLine(HELP, {});
+prepare();
+process.env["TEST_REPEATS_ALL"] = "true";
+process.env["REBUILD_SEEDS"] ??= "1-8";
+process.exitCode = (await runTests({ words: [...LONG_TESTS.words, ...FILES] })) ? 0 : 1;
