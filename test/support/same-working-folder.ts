@@ -1,0 +1,23 @@
+/**
+ * Fails a test file that leaves its worker in another working folder. Otherwise later files of that
+ * worker would fail, and only in some orders.
+ */
+import { afterAll } from "vitest";
+
+const before = process.cwd();
+
+// This hook is the first one of the file, so it runs after all others.
+afterAll(() => {
+  const after = workingFolder();
+  if (after === before) return;
+  process.chdir(before);
+  throw new Error(`The file left the working folder at ${after}: expected ${before}`);
+});
+
+function workingFolder(): string {
+  try {
+    return process.cwd();
+  } catch (error) {
+    return `a deleted folder (${String(error)})`;
+  }
+}
