@@ -21,8 +21,18 @@ const besideSource = (suffix: string): string[] => [
   `examples/**/*${suffix}.ts`,
 ];
 
+/** Variables that make the thousands of short processes of the tests cheaper. */
+const cheapProcesses = {
+  // Node parses this file at each start. Tests that stay on this machine bring their own authorities.
+  NODE_EXTRA_CA_CERTS: "",
+  // kubectl, etcdctl and helm end before their garbage matters, and their idle threads spin.
+  GOGC: "400",
+  GOMAXPROCS: "1",
+};
+
 /** The timeouts are generous: tests wait on conditions, and a busy machine is no failure. */
 const unitSettings = {
+  env: cheapProcesses,
   testTimeout: 30_000,
   hookTimeout: 30_000,
   expect: { poll: { timeout: 20_000 } },
@@ -31,7 +41,7 @@ const unitSettings = {
 
 const hasOwnNetworks = canIsolateWorkers();
 /** The long suites share their workers. In one network, system tests would take each other's ports. */
-const longSettings = { sequence: { groupOrder: 1 }, maxWorkers: hasOwnNetworks ? 4 : 1 };
+const longSettings = { sequence: { groupOrder: 1 }, maxWorkers: hasOwnNetworks ? 5 : 1 };
 
 export default defineConfig({
   plugins: isBuilt ? [builtCodePlugin()] : [],
@@ -42,6 +52,7 @@ export default defineConfig({
     isolate: false,
     server: { deps: { external: [BUILT_MODULES] } },
     sequence: { sequencer: SlowestFirst },
+    setupFiles: ["test/support/same-working-folder.ts"],
     // One slow moment among thousands refuses no change; the run names the tests that needed it.
     retry: process.env["CI"] === "true" ? 1 : 0,
     projects: [
@@ -78,6 +89,7 @@ export default defineConfig({
           include: ["test/*/**/*.test.ts"],
           exclude: [PACKAGE_TEST],
           ...longSettings,
+          env: cheapProcesses,
           pool: hasOwnNetworks ? ownNetworkPool : "forks",
           testTimeout: 120_000,
           hookTimeout: 120_000,

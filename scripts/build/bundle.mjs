@@ -12,7 +12,8 @@ if (!isOnlyInstalledInto()) {
   install(); // `npm pack` in a fresh clone has no dependencies yet, and the bundler is one of them.
   const { bundlePrograms } = await import("./bundle/bundle-programs.mjs");
   const { buildPage } = await import("./build-page.mjs");
-  build(["packages/orchestrator"]); // Creates the type declarations. The bundler reads the sources.
+  // Only creates the type declarations. The bundler reads the sources.
+  build(["packages/orchestrator"], { checksTypes: false });
   const manifest = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
   const { dependencies, peerDependencies, exports } = manifest;
   const folder = `${root}dist`;

@@ -6,21 +6,37 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { statSync } from "node:fs";
 import { isCurrent } from "./last-change.mjs";
 import { root } from "../lib/prepare.mjs";
 
-const FOLDER = `${root}node_modules/.cache/sagong`;
+export const BUNDLE_FOLDER = `${root}node_modules/.cache/sagong`;
+/** Each `npm run build` that changes the program writes this file (share-shapes.mjs). */
+const BUILD_STAMP = `${root}node_modules/.cache/sagong-shapes`;
 
-/** Bundles the program if a source has changed since the last time. Rejects if it cannot be bundled. */
+/**
+ * Bundles the program if a source has changed since the last time, or if a newer build would run in
+ * its place. Rejects if it cannot be bundled.
+ */
 export async function bundleProgram() {
-  if (isCurrent(`${FOLDER}/program.js`)) return;
+  const program = `${BUNDLE_FOLDER}/program.js`;
+  if (isCurrent(program) && timeOf(program) > timeOf(BUILD_STAMP)) return;
   const startedMs = performance.now();
   process.stderr.write("Building … ");
   // The bundler keeps hundreds of MB until its process ends, and the caller may run for days.
-  const bundler = spawn(process.execPath, [`${root}scripts/build/write-program.mjs`, FOLDER], {
-    stdio: ["ignore", "inherit", "inherit"],
-  });
+  const bundler = spawn(
+    process.execPath,
+    [`${root}scripts/build/write-program.mjs`, BUNDLE_FOLDER],
+    {
+      stdio: ["ignore", "inherit", "inherit"],
+    },
+  );
   const [code, signal] = await once(bundler, "exit");
   if (code !== 0) throw new Error(`The bundler ended with ${signal ?? `exit code ${code}`}`);
   process.stderr.write(`${((performance.now() - startedMs) / 1000).toFixed(1)} s\n`);
+}
+
+/** @param {string} file */
+function timeOf(file) {
+  return statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }

@@ -42,14 +42,15 @@ export function install({ tools = true } = {}) {
 /**
  * Builds the code. Exits if it does not compile.
  * @param {readonly string[]} projects Projects to build, with their references. Default: all.
+ * @param {{ checksTypes?: boolean }} options Without the check, the next build makes up for it.
  */
-export function build(projects = []) {
+export function build(projects = [], { checksTypes = true } = {}) {
   const tsc = `${root}node_modules/typescript/bin/tsc`;
   const node = process.execPath;
   const scripts = ["share-shapes", "page"].map((name) => `${root}scripts/build/${name}.mjs`);
   step(
     "Building",
-    [node, tsc, "-b", ...projects],
+    [node, tsc, "-b", ...projects, ...(checksTypes ? [] : ["--noCheck"])],
     ...scripts.map((script) => /** @type {[string, string]} */ ([node, script])),
   );
 }

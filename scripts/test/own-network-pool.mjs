@@ -14,14 +14,22 @@ export function canIsolateWorkers() {
   return spawnSync(NODE_IN_OWN_NETWORK, { env, stdio: "ignore" }).status === 0;
 }
 
+const POOL_NAME = "own-network";
+
 /** @type {import("vitest/node").PoolRunnerInitializer} */
 export const ownNetworkPool = {
-  name: "own-network",
+  name: POOL_NAME,
   createPoolWorker: (options) =>
     new OwnNetworkWorker({ ...options, env: { ...options.env, WORKER_NODE: process.execPath } }),
 };
 
 class OwnNetworkWorker extends ForksPoolWorker {
+  /**
+   * With another name than its pool's, vitest would start a new worker for each file.
+   * @override
+   */
+  name = POOL_NAME;
+
   /** @override */
   start() {
     // vitest has no option for a worker's program. It forks `process.execPath` before it first waits.

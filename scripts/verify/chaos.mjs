@@ -25,6 +25,7 @@ const HELP = `npm run verify -- chaos [flags]
                  of the group progress has begun, for a busy machine
   --json FILE    write the figures and violations to FILE
   --html FILE    write a page about the run to FILE
+  --no-build     use the existing build
   --keep         keep the history, trace, logs and data even without a violation
 
   The run prints a line for each fault: its number, its name, its duration, and the time until all
@@ -47,7 +48,7 @@ if (words.includes("--help") || words.includes("-h")) {
   console.log(HELP);
   process.exit(0);
 }
-prepare();
+if (!words.includes("--no-build")) prepare();
 // Imported after the build, which creates these modules.
 const { missingForChaos } = await import("../../test/dist/store/chaos/requirements.js");
 const missing = missingForChaos();
@@ -55,9 +56,10 @@ if (missing.length > 0) {
   console.error(`chaos: needs ${missing.join(", ")}; npm run tools installs programs on Debian`);
   process.exit(2);
 }
+const flags = words.filter((word) => word !== "--no-build");
 const child = spawn(
   "unshare",
-  [...NAMESPACES, process.execPath, `${root}test/dist/store/chaos/main.js`, ...words],
+  [...NAMESPACES, process.execPath, `${root}test/dist/store/chaos/main.js`, ...flags],
   { stdio: ["inherit", "inherit", "inherit", "ipc"] },
 );
 let isInterrupted = false;

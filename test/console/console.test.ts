@@ -1,13 +1,11 @@
 /** The web console in a real browser, as somebody uses it who runs `sagong console`. */
-import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import type { Browser, BrowserContext, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { checkAccessibility } from "./support/check-accessibility.js";
 import { LocalCluster } from "../support/local-cluster.js";
 import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
 import { findTool } from "../support/tools.js";
 
-const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 const MARKUP = "<img src=x onerror=document.title='taken'>";
 const pod = (name: string, command: readonly string[], more = {}): object => ({
   apiVersion: "v1",
@@ -57,9 +55,10 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     await cluster.stop();
   });
 
-  /** A new tab of the signed-in browser. */
+  /** A new tab of the signed-in browser. It closes after the test, because it follows all changes. */
   async function openPage(path: string): Promise<Page> {
     const page = await context.newPage();
+    onTestFinished(() => page.close());
     await page.goto(new URL(`/#/${path}`, console.address).href);
     await page.getByText(/^kubernetes-admin at/).waitFor();
     return page;
@@ -73,6 +72,7 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     await tab.getByText(/^kubernetes-admin at/).waitFor();
 
     const stranger = await (await browser.newContext()).newPage();
+    onTestFinished(() => stranger.context().close());
     await stranger.goto(console.address);
     await stranger.getByRole("alert").getByText("already used").waitFor();
     expect(await stranger.getByText(/^kubernetes-admin at/).count()).toBe(0);
@@ -152,15 +152,7 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     async (path) => {
       const page = await openPage(path);
       await page.locator("tbody th a, .timeline, .causes li").first().waitFor();
-      await page.evaluate(readFileSync(AXE, "utf8"));
-      for (const colorScheme of ["light", "dark"] as const) {
-        for (const width of [1_440, 390]) {
-          await page.emulateMedia({ colorScheme });
-          await page.setViewportSize({ width, height: 900 });
-          const found = await page.evaluate("axe.run().then(({ violations }) => violations)");
-          expect(found, `${width} pixels, ${colorScheme}`).toEqual([]);
-        }
-      }
+      await checkAccessibility(page);
     },
   );
 });

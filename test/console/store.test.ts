@@ -137,7 +137,7 @@ describe.skipIf(!hasTools)("the console's store page", () => {
   });
 
   it("shows an etcd with users", async () => {
-    await etcd.start(findTool("etcd") ?? "");
+    await etcd.start(findTool("etcd") ?? "", ["--bcrypt-cost=4"]);
     const etcdctl = (...args: readonly string[]) =>
       run(findTool("etcdctl") ?? "", [`--endpoints=${etcd.endpoint}`, ...args], {
         env: { ETCDCTL_API: "3" },

@@ -49,7 +49,7 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
     const flags = { rounds: 1, faults: faults.join(), json, seed };
     const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
     const program = join(repositoryRoot(), "scripts/verify/chaos.mjs");
-    const outcome = await run(process.execPath, [program, "--untimed", ...words], {
+    const outcome = await run(process.execPath, [program, "--no-build", "--untimed", ...words], {
       timeoutMs: LIMIT_MS,
     });
     console.log(`${outcome.stderr}${outcome.stdout}`);

@@ -14,6 +14,8 @@ import { findTool } from "../support/tools.js";
 
 const program = findTool("etcd");
 const etcdctl = findTool("etcdctl") ?? "";
+/** The lowest cost. With the default, most of the time goes into hashing passwords. */
+const BCRYPT_COST = 4;
 const ROOT = "--user=root:secret";
 const ALICE = "--user=alice:wonder";
 
@@ -23,8 +25,11 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
   let member: StoreProcess | undefined;
 
   beforeAll(async () => {
-    [member] = await storeCluster(dir, { count: 1 });
-    await Promise.all([member?.start(), original.start(program ?? "")]);
+    [member] = await storeCluster(dir, { count: 1, flags: { "bcrypt-cost": BCRYPT_COST } });
+    await Promise.all([
+      member?.start(),
+      original.start(program ?? "", [`--bcrypt-cost=${BCRYPT_COST}`]),
+    ]);
   });
 
   afterAll(async () => {

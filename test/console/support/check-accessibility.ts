@@ -5,6 +5,9 @@ import { expect } from "vitest";
 
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 
+/** The colour scheme changes only colours, so the other rules would repeat their results. */
+const OPTIONS = { light: {}, dark: { runOnly: ["color-contrast", "link-in-text-block"] } };
+
 /** Expects nothing that a screen reader or a keyboard cannot use, on large and small screens, light and dark. */
 export async function checkAccessibility(page: Page): Promise<void> {
   await page.evaluate(readFileSync(AXE, "utf8"));
@@ -12,7 +15,9 @@ export async function checkAccessibility(page: Page): Promise<void> {
     for (const width of [1_440, 390]) {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize({ width, height: 900 });
-      const found = await page.evaluate("axe.run().then(({ violations }) => violations)");
+      // Without `resultTypes`, axe describes each element that has passed.
+      const options = JSON.stringify({ ...OPTIONS[colorScheme], resultTypes: ["violations"] });
+      const found = await page.evaluate(`axe.run(${options}).then(({ violations }) => violations)`);
       expect(found, `${width} pixels, ${colorScheme}`).toEqual([]);
     }
   }

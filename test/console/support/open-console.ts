@@ -8,6 +8,8 @@ import { SAGONG } from "../../support/sagong-program.js";
 
 /** Without these flags, Chromium looks for updates at every start. */
 const QUIET = ["--disable-background-networking", "--disable-component-update", "--disable-sync"];
+/** Without a graphics card, Chromium would emulate one. */
+const CHEAP = ["--disable-gpu", "--disable-software-rasterizer"];
 
 /** Much longer than necessary, for busy machines. */
 const PATIENCE_MS = 100_000;
@@ -47,7 +49,11 @@ export async function openConsole(
 
 export async function openBrowser(): Promise<Browser> {
   const executablePath = findTool("chromium") ?? "chromium";
-  const browser = await chromium.launch({ executablePath, args: QUIET, timeout: PATIENCE_MS });
+  const browser = await chromium.launch({
+    executablePath,
+    args: [...QUIET, ...CHEAP],
+    timeout: PATIENCE_MS,
+  });
   const newContext: Browser["newContext"] = browser.newContext.bind(browser);
   browser.newContext = async (options) => {
     const context = await newContext(options);

@@ -26,7 +26,7 @@ import { connectCluster, connectStore } from "@sagong/orchestrator/client";
  */
 
 /** Pauses between requests, so that the control plane gets enough CPU time. */
-const PAUSE_MS = { objects: 50, kubectl: 500, store: 10, service: 50, ingress: 50 };
+const PAUSE_MS = { objects: 100, kubectl: 1_000, store: 25, service: 50, ingress: 50 };
 const REQUEST_MS = 5_000;
 /** Errors of a connection that ended without an answer. */
 const CUT = /socket hang up|ECONNRESET|EOF|connection reset/;

@@ -9,7 +9,7 @@ import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client"
 import { findTool, run } from "../../support/tools.js";
 
 /** Pauses between writes, so that the control planes get enough CPU time. */
-const PAUSE_MS = { client: 50, kubectl: 500 } as const;
+const PAUSE_MS = { client: 100, kubectl: 1_000 } as const;
 /** Errors of a connection that ended without an answer. */
 const CUT = /socket hang up|ECONNRESET|EOF|connection reset/;
 

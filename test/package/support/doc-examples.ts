@@ -74,6 +74,7 @@ export class ExampleProject {
       mkdirSync(join(this.#folder, folder));
     const modules = {
       "sagong/packages": "packages",
+      "sagong/dist": "node_modules/.cache/sagong",
       "@types": "node_modules/@types",
       vitest: "node_modules/vitest",
     };
@@ -94,6 +95,9 @@ export class ExampleProject {
 
   /** Compiles the examples. Rejects with the output of the compiler. */
   async compile(): Promise<void> {
+    const script = join(root, "scripts/build/bundled-program.mjs"); // Scripts have no declarations.
+    const { bundleProgram } = (await import(script)) as { bundleProgram: () => Promise<void> };
+    await bundleProgram();
     const tsc = join(root, "node_modules/typescript/bin/tsc");
     const { code, stdout } = await run(process.execPath, [tsc, "--project", this.#folder]);
     if (code !== 0) throw new Error(`The examples do not compile:\n${stdout}`);
@@ -129,14 +133,14 @@ export class ExampleProject {
   }
 }
 
-/** A manifest with the entries of the published package, which lead to the workspace's build. */
+/** A manifest with the entries of the published package, which lead to the clone's bundle and types. */
 function workspaceManifest(): object {
-  const manifest: { exports: Record<string, { types: string }> } = JSON.parse(
+  const manifest: { exports: Record<string, { types: string; default: string }> } = JSON.parse(
     readFileSync(join(root, "package.json"), "utf8"),
   );
-  const entries = Object.entries(manifest.exports).map(([entry, { types }]) => [
+  const entries = Object.entries(manifest.exports).map(([entry, { types, ...code }]) => [
     entry,
-    types.replace(/^\.\/dist\/types\/(\w+)\/(.*)\.d\.ts$/, "./packages/$1/dist/$2.js"),
+    { types: types.replace(/^\.\/dist\/types\/(\w+)\//, "./packages/$1/dist/"), ...code },
   ]);
   return { name: "sagong", type: "module", exports: Object.fromEntries(entries) };
 }

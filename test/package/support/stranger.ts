@@ -20,6 +20,9 @@ export class Stranger {
     // npm uses the real user's configuration and cache.
     npm_config_userconfig: join(homedir(), ".npmrc"),
     npm_config_cache: join(homedir(), ".npm"),
+    // The tests need no advice from the registry.
+    npm_config_audit: "false",
+    npm_config_fund: "false",
     KUBECACHEDIR: join(this.#folder, "kubectl"),
   };
 
