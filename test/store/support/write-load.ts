@@ -14,7 +14,7 @@ const LIMIT_MS = 200_000;
 /** Maximum duration of a write. A slower write shows an election that failed. */
 const WRITE_LIMIT_MS = 10_000;
 /** Pause between writes, so that the members get enough CPU time. */
-const PAUSE_MS = 5;
+const PAUSE_MS = 15;
 
 export interface Written {
   readonly acknowledged: readonly string[];
