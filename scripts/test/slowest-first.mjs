@@ -40,6 +40,8 @@ const SLOWEST = [
   "test/machines/doctor.test.ts",
   "test/store/heap.test.ts",
   "test/kubernetes/helm.test.ts",
+  "scripts/verify/mutants/mutant-processes.long.test.mjs",
+  "packages/robustness/src/rollout/simulate-rollout.long.test.ts",
 ];
 
 /** A worker is replaced when the project changes, so each project's files stay together. */

@@ -44,7 +44,10 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         await a.start(RELEASE, [b]);
         await b.start(CURRENT, [a]);
         const client = connectCluster({ kubeconfig: a.kubeconfig });
-        await client.apply([spreadDeployment(REPLICAS, { command: ["sleep", "infinity"] })]);
+        // The balancer cuts the connections of a server that is too busy with its start to answer.
+        await until("the Deployment is applied", LIMIT_MS, () =>
+          client.apply([spreadDeployment(REPLICAS, { command: ["sleep", "infinity"] })]),
+        );
         const before = await waitForRunningPods(a, REPLICAS);
 
         const load = new ObjectLoad(machines.map(({ kubeconfig }) => kubeconfig));

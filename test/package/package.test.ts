@@ -119,7 +119,9 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
 
   it("from a git URL: runs a deployment", async () => {
     const clone = mkdtempSync(join(folder, "clone-"));
-    expect((await run("git", ["clone", "--quiet", root, clone])).code).toBe(0);
+    // npm would pack and copy the whole history.
+    const words = ["clone", "--quiet", "--bare", "--depth=1", `file://${root}`, clone];
+    expect((await run("git", words)).code).toBe(0);
     const user = new Stranger();
     try {
       await user.install(`git+file://${clone}`);

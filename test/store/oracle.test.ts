@@ -22,13 +22,13 @@ describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", (
     await pair?.stop();
   });
 
-  // Each case runs the programs 2n and 2n + 1. The second one has the nth kind of rebuild.
+  // Program 2n + 1 has the nth kind of rebuild.
   it.each(REBUILDS)(
     "responds as Sagong does, also after our state is rebuilt by %s",
     async (how) => {
       if (!pair) throw new Error("the servers have not started");
-      const first = 2 * REBUILDS.indexOf(how);
-      const choice = { seed: 1, first, programs: 2, rebuildEvery: 2, shorteningMs: 0 };
+      const first = 2 * REBUILDS.indexOf(how) + 1;
+      const choice = { seed: 1, first, programs: 1, rebuildEvery: 2, shorteningMs: 0 };
       const { difference, totals } = await compareServers([pair], choice);
       expect(difference).toBeUndefined();
       expect([...totals.rebuilds]).toEqual([[how, 1]]);

@@ -1,7 +1,7 @@
 /** Waits for a condition, never for a fixed time. */
 
 const POLL_MS = 50;
-const PAUSE_MS_MAX = 1_000;
+const PAUSE_MS_MAX = 2_000;
 /** A long wait pauses this many times as long as its last attempt took. */
 const PAUSE_FACTOR = 3;
 

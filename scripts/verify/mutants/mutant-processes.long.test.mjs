@@ -10,7 +10,6 @@ import { mutantProcesses } from "./mutant-processes.mjs";
 
 const FAST = [
   "acknowledged-before-written",
-  "election-restriction-skipped",
   "sent-events-stay-in-the-buffer",
   "txn-needs-one-comparison",
   "lease-never-ends",

@@ -88,7 +88,7 @@ export class ExampleProject {
     // The default timeout of a test, 5 s, is too short for a cluster on a busy machine.
     this.#write(
       "vitest.config.js",
-      "export default { resolve: { preserveSymlinks: true }, test: { testTimeout: 30_000 } };",
+      "export default { resolve: { preserveSymlinks: true }, test: { testTimeout: 30_000, hookTimeout: 30_000 } };",
     );
     for (const { name, code } of examples) this.#write(`src/${fileOf(name, code)}.ts`, code);
   }
