@@ -90,6 +90,8 @@ export default defineConfig({
           exclude: [PACKAGE_TEST],
           ...longSettings,
           env: cheapProcesses,
+          // Many attempts start a program.
+          expect: { poll: { interval: 400, timeout: 20_000 } },
           pool: hasOwnNetworks ? ownNetworkPool : "forks",
           testTimeout: 120_000,
           hookTimeout: 120_000,
