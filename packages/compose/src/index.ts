@@ -1,4 +1,5 @@
 /** Converts Compose files and Marathon apps to Kubernetes manifests. */
+export { type Build, isRemoteContext, type ServiceBuild } from "./build.js";
 export { parseDotenv } from "./compose/dotenv.js";
 export { importFiles } from "./import-files.js";
 export type { ManifestFile } from "./manifests/workloads-to-manifests.js";

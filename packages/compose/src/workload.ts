@@ -5,6 +5,7 @@
  */
 import type { Container, EnvVar, PodSpec, Volume } from "@sagong/api/gen/core-v1";
 import type { AwaitedWorkload } from "@sagong/api/types";
+import type { Build } from "./build.js";
 
 export interface Workload {
   /** A DNS label, under which other workloads reach it. */
@@ -34,8 +35,8 @@ export interface Workload {
   readonly routes: readonly Route[];
   /** Workloads that must have started before its pods do. */
   readonly waitsFor?: readonly AwaitedWorkload[] | undefined;
-  /** Arguments of `sagong image build` for its image, if the source has a Dockerfile. */
-  readonly buildArguments?: readonly string[] | undefined;
+  /** Settings for building its image, if the source has a Dockerfile. */
+  readonly build?: Build | undefined;
   /** Reactions to changed files. Only read for `sagong dev`. */
   readonly watch?: readonly WatchRule[] | undefined;
 }

@@ -22,6 +22,7 @@ interface Flags extends ContainerFlags {
   readonly logs?: readonly string[];
   readonly test?: string;
   readonly reset: boolean;
+  readonly build: boolean;
   readonly timeout: number;
 }
 
@@ -60,6 +61,7 @@ export async function devCommand(args: readonly string[], io: Io): Promise<numbe
       collectWhole,
     )
     .option("--logs <services>", "show the logs of these services only, comma-separated", collect)
+    .option("--build", "build the images even if nothing has changed", false)
     .option("--reset", "delete all data of the cluster first, and begin with an empty one", false)
     .option(
       "--test <command>",

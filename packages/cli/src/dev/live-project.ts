@@ -21,9 +21,10 @@ import { aborted } from "../aborted.js";
 import type { CommandContext } from "../command-context.js";
 import { needsNamespace } from "../daemon/pod-networks.js";
 import { pullCommand } from "../images/pull.js";
+import { fullName } from "../images/run-builder.js";
+import { ServiceBuilds } from "../images/services/service-builds.js";
 import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
-import { buildService, type EarlyBuilds, findImage } from "./build-images.js";
 import { type App, deploy } from "./deploy.js";
 import { type Development, developmentObject } from "./development-object.js";
 import { type DevProject, VOLUMES } from "./load-project.js";
@@ -46,7 +47,7 @@ export interface LiveProjectOptions extends CommandContext {
   readonly label: string;
   readonly prepareNode?: typeof createVolumes | undefined;
   /** Image builds that started together with the command. */
-  readonly early: EarlyBuilds;
+  readonly early: ServiceBuilds;
   /** Maximum time until all services are ready. */
   readonly timeoutMs: number;
   /** Reads the project again after its own files have changed. */
@@ -83,10 +84,10 @@ export class LiveProject {
 
   /** Builds and deploys everything. */
   async start(): Promise<void> {
-    const { dataDir } = this.#options;
+    const { dataDir, early } = this.#options;
     emptyDevFolder(dataDir, SHARED);
     claimDevFolder(dataDir, VOLUMES); // A folder of the user works too, but --reset leaves it.
-    for (const workload of this.#project.workloads) await this.#prepare(workload);
+    await this.#prepareAll(this.#project.workloads, early);
     await this.#deploy(true);
   }
 
@@ -155,7 +156,7 @@ export class LiveProject {
 
   /** Resolves with whether other files must be watched now. */
   async #update(): Promise<boolean> {
-    const { load, clock, io } = this.#options;
+    const { load, clock, io, progress, dataDir } = this.#options;
     const [toBuild, toRestart, needsReload] = [
       [...this.#toBuild],
       [...this.#toRestart],
@@ -166,10 +167,13 @@ export class LiveProject {
     this.#needsReload = false;
     if (needsReload) this.#replaceProject(await load());
     io.signal.throwIfAborted();
-    for (const workload of this.#project.workloads) {
-      const { name } = workload;
-      const isChanged = this.#prepared.get(name) !== preparationOf(workload);
-      if (isChanged || toBuild.includes(name)) await this.#prepare(workload);
+    const { workloads } = this.#project;
+    const changed = workloads.filter(
+      (one) => toBuild.includes(one.name) || this.#prepared.get(one.name) !== preparationOf(one),
+    );
+    const builds = new ServiceBuilds(workloads, { io, clock, say: progress.say, dataDir });
+    await this.#prepareAll(changed, builds);
+    for (const { name } of workloads) {
       const known = this.#developments.get(name);
       if (!known || !toRestart.includes(name)) continue;
       const restartedAt = new Date(clock.wallMs()).toISOString();
@@ -189,18 +193,22 @@ export class LiveProject {
       if (!known.has(warning)) this.#options.progress.say(warning);
   }
 
-  /** Builds the service's image, if it has one, and prepares the files that it shares. */
-  async #prepare(workload: Workload): Promise<void> {
-    const { io, clock, progress, dataDir, early, prepareNode = createVolumes } = this.#options;
-    const { name, buildArguments } = workload;
+  async #prepareAll(workloads: readonly Workload[], builds: ServiceBuilds): Promise<void> {
+    builds.start(workloads);
+    try {
+      for (const workload of workloads) await this.#prepare(workload, builds);
+    } finally {
+      await builds.close();
+    }
+  }
+
+  /** Waits for the service's image, and prepares the files that it shares. */
+  async #prepare(workload: Workload, builds: ServiceBuilds): Promise<void> {
+    const { io, clock, dataDir, prepareNode = createVolumes } = this.#options;
+    const { name, build } = workload;
     const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
-    const image = buildArguments
-      ? await progress.step(
-          `Building ${name}`,
-          () => early.take(workload) ?? buildService(workload, { io, store }),
-        )
-      : await this.#pull(workload, store);
-    const digest = buildArguments && image?.target.digest;
+    const image = await (build ? builds.imageOf(workload) : this.#pull(workload, store));
+    const digest = build && image?.target.digest;
     const known = this.#developments.get(name);
     const preparation = preparationOf(workload);
     const isSame = this.#prepared.get(name) === preparation;
@@ -224,11 +232,11 @@ export class LiveProject {
     const { image = "" } = workload.container;
     if (isHostImage(image)) return undefined;
     const { io, progress } = this.#options;
-    const found = await findImage(workload, store);
+    const found = await store.find(fullName(image));
     if (found) return found;
     const quiet = { ...io, out: () => {}, err: () => {} };
     await progress.step(`Pulling ${image}`, () => pullCommand(["--quiet", image], quiet));
-    return findImage(workload, store);
+    return store.find(fullName(image));
   }
 
   async #deploy(runsAgain: boolean): Promise<void> {
@@ -329,6 +337,6 @@ export class LiveProject {
   }
 }
 
-function preparationOf({ buildArguments, watch, mounts }: Workload): string {
-  return JSON.stringify([buildArguments, watch, mounts]);
+function preparationOf({ build, watch, mounts }: Workload): string {
+  return JSON.stringify([build, watch, mounts]);
 }

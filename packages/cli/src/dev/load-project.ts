@@ -11,8 +11,8 @@ import { diskFiles } from "../import/disk-files.js";
 import { remarkLine } from "../import/remark-line.js";
 import { readManifests } from "../objects/manifests/read-manifests.js";
 import { CommandError, throwAll } from "../objects/session/errors.js";
+import { runForOutput } from "../run-for-output.js";
 import type { Io } from "../terminal.js";
-import { runForOutput } from "./run-program.js";
 
 export interface DevProject {
   readonly manifests: readonly Manifest[];

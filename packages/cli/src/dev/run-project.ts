@@ -7,11 +7,11 @@ import type { HostProcessPolicy } from "@sagong/node/runtime";
 import { type NetworkKind, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
 import type { CommandContext } from "../command-context.js";
 import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
+import { ServiceBuilds } from "../images/services/service-builds.js";
 import type { ContainerFlags } from "../in-container/container-flags.js";
 import { openSession, type Session } from "../objects/session/session.js";
 import { EXIT_FAILURE, EXIT_OK } from "../terminal.js";
 import { AppLog } from "./app-log.js";
-import { EarlyBuilds } from "./build-images.js";
 import { projectLabel, removeOwn } from "./deploy.js";
 import {
   chooseNetwork,
@@ -29,6 +29,8 @@ export interface DevOptions extends ProjectChoice, ContainerFlags {
   readonly dataDir: string;
   /** Whether all data of the cluster is deleted first. */
   readonly reset: boolean;
+  /** Whether images are built even without a change. */
+  readonly build?: boolean | undefined;
   readonly portOffset?: number | undefined;
   readonly network?: NetworkKind | undefined;
   readonly hostProcesses?: HostProcessPolicy | undefined;
@@ -51,7 +53,12 @@ export async function runProject(options: DevOptions, context: CommandContext): 
   for (const warning of project.warnings) progress.say(warning);
   if (options.reset) await reset(options.dataDir, context);
   const open = (await containerOpener(options, project, context)) ?? localOpener(options, context);
-  const early = new EarlyBuilds(project.workloads, context);
+  const early = new ServiceBuilds(project.workloads, {
+    ...context,
+    say: progress.say,
+    dataDir: options.dataDir,
+    isForced: options.build,
+  }).start(project.workloads);
   try {
     const cluster = await open();
     try {
@@ -87,7 +94,7 @@ interface Run {
   readonly project: DevProject;
   readonly cluster: DevCluster;
   readonly options: DevOptions;
-  readonly early: EarlyBuilds;
+  readonly early: ServiceBuilds;
 }
 
 async function runInCluster(run: Run, context: CommandContext): Promise<number> {

@@ -29,12 +29,7 @@ interface Flags {
   readonly builder?: BuilderName;
 }
 
-/** With `forManifest`, manifests already use the image, so the hint on how to run it is omitted. */
-export function buildCommand(
-  args: readonly string[],
-  io: Io,
-  { forManifest = false }: { readonly forManifest?: boolean } = {},
-): Promise<number> {
+export function buildCommand(args: readonly string[], io: Io): Promise<number> {
   const run = imageSubcommand<Flags>({
     name: "build",
     about:
@@ -70,7 +65,7 @@ export function buildCommand(
       if (typeof built === "number") return built;
       const name = familiarName(built.name);
       io.out(`Built ${name}, ${shortDigest(built.target.digest)}\n`);
-      if (!forManifest && readContainerRecord(CLUSTER_FOLDER)) {
+      if (readContainerRecord(CLUSTER_FOLDER)) {
         const { shareWithCluster } = await import("../in-container/share-image.js");
         for (const one of tags)
           await shareWithCluster(
@@ -80,7 +75,7 @@ export function buildCommand(
           );
       }
       // Pods with this tag ask the registry first, unless they have another pull policy.
-      if (!forManifest && name.endsWith(":latest"))
+      if (name.endsWith(":latest"))
         io.err(`To run it: kubectl run NAME --image=${name} --image-pull-policy=IfNotPresent\n`);
       return EXIT_OK;
     },

@@ -7,6 +7,8 @@ export interface BuildRequest {
   readonly target?: string | undefined;
   readonly platform?: string | undefined;
   readonly cache: boolean;
+  /** Further flags for the builder. */
+  readonly flags?: readonly string[] | undefined;
 }
 
 export type BuilderName = "buildah" | "podman" | "docker";
@@ -22,10 +24,13 @@ interface Builder {
   readonly build: readonly string[];
   /** Arguments that write the image as an archive, whose layers are not compressed. */
   readonly save: (image: BuiltImage, file: string) => readonly string[];
+  /** Arguments that print the id and the name of each image in the builder's own store. */
+  readonly list: readonly string[];
 }
 
 /** The default format of buildah and podman is OCI, which drops HEALTHCHECK, SHELL and ONBUILD. */
 const DOCKER_FORMAT = ["--format", "docker"];
+const LIST = ["images", "--no-trunc", "--format"];
 
 /** Builders in search order. The first two need no daemon. */
 export const BUILDERS: Readonly<Record<BuilderName, Builder>> = {
@@ -33,19 +38,25 @@ export const BUILDERS: Readonly<Record<BuilderName, Builder>> = {
     // Without `--layers`, buildah has no cache.
     build: ["build", "--layers", ...DOCKER_FORMAT],
     save: ({ id }, file) => ["push", "--quiet", id, `docker-archive:${file}`],
+    list: [...LIST, "{{.ID}} {{.Name}}:{{.Tag}}"],
   },
   podman: {
     build: ["build", ...DOCKER_FORMAT],
     save: ({ id }, file) => ["save", "--quiet", "--format", "docker-archive", "--output", file, id],
+    list: [...LIST, "{{.ID}} {{.Repository}}:{{.Tag}}"],
   },
   // With containerd's image store and no attestations, Docker does not know the id that it reports.
-  docker: { build: ["build"], save: ({ name }, file) => ["save", "--output", file, name] },
+  docker: {
+    build: ["build"],
+    save: ({ name }, file) => ["save", "--output", file, name],
+    list: [...LIST, "{{.ID}} {{.Repository}}:{{.Tag}}"],
+  },
 };
 
 /** Returns the arguments of a build that writes the image's id to `idFile`. */
 export function buildArguments(
   builder: BuilderName,
-  { context, tags, file, buildArgs, target, platform, cache }: BuildRequest,
+  { context, tags, file, buildArgs, target, platform, cache, flags = [] }: BuildRequest,
   idFile: string,
 ): readonly string[] {
   const each = (flag: string, values: readonly (string | undefined)[]): readonly string[] =>
@@ -59,6 +70,7 @@ export function buildArguments(
     ...each("--target", [target]),
     ...each("--platform", [platform]),
     ...(cache ? [] : ["--no-cache"]),
+    ...flags,
     context,
   ];
 }

@@ -38,16 +38,14 @@ export function findBuilder(io: Io): BuilderName {
  * Builds the image and stores it under all its tags. Returns the exit code of the builder, whose
  * output has the reason if it failed.
  */
-export async function runBuilder(
+export function runBuilder(
   store: ImageStore,
   builder: BuilderName,
   request: BuildRequest,
   io: Io,
 ): Promise<NamedImage | number> {
-  // Use the builders' own temporary folder: it is on a disk, and /tmp may be in memory.
-  const folder = await mkdtemp(join(io.env["TMPDIR"] || "/var/tmp", "sagong-build-"));
-  const [idFile, archive] = [join(folder, "id"), join(folder, "image.tar")];
-  try {
+  return withBuildFolder(io, async (folder) => {
+    const [idFile, archive] = [join(folder, "id"), join(folder, "image.tar")];
     const file = request.file === "-" ? join(folder, "Dockerfile") : request.file;
     if (file !== undefined && request.file === "-") await writeFile(file, io.stdin);
     const words = buildArguments(builder, { ...request, file }, idFile);
@@ -57,7 +55,19 @@ export async function runBuilder(
     const id = (await readFile(idFile, "utf8")).trim();
     const name = fullName(request.tags[0] ?? "");
     const saved = await run(builder, BUILDERS[builder].save({ id, name }, archive), io);
-    return saved === 0 ? await load(store, archive, request, io) : saved;
+    return saved === 0 ? load(store, archive, request, io) : saved;
+  });
+}
+
+/** Runs `work` with a temporary folder that only this user can read. */
+export async function withBuildFolder<T>(
+  { env }: Pick<Io, "env">,
+  work: (folder: string) => Promise<T>,
+): Promise<T> {
+  // Use the builders' own temporary folder: it is on a disk, and /tmp may be in memory.
+  const folder = await mkdtemp(join(env["TMPDIR"] || "/var/tmp", "sagong-build-"));
+  try {
+    return await work(folder);
   } finally {
     await rm(folder, { recursive: true });
   }
@@ -79,13 +89,17 @@ async function load(
 /** Shows the output of the builder as progress. Resolves with its exit code. */
 function run(builder: BuilderName, words: readonly string[], io: Io): Promise<number> {
   const { signal, err } = io;
-  const env = { ...io.env, ...stepIsolation(io.env, isInstalled("crun", io)) };
+  const env = builderEnvironment(io);
   const child = spawn(builder, words, { env, signal, stdio: ["ignore", "pipe", "pipe"] });
   for (const output of [child.stdout, child.stderr])
     output.setEncoding("utf8").on("data", (text: string) => err(text, EXEMPT.colours));
   return waitForExit(child);
 }
 
-function fullName(tag: string): string {
+export function builderEnvironment(io: Pick<Io, "env">): Io["env"] {
+  return { ...io.env, ...stepIsolation(io.env, isInstalled("crun", io)) };
+}
+
+export function fullName(tag: string): string {
   return referenceText(parseImageReference(tag));
 }

@@ -92,18 +92,19 @@ describe("sagong import", () => {
   it("builds images with --build, and writes no manifests if one fails", async () => {
     const { dir, type } = createProject({
       "compose.yaml": "name: shop\nservices: {web: {build: .}, db: {image: redis:7}}",
+      Dockerfile: "FROM scratch",
     });
     const hint = /^Note: services\.web\.build: .*\nNote: --build builds these images now\n$/;
     expect(await type("")).toMatchObject({ code: 0, err: expect.stringMatching(hint) });
     mkdirSync(join(dir, "bin"));
-    const script = `#!/bin/sh\necho "$1 $4 $5 $6" >&2\nexit 3\n`;
+    const script = `#!/bin/sh\necho "$1 $4 $5 $8" >&2\nexit 3\n`;
     writeFileSync(join(dir, "bin/docker"), script, { mode: 0o755 });
     const env = { PATH: join(dir, "bin"), TMPDIR: dir, HOME: dir };
     const { signal } = new AbortController();
     expect(await typeCommand(importCommand, [dir, "--build"], signal, env)).toEqual({
       code: 3,
       out: "",
-      err: `build --tag shop-web ${dir}\n`,
+      err: `error: cannot build web:\nbuild --tag shop-web ${dir}\n`,
     });
   });
 });

@@ -5,9 +5,9 @@ import { readStream } from "@sagong/base/real";
 import { formatReadableYaml } from "@sagong/client/objects";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
-import { buildCommand } from "../images/build.js";
 import { addOptions, collectWhole, switchOption } from "../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { buildAll } from "./build-all.js";
 import { COMPOSE_NAMES, composeFilesIn } from "./compose-files.js";
 import { diskFiles, STDIN } from "./disk-files.js";
 import { remarkLine } from "./remark-line.js";
@@ -58,24 +58,22 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
   try {
     const paths = program.args.flatMap(filesAt);
     const stdin = paths.includes(STDIN) ? await readAll(io) : undefined;
-    const { files, remarks } = importFiles({
+    const { files, remarks, workloads } = importFiles({
       paths,
       files: diskFiles(stdin),
       environment: io.env,
       envFiles: flags.envFile,
       profiles: flags.profile ?? [],
     });
-    const builds = remarks.flatMap(({ buildArguments }) =>
-      buildArguments ? [buildArguments] : [],
-    );
-    const open = remarks.filter(({ buildArguments }) => !flags.build || !buildArguments);
+    const hasBuilds = remarks.some(({ isBuild }) => isBuild);
+    const open = remarks.filter(({ isBuild }) => !flags.build || !isBuild);
     for (const remark of open) io.err(`${remarkLine(remark)}\n`);
-    if (builds.length > 0 && !flags.build) io.err("Note: --build builds these images now\n");
+    if (hasBuilds && !flags.build) io.err("Note: --build builds these images now\n");
     const losses = remarks.filter(({ isLoss }) => isLoss).length;
     if (flags.strict && losses > 0) {
       throw new ImportError(`${losses} settings have no counterpart in Kubernetes (--strict)`);
     }
-    const built = flags.build ? await buildAll(builds, io) : EXIT_OK;
+    const built = flags.build ? await buildAll(workloads, io) : EXIT_OK;
     if (built !== EXIT_OK) return built;
     if (flags.output === undefined) io.out(files.map(fileText).filter(Boolean).join("---\n"));
     else writeFolder(flags.output, files, io);
@@ -85,16 +83,6 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
     io.err(`error: ${error.message}\n`);
     return EXIT_FAILURE;
   }
-}
-
-/** Builds one image after the other until one fails. Returns the exit code of the last. */
-async function buildAll(builds: readonly (readonly string[])[], io: Io): Promise<number> {
-  for (const words of builds) {
-    // Standard output is for the manifests.
-    const code = await buildCommand(words, { ...io, out: io.err }, { forManifest: true });
-    if (code !== EXIT_OK) return code;
-  }
-  return EXIT_OK;
 }
 
 /** A folder stands for the files that compose would use there. */

@@ -13,6 +13,7 @@ import {
   type SourceMap,
   type SourceTree,
 } from "../source/source-tree.js";
+import { canonicalBuild } from "./canonical-build.js";
 import { shellWords } from "./shell-words.js";
 import { longPorts, longVolume } from "./short-forms.js";
 
@@ -43,16 +44,7 @@ export function canonicalService(tree: SourceTree, place: ServicePlace): SourceM
 
 const FORMS: Readonly<Record<string, Canonical>> = {
   annotations: pairsToMap,
-  build: (tree, path, place) => {
-    const build = typeof tree === "string" ? { context: tree } : tree;
-    if (!isSourceMap(build)) throw unexpected(path, build, "a folder or a map");
-    const { context = ".", args } = build;
-    return {
-      ...build,
-      context: typeof context === "string" ? resolvePath(context, place) : context,
-      ...(args === undefined ? {} : { args: pairsToMap(args, memberPath(path, "args")) }),
-    };
-  },
+  build: (tree, path, place) => canonicalBuild(tree, path, (one) => resolvePath(one, place)),
   command: splitCommand,
   configs: readReferences,
   depends_on: namesToMap,

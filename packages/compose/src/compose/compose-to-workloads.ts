@@ -85,7 +85,7 @@ function readService(named: NamedService, context: ComposeContext): Workload {
   const routes = routesOf({ ...given, ...textPairs(deploy.pairs("labels")) }, variables, ports);
   const kept = Object.entries(given).filter(([key]) => !key.startsWith("traefik."));
   const readinessProbe = readinessOf(service);
-  const { image, buildArguments } = imageOf(named, context);
+  const { image, build } = imageOf(named, context);
   const workload: Workload = {
     name: label,
     sourceName: named.name,
@@ -114,7 +114,7 @@ function readService(named: NamedService, context: ComposeContext): Workload {
     rollout: rolloutOf(deploy),
     routes,
     waitsFor: awaitedWorkloads(service, named.labels),
-    buildArguments,
+    build,
     ...(context.live ? { watch: watchRulesOf(service) } : {}),
   };
   deploy.pass("endpoint_mode");

@@ -13,13 +13,14 @@ import { entryOf, isSourceMap } from "../source/source-tree.js";
 import type { DataSet, Mount, Storage } from "../workload.js";
 import { entriesOf } from "./canonical-service.js";
 import type { ComposeContext } from "./compose-context.js";
+import { buildContextOf } from "./service-build.js";
 
 /** Default size of a claim, because compose files contain no sizes. */
 const CLAIM_SIZE = "1Gi";
 const SECRETS_FOLDER = "/run/secrets";
 
 export function mountsOf(service: Fields, context: ComposeContext): readonly Mount[] {
-  const built = service.fields("build").text("context");
+  const built = buildContextOf(service);
   const volumes = entriesOf(service, "volumes").map((volume) =>
     volumeMount(volume, built, context),
   );

@@ -9,10 +9,16 @@ export const MIB: number = STEP ** 2;
  * the text is not a size.
  */
 export function sizeQuantity(text: string): string | undefined {
+  const bytes = sizeBytes(text);
+  return bytes === undefined ? undefined : bytesQuantity(bytes);
+}
+
+/** Like `sizeQuantity()`, but returns a number. */
+export function sizeBytes(text: string): number | undefined {
   const [, amount = "", unit = "b"] =
     /^\s*(\d+(?:\.\d+)?)\s*(?:([bkmgt])(?:i?b)?)?\s*$/i.exec(text) ?? [];
   if (amount === "") return undefined;
-  return bytesQuantity(Math.round(Number(amount) * STEP ** (POWERS[unit.toLowerCase()] ?? 0)));
+  return Math.round(Number(amount) * STEP ** (POWERS[unit.toLowerCase()] ?? 0));
 }
 
 /** Uses the largest unit that gives an integer. */

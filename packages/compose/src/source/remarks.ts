@@ -5,8 +5,8 @@ export interface Remark {
   readonly text: string;
   /** Whether a part of the source could not be converted. Otherwise the note is only informative. */
   readonly isLoss: boolean;
-  /** Arguments of `sagong image build`, if the user should build an image. */
-  readonly buildArguments?: readonly string[];
+  /** Whether the note asks the user to build an image. */
+  readonly isBuild?: boolean;
 }
 
 export class Remarks {
@@ -20,7 +20,7 @@ export class Remarks {
     this.#add({ path, text, isLoss: true });
   }
 
-  note(path: string, text: string, more: Pick<Remark, "buildArguments"> = {}): void {
+  note(path: string, text: string, more: Pick<Remark, "isBuild"> = {}): void {
     this.#add({ path, text, isLoss: false, ...more });
   }
 

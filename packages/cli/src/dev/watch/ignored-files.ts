@@ -2,11 +2,10 @@
  * Decides which files of a watched folder are ignored: files of version control, installed packages
  * and editors, files that the rule ignores, and files in `.dockerignore`.
  */
-import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { WatchRule, Workload } from "@sagong/compose";
-import { diskFiles } from "../../import/disk-files.js";
-import { FilePatterns, patternLines } from "./file-patterns.js";
+import { FilePatterns } from "../../images/file-patterns.js";
+import { dockerfilePath, ignoredPatterns, ignoreFiles } from "../../images/services/build-files.js";
 import { isFile } from "./prepare-shared-folders.js";
 import { isWithin } from "./sync-or-rebuild.js";
 
@@ -32,28 +31,33 @@ export interface RuleFilter {
 export function ruleFilter(workload: Workload, rule: WatchRule, dataDir: string): RuleFilter {
   const ignored = new FilePatterns([...ALWAYS_IGNORED, ...rule.ignore]);
   const included = new FilePatterns(rule.include);
-  const ofBuild = dockerIgnore(workload, rule);
+  const ofBuild = dockerIgnore(workload, rule, dataDir);
   return {
     isIgnored: (path) => {
       const absolute = join(rule.path, path);
-      return ignored.matchesAllOf(path) || absolute === dataDir || ofBuild(absolute);
+      return ignored.matchesAllOf(path) || absolute === dataDir || ofBuild.isIgnored(absolute);
     },
     isWanted: (path) =>
-      path === "" || (!ignored.matches(path) && (included.isEmpty || included.matches(path))),
+      path === "" ||
+      (!ignored.matches(path) &&
+        ofBuild.isWanted(join(rule.path, path)) &&
+        (included.isEmpty || included.matches(path))),
   };
 }
 
 /**
- * Returns a test for the absolute paths that the build ignores. A rule for a single file always
+ * Returns a filter for absolute paths, by `.dockerignore`. A rule for a single file always
  * applies.
  */
-function dockerIgnore(
-  { buildArguments = [] }: Workload,
-  rule: WatchRule,
-): (path: string) => boolean {
-  const context = buildArguments.at(-1);
-  const file = join(context ?? "", ".dockerignore");
-  if (context === undefined || isFile(rule.path) || !existsSync(file)) return () => false;
-  const patterns = new FilePatterns(patternLines(diskFiles(undefined).text(file)));
-  return (path) => isWithin(path, context) && patterns.matchesAllOf(relative(context, path));
+function dockerIgnore({ build }: Workload, rule: WatchRule, dataDir: string): RuleFilter {
+  if (!build || isFile(rule.path)) return { isIgnored: () => false, isWanted: () => true };
+  const { context } = build;
+  const patterns = new FilePatterns(ignoredPatterns(build, dataDir));
+  // The builder reads these files even if the patterns match them.
+  const own = [dockerfilePath(build), ...ignoreFiles(build)];
+  const isListed = (path: string): boolean => isWithin(path, context) && !own.includes(path);
+  return {
+    isIgnored: (path) => isListed(path) && patterns.matchesAllOf(relative(context, path)),
+    isWanted: (path) => !isListed(path) || !patterns.matches(relative(context, path)),
+  };
 }

@@ -105,7 +105,7 @@ function shareWithAllUsers(place: string): void {
 }
 
 /** Outer folders come first. Folders that the container shares with this machine anyway need no copy. */
-function stagedTargets({ watch = [], mounts, buildArguments }: Workload): readonly StagedTarget[] {
+function stagedTargets({ watch = [], mounts, build }: Workload): readonly StagedTarget[] {
   const paths = mountedPaths(mounts);
   const folders = paths.filter(({ source }) => !isFile(source));
   const synced = watch
@@ -121,7 +121,7 @@ function stagedTargets({ watch = [], mounts, buildArguments }: Workload): readon
   // Docker copies the image's files into a new anonymous volume.
   const volumes = mounts.filter(
     ({ storage }) =>
-      buildArguments !== undefined &&
+      build !== undefined &&
       storage.kind === "direct" &&
       storage.volume.emptyDir !== undefined &&
       storage.volume.emptyDir.medium === undefined,

@@ -3,7 +3,7 @@
  * image.
  */
 import { relative } from "node:path";
-import type { WatchRule, Workload } from "@sagong/compose";
+import { isRemoteContext, type WatchRule, type Workload } from "@sagong/compose";
 import { isFile, mountedPaths } from "./prepare-shared-folders.js";
 
 export interface ChangeEffect {
@@ -31,14 +31,14 @@ export function effectOf({ action, target }: Pick<WatchRule, "action" | "target"
  * change.
  */
 export function rulesOf(
-  { watch = [], mounts, buildArguments = [] }: Workload,
+  { watch = [], mounts, build }: Workload,
   mounted: readonly string[],
 ): readonly WatchRule[] {
   const simple = { ignore: [], include: [], initialSync: false };
   const files = mountedPaths(mounts)
     .filter(({ source }) => isFile(source))
     .map(({ source, target }): WatchRule => ({ ...simple, path: source, target, action: "sync" }));
-  const context = buildArguments.at(-1);
+  const context = build && !isRemoteContext(build.context) ? build.context : undefined;
   const isLive = mounted.some((path) => context !== undefined && isWithin(context, path));
   if (watch.length > 0 || context === undefined || isLive) return [...watch, ...files];
   // Containers see changes in mounted folders without a new image, and may write there themselves.

@@ -6,7 +6,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Clock } from "@sagong/base";
 import type { WatchRule, Workload } from "@sagong/compose";
-import { FilePatterns } from "./file-patterns.js";
+import { FilePatterns } from "../../images/file-patterns.js";
 import { type EndWatch, watchPath } from "./watch-path.js";
 import { isFile, mountedPaths } from "./prepare-shared-folders.js";
 import { ALWAYS_IGNORED, ruleFilter } from "./ignored-files.js";

@@ -4,12 +4,14 @@
  * again. Pure.
  */
 export class FilePatterns {
-  readonly #rules: readonly { readonly matches: RegExp; readonly isException: boolean }[];
+  readonly #rules: readonly Rule[];
 
   constructor(patterns: readonly string[]) {
     this.#rules = patterns.map((pattern) => {
       const isException = pattern.startsWith("!");
-      return { matches: expressionOf(isException ? pattern.slice(1) : pattern), isException };
+      const parts = partsOf(isException ? pattern.slice(1) : pattern);
+      const [start = ""] = parts.join("/").split(/[*?[\\]/, 1);
+      return { matches: expressionOf(parts), start, isException };
     });
   }
 
@@ -25,7 +27,13 @@ export class FilePatterns {
 
   /** Whether the patterns match everything below the folder. */
   matchesAllOf(folder: string): boolean {
-    return this.matches(folder) && !this.#rules.some(({ isException }) => isException);
+    const below = `${folder}/`;
+    const canMatchBelow = ({ start }: Rule): boolean =>
+      start.startsWith(below) || below.startsWith(start);
+    const last = this.#rules.findLast(
+      (rule) => rule.matches.test(folder) || (rule.isException && canMatchBelow(rule)),
+    );
+    return last !== undefined && !last.isException;
   }
 }
 
@@ -39,11 +47,23 @@ export function patternLines(text: string): readonly string[] {
     .filter((line) => line !== "");
 }
 
-function expressionOf(pattern: string): RegExp {
-  const parts = pattern
-    .trim()
-    .split("/")
-    .filter((part) => part !== "" && part !== ".");
+interface Rule {
+  readonly matches: RegExp;
+  /** The beginning of the pattern, up to its first wildcard. */
+  readonly start: string;
+  readonly isException: boolean;
+}
+
+function partsOf(pattern: string): readonly string[] {
+  const parts: string[] = [];
+  for (const part of pattern.trim().split("/")) {
+    if (part === ".." && parts.length > 0) parts.pop();
+    else if (part !== "" && part !== ".") parts.push(part);
+  }
+  return parts;
+}
+
+function expressionOf(parts: readonly string[]): RegExp {
   const text = parts.map((part) => (part === "**" ? "**" : partExpression(part))).join("/");
   const whole = text
     .replaceAll(/(?:\*\*\/)+/g, "(?:.*/)?")
@@ -58,7 +78,7 @@ function partExpression(part: string): string {
   return part.replaceAll(
     /\*+|\?|\[\^?[^\]]+\]|\\(.)|[\s\S]/g,
     (found: string, escaped?: string) => {
-      if (found.startsWith("*")) return "[^/]*";
+      if (found.startsWith("*")) return found === "*" ? "[^/]*" : ".*";
       if (found === "?") return "[^/]";
       if (found.length > 2) return found.replaceAll("\\", "\\\\");
       return (escaped ?? found).replace(/[$()*+.?[\\\]^{|}]/, String.raw`\$&`);

@@ -22,6 +22,8 @@ describe("FilePatterns", () => {
     [String.raw`\*.js`, "*.js", true],
     ["**", "any/thing", true],
     ["/", "a", false],
+    ["**.log", "logs/a.log", true],
+    ["a/../b", "b", true],
   ])("matches %s against %s: %s", (pattern, path, isMatch) => {
     expect(new FilePatterns([pattern]).matches(path)).toBe(isMatch);
   });
@@ -31,6 +33,8 @@ describe("FilePatterns", () => {
     expect(patterns.matches("docs/a.md")).toBe(true);
     expect(patterns.matches("docs/README.md")).toBe(false);
     expect(patterns.matchesAllOf("docs")).toBe(false);
+    expect(new FilePatterns(["docs", "!src/a"]).matchesAllOf("docs")).toBe(true);
+    expect(new FilePatterns(["docs", "!**/a"]).matchesAllOf("docs")).toBe(false);
     expect(new FilePatterns(["docs"]).matchesAllOf("docs/deep")).toBe(true);
   });
 

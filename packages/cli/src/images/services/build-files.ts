@@ -1,0 +1,51 @@
+/** Finds the Dockerfile of a build with a local context, and the patterns of the ignored files. */
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { type Build, isRemoteContext } from "@sagong/compose";
+import { patternLines } from "../file-patterns.js";
+
+type BuildFiles = Pick<Build, "context" | "dockerfile" | "dockerfileText">;
+
+/** Undefined if the compose file contains the Dockerfile, or if the context is remote. */
+export function dockerfilePath(build: BuildFiles): string | undefined {
+  const { context, dockerfile, dockerfileText } = build;
+  if (dockerfileText !== undefined || isRemoteContext(context)) return undefined;
+  if (dockerfile !== undefined) return resolve(context, dockerfile);
+  const usual = ["Dockerfile", "dockerfile", "Containerfile"].map((name) => join(context, name));
+  return usual.find(existsSync) ?? usual[0];
+}
+
+/** Undefined if the Dockerfile is remote or missing. */
+export function readDockerfile(build: BuildFiles): string | undefined {
+  return build.dockerfileText ?? readText(dockerfilePath(build));
+}
+
+/** The files that may list the ignored files. The first one that exists counts. */
+export function ignoreFiles(build: BuildFiles): readonly string[] {
+  if (isRemoteContext(build.context)) return [];
+  const dockerfile = dockerfilePath(build);
+  return [
+    ...(dockerfile === undefined ? [] : [`${dockerfile}.dockerignore`]),
+    join(build.context, ".dockerignore"),
+    join(build.context, ".containerignore"),
+  ];
+}
+
+/**
+ * The patterns of the context's ignored files. They include the cluster's data folder, which
+ * changes all the time and contains private keys.
+ */
+export function ignoredPatterns(build: BuildFiles, dataDir: string): readonly string[] {
+  const text = readText(ignoreFiles(build).find(existsSync)) ?? "";
+  return [...patternLines(text), ...dataDirPatterns(build.context, dataDir)];
+}
+
+export function dataDirPatterns(context: string, dataDir: string): readonly string[] {
+  if (!dataDir.startsWith(`${context}/`)) return [];
+  return [relative(context, dataDir).replaceAll(/[!#*?[\\]/g, String.raw`\$&`)];
+}
+
+function readText(path: string | undefined): string | undefined {
+  const isFile = path !== undefined && existsSync(path) && statSync(path).isFile();
+  return isFile ? readFileSync(path, "utf8") : undefined;
+}

@@ -1,0 +1,120 @@
+/**
+ * Describes everything that a build reads: settings, Dockerfile, contexts and base images. The
+ * image store keeps the description beside the image's name, so that a later start can skip the
+ * build. If an input cannot be read, there is no description, and the image is built.
+ */
+import { createHash } from "node:crypto";
+import type { Clock } from "@sagong/base";
+import { isRemoteContext } from "@sagong/compose";
+import type { NamedImage } from "@sagong/node/images";
+import type { Io } from "../../terminal.js";
+import { FilePatterns } from "../file-patterns.js";
+import { IMAGE_CONTEXT, isSameImage } from "./base-images.js";
+import { dataDirPatterns, ignoredPatterns } from "./build-files.js";
+import { parseGitContext, readGitVersion } from "./git-context.js";
+import { type PlannedBuild, settingsText } from "./plan-builds.js";
+import {
+  type ContextFile,
+  digestOfContent,
+  digestOfStats,
+  lastChangeMs,
+  scanContext,
+} from "./scan-context.js";
+
+export interface BuildInputs {
+  /** Digest of the settings, the Dockerfile and the commits of remote contexts. */
+  readonly settings: string;
+  readonly files: readonly ContextFile[];
+  /** Digest of the files' attributes. */
+  readonly stats: string;
+  /** Whether the files are so old that another change would give them other times. */
+  readonly isSettled: boolean;
+}
+
+/** An image in the builder's own store. */
+export interface BuilderImage {
+  readonly id: string;
+  readonly name: string;
+}
+
+export interface InputsRecord {
+  readonly settings: string;
+  readonly bases: string;
+  readonly content: string;
+  /** Empty if the attributes do not prove that the content is the same. */
+  readonly stats: string;
+}
+
+const ANNOTATION = "sagong.dev/build-inputs";
+/** The coarsest file times, those of FAT, have steps of two seconds. */
+const TIME_STEP_MS = 2_000;
+
+/** Undefined if the inputs cannot be known. Throws if one of them cannot be read. */
+export async function readInputs(
+  { build, dockerfile, bases }: PlannedBuild,
+  { io, clock, dataDir }: { readonly io: Io; readonly clock: Clock; readonly dataDir: string },
+): Promise<BuildInputs | undefined> {
+  if (!bases.isComplete && !isRemoteContext(build.context)) return undefined;
+  const startMs = clock.wallMs();
+  const texts = [settingsText(build), dockerfile];
+  let files: readonly ContextFile[] = [];
+  for (const [at, context] of [build.context, ...Object.values(build.contexts)].entries()) {
+    const git = parseGitContext(context);
+    if (git) texts.push(await readGitVersion(git, io));
+    if (git || context.startsWith(IMAGE_CONTEXT)) continue;
+    if (isRemoteContext(context)) return undefined;
+    // Builders differ in what they ignore in additional contexts, so all files there count.
+    const ignored = at === 0 ? ignoredPatterns(build, dataDir) : dataDirPatterns(context, dataDir);
+    files = files.concat(scanContext(context, new FilePatterns(ignored)));
+  }
+  const isSettled = lastChangeMs(files) < startMs - TIME_STEP_MS;
+  return { settings: digestOf(texts), files, stats: digestOfStats(files), isSettled };
+}
+
+/** Digest of the ids that the base images have in the builder's store. */
+export function digestOfBases({ bases }: PlannedBuild, images: readonly BuilderImage[]): string {
+  return digestOf(bases.names.map((base) => idsOf(base, images)));
+}
+
+export function idsOf(name: string, images: readonly BuilderImage[]): readonly string[] {
+  return images
+    .filter((image) => isSameImage(image.name, name))
+    .map(({ id }) => id)
+    .toSorted();
+}
+
+/** Reads the files only if no image of `known` has the same attributes. */
+export async function describeInputs(
+  { settings, files, stats, isSettled }: BuildInputs,
+  { bases, known }: { readonly bases: string; readonly known: readonly NamedImage[] },
+  signal: AbortSignal,
+): Promise<InputsRecord> {
+  const same = known.map(recordOf).find((record) => record?.stats === stats);
+  const content = same?.content ?? (await digestOfContent(files, signal));
+  return { settings, bases, content, stats: isSettled ? stats : "" };
+}
+
+export function isBuiltFrom(
+  image: NamedImage,
+  { settings, bases, content }: InputsRecord,
+): boolean {
+  const own = recordOf(image);
+  return own?.settings === settings && own.bases === bases && own.content === content;
+}
+
+export function recordOf({ target }: NamedImage): InputsRecord | undefined {
+  const [settings, bases = "", content = "", stats = ""] =
+    target.annotations?.[ANNOTATION]?.split(",") ?? [];
+  return settings === undefined ? undefined : { settings, bases, content, stats };
+}
+
+export function withRecord(
+  target: NamedImage["target"],
+  { settings, bases, content, stats }: InputsRecord,
+): NamedImage["target"] {
+  return { ...target, annotations: { [ANNOTATION]: [settings, bases, content, stats].join(",") } };
+}
+
+function digestOf(value: unknown): string {
+  return createHash("sha256").update(JSON.stringify(value)).digest("hex");
+}
