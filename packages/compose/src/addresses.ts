@@ -1,11 +1,10 @@
 /**
- * Determines the ports through which workloads reach each other. Services need ports, but the
- * imported files often do not name them. Therefore ports are also taken from references in other
- * workloads (`redis:6379`) and from a list of well-known images. Pure.
+ * Completes the ports of workloads. The Service of a Marathon app needs ports that the file often does
+ * not name, so they are also taken from references in other apps (`redis:6379`) and from a list of
+ * well-known images. Compose services need no such guesses: their names lead to all ports. Pure.
  */
 import { decodeUtf8 } from "@sagong/base";
-import type { Remarks } from "./source/remarks.js";
-import type { Variable, Workload, WorkloadPort } from "./workload.js";
+import type { Workload, WorkloadPort } from "./workload.js";
 
 /** Ports of official images, by the last part of their names. */
 const IMAGE_PORTS: Readonly<Record<string, number>> = {
@@ -38,34 +37,25 @@ const IMAGE_PORTS: Readonly<Record<string, number>> = {
  */
 const MAX_SEARCHED = 100_000;
 
-export function withAddresses(
-  workloads: readonly Workload[],
-  remarks: Remarks,
-): readonly Workload[] {
-  const asked = askedPorts(workloads);
-  const renamed = workloads.filter(({ name, sourceName }) => name !== sourceName);
-  for (const { path, name, sourceName } of renamed) {
-    remarks.note(path, `is named ${name}: ${sourceName} is not a valid host name`);
-  }
+export function withAddresses(workloads: readonly Workload[]): readonly Workload[] {
+  const asked = askedPorts(workloads.filter(({ network }) => !network));
   return workloads.map((workload) => {
-    const { name, sourceName, ports, isAddressed } = workload;
-    const others = [name, sourceName, ...workload.otherNames].flatMap((one) => [
-      ...(asked.get(one)?.values() ?? []),
-    ]);
+    const { name, network, routes } = workload;
+    const routed = routes.map(({ port }) => port);
+    if (network) return withPorts(workload, routed);
     const image = /([^/:@]+)(?:[:@].*)?$/.exec(workload.container.image ?? "")?.[1] ?? "";
     const usual = Object.hasOwn(IMAGE_PORTS, image) ? IMAGE_PORTS[image] : undefined;
-    const known = new Set(ports.map(({ number }) => number));
-    const routed = workload.routes.map(({ port }) => port);
-    const more = [...new Set([...routed, ...others, ...(usual === undefined ? [] : [usual])])]
-      .filter((number) => !known.has(number))
-      .map((number): WorkloadPort => ({ number, protocol: "TCP", isPublic: false }));
-    const isCalled = isAddressed || asked.has(sourceName) || asked.has(name);
-    return {
-      ...withNewNames(workload, renamed),
-      ports: workload.runs === "once" ? ports : [...ports, ...more],
-      isAddressed: isCalled,
-    };
+    const guessed = [...(asked.get(name) ?? []), ...(usual === undefined ? [] : [usual])];
+    return { ...withPorts(workload, [...routed, ...guessed]), isAddressed: asked.has(name) };
   });
+}
+
+function withPorts(workload: Workload, numbers: readonly number[]): Workload {
+  const known = new Set(workload.ports.map(({ number }) => number));
+  const more = [...new Set(numbers)]
+    .filter((number) => !known.has(number))
+    .map((number): WorkloadPort => ({ number, protocol: "TCP", isPublic: false }));
+  return { ...workload, ports: [...workload.ports, ...more] };
 }
 
 /** Finds the ports in references to other workloads, keyed by the name in the reference. */
@@ -102,37 +92,4 @@ function textsOf({ container, variables, variableSets, mounts }: Workload): read
         .map((entry) => (typeof entry === "string" ? entry : decodeUtf8(entry))),
     ),
   ];
-}
-
-/** Updates a workload's variables and commands where they refer to renamed workloads. */
-function withNewNames(workload: Workload, renamed: readonly Workload[]): Workload {
-  if (renamed.length === 0) return workload;
-  const inText = (text: string): string =>
-    renamed.reduce((last, { name, sourceName }) => {
-      const old = sourceName.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`);
-      // Only replaces the name as the host of a URL, or before a port.
-      const place = new RegExp(
-        `(?<=://(?:[^\\s/@]*@)?)${old}(?![\\w.-])|(?<![\\w./-])${old}(?=:\\d)`,
-        "g",
-      );
-      return last.replaceAll(place, name);
-    }, text);
-  const inVariable = (variable: Variable): Variable => {
-    if (variable.value === undefined) return variable;
-    const isHost = /(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS)$/i.test(variable.name);
-    const whole = isHost
-      ? renamed.find(({ sourceName }) => sourceName === variable.value)
-      : undefined;
-    return { ...variable, value: whole?.name ?? inText(variable.value) };
-  };
-  const { command, args } = workload.container;
-  return {
-    ...workload,
-    variables: workload.variables.map(inVariable),
-    container: {
-      ...workload.container,
-      ...(command ? { command: command.map(inText) } : {}),
-      ...(args ? { args: args.map(inText) } : {}),
-    },
-  };
 }

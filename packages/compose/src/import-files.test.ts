@@ -30,14 +30,16 @@ volumes: {data: }
           serviceName: "db",
           selector: { matchLabels: { app: "db" } },
           template: {
-            metadata: { labels: { app: "db" } },
+            metadata: {
+              labels: { app: "db" },
+              annotations: { "sagong.dev/names": "shop_default=db,shop-db-#" },
+            },
             spec: {
               enableServiceLinks: false,
               containers: [
                 {
                   name: "db",
                   image: "postgres:16",
-                  ports: [{ containerPort: 5432 }],
                   env: [
                     {
                       name: "POSTGRES_PASSWORD",
@@ -68,7 +70,7 @@ volumes: {data: }
         apiVersion: "v1",
         kind: "Service",
         metadata: { name: "db" },
-        spec: { clusterIP: "None", selector: { app: "db" }, ports: [{ port: 5432 }] },
+        spec: { clusterIP: "None", publishNotReadyAddresses: true, selector: { app: "db" } },
       },
     });
   });
@@ -98,50 +100,6 @@ services:
         ],
       }),
     );
-  });
-
-  it("creates a Service for each reachable service, with the ports that others use", () => {
-    const { objects } = imported(`
-services:
-  web: {image: web, ports: ["8080:80"], environment: {API: "http://api:3000/v1"}, depends_on: [queue]}
-  api: {image: api, ports: ["127.0.0.1:9229:9229"]}
-  queue: {image: my/queue}
-  mail: {image: my/mail, ports: ["8025:8025"], expose: [1025]}
-  worker: {image: my/worker}
-`);
-    const ports = Object.entries(objects)
-      .filter(([name]) => name.startsWith("Service/"))
-      .map(([name, object]) => [name, "spec" in object ? object.spec : undefined]);
-    expect(Object.fromEntries(ports)).toEqual({
-      "Service/web": {
-        type: "LoadBalancer",
-        selector: { app: "web" },
-        ports: [
-          { name: "tcp-80", port: 80 },
-          { name: "tcp-8080", port: 8080, targetPort: 80 },
-        ],
-      },
-      "Service/api": {
-        selector: { app: "api" },
-        ports: [
-          { name: "tcp-9229", port: 9229 },
-          { name: "tcp-3000", port: 3000 },
-        ],
-      },
-      "Service/queue": { clusterIP: "None", selector: { app: "queue" } },
-      "Service/mail": {
-        selector: { app: "mail" },
-        ports: [
-          { name: "tcp-8025", port: 8025 },
-          { name: "tcp-1025", port: 1025 },
-        ],
-      },
-      "Service/mail-public": {
-        type: "LoadBalancer",
-        selector: { app: "mail" },
-        ports: [{ port: 8025 }],
-      },
-    });
   });
 
   it("converts local files to suitable volumes, config maps and secrets", () => {
@@ -291,7 +249,7 @@ secrets: {key: {external: true}}
 `,
       "conf/a.toml": "a = 1",
     });
-    expect(Object.keys(objects)).toEqual(["ConfigMap/a-toml", "Deployment/web"]);
+    expect(Object.keys(objects)).toEqual(["ConfigMap/a-toml", "Deployment/web", "Service/web"]);
     expect(objects["Deployment/web"]).toMatchObject(
       pod({
         volumes: [
@@ -317,6 +275,7 @@ secrets: {key: {external: true}}
     expect(Object.keys(objects)).toEqual([
       "PersistentVolumeClaim/app",
       "Deployment/php",
+      "Service/php",
       "Deployment/web",
       "Service/web",
     ]);

@@ -72,7 +72,7 @@ export function importFiles(choice: ImportChoice): Imported {
     const [why] = remarks.all.filter(({ text }) => text.startsWith("not converted"));
     throw new ImportError(`${first} has no services${why ? `: ${why.path} is ${why.text}` : ""}`);
   }
-  const workloads = withAddresses(read, remarks);
+  const workloads = withAddresses(read);
   return {
     project,
     workloads,

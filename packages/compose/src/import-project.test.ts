@@ -34,6 +34,7 @@ services:
       "Secret/base-env",
       "Deployment/web",
       "Service/web",
+      "Service/web-public",
     ]);
     expect(objects["Deployment/db"]).toMatchObject(container({ image: "redis:7" }));
     const web = {
@@ -60,7 +61,14 @@ services:
   debug: {image: busybox, profiles: [dev]}
   seed: {image: app, restart: "no"}
 `);
-    expect(Object.keys(objects)).toEqual(["Job/migrate", "Deployment/web", "Job/seed"]);
+    expect(Object.keys(objects)).toEqual([
+      "Job/migrate",
+      "Service/migrate",
+      "Deployment/web",
+      "Service/web",
+      "Job/seed",
+      "Service/seed",
+    ]);
     expect(objects["Job/migrate"]).toMatchObject({
       spec: { backoffLimit: 3, template: { spec: { restartPolicy: "OnFailure" } } },
     });
@@ -184,7 +192,6 @@ volumes: {cache: {}}
     ]);
     expect(web?.ports).toMatchObject([
       { number: 80, published: { number: 8080 } },
-      { number: 80, servicePort: 8080 },
       { number: 9229, published: { isLoopback: true } },
     ]);
     const folders = web?.mounts.map(({ path, storage }) => [path, storage]);
@@ -222,22 +229,6 @@ volumes: {cache: {}}
         ],
       },
     });
-  });
-
-  it("renames services that are not valid DNS names, and updates references to them", () => {
-    const { objects, notes } = imported(
-      "services: {My_API: {image: x, expose: [80]}, web: {image: x, environment: {A: 'http://My_API/', B_HOST: My_API, DB: My_API}}}",
-    );
-    expect(objects["Deployment/web"]).toMatchObject(
-      container({
-        env: [
-          { name: "A", value: "http://my-api/" },
-          { name: "B_HOST", value: "my-api" },
-          { name: "DB", value: "My_API" },
-        ],
-      }),
-    );
-    expect(notes).toEqual(["services.My_API: is named my-api: My_API is not a valid host name"]);
   });
 
   it.each([

@@ -22,10 +22,10 @@ export interface Workload {
   /** Sets of variables. Later ones have priority. */
   readonly variableSets: readonly DataSet[];
   readonly ports: readonly WorkloadPort[];
-  /** Whether other workloads may need to reach it, even though no port is known. */
-  readonly isAddressed: boolean;
-  /** Additional names under which it is reached. */
-  readonly otherNames: readonly string[];
+  /** Whether other Marathon apps refer to it, even though no port is known. */
+  readonly isAddressed?: boolean;
+  /** Set for services of a Compose file, which are reached by name on all ports. */
+  readonly network?: WorkloadNetwork | undefined;
   readonly mounts: readonly Mount[];
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
@@ -68,6 +68,17 @@ export type PodSettings = Partial<Omit<PodSpec, "containers" | "volumes">>;
 export interface Variable extends EnvVar {
   /** Whether the value belongs into a Secret. */
   readonly isSecret?: boolean;
+}
+
+export interface WorkloadNetwork {
+  /** Annotations of the pods with their names. */
+  readonly annotations: Readonly<Record<string, string>>;
+  /** Name of the Service for the public ports. */
+  readonly publicName: string;
+  /** Destinations of its own connections. */
+  readonly reach: "everything" | "namespace" | "nothing";
+  /** Workloads that share no network with it. */
+  readonly separatedFrom: readonly string[];
 }
 
 export interface WorkloadPort {

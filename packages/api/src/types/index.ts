@@ -39,6 +39,25 @@ export {
   type PodCheckStep,
 } from "./pod-check.js";
 export {
+  annotatedHostname,
+  HOST_GATEWAY,
+  HOSTNAME,
+  isHostname,
+  isPeerName,
+  LINKS,
+  linksText,
+  NAMES,
+  namesAnnotationError,
+  namesText,
+  type NetworkNames,
+  parseHostGateway,
+  parseLinks,
+  parseNames,
+  PEER_NAME_FORM,
+  PEERS_SUBDOMAIN,
+  REPLICA_SUFFIX,
+} from "./pod-names.js";
+export {
   canBeReserved,
   CLAIM_FINALIZER,
   claimNameOf,

@@ -5,6 +5,7 @@ import { relativePathErrors } from "../meta/formats.js";
 import { checkFormat } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { MIRROR_ANNOTATION } from "./mirror-pod.js";
+import { namesAnnotationError } from "./pod-names.js";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const APP_ARMOR = "container.apparmor.security.beta.kubernetes.io/";
@@ -25,7 +26,9 @@ export function checkPodAnnotations(
 ): void {
   for (const key in annotations) {
     const value = annotations[key] ?? "";
-    if (key === MIRROR_ANNOTATION && !spec?.nodeName) {
+    const namesError = namesAnnotationError(key, value);
+    if (namesError !== undefined) errors.invalid(`${at}[${key}]`, value, namesError);
+    else if (key === MIRROR_ANNOTATION && !spec?.nodeName) {
       const why = "must set spec.nodeName if mirror pod annotation is set";
       errors.invalid(`${at}[${key}]`, value, why);
     } else if (key === DELETION_COST && !isInt32(value))

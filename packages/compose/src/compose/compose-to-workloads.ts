@@ -15,7 +15,7 @@ import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
 import { lifeOf } from "./service-life.js";
 import { mountsOf } from "./service-mounts.js";
-import { otherNamesOf, remarkOnNetworks } from "./service-names.js";
+import { workloadNetworks } from "./service-names.js";
 import { portsOf } from "./service-ports.js";
 import { routesOf } from "./service-routes.js";
 import { containerSettings, podSettings, some } from "./service-settings.js";
@@ -49,13 +49,11 @@ export function readCompose(project: ComposeProject, choice: ComposeChoice): rea
   const named = chosen.map((one) => ({ ...one, label: names.take(dnsLabel(one.name), one.name) }));
   const labels = new Map(named.map(({ name, label }) => [name, label]));
   const needs = needsOf(named.map(({ service }) => service));
-  remarkOnNetworks(
-    named.map(({ service }) => service),
-    context,
-  );
-  const workloads = named.map(({ name, service, label }) =>
-    readService({ name, service, label, needs, labels }, context),
-  );
+  const networks = workloadNetworks(named, context);
+  const workloads = named.map(({ name, service, label }) => ({
+    ...readService({ name, service, label, needs, labels }, context),
+    network: networks.get(name),
+  }));
   remarkOnSharedVolumes(workloads, remarks);
   return workloads;
 }
@@ -102,10 +100,6 @@ function readService(named: NamedService, context: ComposeContext): Workload {
     variables,
     variableSets,
     ports,
-    isAddressed:
-      named.needs.get(named.name)?.has("service_started") === true ||
-      named.needs.get(named.name)?.has("service_healthy") === true,
-    otherNames: otherNamesOf(named),
     mounts: mountsOf(service, context),
     ...splitLabels(Object.fromEntries(kept), {
       path: service.at("labels"),

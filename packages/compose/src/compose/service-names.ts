@@ -1,37 +1,157 @@
-/** Converts the names and networks of a service. */
-import { Fields } from "../source/fields.js";
+/**
+ * Converts the names of services to the annotations that the cluster's DNS and nodes carry out. No
+ * value of the file is rewritten: programs use the names that they use in Docker. Pure.
+ */
+import { parseIp } from "@sagong/api/meta";
+import {
+  HOST_GATEWAY,
+  HOSTNAME,
+  isHostname,
+  isPeerName,
+  LINKS,
+  linksText,
+  NAMES,
+  namesAnnotationError,
+  namesText,
+  PEER_NAME_FORM,
+  REPLICA_SUFFIX,
+} from "@sagong/api/types";
+import { type Fields, unexpected } from "../source/fields.js";
+import { ImportError } from "../source/import-error.js";
+import { dnsLabel, ObjectNames } from "../source/object-names.js";
+import { isSourceList } from "../source/source-tree.js";
+import type { PodSettings, WorkloadNetwork } from "../workload.js";
 import type { ComposeContext, NamedService } from "./compose-context.js";
+import { type Membership, networksOf } from "./service-networks.js";
 
-/** Additional names under which Docker's DNS resolves the service. */
-export function otherNamesOf({ name, service }: NamedService): readonly string[] {
-  const networks = service.fields("networks");
-  const aliases = networks.keys.flatMap((network) => networks.fields(network).texts("aliases"));
-  const container = service.text("container_name");
-  return [...new Set([...aliases, ...(container === undefined ? [] : [container])])].filter(
-    (other) => other !== name,
+type Service = Pick<NamedService, "name" | "label" | "service">;
+
+/** The address in `extra_hosts` that stands for the machine. */
+const GATEWAY = "host-gateway";
+/** Names that `hostAliases` accepts, in any case. */
+const HOST_ALIAS = /^[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\d-]*[a-z\d])?)*$/i;
+
+/** The network settings of each service, by its name. */
+export function workloadNetworks(
+  services: readonly Service[],
+  context: ComposeContext,
+): ReadonlyMap<string, WorkloadNetwork> {
+  const networks = networksOf(services, context);
+  const objectNames = new ObjectNames();
+  for (const { label } of services) objectNames.take(label, label);
+  return new Map(
+    services.map((one) => {
+      const own = networks.get(one.name);
+      const isApart = ({ name }: Service): boolean =>
+        networks.get(name)?.every((other) => !own?.some((mine) => mine.name === other.name)) ===
+        true;
+      // A service without any network is stopped by its own policy.
+      const others = services.filter(({ name }) => networks.get(name)?.length !== 0);
+      const network: WorkloadNetwork = {
+        annotations: annotationsOf(one, own, context),
+        publicName: objectNames.take(`${one.label.slice(0, 56)}-public`, `ports of ${one.label}`),
+        reach: reachOf(own),
+        separatedFrom: own ? others.filter(isApart).map(({ label }) => label) : [],
+      };
+      return [one.name, network];
+    }),
   );
 }
 
-/**
- * Adds a remark about separate networks: in Kubernetes, all pods of a namespace can reach each
- * other.
- */
-export function remarkOnNetworks(
-  services: readonly Fields[],
+/** The fields of the pod that come from `hostname`, `extra_hosts` and `network_mode`. */
+export function namesSettings(service: Fields): PodSettings {
+  const hostname = service.text("hostname");
+  const hostAliases = extraHosts(service)
+    .filter(({ ip }) => ip !== GATEWAY)
+    .map(({ ip, name }) => ({ ip, hostnames: [name.toLowerCase()] }));
+  return {
+    ...(hostname ? { hostname: dnsLabel(hostname) } : {}),
+    ...(service.text("network_mode") === "host"
+      ? { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" }
+      : {}),
+    ...(hostAliases.length > 0 ? { hostAliases } : {}),
+  };
+}
+
+function reachOf(networks: readonly Membership[] | undefined): WorkloadNetwork["reach"] {
+  if (networks?.length === 0) return "nothing";
+  return networks?.every(({ isInternal }) => isInternal) ? "namespace" : "everything";
+}
+
+function annotationsOf(
+  named: Service,
+  networks: readonly Membership[] | undefined,
   { project, remarks }: ComposeContext,
-): void {
-  const used = new Set(
-    services.map((service) => {
-      const names = service.fields("networks").keys.toSorted();
-      return names.length === 0 ? "default" : names.join(" ");
+): Readonly<Record<string, string>> {
+  const { name, label, service } = named;
+  const hostname = service.text("hostname") ?? "";
+  if (hostname !== "" && (!networks || !isHostname(hostname))) {
+    const why = networks ? `${hostname} is not a valid host name` : "is that of the machine";
+    remarks.lose(service.at("hostname"), why);
+  }
+  const container = service.text("container_name") || `${project.name}-${name}${REPLICA_SUFFIX}`;
+  const names = new Map(
+    networks?.map(({ name: network, settings }) => {
+      const all = new Set([name, container, ...(settings?.texts("aliases") ?? [])]);
+      return [network, [...all].filter((one) => isUsable(one, service))];
     }),
   );
-  const networks = new Fields(project.networks, "networks", remarks);
-  const isInternal = networks.keys.some((name) => networks.fields(name).flag("internal"));
-  if (used.size > 1 || isInternal) {
-    remarks.lose(
-      "networks",
-      "separate services in Compose; in Kubernetes, all pods reach each other unless a NetworkPolicy forbids it",
-    );
+  const gateways = extraHosts(service).filter(({ ip }) => ip === GATEWAY);
+  const texts = {
+    [NAMES]: namesText(names),
+    [LINKS]: networks ? linksText(linksOf(service)) : "",
+    [HOSTNAME]: networks && isHostname(hostname) ? hostname : "",
+    [HOST_GATEWAY]: gateways.map((entry) => entry.name).join(","),
+  };
+  const own = [...names.values()].flat().filter((one) => !one.endsWith(REPLICA_SUFFIX));
+  const lost = [
+    ...new Set([...own, ...linksOf(service).keys(), ...gateways.map((one) => one.name)]),
+  ].filter((one) => one.toLowerCase() !== label);
+  if (lost.length > 0)
+    remarks.note(service.path, `other clusters resolve only ${label}, not ${lost.join(", ")}`);
+  // An empty list of networks is kept: it means that the pod has no peers.
+  const entries = Object.entries(texts).filter(
+    ([key, text]) => text || (key === NAMES && networks),
+  );
+  for (const [key, text] of entries) {
+    const error = namesAnnotationError(key, text);
+    if (error !== undefined) throw new ImportError(`${service.path} ${error}`);
   }
+  return Object.fromEntries(entries);
+}
+
+/** Adds a remark about a name that DNS cannot hold. */
+function isUsable(name: string, service: Fields): boolean {
+  const plain = name.endsWith(REPLICA_SUFFIX) ? name.slice(0, -REPLICA_SUFFIX.length) : name;
+  if (isPeerName(plain)) return true;
+  // Docker cannot resolve the generated name either, if it is too long.
+  if (plain !== name) return false;
+  const text = `${JSON.stringify(name)} does not resolve: expected ${PEER_NAME_FORM}`;
+  service.remarks.lose(service.path, text);
+  return false;
+}
+
+/** Services by alias. */
+function linksOf(service: Fields): ReadonlyMap<string, string> {
+  return new Map(
+    service.texts("links").flatMap((link) => {
+      const [name = "", alias = name] = link.split(":");
+      const isNeeded = alias !== name && isUsable(alias, service) && isPeerName(name);
+      return isNeeded ? [[alias, name]] : [];
+    }),
+  );
+}
+
+function extraHosts(service: Fields): readonly { readonly name: string; readonly ip: string }[] {
+  const hosts = service.fields("extra_hosts");
+  return hosts.keys.flatMap((name) => {
+    const addresses = isSourceList(hosts.tree(name)) ? hosts.texts(name) : [hosts.text(name) ?? ""];
+    return addresses.flatMap((address) => {
+      const ip = address.replaceAll(/^\[|\]$/g, "");
+      if (ip !== GATEWAY && !parseIp(ip)) throw unexpected(hosts.at(name), ip, "an IP address");
+      if (ip === GATEWAY ? isPeerName(name) : HOST_ALIAS.test(name)) return [{ name, ip }];
+      hosts.remarks.lose(hosts.at(name), "is not a host name that Kubernetes accepts");
+      return [];
+    });
+  });
 }

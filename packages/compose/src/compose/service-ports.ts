@@ -50,15 +50,13 @@ function publishedPorts(port: Fields): readonly WorkloadPort[] {
     );
     return [{ number, protocol, name, isPublic: false, published: onMachine }];
   }
-  const own: WorkloadPort = { number, protocol, name, isPublic: true, published: onMachine };
-  if (published === undefined || published === number) return [own];
-  return [own, { number, protocol, servicePort: published, isPublic: true }];
+  return [{ number, protocol, name, isPublic: true, published: onMachine }];
 }
 
 /** The port on this machine. Of a range such as `8000-8010`, the first one is used. */
 function publishedNumber(port: Fields): number | undefined {
   const text = port.text("published") ?? "";
-  if (text === "") return undefined;
+  if (text === "" || text === "0") return undefined;
   const [first = "", last = first, ...more] = text.split("-");
   const at = port.at("published");
   if (more.length > 0) throw unexpected(at, text, "a port, or a range such as 8000-8010");

@@ -1,10 +1,9 @@
 /** Converts the settings of a service that have a direct equivalent in containers and pods. */
-import { dnsLabel } from "../source/object-names.js";
-import { type Fields, unexpected } from "../source/fields.js";
-import { isSourceList } from "../source/source-tree.js";
+import type { Fields } from "../source/fields.js";
 import type { ContainerSettings, PodSettings } from "../workload.js";
 import { hookCommand } from "./hook-command.js";
 import { durationSeconds } from "./healthcheck.js";
+import { namesSettings } from "./service-names.js";
 import { groupIdsOf, userIdsOf } from "./service-user.js";
 
 type SecurityContext = NonNullable<ContainerSettings["securityContext"]>;
@@ -98,25 +97,13 @@ function securityOf(service: Fields): SecurityContext {
 
 export function podSettings(service: Fields): PodSettings {
   const grace = service.text("stop_grace_period");
-  const hostname = service.text("hostname");
-  const network = service.text("network_mode") ?? "";
   const groups = groupIdsOf(service);
   const sysctls = Object.entries(service.pairs("sysctls")).map(([name, value]) => ({
     name,
     value: value ?? "",
   }));
-  if (network === "none" || /^(?:service|container):/.test(network)) {
-    service.remarks.lose(
-      service.at("network_mode"),
-      network === "none"
-        ? "needs a NetworkPolicy"
-        : `${network} would need a second container in the same pod`,
-    );
-  }
-  const isOnHost = network === "host";
   return {
-    ...some("hostname", hostname === undefined ? undefined : dnsLabel(hostname)),
-    ...(isOnHost ? { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" } : {}),
+    ...namesSettings(service),
     ...(service.text("pid") === "host" ? { hostPID: true } : {}),
     ...(service.text("ipc") === "host" ? { hostIPC: true } : {}),
     // The pause process then has pid 1 and reaps orphaned processes.
@@ -126,7 +113,6 @@ export function podSettings(service: Fields): PodSettings {
       "terminationGracePeriodSeconds",
       grace === undefined ? undefined : durationSeconds(grace, service.at("stop_grace_period")),
     ),
-    ...some("hostAliases", hostAliases(service)),
     ...dnsOf(service),
     ...(groups.length > 0 || sysctls.length > 0
       ? {
@@ -137,23 +123,6 @@ export function podSettings(service: Fields): PodSettings {
         }
       : {}),
   };
-}
-
-function hostAliases(service: Fields): PodSettings["hostAliases"] {
-  const hosts = service.fields("extra_hosts");
-  const entries = hosts.keys.flatMap((name) => {
-    const tree = hosts.tree(name);
-    const addresses = isSourceList(tree) ? hosts.texts(name) : [hosts.text(name) ?? ""];
-    return addresses.map((ip) => ({ ip: ip.replaceAll(/^\[|\]$/g, ""), name }));
-  });
-  const known = entries.filter(({ ip, name }) => {
-    if (/^[\d.]+$|:/.test(ip)) return true;
-    if (ip !== "host-gateway") throw unexpected(hosts.at(name), ip, "an IP address");
-    hosts.remarks.lose(hosts.at(name), "is the machine itself: use its address");
-    return false;
-  });
-  if (known.length === 0) return undefined;
-  return known.map(({ ip, name }) => ({ ip, hostnames: [name] }));
 }
 
 function dnsOf(service: Fields): PodSettings {

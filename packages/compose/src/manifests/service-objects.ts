@@ -5,40 +5,73 @@
 import type { KubeObject } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
-import type { Workload, WorkloadPort } from "../workload.js";
+import { dnsLabel, ObjectNames } from "../source/object-names.js";
+import type { Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
 
 type ServicePorts = NonNullable<NonNullable<Service["spec"]>["ports"]>;
 
+/**
+ * Maximum number of ports with a node port each, and in a headless Service, where they are only
+ * informative. A cluster has fewer than 3,000 node ports.
+ */
+const LISTED_PORTS_MAX = 100;
+
 /** `isStateful`: the pods need their own DNS names. */
 export function servicesOf(workload: Workload, isStateful: boolean): readonly KubeObject[] {
-  const { name, ports, runs, isAddressed, otherNames } = workload;
-  if (runs === "once") return [];
-  const within = ports.filter(({ servicePort }) => servicePort === undefined);
-  // Without known ports, a headless Service leads directly to the pods, at any port.
-  const inner = ports.length === 0 ? { clusterIP: "None" } : { ports: servicePorts(within) };
-  const aliases = otherNames.map((other) => serviceOf(other, name, inner));
+  const { network } = workload;
+  return network ? composeServices(workload, network) : marathonServices(workload, isStateful);
+}
+
+/** As in Docker, names and published ports lead to the containers whether they are healthy or not. */
+function composeServices(
+  { name, ports, routes }: Workload,
+  { publicName, reach }: WorkloadNetwork,
+): readonly Service[] {
+  if (reach === "nothing") return [];
+  const isRouted = ({ number }: WorkloadPort): boolean =>
+    routes.some(({ port }) => port === number);
+  const inner = ports
+    .filter(({ servicePort }) => servicePort === undefined)
+    .filter((port, at) => at < LISTED_PORTS_MAX || isRouted(port));
+  const outer = ports
+    .filter(({ isPublic, published }) => isPublic && published)
+    .map((port) => ({ ...port, servicePort: port.published?.number }));
+  const headless = serviceOf(name, name, {
+    clusterIP: "None",
+    publishNotReadyAddresses: true,
+    ...(inner.length > 0 ? { ports: servicePorts(inner) } : {}),
+  });
+  if (outer.length === 0) return [headless];
+  const published = serviceOf(publicName, name, {
+    type: "LoadBalancer",
+    publishNotReadyAddresses: true,
+    ...(outer.length > LISTED_PORTS_MAX ? { allocateLoadBalancerNodePorts: false } : {}),
+    ports: servicePorts(outer),
+  });
+  return [headless, published];
+}
+
+function marathonServices(workload: Workload, isStateful: boolean): readonly Service[] {
+  const { name, ports, isAddressed } = workload;
   if (ports.length === 0) {
-    return isAddressed || isStateful ? [serviceOf(name, name, inner), ...aliases] : [];
+    // Without known ports, a headless Service leads directly to the pods, at any port.
+    return isAddressed || isStateful ? [serviceOf(name, name, { clusterIP: "None" })] : [];
   }
   const open = new Set(ports.filter(({ isPublic }) => isPublic).map(({ number }) => number));
   if (open.size === 0) {
     const headless = isStateful ? { clusterIP: "None" } : {};
-    return [serviceOf(name, name, { ...headless, ports: servicePorts(ports) }), ...aliases];
+    return [serviceOf(name, name, { ...headless, ports: servicePorts(ports) })];
   }
-  if (ports.every(({ number }) => open.has(number))) {
-    return [
-      serviceOf(name, name, { type: "LoadBalancer", ports: servicePorts(ports) }),
-      ...aliases,
-    ];
-  }
+  if (ports.every(({ number }) => open.has(number)))
+    return [serviceOf(name, name, { type: "LoadBalancer", ports: servicePorts(ports) })];
+  const within = ports.filter(({ servicePort }) => servicePort === undefined);
   const outside = ports.filter(({ number }) => open.has(number));
   return [
-    serviceOf(name, name, inner),
+    serviceOf(name, name, { ports: servicePorts(within) }),
     serviceOf(`${name.slice(0, 56)}-public`, name, {
       type: "LoadBalancer",
       ports: servicePorts(outside),
     }),
-    ...aliases,
   ];
 }
 
@@ -60,8 +93,11 @@ function servicePorts(ports: readonly WorkloadPort[]): ServicePorts {
     ports.map((port) => [`${port.servicePort ?? port.number}/${port.protocol}`, port]),
   );
   const isNamed = found.size > 1;
+  const names = new ObjectNames();
   return [...found.values()].map(({ number, protocol, name, servicePort = number }) => ({
-    ...(isNamed || name !== undefined ? { name: portName(name, servicePort, protocol) } : {}),
+    ...(isNamed || name !== undefined
+      ? { name: names.take(portName(name, servicePort, protocol), `${servicePort}/${protocol}`) }
+      : {}),
     port: servicePort,
     ...(servicePort === number ? {} : { targetPort: number }),
     ...(protocol === "TCP" ? {} : { protocol }),
@@ -69,7 +105,8 @@ function servicePorts(ports: readonly WorkloadPort[]): ServicePorts {
 }
 
 function portName(name: string | undefined, port: number, protocol: string): string {
-  return name ?? `${protocol.toLowerCase()}-${port}`;
+  const usual = `${protocol.toLowerCase()}-${port}`;
+  return name === undefined ? usual : dnsLabel(name, usual);
 }
 
 export function ingressOf({ name, routes, ports }: Workload): readonly Ingress[] {

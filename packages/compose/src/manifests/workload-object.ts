@@ -76,6 +76,7 @@ function templateOf(workload: Workload, needs: WorkloadNeeds): PodTemplateSpec {
   const { name, labels, pod, mounts, waitsFor = [] } = workload;
   const annotations = {
     ...workload.annotations,
+    ...workload.network?.annotations,
     ...(waitsFor.length > 0 ? { [WAIT_FOR]: waitForText(waitsFor) } : {}),
   };
   const names = new ObjectNames();

@@ -7,6 +7,7 @@ import { ObjectNames } from "../source/object-names.js";
 import type { Remark } from "../source/remarks.js";
 import type { DataSet, Storage, Workload } from "../workload.js";
 import { claimObject, dataObject } from "./data-objects.js";
+import { networkPolicyOf } from "./network-policy.js";
 import { ingressOf, servicesOf } from "./service-objects.js";
 import { workloadObject } from "./workload-object.js";
 
@@ -68,6 +69,7 @@ export function writeManifests(
         ...own.values(),
         workloadObject(workload, { secretName, ownClaims }),
         ...services,
+        ...networkPolicyOf(workload),
         ...ingressOf(workload),
       ],
       remarks: remarks.filter(({ path }) => isAbout(path, workload.path)),

@@ -56,8 +56,6 @@ export function readApp(source: AppSource): Workload {
     variables: [...(isTold ? ownVariables(id) : []), ...ports.variables, ...variablesOf(app)],
     variableSets: [],
     ports: ports.ports,
-    isAddressed: false,
-    otherNames: [],
     mounts: mountsOf(app, source),
     ...splitLabels(Object.fromEntries(kept), { path: app.at("labels"), remarks }),
     rollout: rolloutOf(app),

@@ -11,7 +11,7 @@ function imported(source: unknown): {
 } {
   const remarks = new Remarks();
   const tree = parseSourceTree(JSON.stringify(source), "app.json");
-  const workloads = withAddresses(readMarathon(tree, remarks), remarks);
+  const workloads = withAddresses(readMarathon(tree, remarks));
   const files = writeManifests(workloads, remarks.all);
   return {
     objects: Object.fromEntries(

@@ -26,7 +26,7 @@ const PODS_BY_ADDRESS: IndexDefinition<Pod> = {
  * Selects pods with an address, because only these have a DNS name. Watching the other pods would
  * waste time.
  */
-const WITH_ADDRESS = { fieldSelector: "status.podIP!=" };
+export const WITH_ADDRESS = { fieldSelector: "status.podIP!=" };
 
 export function informerDirectory(context: ControllerContext): Directory {
   const [services, slices, pods] = [

@@ -9,7 +9,11 @@ import { addLengthPrefix, MessageFrames } from "./message-frames.js";
 import type { Protocol } from "./query.js";
 
 /** Answers a message. Resolves with undefined if no response must be sent. */
-type Answer = (message: Buffer, protocol: Protocol) => Promise<Buffer | undefined>;
+type Answer = (
+  message: Buffer,
+  protocol: Protocol,
+  from: string | undefined,
+) => Promise<Buffer | undefined>;
 
 /**
  * Maximum number of datagrams that are answered at the same time. Clients repeat queries that were
@@ -74,7 +78,7 @@ export class DnsListener {
   }
 
   async #answerDatagram(message: Buffer, { port, address }: AddressInfo): Promise<void> {
-    const answer = await this.#answer(message, "udp");
+    const answer = await this.#answer(message, "udp", address);
     // Errors are ignored: the client is gone.
     if (answer) this.#datagrams.send(answer, port, address, () => {});
   }
@@ -86,7 +90,7 @@ export class DnsListener {
     this.#sockets.add(socket);
     socket.setTimeout(IDLE_MS, () => socket.destroy());
     try {
-      await pipeline(socket, (chunks) => this.#answerStream(chunks), socket);
+      await pipeline(socket, (chunks) => this.#answerStream(chunks, socket.remoteAddress), socket);
     } catch (error) {
       if (!GONE.some((code) => hasCode(error, code))) throw error;
     } finally {
@@ -94,11 +98,14 @@ export class DnsListener {
     }
   }
 
-  async *#answerStream(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  async *#answerStream(
+    chunks: AsyncIterable<Buffer>,
+    from: string | undefined,
+  ): AsyncGenerator<Buffer> {
     const frames = new MessageFrames();
     for await (const chunk of chunks) {
       for (const message of frames.take(chunk)) {
-        const answer = await this.#answer(message, "tcp");
+        const answer = await this.#answer(message, "tcp", from);
         if (answer === undefined) return;
         yield addLengthPrefix(answer);
       }

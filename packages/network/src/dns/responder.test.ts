@@ -1,9 +1,10 @@
-import { seededRandom, silentLogger } from "@sagong/base";
+import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { decode, encode } from "dns-packet";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { Responder } from "./responder.js";
 import { ClusterZone } from "./zone/cluster-zone.js";
+import { PeerNames } from "./zone/peer-names.js";
 
 const zone = new ClusterZone("cluster.local", {
   service: () => undefined,
@@ -13,7 +14,19 @@ const zone = new ClusterZone("cluster.local", {
   servicesAt: () => [],
   slicesAt: () => [],
 });
-const parts = { zone, forwarder: undefined, random: seededRandom(1), logger: silentLogger };
+const peers = new PeerNames(
+  zone.name,
+  { withUid: () => undefined, at: () => undefined, named: () => [] },
+  { service: () => undefined },
+);
+const parts = {
+  zone,
+  peers,
+  clock: new VirtualClock(),
+  forwarder: undefined,
+  random: seededRandom(1),
+  logger: silentLogger,
+};
 const QUERY = encode({
   id: 1,
   flags: 256,

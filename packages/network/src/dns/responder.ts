@@ -1,5 +1,5 @@
 /** Answers a DNS message from the cluster's records or with the help of upstream servers. */
-import { type Logger, errorText, type Random, randomBelow } from "@sagong/base";
+import { type Clock, delay, type Logger, errorText, type Random, randomBelow } from "@sagong/base";
 import { type Answer, decode, type Question } from "dns-packet";
 import type { DnsMetrics } from "./dns-metrics.js";
 import {
@@ -13,15 +13,18 @@ import {
   writeReply,
 } from "./query.js";
 import { type Forwarder, withId } from "./upstream/forwarder.js";
-import type { ClusterZone } from "./zone/cluster-zone.js";
+import { addressRecord, type ClusterZone } from "./zone/cluster-zone.js";
+import type { PeerNames } from "./zone/peer-names.js";
 import type { ZoneRecord } from "./zone/record.js";
 
 export interface ResponderParts {
   readonly zone: ClusterZone;
+  readonly peers: PeerNames;
   /** Whether the informers of the zone have synced. */
   readonly isReady: () => boolean;
   /** Undefined: queries for names outside the cluster are refused. */
   readonly forwarder: Forwarder | undefined;
+  readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics?: Pick<DnsMetrics, "recordAnswer" | "nowMs"> | undefined;
@@ -29,21 +32,31 @@ export interface ResponderParts {
 
 /** Maximum length of a chain of aliases. */
 const ALIASES_MAX = 8;
+/** Lifetime of a pod's own names. A replaced pod has a new address at once. */
+const PEER_TTL_SECONDS = 1;
+/**
+ * A container can ask before its pod's address has reached this server. Such queries wait, up to
+ * these limits. The time is less than the resolvers' timeouts.
+ */
+const NEW_POD_WAIT_MS = 2_000;
+const NEW_POD_POLL_MS = 20;
+const WAITING_MAX = 100;
 
 export class Responder {
   readonly #parts: ResponderParts;
+  #waiting = 0;
 
   constructor(parts: ResponderParts) {
     this.#parts = parts;
   }
 
-  /** Resolves with undefined if the message needs no response. */
-  async answer(message: Buffer, protocol: Protocol): Promise<Buffer | undefined> {
+  /** Resolves with undefined if the message needs no response. `from` is the sender's address. */
+  async answer(message: Buffer, protocol: Protocol, from?: string): Promise<Buffer | undefined> {
     const query = readQuery(message, protocol);
     if (query === undefined) return undefined;
     const { metrics, forwarder } = this.#parts;
     const beganMs = metrics?.nowMs() ?? 0;
-    const reply = await this.#reply(query);
+    const reply = await this.#reply(query, from);
     const isForwarded = Buffer.isBuffer(reply);
     const response = isForwarded
       ? withId(reply, query.id)
@@ -53,7 +66,7 @@ export class Responder {
     return response;
   }
 
-  async #reply(query: Query): Promise<Reply | Buffer> {
+  async #reply(query: Query, from: string | undefined): Promise<Reply | Buffer> {
     const [question, another] = query.questions;
     if (opcodeOf(query) !== 0) return { rcode: RCODE.notImplemented };
     if (question === undefined || another) return { rcode: RCODE.formatError }; // RFC 9619 allows only one question.
@@ -61,7 +74,37 @@ export class Responder {
     const { type, class: kind } = question;
     if (kind !== "IN" || type === "AXFR" || type === "IXFR") return { rcode: RCODE.refused };
     if (!this.#parts.isReady()) return { rcode: RCODE.serverFailure };
-    return this.#resolve(query, question);
+    const { peers } = this.#parts;
+    const name = question.name.toLowerCase();
+    if (peers.isFromUnknownPod(name)) await this.#waitForPod(name);
+    const addresses = peers.addressesOf(name, from);
+    // Other records of a headless service, such as SRV, come from the zone.
+    const isOfZone = addresses?.length !== 0 && type === "SRV" && this.#parts.zone.recordsOf(name);
+    return addresses && !isOfZone
+      ? this.#peerReply(question, addresses)
+      : this.#resolve(query, question);
+  }
+
+  async #waitForPod(name: string): Promise<void> {
+    if (this.#waiting >= WAITING_MAX) return;
+    const { clock, peers } = this.#parts;
+    const untilMs = clock.monotonicMs() + NEW_POD_WAIT_MS;
+    this.#waiting++;
+    while (peers.isFromUnknownPod(name) && clock.monotonicMs() < untilMs)
+      await delay(clock, NEW_POD_POLL_MS);
+    this.#waiting--;
+  }
+
+  /** A negative response has no SOA record, so that clients do not cache it (RFC 2308 §5). */
+  #peerReply(question: Question, addresses: readonly string[]): Reply {
+    const records = addresses
+      .map((address) => ({ ...addressRecord(address), name: question.name, ttl: PEER_TTL_SECONDS }))
+      .filter(({ type }) => isAsked(question, type));
+    return {
+      rcode: addresses.length === 0 ? RCODE.nameError : RCODE.noError,
+      isAuthoritative: true,
+      answers: this.#rotate(records).map(answerOf),
+    };
   }
 
   async #resolve(query: Query, question: Question): Promise<Reply | Buffer> {

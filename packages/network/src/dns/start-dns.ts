@@ -8,10 +8,12 @@ import {
 } from "@sagong/client/controller";
 import { DnsMetrics } from "./dns-metrics.js";
 import { informerDirectory } from "./informer-directory.js";
+import { informerPeers } from "./informer-peers.js";
 import { DnsListener } from "./listener.js";
 import { Responder } from "./responder.js";
 import { Forwarder, systemServers } from "./upstream/forwarder.js";
 import { ClusterZone } from "./zone/cluster-zone.js";
+import { PeerNames } from "./zone/peer-names.js";
 
 export const DNS_DEFAULTS = {
   clusterDomain: "cluster.local",
@@ -67,7 +69,9 @@ export async function startDns(
   const { clock, logger, random } = dependencies;
   const context = new ControllerContext(dependencies);
   let isReady = false;
-  const zone = new ClusterZone(clusterDomain.toLowerCase(), informerDirectory(context));
+  const directory = informerDirectory(context);
+  const zone = new ClusterZone(clusterDomain.toLowerCase(), directory);
+  const peers = new PeerNames(zone.name, informerPeers(context), directory);
   // Excludes our own address. Otherwise there would be a loop if the machine uses this server.
   const servers = (): readonly SocketAddress[] =>
     (upstream ?? systemServers()).filter(
@@ -75,11 +79,11 @@ export async function startDns(
     );
   const forwarder = upstream?.length === 0 ? undefined : new Forwarder(servers, { clock });
   const metrics = new DnsMetrics({ clock, host: listen.host, cache: forwarder?.cache });
-  const around = { forwarder, random, logger, metrics };
-  const responder = new Responder({ zone, isReady: () => isReady, ...around });
+  const around = { forwarder, clock, random, logger, metrics };
+  const responder = new Responder({ zone, peers, isReady: () => isReady, ...around });
   const listener = await DnsListener.open(
     listen,
-    (message, protocol) => responder.answer(message, protocol),
+    (message, protocol, from) => responder.answer(message, protocol, from),
     { logger },
   ).catch(async (error: unknown) => {
     await context.close();

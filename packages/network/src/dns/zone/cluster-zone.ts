@@ -247,6 +247,6 @@ function addressRecords(endpoints: readonly Endpoint[]): readonly RecordData[] {
   return [...addresses].filter(ipFamilyOf).map(addressRecord);
 }
 
-function addressRecord(address: string): RecordData {
+export function addressRecord(address: string): RecordData {
   return { type: ipFamilyOf(address) === "IPv6" ? "AAAA" : "A", data: address };
 }

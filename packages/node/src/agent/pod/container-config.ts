@@ -88,7 +88,10 @@ function writeHosts({ pod, podDir, podIp, podIps = [podIp], node }: VolumeContex
   const hostname = podHostname(pod, node);
   const domain = podDomain(pod, node.names.domain);
   const machineHosts = existsSync(HOSTS) ? readFileSync(HOSTS, "utf8") : "";
-  writeFileSync(path, hostsFile(pod, { hostname, domain, podIps, machineHosts }), { mode: 0o644 });
+  const { hostIp } = node;
+  writeFileSync(path, hostsFile(pod, { hostname, domain, podIps, hostIp, machineHosts }), {
+    mode: 0o644,
+  });
   return path;
 }
 

@@ -1,13 +1,14 @@
 /** Names of a pod (the kubelet's GeneratePodHostNameAndDomain). */
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { annotatedHostname } from "@sagong/api/types";
 import type { NodeContext } from "./node-context.js";
 
 /** Maximum length of a host name in Linux and of a label in DNS. */
 const MAX_LENGTH = 63;
 
 /**
- * Returns the pod's host name, which is also its containers' HOSTNAME: from the spec, from the
+ * Returns the pod's host name, which is also its containers' HOSTNAME: from the spec, from an annotation, from the
  * pod's name, or from the machine if the pod shares its network.
  */
 export function podHostname(
@@ -17,6 +18,8 @@ export function podHostname(
   const { metadata, spec } = pod;
   if (spec?.hostnameOverride) return spec.hostnameOverride;
   if (spec?.hostNetwork) return machine;
+  const annotated = annotatedHostname(pod);
+  if (annotated !== undefined) return annotated;
   const name = spec?.hostname || metadata.name.slice(0, MAX_LENGTH).replace(/[-.]+$/, "");
   const domain = spec?.setHostnameAsFQDN === true ? podDomain(pod, names.domain) : undefined;
   return domain === undefined ? name : `${name}.${domain}`;

@@ -1,6 +1,7 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
 import { allContainers, qosClass, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { HOST_GATEWAY, HOSTNAME, NAMES } from "@sagong/api/types";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import {
   type ContainerRuntime,
@@ -65,6 +66,7 @@ export async function startPodSandbox(
     portMappings: hostPortsOf(pod),
     hostname: pod.spec?.hostNetwork ? undefined : podHostname(pod, node),
     dns: dns.config,
+    hasDockerDns: pod.metadata.annotations?.[NAMES] !== undefined,
     runtimeHandler,
     sysctls: Object.fromEntries(
       (securityContext?.sysctls ?? []).map(({ name: key, value }) => [key, value]),
@@ -129,11 +131,12 @@ function wantsUserNamespace(
 }
 
 /** Messages about name settings that are not applied because the pods use the machine's files. */
-function namesNotApplied({ spec }: Pod): readonly string[] {
+function namesNotApplied({ metadata, spec }: Pod): readonly string[] {
   const fields = [
     ...(spec?.hostAliases?.length ? ["spec.hostAliases"] : []),
     ...(spec?.dnsConfig ? ["spec.dnsConfig"] : []),
     ...(spec?.dnsPolicy === "None" ? ["spec.dnsPolicy"] : []),
+    ...[NAMES, HOSTNAME, HOST_GATEWAY].filter((key) => metadata.annotations?.[key]),
   ];
   if (fields.length === 0) return [];
   return [

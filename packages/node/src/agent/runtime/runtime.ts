@@ -181,6 +181,8 @@ export interface PodSandboxConfig {
   readonly hostname?: string | undefined;
   /** DNS settings of the pod. Undefined: those of the machine. */
   readonly dns?: DnsConfig | undefined;
+  /** Whether the first server of `dns` also answers at 127.0.0.11. Only in networks of our own runtimes. */
+  readonly hasDockerDns?: boolean;
   /** Handler of the pod's RuntimeClass. Default: the runtime chooses. */
   readonly runtimeHandler?: string | undefined;
   /** Kernel settings for the pod's own namespaces, with the names of sysctl(8). */

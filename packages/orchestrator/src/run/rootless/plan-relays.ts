@@ -85,6 +85,28 @@ export function machineRelays(
     );
 }
 
+/**
+ * Relays from the nodes' address to the machine's TCP servers that listen on all addresses, so that
+ * pods reach them as they do with root. The relays connect to `machine`, an address outside of
+ * localhost, because servers often trust clients from localhost.
+ */
+export function gatewayRelays(
+  listeners: readonly Listener[],
+  taken: ReadonlySet<number>,
+  { node, machine }: { readonly node: string; readonly machine: string | undefined },
+): readonly WantedRelay[] {
+  if (machine === undefined) return [];
+  const ports = listeners
+    .filter(({ protocol, address }) => protocol === "TCP" && ["0.0.0.0", "::"].includes(address))
+    .map(({ port }) => port)
+    .filter((port) => !taken.has(port));
+  return [...new Set(ports)].map((port) => ({
+    protocol: "TCP",
+    from: { host: node, port },
+    to: { host: machine, port },
+  }));
+}
+
 function loopbackHosts(address: string): readonly string[] {
   if (address === "0.0.0.0") return [HOST];
   if (address === "::") return [HOST, IPV6_LOOPBACK];

@@ -3,6 +3,7 @@
  * ports and host ports answer on the machine, and the machine's servers answer in the namespace. Pods
  * with networks of their own reach neither localhost.
  */
+import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { PODS, SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
@@ -14,7 +15,13 @@ import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { readSockets } from "@sagong/network/proxy";
 import type { ClusterLayout } from "../../layout/layout.js";
 import { LogFile } from "../log-file.js";
-import { componentRelays, type Listener, machineRelays, objectRelays } from "./plan-relays.js";
+import {
+  componentRelays,
+  gatewayRelays,
+  type Listener,
+  machineRelays,
+  objectRelays,
+} from "./plan-relays.js";
 import { RelaySet } from "./relay-set.js";
 import { MACHINE_SOCKETS, type Sockets } from "./sockets.js";
 
@@ -119,9 +126,21 @@ export class SharedLocalhost {
     // A port that is forwarded in both directions would form a loop, so the outward relays close
     // first.
     const taken = new Set([...inward.map(({ from }) => from.port), ...this.#inward.ports()]);
-    await this.#outward.update(machineRelays(await readListeners(), taken));
+    const listeners = await readListeners();
+    const addresses = { node: this.#layout.address, machine: machineAddress() };
+    await this.#outward.update([
+      ...machineRelays(listeners, taken),
+      ...gatewayRelays(listeners, taken, addresses),
+    ]);
     await this.#inward.update(inward);
   }
+}
+
+/** Any IPv4 address of the machine outside of localhost. */
+function machineAddress(): string | undefined {
+  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  return all.find(({ family, address }) => family === "IPv4" && !address.startsWith("127."))
+    ?.address;
 }
 
 async function readListeners(): Promise<readonly Listener[]> {

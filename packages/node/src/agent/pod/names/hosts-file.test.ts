@@ -6,6 +6,7 @@ const place = {
   hostname: "web-0",
   domain: undefined,
   podIps: ["10.244.1.2", "fd00:244:1::2"],
+  hostIp: "192.0.2.1",
   machineHosts: "127.0.0.1 localhost laptop",
 };
 const pod = (spec: object = {}): Pod => ({

@@ -3,12 +3,15 @@
  * hostAliases of its spec.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { HOST_GATEWAY, parseHostGateway } from "@sagong/api/types";
 
 export interface HostsPlace {
   readonly hostname: string;
   /** `<subdomain>.<namespace>.svc.<cluster domain>`, if the spec sets a subdomain. */
   readonly domain: string | undefined;
   readonly podIps: readonly string[];
+  /** The node's address, for the names in the annotation `sagong.dev/host-gateway`. */
+  readonly hostIp: string;
   /** The machine's own file. Pods on the machine's network start with its content. */
   readonly machineHosts: string;
 }
@@ -21,11 +24,13 @@ ff02::1\tip6-allnodes
 ff02::2\tip6-allrouters
 `;
 
-export function hostsFile({ spec }: Pod, place: HostsPlace): string {
+export function hostsFile({ metadata, spec }: Pod, place: HostsPlace): string {
   const base = spec?.hostNetwork
     ? `# Kubernetes-managed hosts file (host network).\n${place.machineHosts}`
     : `# Kubernetes-managed hosts file.\n${LOOPBACK}${ownLines(place)}`;
-  const aliases = (spec?.hostAliases ?? []).map(
+  const gateways = parseHostGateway(metadata.annotations?.[HOST_GATEWAY] ?? "");
+  const gateway = gateways.length > 0 ? [{ ip: place.hostIp, hostnames: gateways }] : [];
+  const aliases = [...(spec?.hostAliases ?? []), ...gateway].map(
     ({ ip, hostnames = [] }) => `${ip}\t${hostnames.join("\t")}\n`,
   );
   if (aliases.length === 0) return base;

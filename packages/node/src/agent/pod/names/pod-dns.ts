@@ -3,6 +3,7 @@
  * cluster, of the machine, or of the pod's spec. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { NAMES, PEERS_SUBDOMAIN } from "@sagong/api/types";
 import type { DnsConfig } from "../../runtime/runtime.js";
 
 export interface ClusterNames {
@@ -45,9 +46,18 @@ function baseOf({ metadata, spec }: Pod, cluster: ClusterNames, machine: DnsConf
     policy === "ClusterFirstWithHostNet" || (policy === "ClusterFirst" && !spec?.hostNetwork);
   if (!asksCluster || cluster.servers.length === 0) return machine;
   const services = `svc.${cluster.domain}`;
+  // This domain tells the cluster's DNS which pod asks, even if a proxy hides the pod's address.
+  const hasPeers = metadata.annotations?.[NAMES] !== undefined;
+  const peers = hasPeers ? [`${metadata.uid}.${PEERS_SUBDOMAIN}.${cluster.domain}`] : [];
   return {
     servers: cluster.servers,
-    searches: [`${metadata.namespace}.${services}`, services, cluster.domain, ...machine.searches],
+    searches: [
+      ...peers,
+      `${metadata.namespace}.${services}`,
+      services,
+      cluster.domain,
+      ...machine.searches,
+    ],
     options: CLUSTER_OPTIONS,
   };
 }

@@ -25,6 +25,7 @@ import {
 } from "./cni-config.js";
 import { callPlugin, type CniResult, type PluginCall } from "./cni-plugin.js";
 import { connectInNamespace } from "./connect-in-namespace.js";
+import { redirectDockerDns } from "./docker-dns-address.js";
 import { isNamespace, removeNamespace } from "./keep-namespace.js";
 import {
   listNamespaces,
@@ -136,6 +137,7 @@ export class CniNetwork implements PodNetwork {
     this.#attached.add(pod.id);
     try {
       await makeNamespace(attachment.namespace, pod.userNamespace);
+      await this.#addDockerDns(pod, attachment);
       const result = await this.#add(pod, attachment);
       writeRecordFile(join(pod.folder, RECORD), { ...attachment, result });
       const ips = (result?.ips ?? []).map(({ address }) => address.replace(/\/.*$/, ""));
@@ -148,6 +150,16 @@ export class CniNetwork implements PodNetwork {
       const message = `failed to setup network for sandbox "${pod.id}": ${errorText(error)}`;
       throw new RuntimeError("SandboxError", message, { cause: error });
     }
+  }
+
+  /** A failure is only logged, because few programs need the address. */
+  async #addDockerDns({ config }: PodPlace, { namespace }: Attachment): Promise<void> {
+    const [server] = config.dns?.servers ?? [];
+    if (!config.hasDockerDns || server === undefined) return;
+    await redirectDockerDns(namespace, server).catch((error: unknown) => {
+      const fields = { pod: config.name, error: errorText(error) };
+      this.#dependencies.logger.warn("DNS does not answer at 127.0.0.11 in a pod", fields);
+    });
   }
 
   async resume(pod: PodPlace): Promise<boolean> {

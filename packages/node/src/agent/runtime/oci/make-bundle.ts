@@ -6,6 +6,7 @@ import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { readGroup } from "../cgroups/pod-cgroups.js";
 import { readOwnCapabilities } from "../proc-files.js";
 import { type ContainerConfig, type PodSandbox, RuntimeError } from "../runtime.js";
+import { hostnameFileOf } from "../sandboxes/hostname-file.js";
 import { resolvConfOf } from "../sandboxes/resolv-file.js";
 import { readAppArmor } from "./app-armor.js";
 import { readUserFiles } from "./image-files.js";
@@ -73,6 +74,7 @@ export function makeBundle(config: ContainerConfig, place: BundlePlace): Bundle 
       hasUnifiedGroups: hasUnifiedGroups(),
     },
     resolvConfPath: resolvConfOf(podFolder),
+    hostnamePath: hostnameFileOf(podFolder),
   });
   const record = {
     id,

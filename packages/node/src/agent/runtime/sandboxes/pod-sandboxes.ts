@@ -15,6 +15,7 @@ import {
 import { type PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import { readIdMaps } from "@sagong/base/real";
 import type { PodNetwork, PodPlace } from "../network/pod-network.js";
+import { writeHostnameFile } from "./hostname-file.js";
 import { writeResolvConf } from "./resolv-file.js";
 import { openUserNamespace, removeUserNamespace } from "./user-namespace.js";
 
@@ -77,6 +78,7 @@ export class PodSandboxes {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     try {
       writeResolvConf(folder, config.dns);
+      writeHostnameFile(folder, config.hostname);
       const ips = await this.#attach({ id, folder, config });
       const createdAtMs = known?.createdAtMs ?? clock.wallMs();
       this.#save({ id, config, createdAtMs, ip: ips[0] ?? "", ips, ...this.#state(true) });

@@ -56,6 +56,7 @@ export interface ContainerPlace {
     readonly hasUnifiedGroups: boolean;
   };
   readonly resolvConfPath: string | undefined;
+  readonly hostnamePath?: string | undefined;
 }
 
 const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -171,6 +172,7 @@ function mountsOf(config: ContainerConfig, place: ContainerPlace): readonly Moun
   const own = new Set(config.mounts.map(({ containerPath }) => containerPath));
   const files = [
     ["/etc/hosts", config.hostsPath],
+    ["/etc/hostname", place.hostnamePath],
     ["/etc/resolv.conf", resolvConfPath],
   ].flatMap(([containerPath = "", hostPath]) =>
     hostPath === undefined || own.has(containerPath)

@@ -1,0 +1,114 @@
+/** Finds the networks of a project's services, and the services that cannot reach each other. Pure. */
+import { isPeerName, PEER_NAME_FORM } from "@sagong/api/types";
+import { Fields, unexpected } from "../source/fields.js";
+import type { ComposeContext, NamedService } from "./compose-context.js";
+
+export interface Network {
+  /** The name that Docker gives it, such as `shop_default`. */
+  readonly name: string;
+  readonly isInternal: boolean;
+}
+
+export interface Membership extends Network {
+  /** The service's settings for this network. Undefined with `network_mode`. */
+  readonly settings?: Fields;
+}
+
+type Service = Pick<NamedService, "name" | "service">;
+
+const NO_FIXED_ADDRESSES = "is chosen by the cluster: use the name of the service";
+const NETWORK_FIELDS: Readonly<Record<string, string>> = {
+  driver_opts: "has no equivalent: all pods are in the cluster's network",
+  enable_ipv6: "has no effect: the names of services lead to IPv4 addresses",
+  ipam: "has no effect: the cluster chooses the addresses",
+};
+const MEMBERSHIP_FIELDS: Readonly<Record<string, string>> = {
+  driver_opts: "has no equivalent: all pods are in the cluster's network",
+  gw_priority: "has no effect: a pod has one interface",
+  interface_name: "has no effect: a pod has one interface, eth0",
+  ipv4_address: NO_FIXED_ADDRESSES,
+  ipv6_address: NO_FIXED_ADDRESSES,
+  link_local_ips: NO_FIXED_ADDRESSES,
+  mac_address: "is chosen by the network",
+};
+
+/** The networks of each service, by its name. Undefined for a service in the machine's network. */
+export function networksOf(
+  services: readonly Service[],
+  context: ComposeContext,
+): ReadonlyMap<string, readonly Membership[] | undefined> {
+  const byName = new Map(services.map(({ name, service }) => [name, service]));
+  const find = (service: Fields, above: readonly Fields[]): readonly Membership[] | undefined => {
+    const mode = service.text("network_mode") ?? "";
+    if (mode === "host") return undefined;
+    if (mode === "none") return [];
+    if (mode === "" || mode === "default") return ownNetworks(service, context);
+    if (!/^(?:service|container):/.test(mode))
+      return [{ name: bridgeName(mode), isInternal: false }];
+    const owner = mode.startsWith("service:")
+      ? byName.get(mode.slice("service:".length))
+      : undefined;
+    if (!owner || above.includes(owner)) return [readNetwork("default", context)];
+    return find(owner, [...above, service])?.map(({ name, isInternal }) => ({ name, isInternal }));
+  };
+  for (const { service } of services) remarkOnMode(service);
+  return new Map(services.map(({ name, service }) => [name, find(service, [])]));
+}
+
+/** Any other `network_mode` is the name of a network. `bridge` is Docker's default network. */
+function bridgeName(mode: string): string {
+  return isPeerName(mode) ? mode : "bridge";
+}
+
+function remarkOnMode(service: Fields): void {
+  const mode = service.text("network_mode") ?? "";
+  if (/^(?:|default|host|none|bridge)$/.test(mode)) return;
+  const [, other] = /^(?:service|container):(.*)$/.exec(mode) ?? [];
+  service.remarks.lose(
+    service.at("network_mode"),
+    other === undefined
+      ? `${mode} is not joined: the service runs in the cluster's network`
+      : `the service gets a network of its own: it does not share localhost, ports or routes (such as a VPN) with ${other}`,
+  );
+}
+
+/** Networks with a higher priority come first. */
+function ownNetworks(service: Fields, context: ComposeContext): readonly Membership[] {
+  const networks = service.fields("networks");
+  const priorityOf = (key: string): number => networks.fields(key).number("priority") ?? 0;
+  const keys = networks.keys.length === 0 ? ["default"] : networks.keys.toSorted();
+  return keys
+    .toSorted((one, other) => priorityOf(other) - priorityOf(one))
+    .map((key) => {
+      const settings = networks.fields(key);
+      settings.pass("aliases", "priority");
+      settings.loseRest(MEMBERSHIP_FIELDS);
+      return { ...readNetwork(key, context), settings };
+    });
+}
+
+function readNetwork(key: string, { project, remarks, live }: ComposeContext): Network {
+  const network = new Fields(project.networks, "networks", remarks).fields(key);
+  const isOldForm = typeof network.tree("external") === "object";
+  const isExternal = isOldForm || network.flag("external") === true;
+  const given = isOldForm ? network.fields("external").text("name") : undefined;
+  const name = network.text("name") || given || (isExternal ? key : `${project.name}_${key}`);
+  if (!isPeerName(name)) throw unexpected(network.at("name"), name, PEER_NAME_FORM);
+  if (isExternal) {
+    const text = "connects only services in the same namespace: other names do not resolve";
+    if (live) remarks.lose(network.at("external"), text);
+    else remarks.note(network.at("external"), text);
+  }
+  const driver = network.text("driver") ?? "";
+  if (!/^(?:|bridge|overlay)$/.test(driver))
+    remarks.lose(
+      network.at("driver"),
+      `${driver} is not used: all pods are in the cluster's network`,
+    );
+  if (network.flag("enable_ipv4") === false)
+    remarks.lose(network.at("enable_ipv4"), "has no effect: pods have IPv4 addresses");
+  const isInternal = network.flag("internal") === true;
+  network.pass("attachable", "labels");
+  network.loseRest(NETWORK_FIELDS);
+  return { name, isInternal };
+}

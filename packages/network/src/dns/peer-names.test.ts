@@ -1,0 +1,157 @@
+import { NAMESPACES, PODS, SERVICES } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
+import { ControllerContext } from "@sagong/client/controller";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
+import { decode, encode, type Packet } from "dns-packet";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { informerDirectory } from "./informer-directory.js";
+import { informerPeers } from "./informer-peers.js";
+import { Responder } from "./responder.js";
+import { ClusterZone } from "./zone/cluster-zone.js";
+import { PeerNames } from "./zone/peer-names.js";
+
+const [WEB, API, DB, OTHER, PLAIN] = ["10.1.0.1", "10.1.0.2", "10.1.0.3", "10.1.0.4", "10.1.0.5"];
+const NODE = "192.0.2.1";
+/** Without upstream servers, names outside of the cluster are refused. */
+const [NXDOMAIN, FORWARDED] = [3, 5];
+
+const clock = new VirtualClock();
+let cluster: MemoryCluster;
+let context: ControllerContext;
+let responder: Responder;
+let web: Pod;
+
+interface PodChoice {
+  readonly namespace?: string;
+  readonly annotations?: Readonly<Record<string, string>>;
+  readonly status?: Pod["status"];
+}
+
+function createPod(name: string, names: string | undefined, choice: PodChoice = {}): Promise<Pod> {
+  const { namespace = "default" } = choice;
+  const own = names === undefined ? {} : { "sagong.dev/names": names };
+  return cluster.client.create(PODS, {
+    metadata: { namespace, name, annotations: { ...own, ...choice.annotations } },
+    spec: { containers: [{ name: "c", image: "x" }] },
+  });
+}
+
+async function report(pod: Pod, ip: string, more: Pod["status"] = {}): Promise<Pod> {
+  const status = { phase: "Running", hostIP: NODE, podIP: ip, podIPs: [{ ip }], ...more };
+  return cluster.client.update(PODS, { ...pod, status }, { subresource: "status" });
+}
+
+async function run(name: string, ip: string, names?: string, choice: PodChoice = {}): Promise<Pod> {
+  return report(await createPod(name, names, choice), ip, choice.status);
+}
+
+async function reply(name: string, from: string, type: "A" | "AAAA" = "A"): Promise<Packet> {
+  const query = encode({ id: 1, questions: [{ type, name }] });
+  return decode((await responder.answer(query, "udp", from)) ?? Buffer.alloc(0));
+}
+
+/** The addresses of a name, or the response code. */
+async function ask(name: string, from: string): Promise<readonly unknown[] | number> {
+  const { flags = 0, answers = [] } = await reply(name, from);
+  const addresses = answers.flatMap((one) => (one.type === "A" ? one.data : []));
+  return flags & 15 || addresses.toSorted();
+}
+
+beforeAll(async () => {
+  cluster = await openMemoryCluster({ clock });
+  const { client } = cluster;
+  await client.create(NAMESPACES, { metadata: { name: "other" } });
+  const metadata = { namespace: "default", name: "db" };
+  await client.create(SERVICES, { metadata, spec: { clusterIP: "None" } });
+  web = await run("web", WEB, "front=web", {
+    annotations: { "sagong.dev/links": "backend=My_API" },
+  });
+  await run("api-x", API, "front=My_API,api.meet,kubernetes; back=My_API,inner", {
+    annotations: { "sagong.dev/hostname": "Host_1" },
+    status: { podIPs: [{ ip: API }, { ip: "fd00::2" }] },
+  });
+  await run("db-x", DB, "back=db");
+  await run("web", OTHER, "front=web,example.com", { namespace: "other" });
+  await run("plain", PLAIN);
+  await run("worker-a", "10.1.1.1", "front=worker,shop-worker-#");
+  await run("worker-b", "10.1.1.2", "front=worker,shop-worker-#");
+  await run("job", "10.1.1.3", "front=job", { status: { phase: "Succeeded" } });
+  await run("shared", "127.0.0.1", "front=shared");
+  const random = seededRandom(1);
+  context = new ControllerContext({ client, clock, random, logger: silentLogger });
+  const directory = informerDirectory(context);
+  const zone = new ClusterZone("cluster.local", directory);
+  const peers = new PeerNames(zone.name, informerPeers(context), directory);
+  const around = { clock, random, logger: silentLogger, forwarder: undefined };
+  responder = new Responder({ zone, peers, isReady: () => true, ...around });
+  await context.synced();
+});
+afterAll(async () => {
+  await context.close();
+  await cluster.close();
+});
+
+describe("DNS for pods with the annotation sagong.dev/names", () => {
+  it.each(["my_api", "MY_API", "api.meet", "my_api.front", "backend", "host_1"])(
+    "answers %s by the asker's address, and in its search domain",
+    async (name) => {
+      expect(await ask(name, WEB)).toEqual([API]);
+      expect(await ask(`${name}.${web.metadata.uid}.peers.cluster.local`, NODE)).toEqual([API]);
+    },
+  );
+
+  it("answers all replicas, each by its number, and each by its host name", async () => {
+    expect(await ask("worker", WEB)).toEqual(["10.1.1.1", "10.1.1.2"]);
+    expect(await ask("shop-worker-2", WEB)).toEqual(["10.1.1.2"]);
+    expect(await ask("worker-a", WEB)).toEqual(["10.1.1.1"]);
+    expect(await ask("shop-worker-3", WEB)).toBe(FORWARDED);
+  });
+
+  it("gives no IPv6 address for a pod that has an IPv4 address", async () => {
+    expect(await reply("my_api", WEB, "AAAA")).toMatchObject({ rcode: "NOERROR", answers: [] });
+  });
+
+  it("hides names of other networks, and the links of other pods", async () => {
+    expect(await ask("db", API)).toEqual([DB]);
+    expect(await ask("db.default.svc.cluster.local", API)).toEqual([DB]);
+    expect(await ask("db.default.svc.cluster.local", WEB)).toBe(NXDOMAIN);
+    for (const name of ["db", "inner", "my_api.back"]) expect(await ask(name, WEB)).toBe(FORWARDED);
+    expect(await ask("backend", API)).toBe(FORWARDED);
+  });
+
+  it("shows no name to other namespaces, plain pods or shared addresses", async () => {
+    expect(await ask("web", OTHER)).toEqual([OTHER]);
+    expect(await ask("example.com", WEB)).toBe(FORWARDED);
+    for (const from of [OTHER, PLAIN, NODE, "127.0.0.1"]) {
+      expect(await ask("my_api", from)).toBe(FORWARDED);
+      expect(await ask("my_api.default.svc.cluster.local", from)).toBe(NXDOMAIN);
+    }
+  });
+
+  it("does not replace the full name of a Service with a cluster IP", async () => {
+    const name = "kubernetes.default.svc.cluster.local";
+    expect(await ask(name, WEB)).toEqual(await ask(name, NODE));
+  });
+
+  it("denies an ended pod in a response that is not cached", async () => {
+    expect(await reply("job", WEB)).toMatchObject({ rcode: "NXDOMAIN", authorities: [] });
+  });
+
+  it("holds the query of a pod until its address is known", async () => {
+    const late = await createPod("late", "front=late");
+    const answer = ask(`web.${late.metadata.uid}.peers.cluster.local`, NODE);
+    await report(late, "10.1.2.1");
+    await expect.poll(() => ask("late", WEB)).toEqual(["10.1.2.1"]);
+    await clock.advance(20);
+    expect(await answer).toEqual([WEB]);
+  });
+
+  it("gets no invalid annotation, because the API refuses it", async () => {
+    await expect(createPod("bad", "front=a b")).rejects.toThrow(
+      /annotations\[sagong.dev\/names\].*"a b" is invalid, expected a name/,
+    );
+    const many = Array.from({ length: 257 }, (_, at) => `n${at}`).join(",");
+    await expect(createPod("bad", `front=${many}`)).rejects.toThrow("expected at most 256");
+  });
+});
