@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { container, imported, pod } from "./testing/imported.js";
 
+const NEW_VOLUMES =
+  "volumes: new volumes begin with the image's files on Sagong, and are empty on other clusters";
+
 describe("importFiles() of a compose file", () => {
   it("converts a database to a StatefulSet with its claim, password and service", () => {
     const { objects, losses, notes } = imported(`
@@ -14,7 +17,7 @@ services:
     healthcheck: {test: pg_isready -U postgres, interval: 5s, timeout: 500ms, retries: 10}
 volumes: {data: }
 `);
-    expect({ losses, notes }).toEqual({ losses: [], notes: [] });
+    expect({ losses, notes }).toEqual({ losses: [], notes: [NEW_VOLUMES] });
     expect(objects).toEqual({
       "Secret/db-secrets": {
         apiVersion: "v1",
@@ -32,7 +35,10 @@ volumes: {data: }
           template: {
             metadata: {
               labels: { app: "db" },
-              annotations: { "sagong.dev/names": "shop_default=db,shop-db-#" },
+              annotations: {
+                "sagong.dev/names": "shop_default=db,shop-db-#",
+                "sagong.dev/copy-from-image": "/var/lib/postgresql/data",
+              },
             },
             spec: {
               enableServiceLinks: false,
@@ -117,7 +123,7 @@ services:
       - /var/run/docker.sock:/var/run/docker.sock
     tmpfs: /run:size=64m
     secrets: [{source: key, target: api_key, mode: 0400}]
-secrets: {key: {file: ./key.txt}}
+secrets: {key: {content: s3cret}}
 `,
       "web/main.js": "1",
       "nginx.conf": "events {}\n",
@@ -207,7 +213,7 @@ services:
     healthcheck: {test: "echo $$(A)"}
     develop: {watch: [{action: sync, path: ., target: /app}]}
     secrets: [{source: key, mode: 0o440}]
-secrets: {key: {file: ./key.txt}}
+secrets: {key: {content: x}}
 `,
       "key.txt": "s3cret",
       "my.env": "B=2",
@@ -264,11 +270,12 @@ secrets: {key: {external: true}}
       "volumes.old: the PersistentVolumeClaim shop-old must exist in the cluster",
       "volumes.new: the PersistentVolumeClaim shop-new must exist in the cluster",
       "services.web.volumes[2]: /shop/conf/a.toml is copied into the ConfigMap a-toml, which pods cannot change: import again after an edit",
+      NEW_VOLUMES,
       "secrets.key: must exist in the cluster: kubectl create secret generic key --from-file=key=FILE",
     ]);
   });
 
-  it("shares a volume between services on any node, and warns that it is empty", () => {
+  it("shares a volume between services on any node, and says that other clusters leave it empty", () => {
     const { objects, notes } = imported(
       "services: {php: {image: php, volumes: ['app:/app']}, web: {image: nginx, volumes: ['app:/app:ro']}}\nvolumes: {app: }",
     );
@@ -282,8 +289,6 @@ secrets: {key: {external: true}}
     expect(objects["PersistentVolumeClaim/app"]).toMatchObject({
       spec: { accessModes: ["ReadWriteMany"] },
     });
-    expect(notes).toEqual([
-      "volumes: app is empty at first: Docker copies the image's files into it; in Kubernetes, use an init container for this",
-    ]);
+    expect(notes).toEqual([NEW_VOLUMES]);
   });
 });

@@ -4,7 +4,7 @@
  * already have Kubernetes' format.
  */
 import type { Container, EnvVar, PodSpec, Volume } from "@sagong/api/gen/core-v1";
-import type { AwaitedWorkload } from "@sagong/api/types";
+import type { AwaitedWorkload, FileOwner } from "@sagong/api/types";
 import type { Build } from "./build.js";
 
 export interface Workload {
@@ -121,6 +121,9 @@ export interface Mount {
   readonly isReadOnly: boolean;
   /** Mounts only this file or folder of the storage. */
   readonly subPath?: string | undefined;
+  /** Whether a new volume begins with the image's files at `path`. */
+  readonly copiesImage?: boolean;
+  readonly propagation?: "HostToContainer" | "Bidirectional";
   readonly storage: Storage;
 }
 
@@ -136,7 +139,12 @@ export type Storage =
     }
   /** A volume that belongs to the pod or to its node. */
   | { readonly kind: "direct"; readonly name: string; readonly volume: Omit<Volume, "name"> }
-  | { readonly kind: "data"; readonly set: DataSet; readonly mode?: number | undefined };
+  | {
+      readonly kind: "data";
+      readonly set: DataSet;
+      readonly mode?: number | undefined;
+      readonly owner?: FileOwner | undefined;
+    };
 
 /** A ConfigMap or a Secret. */
 export interface DataSet {

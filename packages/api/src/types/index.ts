@@ -15,17 +15,6 @@ export {
 } from "./csi-volume.js";
 export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.js";
 export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
-export {
-  type Health,
-  HEALTH_CHECK,
-  HEALTH_CONDITION,
-  HEALTH_DEFAULTS,
-  healthCheckText,
-  healthFinding,
-  healthOf,
-  type HealthSettings,
-  parseHealthCheck,
-} from "./health-check-annotation.js";
 export { isHostImage } from "./host-image.js";
 export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
 export { MIRROR_ANNOTATION } from "./mirror-pod.js";
@@ -81,14 +70,6 @@ export { podTotals, type ResourceList } from "./pod-totals.js";
 export { isExtended } from "./resource-name.js";
 export { amountOf } from "./resource-requirements.js";
 export {
-  parseRestartPolicy,
-  RESTART_POLICY,
-  RESTART_POLICY_FORMS,
-  type RestartPolicy,
-  restartPolicyOf,
-  restartPolicyText,
-} from "./restart-policy-annotation.js";
-export {
   IDLE_TIMEOUT,
   ON_DEMAND,
   parseIdleTimeoutMs,
@@ -96,14 +77,6 @@ export {
   USE_REPORT_MS,
 } from "./scale-to-zero.js";
 export { portsOf } from "./service-ports.js";
-export {
-  findDependencyFailure,
-  hasFinished,
-  hasStarted,
-  type ServiceState,
-  serviceState,
-  serviceStateText,
-} from "./service-state.js";
 export { classNameOf } from "./storage-class-name.js";
 export { checkSpread } from "./topology-spread.js";
 export {
@@ -113,6 +86,24 @@ export {
   updatedFilesText,
   UPDATES_MAX,
 } from "./updated-files.js";
+export {
+  GROUP_ADD,
+  parseGroupAdd,
+  parseIdOrName,
+  parseRunAs,
+  RUN_AS,
+  type UserAndGroup,
+} from "./user-annotations.js";
+export {
+  COPY_FROM_IMAGE,
+  type FileOwner,
+  IMAGE_VOLUMES,
+  parseCopyFromImage,
+  parseImageVolumes,
+  parseVolumeOwners,
+  VOLUME_OWNERS,
+  volumeOwnersText,
+} from "./volume-annotations.js";
 export {
   BIND_COMPLETED,
   bindingPatch,
@@ -149,8 +140,6 @@ export {
 } from "./volume-snapshot-names.js";
 export {
   type AwaitedWorkload,
-  awaitedBy,
-  isWaitingForWorkloads,
   parseWaitFor,
   WAIT_FOR,
   type WaitCondition,

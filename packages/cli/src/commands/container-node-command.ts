@@ -4,15 +4,13 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { json } from "node:stream/consumers";
 import { realClock } from "@sagong/base/real";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { findKubeconfig } from "@sagong/client/rest";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import { clusterReady, recordedMembers } from "@sagong/orchestrator/parts";
 import { inForeground } from "../cluster/run-cluster.js";
-import { createVolumes } from "../dev/watch/prepare-shared-folders.js";
-import type { ClusterAccess, VolumesRequest } from "../in-container/node-messages.js";
+import type { ClusterAccess } from "../in-container/node-messages.js";
 import { openRelays, readContainerNetwork, userFilter } from "../in-container/port-relay.js";
 import { clusterPorts, containerLayout, INNER_DATA_DIR } from "../in-container/run-arguments.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";
@@ -21,7 +19,7 @@ import { startCommand } from "./start.js";
 const STORE_FILES = ["ca.crt", "admin.crt", "admin.key"];
 
 const ACTIONS: ReadonlyMap<string, (io: Io) => Promise<unknown>> = new Map(
-  Object.entries({ access, images, volumes }),
+  Object.entries({ access, images }),
 );
 
 export async function containerNodeCommand(
@@ -70,14 +68,6 @@ async function access({ signal }: Io): Promise<ClusterAccess> {
 async function images(io: Io): Promise<Readonly<Record<string, string>>> {
   const all = await (await openStore(io)).list();
   return Object.fromEntries(all.map(({ name, target }) => [name, target.digest]));
-}
-
-async function volumes(io: Io): Promise<true> {
-  const request = (await json(io.stdin)) as VolumesRequest; // Written by the same version.
-  const store = await openStore(io);
-  const image = await store.find(request.image);
-  await createVolumes(request, request.folder, { store, image, signal: io.signal });
-  return true;
 }
 
 function openStore({ env }: Io): Promise<ImageStore> {

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { type Clock, errorText } from "@sagong/base";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
+import type { ImageStore, NamedImage } from "@sagong/node/images";
 import {
   claimDataDir,
   ClusterError,
@@ -19,16 +20,16 @@ import { runInBackground } from "../cluster/start-detached.js";
 import { flagsWithoutEffect } from "../daemon/cluster-flags.js";
 import { checkPodNetworks } from "../daemon/pod-networks.js";
 import type { Io } from "../terminal.js";
-import type { createVolumes } from "./watch/prepare-shared-folders.js";
 
 export interface DevCluster {
   readonly kubeconfig: string;
   /** Whether this program has started it. */
   readonly isOwn: boolean;
-  /**
-   * Provides a remote node with the image and the volumes of a service. Default: `createVolumes()`.
-   */
-  readonly prepareNode?: typeof createVolumes;
+  /** Copies an image to a node that does not use this machine's store. */
+  readonly shareImage?: (
+    image: NamedImage,
+    from: { readonly store: ImageStore; readonly signal: AbortSignal },
+  ) => Promise<void>;
   stop(): Promise<void>;
 }
 

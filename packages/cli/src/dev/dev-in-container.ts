@@ -1,10 +1,9 @@
 /**
  * `sagong dev` with its cluster in a container. The command itself stays on this machine, so that
  * builds, logins, file watches, published ports and tests work as they do without a container. Only
- * images and named volumes must be copied into the container.
+ * images must be copied into the container.
  */
 import { statSync } from "node:fs";
-import { join } from "node:path";
 import {
   freePortOffset,
   imageObstacle,
@@ -17,14 +16,13 @@ import {
   type ContainerChoice,
   type ContainerFlags,
 } from "../in-container/container-flags.js";
-import type { VolumesRequest } from "../in-container/node-messages.js";
 import { offerContainer } from "../in-container/offer-container.js";
 import { shareImage } from "../in-container/share-image.js";
 import { requirePodNetwork } from "../in-container/start-in-container.js";
 import type { Io } from "../terminal.js";
 import type { DevCluster } from "./dev-cluster.js";
-import { type DevProject, VOLUMES } from "./load-project.js";
-import { type createVolumes, mountedPaths } from "./watch/prepare-shared-folders.js";
+import type { DevProject } from "./load-project.js";
+import { mountedPaths } from "./watch/prepare-shared-folders.js";
 
 interface DevChoice extends ContainerFlags {
   readonly dataDir: string;
@@ -77,19 +75,10 @@ async function openCluster(
     return cluster.start({ ...options, members: members ?? 1, portOffset, folders, startArgs });
   };
   const { kubeconfig } = await (isOwn ? start() : cluster.ready());
-  const prepareNode: typeof createVolumes = async ({ mounts }, folder, { image, ...around }) => {
-    if (!image) return;
-    await shareImage(cluster, image, around);
-    if (!mountedPaths(mounts).some(({ source }) => source.startsWith(join(dataDir, VOLUMES))))
-      return;
-    const request: VolumesRequest = { mounts, folder, image: image.name };
-    const input = [Buffer.from(JSON.stringify(request))];
-    await cluster.sagong(["container-node", "volumes"], { signal: around.signal, input });
-  };
   return {
     kubeconfig,
     isOwn,
-    prepareNode,
+    shareImage: (image, around) => shareImage(cluster, image, around),
     stop: () => (isOwn ? cluster.stop() : Promise.resolve()),
   };
 }

@@ -26,13 +26,14 @@ import { ServiceBuilds } from "../images/services/service-builds.js";
 import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
 import { type App, deploy } from "./deploy.js";
+import type { DevCluster } from "./dev-cluster.js";
 import { type Development, developmentObject } from "./development-object.js";
 import { type DevProject, VOLUMES } from "./load-project.js";
 import { namesObstacle } from "./names-obstacle.js";
 import { portWishes } from "./port-wishes.js";
 import type { RunningApp } from "./running-app.js";
 import { copyPath, stagedPath } from "./watch/copy-path.js";
-import { createVolumes, stageFiles } from "./watch/prepare-shared-folders.js";
+import { stageFiles } from "./watch/prepare-shared-folders.js";
 import { effectOf } from "./watch/sync-or-rebuild.js";
 import type { EndWatch } from "./watch/watch-path.js";
 import { type FileChange, initialPaths, watchRules, watchSources } from "./watch/watch-rules.js";
@@ -45,7 +46,7 @@ export interface LiveProjectOptions extends CommandContext {
   readonly podsWork: Promise<void>;
   /** Label of the project's objects. */
   readonly label: string;
-  readonly prepareNode?: typeof createVolumes | undefined;
+  readonly shareImage?: DevCluster["shareImage"] | undefined;
   /** Image builds that started together with the command. */
   readonly early: ServiceBuilds;
   /** Maximum time until all services are ready. */
@@ -204,7 +205,7 @@ export class LiveProject {
 
   /** Waits for the service's image, and prepares the files that it shares. */
   async #prepare(workload: Workload, builds: ServiceBuilds): Promise<void> {
-    const { io, clock, dataDir, prepareNode = createVolumes } = this.#options;
+    const { io, clock, dataDir, shareImage } = this.#options;
     const { name, build } = workload;
     const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
     const image = await (build ? builds.imageOf(workload) : this.#pull(workload, store));
@@ -216,10 +217,9 @@ export class LiveProject {
     this.#prepared.set(name, preparation);
     // Running containers keep their old folder. The new folder makes the cluster replace them.
     const folder = join(dataDir, SHARED, name, String(this.#shared++));
-    const isLocal = prepareNode === createVolumes;
-    const withoutRoot = isLocal && needsNamespace() && hasManyIds() ? io : undefined;
+    const withoutRoot = !shareImage && needsNamespace() && hasManyIds();
     const context = { store, image, signal: io.signal, withoutRoot };
-    await prepareNode(workload, join(dataDir, VOLUMES), context);
+    if (image) await shareImage?.(image, context);
     const staged = await stageFiles(workload, { ...context, folder });
     this.#developments.set(name, { image: digest, staged });
     for (const rule of workload.watch ?? []) {

@@ -161,7 +161,7 @@ async function runApp(
     early,
     podsWork: podCheck.ended,
     timeoutMs,
-    prepareNode: cluster.prepareNode,
+    shareImage: cluster.shareImage,
     load,
     label: projectLabel(options.paths),
   });

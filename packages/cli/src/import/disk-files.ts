@@ -42,6 +42,7 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
       if (!found) return undefined;
       return found.isFile() ? "file" : found.isDirectory() ? "folder" : "other";
     },
+    accessOf: (path) => (process.platform === "linux" ? statSync(path) : undefined),
     namesIn: (folder) => readdirSync(folder).toSorted(),
     bytes: (path) => (statSync(path).size > MAX_DATA_BYTES ? undefined : readFileSync(path)),
   };

@@ -1,5 +1,4 @@
 /** The messages between `sagong` outside and inside of the container. */
-import type { Workload } from "@sagong/compose";
 
 /** Answer of `access`. Certificates and keys are in PEM format. */
 export interface ClusterAccess {
@@ -8,10 +7,4 @@ export interface ClusterAccess {
   readonly pair: { readonly cert: string; readonly key: string };
   /** Files of the store's administrator, by name. */
   readonly storeFiles: Readonly<Record<string, string>>;
-}
-
-/** Input of `volumes`. */
-export interface VolumesRequest extends Pick<Workload, "mounts"> {
-  readonly folder: string;
-  readonly image: string;
 }

@@ -9,6 +9,11 @@ import type { ComposeProject } from "./load-project.js";
 export interface LiveSettings {
   /** Folder of this machine for named volumes. */
   readonly volumesFolder: string;
+  /**
+   * Chooses the name of a volume's folder, so that projects have separate volumes. A volume with
+   * `name` or `external` is shared by all projects. Default: `name`.
+   */
+  readonly volumeName?: ((name: string, isShared: boolean) => string) | undefined;
 }
 
 /** Data that the conversions of all services share. */

@@ -1,6 +1,5 @@
 /** Converts a compose project to workloads. Pure except for the files that it reads. */
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
-import type { Remarks } from "../source/remarks.js";
 import { splitLabels } from "../source/split-labels.js";
 import type { Workload } from "../workload.js";
 import { checkReferences } from "./check-references.js";
@@ -14,11 +13,12 @@ import type { ComposeInput, ComposeProject } from "./load-project.js";
 import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
 import { lifeOf } from "./service-life.js";
-import { mountsOf } from "./service-mounts.js";
+import { mountAnnotations, mountsOf } from "./service-mounts.js";
 import { workloadNetworks } from "./service-names.js";
 import { portsOf } from "./service-ports.js";
 import { routesOf } from "./service-routes.js";
 import { containerSettings, podSettings, some } from "./service-settings.js";
+import { userAnnotations } from "./service-user.js";
 import { variablesOf } from "./service-variables.js";
 import { UNSUPPORTED_FIELDS } from "./unsupported-fields.js";
 
@@ -50,28 +50,10 @@ export function readCompose(project: ComposeProject, choice: ComposeChoice): rea
   const labels = new Map(named.map(({ name, label }) => [name, label]));
   const needs = needsOf(named.map(({ service }) => service));
   const networks = workloadNetworks(named, context);
-  const workloads = named.map(({ name, service, label }) => ({
+  return named.map(({ name, service, label }) => ({
     ...readService({ name, service, label, needs, labels }, context),
     network: networks.get(name),
   }));
-  remarkOnSharedVolumes(workloads, remarks);
-  return workloads;
-}
-
-/**
- * Adds a remark for each volume that several services use. Such a volume often passes files from
- * one service's image to another service.
- */
-function remarkOnSharedVolumes(workloads: readonly Workload[], remarks: Remarks): void {
-  const names = workloads.flatMap(({ mounts }) => [
-    ...new Set(mounts.flatMap(({ storage }) => (storage.kind === "claim" ? [storage.name] : []))),
-  ]);
-  for (const name of new Set(names.filter((one, at) => names.indexOf(one) !== at))) {
-    remarks.note(
-      "volumes",
-      `${name} is empty at first: Docker copies the image's files into it; in Kubernetes, use an init container for this`,
-    );
-  }
 }
 
 function readService(named: NamedService, context: ComposeContext): Workload {
@@ -84,6 +66,11 @@ function readService(named: NamedService, context: ComposeContext): Workload {
   const kept = Object.entries(given).filter(([key]) => !key.startsWith("traefik."));
   const readinessProbe = readinessOf(service);
   const { image, build } = imageOf(named, context);
+  const mounts = mountsOf(named, context);
+  const { labels, annotations } = splitLabels(Object.fromEntries(kept), {
+    path: service.at("labels"),
+    remarks: context.remarks,
+  });
   const workload: Workload = {
     name: label,
     sourceName: named.name,
@@ -100,11 +87,13 @@ function readService(named: NamedService, context: ComposeContext): Workload {
     variables,
     variableSets,
     ports,
-    mounts: mountsOf(service, context),
-    ...splitLabels(Object.fromEntries(kept), {
-      path: service.at("labels"),
-      remarks: context.remarks,
-    }),
+    mounts,
+    labels,
+    annotations: {
+      ...annotations,
+      ...userAnnotations(service),
+      ...mountAnnotations(mounts, context),
+    },
     rollout: rolloutOf(deploy),
     routes,
     waitsFor: awaitedWorkloads(service, named.labels),

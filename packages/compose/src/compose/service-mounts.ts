@@ -1,80 +1,129 @@
 /**
- * Converts `volumes`, `tmpfs`, `configs` and `secrets` of a service. Folders and files of this
- * machine are replaced by suitable objects. Configuration becomes a config map or secret, data
- * becomes a claim, and mounted source code is omitted if the image is built from it. Only other
- * paths remain paths of the node.
+ * Converts `volumes`, `volumes_from` and `tmpfs` of a service. Folders and files of this machine are
+ * replaced by suitable objects. Configuration becomes a config map or secret, data becomes a claim,
+ * and mounted source code is omitted if the image is built from it. Only other paths remain paths
+ * of the node.
  */
 import type { Volume } from "@sagong/api/gen/core-v1";
+import { IMAGE_VOLUMES } from "@sagong/api/types";
 import { dataKey, dataSetOf, readDataFiles } from "../source/data-files.js";
-import { Fields, memberPath, unexpected } from "../source/fields.js";
+import { type Fields, unexpected } from "../source/fields.js";
 import { dnsLabel } from "../source/object-names.js";
-import { sizeQuantity } from "../source/quantities.js";
-import { entryOf, isSourceMap } from "../source/source-tree.js";
-import type { DataSet, Mount, Storage } from "../workload.js";
+import type { Mount, Storage } from "../workload.js";
 import { entriesOf } from "./canonical-service.js";
-import type { ComposeContext } from "./compose-context.js";
+import type { ComposeContext, NamedService } from "./compose-context.js";
+import { CLAIM_SIZE, namedStorage, scratchStorage } from "./project-volumes.js";
 import { buildContextOf } from "./service-build.js";
+import { fileMounts } from "./service-files.js";
+import { isLender, lendersOf } from "./volumes-from.js";
 
-/** Default size of a claim, because compose files contain no sizes. */
-const CLAIM_SIZE = "1Gi";
-const SECRETS_FOLDER = "/run/secrets";
+type Service = Pick<NamedService, "name" | "service">;
 
-export function mountsOf(service: Fields, context: ComposeContext): readonly Mount[] {
-  const built = buildContextOf(service);
-  const volumes = entriesOf(service, "volumes").map((volume) =>
-    volumeMount(volume, built, context),
+export function mountsOf(named: Service, context: ComposeContext): readonly Mount[] {
+  const { service } = named;
+  const mounts = [
+    ...volumeMounts(named, context, []),
+    ...service.texts("tmpfs").map((text) => tmpfsMount(text)),
+    ...memoryMount(service),
+  ];
+  if (mounts.some(({ copiesImage }) => copiesImage)) {
+    context.remarks.note(
+      "volumes",
+      "new volumes begin with the image's files on Sagong, and are empty on other clusters",
+    );
+  }
+  // Like in Compose, a volume has priority over a config or secret with the same target.
+  const isFree = ({ path }: Mount): boolean => !mounts.some((one) => one.path === path);
+  return [...mounts, ...fileMounts(service, context).filter(isFree)];
+}
+
+/** A mounted folder of the project must not hide a `VOLUME` of the image, such as node_modules. */
+export function mountAnnotations(
+  mounts: readonly Mount[],
+  { live }: ComposeContext,
+): Readonly<Record<string, string>> {
+  const hasFolder = mounts.some(
+    ({ storage, copiesImage }) =>
+      !copiesImage &&
+      storage.kind === "direct" &&
+      storage.volume.hostPath?.type === "DirectoryOrCreate",
   );
-  const left = volumes.flatMap((one) => (typeof one === "string" ? [one] : []));
-  const kept = volumes
+  return live && hasFolder ? { [IMAGE_VOLUMES]: "true" } : {};
+}
+
+/** `borrowers` are the services whose `volumes_from` has led to this one. */
+function volumeMounts(
+  named: Service,
+  context: ComposeContext,
+  borrowers: readonly string[],
+): readonly Mount[] {
+  const volumes = entriesOf(named.service, "volumes").map((one) =>
+    volumeMount(one, named, context),
+  );
+  const left = volumes.filter((one) => typeof one === "string");
+  const own = volumes
     .filter((one) => typeof one !== "string")
     // An anonymous volume that protects a folder of the image (node_modules) is not needed without
     // the surrounding mount.
-    .filter(({ path, storage }) => !(isAnonymous(storage) && left.some((at) => isBelow(path, at))));
-  return [
-    ...kept,
-    ...service.texts("tmpfs").map((text) => tmpfsMount(text)),
-    ...memoryMount(service),
-    ...entriesOf(service, "configs").flatMap((one) => dataMount(one, "configs", context)),
-    ...entriesOf(service, "secrets").flatMap((one) => dataMount(one, "secrets", context)),
-  ];
+    .filter(({ path, storage }) => !(isScratch(storage) && left.some((at) => isBelow(path, at))));
+  const chain = [...borrowers, named.name];
+  const borrowed = lendersOf(named.service, context, chain).flatMap((lender) =>
+    volumeMounts(lender, context, chain)
+      .filter(({ storage }) => !isScratch(storage))
+      .map((mount) => ({
+        ...mount,
+        isReadOnly: mount.isReadOnly || lender.isReadOnly,
+        copiesImage: false,
+      })),
+  );
+  return [...new Map([...borrowed, ...own].map((mount) => [mount.path, mount])).values()];
 }
 
-const isAnonymous = (storage: Storage): boolean =>
+const isScratch = (storage: Storage): boolean =>
   storage.kind === "direct" && storage.volume.emptyDir !== undefined;
 
 const isBelow = (path: string, folder: string): boolean =>
   path === folder || path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);
 
 /** Converts a volume to a mount. Returns only the target path if the mount is omitted. */
-function volumeMount(
-  volume: Fields,
-  built: string | undefined,
-  context: ComposeContext,
-): Mount | string {
+function volumeMount(volume: Fields, named: Service, context: ComposeContext): Mount | string {
   const path = volume.text("target") ?? "";
-  const source = volume.text("source");
+  const source = volume.text("source") || undefined;
   const type = volume.text("type") ?? "volume";
   const isReadOnly = volume.flag("read_only") ?? false;
-  const subPath = volume.fields("volume").text("subpath") ?? volume.fields("image").text("subpath");
+  const [options, bind] = [volume.fields("volume"), volume.fields("bind")];
+  const subPath = options.text("subpath") || volume.fields("image").text("subpath") || undefined;
+  const copiesImage = !options.flag("nocopy") && path.startsWith("/");
   const size = volume.fields("tmpfs").text("size");
   const isOfProject = volume.flag("in_project") ?? false;
-  volume.pass("bind", "consistency");
-  volume.loseRest();
+  const bindOptions = readBindOptions(bind, named.service);
+  const mayCreate = bind.flag("create_host_path") ?? true;
+  volume.pass("consistency");
+  options.pass("labels");
+  for (const fields of [volume, options, volume.fields("image")]) fields.loseRest();
+  volume.fields("tmpfs").loseRest({ mode: "is always 0777" });
+  bind.loseRest({ recursive: "is always enabled", selinux: "changes no labels of files" });
+  if (subPath !== undefined && /^\/|(?:^|\/)\.\.(?:$|\/)/.test(subPath))
+    throw unexpected(volume.fields(type).at("subpath"), subPath, "a relative path without ..");
   const mount = { path, isReadOnly, ...(subPath === undefined ? {} : { subPath }) };
   if (type === "tmpfs")
     return { ...mount, storage: scratchStorage(path, { isMemory: true, size }) };
-  if (source === undefined) return { ...mount, storage: scratchStorage(path, {}) };
-  if (type === "bind") {
-    const found = boundStorage(source, {
-      ...context,
-      at: volume.path,
-      isReadOnly,
-      isOfProject,
-      built,
-    });
-    return found ? { ...mount, ...found } : path;
+  if (source === undefined) {
+    // Only a named volume can be shared with other pods.
+    const storage = isLender(named.name, context)
+      ? namedStorage(`${named.name}${path.replaceAll("/", "-")}`, context)
+      : scratchStorage(path, {});
+    return { ...mount, storage, copiesImage };
   }
-  if (type === "volume") return { ...mount, storage: namedStorage(source, context) };
+  if (type === "bind") {
+    if (context.live && !mayCreate && context.files.kindOf(source) === undefined)
+      throw unexpected(volume.at("source"), source, "an existing path: create_host_path is false");
+    const built = buildContextOf(named.service);
+    const binding = { ...context, at: volume.path, isReadOnly, isOfProject, built };
+    const found = boundStorage(source, binding);
+    return found ? { ...mount, ...bindOptions, ...found } : path;
+  }
+  if (type === "volume") return { ...mount, storage: namedStorage(source, context), copiesImage };
   const image: Omit<Volume, "name"> = { image: { reference: source } };
   if (type === "image")
     return { ...mount, storage: { kind: "direct", name: "image", volume: image } };
@@ -82,21 +131,15 @@ function volumeMount(
   return path;
 }
 
-function scratchStorage(
-  path: string,
-  { isMemory = false, size }: { readonly isMemory?: boolean; readonly size?: string | undefined },
-): Storage {
-  const sizeLimit = size === undefined ? undefined : sizeQuantity(size);
-  return {
-    kind: "direct",
-    name: dnsLabel(dataKey(path), "scratch"),
-    volume: {
-      emptyDir: {
-        ...(isMemory ? { medium: "Memory" } : {}),
-        ...(sizeLimit === undefined ? {} : { sizeLimit }),
-      },
-    },
-  };
+function readBindOptions(bind: Fields, service: Fields): Pick<Mount, "propagation"> {
+  const propagation = bind.text("propagation") ?? "private";
+  if (/^r?private$/.test(propagation)) return {};
+  if (!/^r?(?:slave|shared)$/.test(propagation))
+    throw unexpected(bind.at("propagation"), propagation, "rprivate, rslave or rshared");
+  if (propagation.endsWith("slave")) return { propagation: "HostToContainer" };
+  if (service.flag("privileged")) return { propagation: "Bidirectional" };
+  bind.remarks.lose(bind.at("propagation"), "works as rslave: rshared needs privileged");
+  return { propagation: "HostToContainer" };
 }
 
 /** Parses `/run` or `/run:size=64m,mode=755`. */
@@ -111,55 +154,6 @@ function memoryMount(service: Fields): readonly Mount[] {
   if (size === undefined) return [];
   const path = "/dev/shm";
   return [{ path, isReadOnly: false, storage: scratchStorage(path, { isMemory: true, size }) }];
-}
-
-function namedStorage(source: string, context: ComposeContext): Storage {
-  const { project, remarks, claims } = context;
-  const at = memberPath("volumes", source);
-  const volume = new Fields(entryOf(project.volumes, source), at, remarks);
-  const external = externalName(volume);
-  const name = volume.text("name") ?? source;
-  const options = volume.fields("driver_opts");
-  const [device, kind = "", how = ""] = ["device", "type", "o"].map(
-    (key) => options.text(key) || undefined,
-  );
-  const driver = volume.text("driver") ?? "local";
-  volume.pass("labels");
-  volume.loseRest();
-  if (device !== undefined && /(?:^|,)r?bind\b/.test(how)) {
-    return { kind: "direct", name: dnsLabel(name), volume: { hostPath: { path: device } } };
-  }
-  if (device !== undefined && kind.startsWith("nfs")) {
-    const server = /(?:^|,)addr=([^,]+)/.exec(how)?.[1] ?? device.split(":", 1)[0] ?? "";
-    const path = device.replace(/^[^:/]*:/, "");
-    return { kind: "direct", name: dnsLabel(name), volume: { nfs: { server, path } } };
-  }
-  if (kind === "tmpfs") return scratchStorage(source, { isMemory: true });
-  if (context.live) {
-    const path = `${context.live.volumesFolder}/${dnsLabel(external || name, "data")}`;
-    const hostPath = { path, type: "DirectoryOrCreate" };
-    return { kind: "direct", name: dnsLabel(name), volume: { hostPath } };
-  }
-  if (driver !== "local") {
-    remarks.lose(
-      volume.at("driver"),
-      `${driver} is a driver of Docker: the claim uses the default storage class`,
-    );
-  }
-  const isExternal = external !== undefined;
-  const claim = claims.take(dnsLabel(external || source, "data"), at);
-  if (isExternal) remarks.note(at, `the PersistentVolumeClaim ${claim} must exist in the cluster`);
-  return { kind: "claim", name: claim, size: CLAIM_SIZE, isExternal };
-}
-
-/**
- * The name in `external: true` or in the older `external: {name: …}`; undefined if the project
- * creates the object itself.
- */
-function externalName(fields: Fields): string | undefined {
-  const own = fields.text("name") ?? "";
-  if (isSourceMap(fields.tree("external"))) return fields.fields("external").text("name") ?? own;
-  return fields.flag("external") ? own : undefined;
 }
 
 interface Binding extends ComposeContext {
@@ -184,7 +178,8 @@ function boundStorage(
     volume: { hostPath: { path: source, ...(type === undefined ? {} : { type }) } },
   });
   // Like Docker, the agent creates a missing folder.
-  if (live) return { storage: host(kind === undefined ? "DirectoryOrCreate" : undefined) };
+  if (live)
+    return { storage: host((kind ?? "folder") === "folder" ? "DirectoryOrCreate" : undefined) };
   if (!isOfProject) return { storage: host() };
   if (kind === undefined || (kind === "folder" && files.namesIn(source).length === 0)) {
     if (isReadOnly || /\.\w+$/.test(source)) {
@@ -217,62 +212,4 @@ function boundStorage(
     ([first, second]) => first === 0x23 && second === 0x21,
   );
   return { storage: { kind: "data", set, mode: isProgram ? 0o755 : undefined }, ...subPath };
-}
-
-/** Mounts a config or secret of the project as a file in the container. */
-function dataMount(
-  reference: Fields,
-  part: "configs" | "secrets",
-  context: ComposeContext,
-): readonly Mount[] {
-  const source = reference.text("source") ?? "";
-  const target = reference.text("target") ?? (part === "secrets" ? source : `/${source}`);
-  const mode = modeOf(reference);
-  reference.pass("uid", "gid");
-  reference.loseRest();
-  const path = target.startsWith("/") ? target : `${SECRETS_FOLDER}/${target}`;
-  const set = projectData(source, part, context);
-  const subPath = Object.keys(set.entries ?? {})[0] ?? dataKey(source);
-  return [{ path, isReadOnly: true, subPath, storage: { kind: "data", set, mode } }];
-}
-
-/** Parses octal digits such as `0440` or `0o440`. */
-function modeOf(reference: Fields): number | undefined {
-  const text = reference.text("mode");
-  if (text === undefined) return undefined;
-  const [, digits] = /^(?:0o)?([0-7]{1,5})$/i.exec(text) ?? [];
-  if (digits === undefined)
-    throw unexpected(reference.at("mode"), text, "octal digits such as 0440");
-  return Number.parseInt(digits, 8);
-}
-
-function projectData(
-  source: string,
-  part: "configs" | "secrets",
-  { project, files, remarks, ...names }: ComposeContext,
-): DataSet {
-  const at = memberPath(part, source);
-  const data = new Fields(entryOf(project[part], source), at, remarks);
-  const external = externalName(data);
-  const isSecret = part === "secrets";
-  const registry = isSecret ? names.secrets : names.configMaps;
-  const name = registry.take(dnsLabel(external || (data.text("name") ?? source), "data"), at);
-  const command = `kubectl create ${isSecret ? "secret generic" : "configmap"} ${name} --from-file=${dataKey(source)}=FILE`;
-  const file = data.text("file");
-  const variable = data.text("environment");
-  const content =
-    data.text("content") ?? (variable === undefined ? undefined : project.variables[variable]);
-  data.pass("labels", "driver", "template_driver");
-  data.loseRest();
-  if (content !== undefined) return { name, isSecret, entries: { [dataKey(source)]: content } };
-  const read = file === undefined ? undefined : readDataFiles(file, files);
-  const [bytes] = Object.values(read?.entries ?? {});
-  if (bytes) return { name, isSecret, entries: { [dataKey(source)]: bytes } };
-  if (external !== undefined) remarks.note(at, `must exist in the cluster: ${command}`);
-  else {
-    const why =
-      variable === undefined ? `${file ?? "it"} does not exist` : `${variable} is not set`;
-    remarks.lose(at, `${why}: ${command}`);
-  }
-  return { name, isSecret };
 }

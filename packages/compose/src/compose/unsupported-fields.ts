@@ -24,5 +24,4 @@ export const UNSUPPORTED_FIELDS: Readonly<Record<string, string>> = {
   ulimits: "are set by the node's container runtime",
   userns_mode: "is hostUsers of a pod",
   uts: "has no equivalent",
-  volumes_from: "has no equivalent: list the volumes",
 };

@@ -2,7 +2,14 @@
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Container, EnvVar, PodTemplateSpec, Probe, Volume } from "@sagong/api/gen/core-v1";
-import { WAIT_FOR, waitForText } from "@sagong/api/types";
+import {
+  COPY_FROM_IMAGE,
+  type FileOwner,
+  VOLUME_OWNERS,
+  volumeOwnersText,
+  WAIT_FOR,
+  waitForText,
+} from "@sagong/api/types";
 import { ObjectNames } from "../source/object-names.js";
 import type { DataSet, Mount, Storage, Workload } from "../workload.js";
 import { claimTemplate } from "./data-objects.js";
@@ -74,23 +81,29 @@ function podOf({ spec }: PodTemplateSpec): NonNullable<PodTemplateSpec["spec"]> 
 
 function templateOf(workload: Workload, needs: WorkloadNeeds): PodTemplateSpec {
   const { name, labels, pod, mounts, waitsFor = [] } = workload;
-  const annotations = {
+  const annotations: Record<string, string> = {
     ...workload.annotations,
     ...workload.network?.annotations,
     ...(waitsFor.length > 0 ? { [WAIT_FOR]: waitForText(waitsFor) } : {}),
   };
   const names = new ObjectNames();
   const volumes = new Map<string, Volume>();
-  const volumeMounts = mounts.map(({ path, isReadOnly, subPath, storage }: Mount) => {
+  const owners = new Map<string, FileOwner>();
+  const volumeMounts = mounts.map(({ path, isReadOnly, subPath, propagation, storage }: Mount) => {
     const volume = volumeOf(storage, names, needs);
     if (volume.isMade) volumes.set(volume.name, volume.volume);
+    if (storage.kind === "data" && storage.owner) owners.set(volume.name, storage.owner);
     return {
       name: volume.name,
       mountPath: path,
       ...(subPath === undefined ? {} : { subPath }),
       ...(isReadOnly && storage.kind !== "data" ? { readOnly: true } : {}),
+      ...(propagation === undefined ? {} : { mountPropagation: propagation }),
     };
   });
+  const copied = mounts.filter(({ copiesImage }) => copiesImage).map(({ path }) => path);
+  if (copied.length > 0) annotations[COPY_FROM_IMAGE] = copied.join(",");
+  if (owners.size > 0) annotations[VOLUME_OWNERS] = volumeOwnersText(owners);
   const container = containerOf(workload, needs);
   return {
     metadata: {
@@ -125,8 +138,8 @@ function volumeOf(storage: Storage, names: ObjectNames, { ownClaims }: WorkloadN
     const name = names.take(storage.name, JSON.stringify(storage));
     return { name, volume: { name, ...storage.volume }, isMade: true };
   }
-  const { set, mode } = storage;
-  const name = names.take(set.name, `${set.isSecret} ${set.name} ${mode}`);
+  const { set, mode, owner } = storage;
+  const name = names.take(set.name, JSON.stringify([set.isSecret, set.name, mode, owner]));
   const settings = { ...(mode === undefined ? {} : { defaultMode: mode }), ...itemsOf(set) };
   const volume = set.isSecret
     ? { name, secret: { secretName: set.name, ...settings } }

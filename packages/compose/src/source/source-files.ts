@@ -1,5 +1,11 @@
 import type { SourceTree } from "./source-tree.js";
 
+export interface FileAccess {
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+}
+
 /** Access to the files of an import. Paths must come from `resolve`. */
 export interface SourceFiles {
   /** Resolves `path` relative to `folder`. */
@@ -8,6 +14,8 @@ export interface SourceFiles {
   /** Parses a YAML or JSON file. Throws `ImportError` if that fails. */
   tree(path: string): SourceTree;
   kindOf(path: string): "file" | "folder" | "other" | undefined;
+  /** Owner and permissions of a file. Undefined if containers would not see them, as on macOS. */
+  accessOf?(path: string): FileAccess | undefined;
   /** Sorted names of a folder's content. */
   namesIn(folder: string): readonly string[];
   /** Undefined if the file is larger than an object may be. */

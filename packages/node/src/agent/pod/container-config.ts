@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Container } from "@sagong/api/gen/core-v1";
+import { IMAGE_VOLUMES, parseImageVolumes } from "@sagong/api/types";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ContainerConfig, ContainerState } from "../runtime/runtime.js";
 import { writeAccountKubeconfig } from "./account-kubeconfig.js";
@@ -12,6 +13,7 @@ import { containerEnvironment, environmentReferences } from "./container-environ
 import { expandVariables } from "./expand-variables.js";
 import { hostsFile } from "./names/hosts-file.js";
 import { podDomain, podHostname } from "./pod-hostname.js";
+import { readContainerAnnotation } from "./read-annotation.js";
 import { resourceAnnotations } from "./resize/container-resources.js";
 import { containerLimits } from "./resize/resource-limits.js";
 import {
@@ -62,6 +64,12 @@ export async function containerConfig(
     workingDir: container.workingDir,
     env,
     mounts: lastWords ? [...mounts, lastWords] : mounts,
+    ...(readContainerAnnotation(place.pod, container, IMAGE_VOLUMES, parseImageVolumes)
+      ? { keepsImageVolumes: true }
+      : {}),
+    ...(mounts.some((mount) => "copyFromImage" in mount)
+      ? { podCreatedAtMs: Date.parse(place.pod.metadata.creationTimestamp ?? "") }
+      : {}),
     hostsPath:
       mounts.find(({ containerPath }) => containerPath === HOSTS)?.hostPath ?? writeHosts(place),
     limits: containerLimits(place.pod, container, place.node),

@@ -4,7 +4,7 @@
  */
 import { mkdirSync } from "node:fs";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
+import { COPY_FROM_IMAGE, HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import {
@@ -19,7 +19,7 @@ import { ensureImage } from "./images/ensure-image.js";
 import { MissingImageError } from "./images/image-error.js";
 import type { ImagePuller } from "./images/image-puller.js";
 import type { PodAction } from "./plan-pod-actions.js";
-import type { PodEventSink } from "./pod-event.js";
+import type { PodEvent, PodEventSink } from "./pod-event.js";
 import { isAttempt, isEphemeral, type StartFailure } from "./pod-observation.js";
 import { resourceAnnotations } from "./resize/container-resources.js";
 import {
@@ -56,6 +56,12 @@ export interface ContainerLifecycleDependencies {
   readonly puller: ImagePuller;
 }
 
+const NOT_FILLED_WARNING: PodEvent = {
+  type: "Warning",
+  reason: "VolumeNotFilled",
+  message: `This node's container runtime does not apply ${COPY_FROM_IMAGE}: new volumes are empty`,
+};
+
 export class ContainerLifecycle {
   readonly #options: ContainerLifecycleOptions;
   readonly #dependencies: ContainerLifecycleDependencies;
@@ -90,6 +96,8 @@ export class ContainerLifecycle {
       // The agent has already listed the containers that it stops.
       if (this.#options.signal.aborted) return;
       if (isEphemeral(context.pod, container)) this.#reportIgnoredFields(context.pod);
+      const needsFiles = config.mounts.some((mount) => mount.copyFromImage !== undefined);
+      if (needsFiles && image && !context.handler.features.fillsVolumes) event(NOT_FILLED_WARNING);
       const id = await runtime.createContainer(context.sandboxId, config);
       containerId = id;
       event({ container, type: "Normal", reason: "Created", message: "Container created" });

@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { GROUP_ADD, parseGroupAdd, parseRunAs, RUN_AS } from "@sagong/api/types";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import {
   type ContainerSecurity,
@@ -12,18 +13,23 @@ import {
   type SecurityProfile,
 } from "../runtime/runtime.js";
 import type { PodEvent } from "./pod-event.js";
+import { readContainerAnnotation } from "./read-annotation.js";
 
 /**
- * Returns the user of a container. Its own fields override the pod's. Undefined selects the
- * runtime's default user. Throws `RuntimeError` with the kubelet's message if runAsNonRoot forbids
- * the user.
+ * Returns the user of a container. Its own fields override the pod's, and both override the
+ * annotations. Undefined selects the runtime's default user. Throws `RuntimeError` with the
+ * kubelet's message if runAsNonRoot forbids the user.
  */
 export function containerUser(pod: Pod, container: Container): ContainerUser | undefined {
   const context = {
     ...definedUserFields(pod.spec?.securityContext),
     ...definedUserFields(container.securityContext),
   };
-  const { runAsUser: uid, runAsGroup: gid, runAsNonRoot: nonRoot = false } = context;
+  const annotated = readContainerAnnotation(pod, container, RUN_AS, parseRunAs);
+  const added = readContainerAnnotation(pod, container, GROUP_ADD, parseGroupAdd) ?? [];
+  const { runAsNonRoot: nonRoot = false } = context;
+  const [uid, user] = splitIdOrName(context.runAsUser ?? annotated?.user);
+  const [gid, group] = splitIdOrName(context.runAsGroup ?? annotated?.group);
   if (nonRoot && uid === 0) {
     throw new RuntimeError(
       "CreateContainerConfigError",
@@ -31,11 +37,23 @@ export function containerUser(pod: Pod, container: Container): ContainerUser | u
     );
   }
   const { fsGroup, supplementalGroups = [] } = pod.spec?.securityContext ?? {};
-  const groups = [...supplementalGroups, ...(fsGroup === undefined ? [] : [fsGroup])];
-  const isStrict = pod.spec?.securityContext?.supplementalGroupsPolicy === "Strict";
+  const groups = [...supplementalGroups, fsGroup, ...added].filter((id) => typeof id === "number");
+  // Docker gives a user with an explicit group none of its groups in /etc/group.
+  const isStrict =
+    pod.spec?.securityContext?.supplementalGroupsPolicy === "Strict" ||
+    annotated?.group !== undefined;
   const policy = isStrict ? { hasOnlyTheseGroups: true } : {};
+  const names = { user, group, groups: added.filter((name) => typeof name === "string") };
+  if ((user ?? group ?? names.groups[0]) !== undefined)
+    return { uid, gid, nonRoot, groups, ...policy, names };
   if (groups.length > 0 || isStrict) return { uid, gid, nonRoot, groups, ...policy };
   return uid === undefined && gid === undefined && !nonRoot ? undefined : { uid, gid, nonRoot };
+}
+
+function splitIdOrName(
+  given: number | string | undefined,
+): readonly [id: number | undefined, name: string | undefined] {
+  return typeof given === "string" ? [undefined, given] : [given, undefined];
 }
 
 /**
@@ -44,7 +62,8 @@ export function containerUser(pod: Pod, container: Container): ContainerUser | u
  */
 export function checkImageUser(pod: Pod, container: Container, { user }: RuntimeImage): void {
   const wanted = containerUser(pod, container);
-  if (!wanted?.nonRoot || wanted.uid !== undefined) return;
+  // The runtime checks a user that the pod gives by name.
+  if (!wanted?.nonRoot || (wanted.uid ?? wanted.names?.user) !== undefined) return;
   const who = `(pod: "${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})", container: ${container.name})`;
   const refuse = (why: string): RuntimeError =>
     new RuntimeError(

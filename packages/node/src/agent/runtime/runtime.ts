@@ -138,6 +138,8 @@ export interface RuntimeFeatures {
   readonly hasRecursiveReadOnlyMounts?: boolean;
   /** Whether pods can have their own user namespace (`hostUsers: false`). */
   readonly hasUserNamespaces?: boolean;
+  /** Whether `Mount.copyFromImage` and `ContainerConfig.keepsImageVolumes` are carried out. */
+  readonly fillsVolumes?: boolean;
 }
 
 /** Missing values mean no limit (the CRI's LinuxContainerResources). */
@@ -285,6 +287,11 @@ export interface Mount {
   readonly propagation?: "host-to-container" | "bidirectional" | undefined;
   /** Mounts files of an image instead of the machine's. In this case `hostPath` is empty. */
   readonly image?: { readonly id: string; readonly subPath?: string | undefined } | undefined;
+  /**
+   * Fills an empty volume with the image's files at this path. With `once`, the volume outlives
+   * the pod and is not filled again after it was emptied. Needs `fillsVolumes`.
+   */
+  readonly copyFromImage?: "once" | "if-empty";
 }
 
 export interface Device {
@@ -325,6 +332,17 @@ export interface ContainerUser {
   readonly groups?: readonly number[];
   /** Whether to ignore the groups in the image's /etc/group (`supplementalGroupsPolicy: Strict`). */
   readonly hasOnlyTheseGroups?: boolean;
+  /** Names in the image's /etc/passwd and /etc/group. A runtime that cannot read them refuses. */
+  readonly names?: UserNames;
+}
+
+export interface UserNames {
+  /** Only set without a `uid`. */
+  readonly user: string | undefined;
+  /** Only set without a `gid`. */
+  readonly group: string | undefined;
+  /** Further supplementary groups. */
+  readonly groups: readonly string[];
 }
 
 /** User and groups of a process. */
@@ -351,6 +369,10 @@ export interface ContainerConfig {
   readonly workingDir: string | undefined;
   readonly env: readonly { readonly name: string; readonly value: string }[];
   readonly mounts: readonly Mount[];
+  /** Whether the files in a `VOLUME` of the image stay visible below a mount. Needs `fillsVolumes`. */
+  readonly keepsImageVolumes?: boolean;
+  /** Creation time of the pod. Only set if a mount has `copyFromImage`. */
+  readonly podCreatedAtMs?: number;
   /** The pod's /etc/hosts, which replaces the machine's if the runtime has `hasOwnNames`. */
   readonly hostsPath?: string | undefined;
   readonly limits?: ResourceLimits;

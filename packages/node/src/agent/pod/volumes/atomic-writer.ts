@@ -8,6 +8,7 @@
  */
 import {
   chmodSync,
+  chownSync,
   existsSync,
   mkdtempSync,
   readdirSync,
@@ -20,6 +21,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import type { FileOwner } from "@sagong/api/types";
 import { makeOpenFolder } from "../../folder-access.js";
 import { applyFsGroup, groupMode } from "./fs-group.js";
 
@@ -29,16 +31,22 @@ export type DataFiles = ReadonlyMap<string, { readonly data: Buffer; readonly mo
 const CURRENT = "..data";
 
 /** Makes the folder contain exactly `files`. If `fsGroup` is set, this group can read them. */
-export function writeDataFolder(dir: string, files: DataFiles, fsGroup: number | undefined): void {
+export function writeDataFolder(
+  dir: string,
+  files: DataFiles,
+  fsGroup: number | undefined,
+  owner?: FileOwner,
+): void {
   makeOpenFolder(dir);
   const current = join(dir, CURRENT);
   const old = existsSync(current) ? join(dir, readlinkSync(current)) : undefined;
-  if (old !== undefined && isAsWanted(old, files, fsGroup)) return;
+  if (old !== undefined && isAsWanted(old, files, fsGroup, owner)) return;
   const next = mkdtempSync(`${dir}/..`);
   chmodSync(next, 0o755); // mkdtemp creates a folder that only its owner can use.
   for (const [path, { data, mode }] of files) {
     makeOpenFolder(dirname(join(next, path)));
     writeFileSync(join(next, path), data, { mode: 0o600 });
+    if (owner) chownSync(join(next, path), owner.uid, owner.gid);
     chmodSync(join(next, path), mode); // The umask would restrict the mode of a new file.
   }
   if (fsGroup !== undefined) applyFsGroup(next, { group: fsGroup, isReadOnly: true });
@@ -49,7 +57,12 @@ export function writeDataFolder(dir: string, files: DataFiles, fsGroup: number |
   if (old !== undefined) rmSync(old, { recursive: true, force: true });
 }
 
-function isAsWanted(folder: string, files: DataFiles, fsGroup: number | undefined): boolean {
+function isAsWanted(
+  folder: string,
+  files: DataFiles,
+  fsGroup: number | undefined,
+  owner: FileOwner | undefined,
+): boolean {
   const present = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
     (path) => !statSync(join(folder, path)).isDirectory(),
   );
@@ -58,7 +71,8 @@ function isAsWanted(folder: string, files: DataFiles, fsGroup: number | undefine
     present.every((path) => {
       const wanted = files.get(path);
       if (!wanted?.data.equals(readFileSync(join(folder, path)))) return false;
-      const { mode, gid } = statSync(join(folder, path));
+      const { mode, uid, gid } = statSync(join(folder, path));
+      if (owner && (uid !== owner.uid || gid !== (fsGroup ?? owner.gid))) return false;
       if (fsGroup === undefined) return (mode & 0o7777) === wanted.mode;
       const groupReadable = groupMode(wanted.mode, { isReadOnly: true });
       return gid === fsGroup && (mode & 0o7777) === groupReadable;

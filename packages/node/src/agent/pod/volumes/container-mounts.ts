@@ -2,8 +2,10 @@
 import { linkSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
+import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/types";
 import { makeOpenFolder } from "../../folder-access.js";
 import type { Device, Mount } from "../../runtime/runtime.js";
+import { readContainerAnnotation } from "../read-annotation.js";
 import { type MountSource, mountSource } from "./prepare-volumes.js";
 import { hasSecrets, isInMemory } from "./secret-volume.js";
 import { bindSubPath } from "./sub-path.js";
@@ -16,11 +18,13 @@ const PROPAGATIONS: Readonly<Record<string, Mount["propagation"]>> = {
 
 /** Rejects with `VolumeError` if a volume does not contain the requested path. */
 export async function containerMounts(
-  { name, volumeMounts = [] }: Container,
+  container: Container,
   context: VolumeContext,
   /** Expands the variables in a `subPathExpr`. */
   expand: (text: string) => string,
 ): Promise<readonly Mount[]> {
+  const { name, volumeMounts = [] } = container;
+  const filled = filledPaths(container, context);
   const mounts: Mount[] = [];
   for (const [i, mount] of volumeMounts.entries()) {
     const volume = volumeOf(context, mount.name);
@@ -34,9 +38,27 @@ export async function containerMounts(
       readOnly,
       propagation: PROPAGATIONS[mount.mountPropagation ?? ""],
       ...(isRecursive(mount, context) ? { isRecursivelyReadOnly: true } : {}),
+      ...(filled.includes(mount.mountPath)
+        ? { copyFromImage: volume.emptyDir ? "if-empty" : "once" }
+        : {}),
     });
   }
   return mounts;
+}
+
+/** Returns the mount paths whose new volumes get the image's files. Throws `RuntimeError`. */
+function filledPaths(container: Container, context: VolumeContext): readonly string[] {
+  const isWritable = (path: string): boolean =>
+    (container.volumeMounts ?? []).some(
+      ({ name, mountPath }) => mountPath === path && !isReadOnly(volumeOf(context, name)),
+    );
+  const parse = (text: string): readonly string[] => {
+    const paths = parseCopyFromImage(text);
+    const other = paths.find((path) => !isWritable(path));
+    if (other === undefined) return paths;
+    throw new Error(`"${other}" is invalid, expected the mountPath of a writable volume`);
+  };
+  return readContainerAnnotation(context.pod, container, COPY_FROM_IMAGE, parse) ?? [];
 }
 
 interface SubPathPlace {

@@ -17,6 +17,7 @@ import { linkPersistentVolume, setLink } from "./persistent-volume.js";
 import { dataFiles, normalizeVolumePath } from "./projected-files.js";
 import { hasSecrets, keepInMemory } from "./secret-volume.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
+import { volumeOwner } from "./volume-owner.js";
 
 /**
  * Creates or updates every volume of the pod, after the devices of its claims are ready. Resolves
@@ -150,7 +151,7 @@ async function prepare(context: VolumeContext, volume: Volume): Promise<void> {
   const files = await dataFiles(context, volume);
   const readers = group?.group ?? (context.hasPodUser ? podGroup : undefined);
   if (files && hasSecrets(volume)) await keepInMemory(context, dir);
-  if (files) return writeDataFolder(dir, files, readers);
+  if (files) return writeDataFolder(dir, files, readers, volumeOwner(pod, name));
   const type = Object.keys(volume).find((key) => key !== "name") ?? "none";
   throw new VolumeError(
     `volume "${volume.name}" has type ${type}: this node has emptyDir, hostPath, persistentVolumeClaim, ephemeral, csi, nfs, image, configMap, secret, downwardAPI and projected`,

@@ -3,7 +3,12 @@
  * the kubelet does.
  */
 import type { ImageService, RuntimeImage } from "../image-service.js";
-import { type ContainerConfig, type ContainerUser, RuntimeError } from "../runtime.js";
+import {
+  type ContainerConfig,
+  type ContainerUser,
+  RuntimeError,
+  type UserNames,
+} from "../runtime.js";
 
 export interface ChosenUser {
   readonly user: ContainerUser | undefined;
@@ -11,11 +16,12 @@ export interface ChosenUser {
   readonly userName: string | undefined;
 }
 
-/** Rejects with `RuntimeError` if runAsNonRoot forbids the image's user. */
+/** Rejects with `RuntimeError` if runAsNonRoot forbids the image's user, or a group has no id. */
 export async function chooseUser(
   { user, image, imageId = image }: ContainerConfig,
   images: Pick<ImageService, "imageStatus">,
 ): Promise<ChosenUser> {
+  if (user?.names) return { user, userName: checkNames(user.names, user.nonRoot) };
   const isSettled = !user || user.uid !== undefined || (user.gid === undefined && !user.nonRoot);
   if (isSettled) return { user, userName: undefined };
   const own = (await images.imageStatus(imageId))?.user ?? ROOT;
@@ -23,6 +29,18 @@ export async function chooseUser(
   return "uid" in own
     ? { user: { ...user, uid: own.uid }, userName: undefined }
     : { user, userName: own.name };
+}
+
+/** Returns the user's name. The CRI takes no names of groups, and does not tell a name's id. */
+function checkNames({ user, group, groups }: UserNames, nonRoot: boolean): string | undefined {
+  const named = group ?? groups[0];
+  if (named === undefined && !nonRoot) return user;
+  throw new RuntimeError(
+    "CreateContainerConfigError",
+    named === undefined
+      ? `container has runAsNonRoot and non-numeric user (${user}), cannot verify user is non-root`
+      : `group "${named}" is a name, which this node's container runtime cannot look up: expected its id`,
+  );
 }
 
 const ROOT: NonNullable<RuntimeImage["user"]> = { uid: 0 };

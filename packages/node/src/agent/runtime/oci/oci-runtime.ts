@@ -5,6 +5,7 @@
  *   sandboxes/<id>/   resources that a pod's containers share, mainly the network
  *   containers/<id>/  see oci-container.ts
  *   layers/<digest>/  unpacked image layers that containers use
+ *   new-volumes/      see volumes/new-volumes.ts
  *   exits/<id>        exit codes, written by the containers' monitor
  *   monitor           the monitor's socket
  *   monitor.pid       process id of the monitor
@@ -54,6 +55,7 @@ import { supportsRecursiveReadOnly, supportsUserNamespaces } from "./requirement
 import { fitToOwnNamespace } from "./rootless/own-namespace.js";
 import { Runc } from "./runc.js";
 import { endSharedProcesses, shareProcesses } from "./shared-processes.js";
+import { NewVolumes } from "./volumes/new-volumes.js";
 
 export interface OciRuntimeOptions {
   readonly rootDir: string;
@@ -105,6 +107,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   readonly #dependencies: LocalRuntimeDependencies;
   #opening: Promise<void> | undefined;
   readonly #runc: Runc;
+  readonly #newVolumes: NewVolumes;
   readonly #conmon: ContainerMonitor;
   readonly #monitor: ContainerMonitor;
   /** Serializes starting and ending the first process of pods that share a process id namespace. */
@@ -127,6 +130,8 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       dependencies,
     );
     const mark = createHash("sha256").update(rootDir).digest("hex").slice(0, 12);
+    const lifetime = { clock: dependencies.clock, signal: this.closing.signal };
+    this.#newVolumes = new NewVolumes(join(rootDir, "new-volumes"), lifetime);
     const isMachineRoot = readIdMaps() === undefined; // Other users cannot write to /run.
     // Groups of version 2 may be delegated to a user, as systemd does.
     if (!isMachineRoot && !hasUnifiedGroups()) {
@@ -146,6 +151,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       scheme: "oci",
       securityFields: [...SECURITY_FIELDS, ...(readAppArmor() ? ["appArmorProfile"] : [])],
       hasOwnNames: true,
+      fillsVolumes: true,
       hasUserNamespaces: supportsUserNamespaces(),
       hasRecursiveReadOnlyMounts: supportsRecursiveReadOnly(program),
       get unlimited() {
@@ -233,9 +239,11 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       config.imageId === EMPTY_IMAGE
         ? prepareEmptyImage(this.#options.rootDir)
         : await this.images.prepare(config.imageId ?? config.image);
+    const mounts = await this.#newVolumes.prepare(config, image, podFolder);
     const userNamespace = await this.sandboxes.userNamespace(sandbox);
     if (sandbox.config.sharedPid) await this.#shareProcesses(podFolder, userNamespace);
-    const bundle = makeBundle(config, {
+    const complete = { ...config, mounts };
+    const bundle = makeBundle(complete, {
       id,
       sandbox,
       podFolder,

@@ -56,6 +56,7 @@ import {
   commandAs,
   findSetpriv,
   processUser,
+  refuseUserNames,
   readIdentityPlace,
   withoutNewPrivileges,
 } from "./process-user.js";
@@ -241,6 +242,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     const { config, root } = container;
     // A refused user or mount is a configuration error, not a failed start.
     const group = this.sandboxes.get(container.state.sandboxId)?.group;
+    refuseUserNames(config.user);
     const user = this.#guard?.admit(config, group) ?? this.#userOf(container);
     linkMounts(root, config.mounts);
     if (user) chownSync(root, user.uid, user.gid);

@@ -50,6 +50,15 @@ export function processUser(
   return { uid, gid, groups: podGroup === undefined ? groups : [podGroup, ...groups] };
 }
 
+/** Throws `RuntimeError` if the user or a group is a name of an image. */
+export function refuseUserNames({ names }: Pick<ContainerUser, "names"> = {}): void {
+  const name = names?.user ?? names?.group ?? names?.groups[0];
+  if (name === undefined) return;
+  throw configError(
+    `Cannot look up the user or group "${name}": a host process has no image, expected an id`,
+  );
+}
+
 /** `hostUser` is the user who started an agent that is in a user namespace (host-user.ts). */
 export function readIdentityPlace(
   podGroup: number | undefined,

@@ -20,22 +20,29 @@ export function imageUser(
 ): ProcessUser {
   const [name = "", groupName] = given.split(":");
   const users = linesOf(passwd);
-  const text = wanted?.uid === undefined ? name || "0" : String(wanted.uid);
+  const { names } = wanted ?? {};
+  const chosen = wanted?.uid ?? names?.user;
+  const text = chosen === undefined ? name || "0" : String(chosen);
   const found = users.find((fields) => fields[0] === text) ?? users.find((one) => one[2] === text);
-  const uid = Number(found?.[2] ?? text);
-  if (!Number.isSafeInteger(uid)) {
+  const uid = idOf(found?.[2] ?? text);
+  if (uid === undefined) {
     throw new RuntimeError(
       "CreateContainerError",
       `unable to find user ${text}: no matching entries in passwd file`,
     );
   }
   // The group of the image's user only counts if the process runs as this user.
-  const ownGroup = wanted?.uid === undefined && groupName ? groupOf(groupName, group) : undefined;
+  const primary = names?.group ?? (chosen === undefined ? groupName : undefined);
+  const ownGroup = primary ? groupOf(primary, group) : undefined;
   const gid = wanted?.gid ?? ownGroup ?? Number(found?.[3] ?? 0);
   const isMember = ([, , , members = ""]: readonly string[]): boolean =>
     found !== undefined && members.split(",").includes(found[0] ?? "");
   const own = wanted?.hasOnlyTheseGroups ? [] : linesOf(group).filter(isMember);
-  const groups = [...own.map((fields) => Number(fields[2])), ...(wanted?.groups ?? [])];
+  const groups = [
+    ...own.map((fields) => Number(fields[2])),
+    ...(wanted?.groups ?? []),
+    ...(names?.groups ?? []).map((one) => groupOf(one, group)),
+  ];
   return { uid, gid, groups: [...new Set([gid, ...groups])] };
 }
 
@@ -46,12 +53,19 @@ export function homeOf(uid: number, passwd: string): string {
 
 function groupOf(text: string, group: string): number {
   const groups = linesOf(group);
-  const gid = Number(groups.find(([name]) => name === text)?.[2] ?? text);
-  if (Number.isSafeInteger(gid)) return gid;
+  const gid = idOf(groups.find(([name]) => name === text)?.[2] ?? text);
+  if (gid !== undefined) return gid;
   throw new RuntimeError(
     "CreateContainerError",
     `unable to find group ${text}: no matching entries in group file`,
   );
+}
+
+/** The kernel reads this id as "unchanged", which would leave the process with root. */
+const NO_ID = 2 ** 32 - 1;
+
+function idOf(text: string): number | undefined {
+  return /^\d+$/.test(text) && Number(text) < NO_ID ? Number(text) : undefined;
 }
 
 function linesOf(text: string): readonly (readonly string[])[] {

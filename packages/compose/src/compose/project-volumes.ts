@@ -1,0 +1,83 @@
+/** Converts the top-level `volumes` of a project to claims, or to folders of this machine. */
+import { dataKey } from "../source/data-files.js";
+import { Fields, memberPath } from "../source/fields.js";
+import { dnsLabel } from "../source/object-names.js";
+import { sizeQuantity } from "../source/quantities.js";
+import { entryOf, isSourceMap } from "../source/source-tree.js";
+import type { Storage } from "../workload.js";
+import type { ComposeContext } from "./compose-context.js";
+
+/** Default size of a claim, because compose files contain no sizes. */
+export const CLAIM_SIZE = "1Gi";
+
+export function namedStorage(source: string, context: ComposeContext): Storage {
+  const { project, remarks, claims } = context;
+  const at = memberPath("volumes", source);
+  const volume = new Fields(entryOf(project.volumes, source), at, remarks);
+  const external = externalName(volume);
+  const name = volume.text("name") ?? source;
+  const options = volume.fields("driver_opts");
+  const [device, kind = "", how = ""] = ["device", "type", "o"].map(
+    (key) => options.text(key) || undefined,
+  );
+  const driver = volume.text("driver") ?? "local";
+  volume.pass("labels");
+  volume.loseRest();
+  if (device !== undefined && /(?:^|,)r?bind\b/.test(how)) {
+    return { kind: "direct", name: dnsLabel(name), volume: { hostPath: { path: device } } };
+  }
+  if (device !== undefined && kind.startsWith("nfs")) {
+    const server = /(?:^|,)addr=([^,]+)/.exec(how)?.[1] ?? device.split(":", 1)[0] ?? "";
+    const path = device.replace(/^[^:/]*:/, "");
+    return { kind: "direct", name: dnsLabel(name), volume: { nfs: { server, path } } };
+  }
+  if (kind === "tmpfs") return scratchStorage(source, { isMemory: true });
+  if (context.live) {
+    const { volumesFolder, volumeName = (plain) => plain } = context.live;
+    const isShared = external !== undefined || volume.text("name") !== undefined;
+    const path = `${volumesFolder}/${volumeName(dnsLabel(external || name, "data"), isShared)}`;
+    if (external !== undefined && context.files.kindOf(path) === undefined)
+      remarks.lose(at, `is external, but ${path} does not exist: it is created`);
+    const hostPath = { path, type: "DirectoryOrCreate" };
+    return { kind: "direct", name: dnsLabel(name), volume: { hostPath } };
+  }
+  if (driver !== "local") {
+    remarks.lose(
+      volume.at("driver"),
+      `${driver} is a driver of Docker: the claim uses the default storage class`,
+    );
+  }
+  const isExternal = external !== undefined;
+  const claim = claims.take(dnsLabel(external || source, "data"), at);
+  if (isExternal) remarks.note(at, `the PersistentVolumeClaim ${claim} must exist in the cluster`);
+  else if (name !== source)
+    remarks.note(volume.at("name"), `the claim is named after ${source}, in its namespace`);
+  return { kind: "claim", name: claim, size: CLAIM_SIZE, isExternal };
+}
+
+/**
+ * The name in `external: true` or in the older `external: {name: …}`; undefined if the project
+ * creates the object itself.
+ */
+export function externalName(fields: Fields): string | undefined {
+  const own = fields.text("name") ?? "";
+  if (isSourceMap(fields.tree("external"))) return fields.fields("external").text("name") ?? own;
+  return fields.flag("external") ? own : undefined;
+}
+
+export function scratchStorage(
+  path: string,
+  { isMemory = false, size }: { readonly isMemory?: boolean; readonly size?: string | undefined },
+): Storage {
+  const sizeLimit = size === undefined ? undefined : sizeQuantity(size);
+  return {
+    kind: "direct",
+    name: dnsLabel(dataKey(path), "scratch"),
+    volume: {
+      emptyDir: {
+        ...(isMemory ? { medium: "Memory" } : {}),
+        ...(sizeLimit === undefined ? {} : { sizeLimit }),
+      },
+    },
+  };
+}

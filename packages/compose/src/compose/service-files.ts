@@ -1,0 +1,125 @@
+/** Converts `configs` and `secrets` of a service to files in its container. */
+import { parseIdOrName } from "@sagong/api/types";
+import { dataKey, readDataFiles } from "../source/data-files.js";
+import { Fields, memberPath, unexpected } from "../source/fields.js";
+import { dnsLabel } from "../source/object-names.js";
+import type { FileAccess } from "../source/source-files.js";
+import { entryOf } from "../source/source-tree.js";
+import type { DataSet, Mount, Storage } from "../workload.js";
+import { entriesOf } from "./canonical-service.js";
+import type { ComposeContext } from "./compose-context.js";
+import { externalName } from "./project-volumes.js";
+
+type Part = "configs" | "secrets";
+type Access = Pick<Extract<Storage, { readonly kind: "data" }>, "mode" | "owner">;
+
+const FOLDERS: Readonly<Record<Part, string>> = { configs: "", secrets: "/run/secrets" };
+/** Mode of the files that Compose writes itself. */
+const COMPOSE_MODE = 0o444;
+const KUBERNETES_MODE = 0o644;
+const PERMISSIONS = 0o777;
+const READABLE_BY_ALL = 0o004;
+
+export function fileMounts(service: Fields, context: ComposeContext): readonly Mount[] {
+  return (["configs", "secrets"] as const).flatMap((part) =>
+    entriesOf(service, part).map((reference) => fileMount(reference, part, context)),
+  );
+}
+
+function fileMount(reference: Fields, part: Part, context: ComposeContext): Mount {
+  const { project, files, remarks } = context;
+  const source = reference.text("source") ?? "";
+  const target = reference.text("target") || source;
+  const path = target.startsWith("/") ? target : `${FOLDERS[part]}/${target}`;
+  const data = new Fields(entryOf(project[part], source), memberPath(part, source), remarks);
+  const set = projectData(source, data, part, context);
+  const file = data.text("file");
+  const wanted = wantedAccess(reference);
+  const access =
+    file === undefined
+      ? wanted
+      : accessOfFile(reference, set.entries ? files.accessOf?.(file) : undefined);
+  reference.loseRest();
+  if (access.owner) {
+    const { uid, gid } = access.owner;
+    remarks.note(
+      reference.path,
+      `belongs to ${uid}:${gid} on Sagong, and to root on other clusters`,
+    );
+  }
+  const subPath = Object.keys(set.entries ?? {})[0] ?? dataKey(source);
+  return { path, isReadOnly: true, subPath, storage: { kind: "data", set, ...access } };
+}
+
+/** Reads `uid`, `gid` and `mode`. */
+function wantedAccess(reference: Fields): Access {
+  const [uid = 0, gid = 0] = ["uid", "gid"].map((key) => {
+    const text = reference.text(key) || "0";
+    const id = parseIdOrName(text);
+    if (typeof id === "number") return id;
+    throw unexpected(reference.at(key), text, "a numeric id");
+  });
+  const mode = modeOf(reference) ?? COMPOSE_MODE;
+  if (mode > PERMISSIONS)
+    reference.remarks.lose(reference.at("mode"), "has setuid, setgid or sticky bits");
+  return { mode: mode & PERMISSIONS, owner: uid + gid === 0 ? undefined : { uid, gid } };
+}
+
+/**
+ * Compose mounts a `file` as it is on this machine. Its owner is left out if everybody can read it,
+ * so that the manifests do not depend on who has imported them.
+ */
+function accessOfFile(reference: Fields, found: FileAccess | undefined): Access {
+  const why = "is ignored for a file, as by Docker Compose: the file keeps its own owner and mode";
+  for (const key of ["uid", "gid", "mode"])
+    if (reference.text(key)) reference.remarks.lose(reference.at(key), why);
+  if (!found) return {};
+  const { uid, gid } = found;
+  const mode = found.mode & PERMISSIONS;
+  return {
+    mode: mode === KUBERNETES_MODE ? undefined : mode,
+    owner: mode & READABLE_BY_ALL || uid + gid === 0 ? undefined : { uid, gid },
+  };
+}
+
+/** Parses octal digits such as `0440` or `0o440`, or a decimal number such as `288`. */
+function modeOf(reference: Fields): number | undefined {
+  const text = reference.text("mode");
+  if (text === undefined) return undefined;
+  if (/^[1-9]\d{0,2}$/.test(text) && /[89]/.test(text)) return Number(text);
+  const [, digits] = /^(?:0o)?([0-7]{1,5})$/i.exec(text) ?? [];
+  if (digits === undefined)
+    throw unexpected(reference.at("mode"), text, "octal digits such as 0440");
+  return Number.parseInt(digits, 8);
+}
+
+function projectData(
+  source: string,
+  data: Fields,
+  part: Part,
+  { project, files, remarks, ...names }: ComposeContext,
+): DataSet {
+  const at = data.path;
+  const external = externalName(data);
+  const isSecret = part === "secrets";
+  const registry = isSecret ? names.secrets : names.configMaps;
+  const name = registry.take(dnsLabel(external || (data.text("name") ?? source), "data"), at);
+  const command = `kubectl create ${isSecret ? "secret generic" : "configmap"} ${name} --from-file=${dataKey(source)}=FILE`;
+  const file = data.text("file");
+  const variable = data.text("environment");
+  const content =
+    data.text("content") ?? (variable === undefined ? undefined : project.variables[variable]);
+  data.pass("labels", "driver", "template_driver");
+  data.loseRest();
+  if (content !== undefined) return { name, isSecret, entries: { [dataKey(source)]: content } };
+  const read = file === undefined ? undefined : readDataFiles(file, files);
+  const [bytes] = Object.values(read?.entries ?? {});
+  if (bytes) return { name, isSecret, entries: { [dataKey(source)]: bytes } };
+  if (external !== undefined) remarks.note(at, `must exist in the cluster: ${command}`);
+  else {
+    const why =
+      variable === undefined ? `${file ?? "it"} does not exist` : `${variable} is not set`;
+    remarks.lose(at, `${why}: ${command}`);
+  }
+  return { name, isSecret };
+}

@@ -1,0 +1,35 @@
+/** Finds the owner that a pod's annotation gives to the files of a config map or secret. */
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { type FileOwner, parseVolumeOwners, VOLUME_OWNERS } from "@sagong/api/types";
+import { errorText } from "@sagong/base";
+import { hasId, readIdMaps } from "@sagong/base/real";
+import { VolumeError } from "./volume-context.js";
+
+/**
+ * Returns undefined if the files stay the agent's. An id that the agent cannot give to a file is
+ * replaced by its own, because no container can run with that id either. Throws `VolumeError`.
+ */
+export function volumeOwner(pod: Pod, volume: string): FileOwner | undefined {
+  const owner = readOwners(pod)?.get(volume);
+  if (!owner || process.geteuid?.() !== 0) return undefined;
+  const ids = readIdMaps();
+  if (!ids) return owner;
+  const { uid, gid } = owner;
+  return { uid: hasId(ids.users, uid) ? uid : 0, gid: hasId(ids.groups, gid) ? gid : 0 };
+}
+
+function readOwners({ metadata, spec }: Pod): ReadonlyMap<string, FileOwner> | undefined {
+  const text = metadata.annotations?.[VOLUME_OWNERS];
+  if (text === undefined) return undefined;
+  const known = (spec?.volumes ?? []).flatMap((one) =>
+    (one.secret ?? one.configMap) ? one.name : [],
+  );
+  try {
+    const owners = parseVolumeOwners(text);
+    const other = [...owners.keys()].find((name) => !known.includes(name));
+    if (other === undefined) return owners;
+    throw new Error(`"${other}" is invalid, expected the name of a secret or configMap volume`);
+  } catch (cause) {
+    throw new VolumeError(`annotation ${VOLUME_OWNERS}: ${errorText(cause)}`, { cause });
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * Fills an empty volume with a folder of an image, completely even if the agent is killed:
+ *
+ * 1. The files are copied into `.sagong-copying-<node>` in the volume. The next attempt starts this
+ *    step again.
+ * 2. That folder is renamed to `.sagong-copied`. If several nodes share the volume, one wins.
+ * 3. Its entries move up into the volume. The next attempt continues this step.
+ */
+import {
+  fstatSync,
+  fsyncSync,
+  lstatSync,
+  mkdirSync,
+  renameSync,
+  rmdirSync,
+  type Stats,
+  statSync,
+} from "node:fs";
+import { runTool } from "@sagong/network/nftables";
+import { diskPath } from "../../../../images/tar/file-name.js";
+import {
+  copyAccess,
+  type CopyOptions,
+  copyTree,
+  listNames,
+  pathIn,
+  pathOf,
+  withFolder,
+} from "./copy-tree.js";
+
+export interface FillOptions extends CopyOptions {
+  /** Distinguishes this node from others that use the volume. */
+  readonly nodeMark: string;
+  /** Whether the files must survive a power failure. */
+  readonly isDurable: boolean;
+  /** Whether to fill the volume even if a container has written to it. Its entries stay. */
+  readonly isNew: boolean;
+}
+
+const COPYING = ".sagong-copying-";
+const COPIED = ".sagong-copied";
+/** Every new ext4 file system has this folder. */
+const LOST_AND_FOUND = "lost+found";
+const TOOL_TIMEOUT_MS = 600_000;
+
+/** `interrupted`: an earlier attempt has left files. */
+export function readVolumeState(path: string, nodeMark: string): "empty" | "interrupted" | "used" {
+  const names = listNames(path);
+  if (names.includes(COPIED) || names.includes(COPYING + nodeMark)) return "interrupted";
+  return names.some(isData) ? "used" : "empty";
+}
+
+/**
+ * Fills the opened volume if it is empty. `source` is undefined if the image has no such folder.
+ * Resolves with whether the volume has got files.
+ */
+export async function fillVolume(
+  volume: number,
+  source: string | undefined,
+  options: FillOptions,
+): Promise<boolean> {
+  const own = COPYING + options.nodeMark;
+  const needsCopy = (): boolean =>
+    options.isNew ? !hasEntry(volume, COPIED) : !listNames(pathOf(volume)).some(isData);
+  await removeEntry(volume, own);
+  if (source !== undefined && needsCopy()) {
+    const stats = statSync(diskPath(source));
+    if (listNames(source).length === 0) {
+      // A plain folder of root must not take back what a container has permitted with chmod.
+      if (!options.isDurable || !isPlainFolder(stats)) copyTopAccess(stats, volume);
+      return false;
+    }
+    mkdirSync(pathIn(volume, own), 0o700);
+    try {
+      await withFolder(pathIn(volume, own), async (copy) => {
+        await copyTree(source, copy, options);
+        copyAccess(stats, copy);
+        if (options.isDurable) await runTool("sync", ["-f", pathOf(copy)], "", TOOL_TIMEOUT_MS);
+      });
+      if (needsCopy()) renameSync(pathIn(volume, own), pathIn(volume, COPIED));
+    } finally {
+      await removeEntry(volume, own);
+    }
+  }
+  if (!hasEntry(volume, COPIED)) return false;
+  await moveCopyUp(volume);
+  return true;
+}
+
+async function moveCopyUp(volume: number): Promise<void> {
+  await withFolder(pathIn(volume, COPIED), async (copy) => {
+    const stats = fstatSync(copy);
+    for (const name of listNames(pathOf(copy))) {
+      // A file that a container has written in the meantime stays.
+      if (!hasEntry(volume, name)) renameSync(pathIn(copy, name), pathIn(volume, name));
+      else await removeEntry(copy, name);
+    }
+    copyTopAccess(stats, volume);
+  });
+  rmdirSync(pathIn(volume, COPIED));
+  fsyncSync(volume);
+}
+
+/** Keeps an owner that a container or `fsGroup` has given to the volume. */
+function copyTopAccess(stats: Stats, volume: number): void {
+  const { uid, gid } = fstatSync(volume);
+  if (uid === 0 && gid === 0) copyAccess(stats, volume);
+}
+
+function isPlainFolder({ uid, gid, mode }: Stats): boolean {
+  return uid === 0 && gid === 0 && (mode & 0o7777) === 0o755;
+}
+
+function isData(name: string): boolean {
+  return !name.startsWith(COPYING) && name !== LOST_AND_FOUND;
+}
+
+function hasEntry(folder: number, name: string): boolean {
+  return lstatSync(pathIn(folder, name), { throwIfNoEntry: false }) !== undefined;
+}
+
+/** Uses rm(1), which does not follow a link that replaces a folder while it runs. Node's does. */
+async function removeEntry(folder: number, name: string): Promise<void> {
+  if (!hasEntry(folder, name)) return;
+  await runTool("rm", ["-rf", "--", `${pathOf(folder)}/${name}`], "", TOOL_TIMEOUT_MS);
+}

@@ -1,0 +1,148 @@
+/**
+ * Gives new volumes the files of a container's image, as Docker does. Owns a folder:
+ *
+ *   view/         see image-view.ts
+ *   records/      see volume-records.ts
+ */
+import { createHash } from "node:crypto";
+import { mkdirSync, realpathSync, statSync } from "node:fs";
+import { hostname } from "node:os";
+import { join, posix } from "node:path";
+import { type Clock, errorText, Mutex } from "@sagong/base";
+import { type ContainerConfig, type Mount, RuntimeError } from "../../runtime.js";
+import type { PreparedImage } from "../images/oci-images.js";
+import { listNames, withFolder } from "./copy-tree.js";
+import { fillVolume, readVolumeState } from "./fill-volume.js";
+import { withImageView } from "./image-view.js";
+import { type EmptyVolume, VolumeRecords } from "./volume-records.js";
+
+type Image = Pick<PreparedImage, "config" | "layers">;
+
+/** Maximum time from the first use of a volume to the creation of a pod of the same deployment. */
+const DEPLOYMENT_MS = 10_000;
+
+export class NewVolumes {
+  readonly #dir: string;
+  readonly #nodeMark: string;
+  readonly #records: VolumeRecords;
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal;
+  /** Containers that share a volume must not start before its copy is complete. */
+  readonly #mutex = new Mutex();
+
+  constructor(
+    dir: string,
+    { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+  ) {
+    this.#dir = dir;
+    this.#nodeMark = shortHash(`${hostname()} ${dir}`);
+    this.#records = new VolumeRecords(join(dir, "records"));
+    this.#clock = clock;
+    this.#signal = signal;
+  }
+
+  /**
+   * Fills the container's new volumes. Resolves with its mounts and those for the image's own
+   * volumes, which are kept in `podFolder`. Rejects with `RuntimeError`.
+   */
+  async prepare(
+    config: ContainerConfig,
+    image: Image,
+    podFolder: string,
+  ): Promise<readonly Mount[]> {
+    const mounts = [...config.mounts];
+    try {
+      const hidden = config.keepsImageVolumes ? hiddenVolumes(image, config.mounts) : [];
+      if (hidden.length === 0 && !mounts.some((mount) => this.#needsFiles(mount, config)))
+        return mounts;
+      await this.#mutex.run(() =>
+        withImageView(image.layers, join(this.#dir, "view"), async (findFolder) => {
+          for (const path of hidden) {
+            const source = findFolder(path);
+            // An empty folder is meant for data, which is safer in the mount around it.
+            if (source !== undefined && listNames(source).length > 0)
+              mounts.push(makePodVolume(podFolder, path));
+          }
+          for (const mount of mounts) {
+            if (this.#needsFiles(mount, config))
+              await this.#fill(mount, findFolder(mount.containerPath), config);
+          }
+        }),
+      );
+      return mounts;
+    } catch (cause) {
+      this.#signal.throwIfAborted();
+      const message = `cannot copy the image's files into a new volume: ${errorText(cause)}`;
+      throw new RuntimeError("CreateContainerError", message, { cause });
+    }
+  }
+
+  #needsFiles({ hostPath, copyFromImage }: Mount, config: ContainerConfig): boolean {
+    if (copyFromImage === undefined || !statSync(hostPath).isDirectory()) return false;
+    const state = readVolumeState(hostPath, this.#nodeMark);
+    if (state === "interrupted") return true;
+    const record = this.#records.read(hostPath);
+    return record !== "filled" && (state === "empty" || isNewFor(record, config));
+  }
+
+  async #fill(mount: Mount, source: string | undefined, config: ContainerConfig): Promise<void> {
+    const { hostPath } = mount;
+    const isDurable = mount.copyFromImage === "once";
+    const isEmpty = readVolumeState(hostPath, this.#nodeMark) === "empty";
+    const record = this.#records.read(hostPath);
+    if (isDurable && isEmpty && record === undefined)
+      this.#records.write(hostPath, { emptyAtMs: this.#clock.wallMs() });
+    const options = {
+      nodeMark: this.#nodeMark,
+      signal: this.#signal,
+      isDurable,
+      isNew: record !== "filled" && isNewFor(record, config),
+      dropsSetuid: config.security?.noNewPrivileges === true,
+    };
+    const isFilled = await withFolder(realpathSync(hostPath), (volume) =>
+      fillVolume(volume, source, options),
+    );
+    if (isFilled && isDurable) this.#records.write(hostPath, "filled");
+  }
+}
+
+/**
+ * Docker fills the volumes of all containers before it starts the first one. A volume is therefore
+ * new for all pods of the same deployment, even if one of them has already written to it.
+ */
+function isNewFor(record: EmptyVolume | undefined, { podCreatedAtMs }: ContainerConfig): boolean {
+  if (record === undefined || podCreatedAtMs === undefined) return false;
+  return podCreatedAtMs <= record.emptyAtMs + DEPLOYMENT_MS;
+}
+
+/** Returns the image's volumes that lie below a mount without the image's files. */
+function hiddenVolumes({ config }: Image, mounts: readonly Mount[]): readonly string[] {
+  const withSlash = (path: string): string => posix.join("/", path, "/");
+  return Object.keys(config.config?.Volumes ?? {})
+    .map(withSlash)
+    .filter((path) => {
+      const around = mounts
+        .filter(({ containerPath }) => path.startsWith(withSlash(containerPath)))
+        .toSorted((one, other) => one.containerPath.length - other.containerPath.length)
+        .at(-1);
+      return around && !around.copyFromImage && withSlash(around.containerPath) !== path;
+    })
+    .map((path) => path.slice(0, -1));
+}
+
+function makePodVolume(podFolder: string, containerPath: string): Mount {
+  const name = shortHash(containerPath);
+  const folder = join(podFolder, "image-volumes");
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  mkdirSync(join(folder, name), { recursive: true });
+  return {
+    containerPath,
+    hostPath: join(folder, name),
+    readOnly: false,
+    copyFromImage: "if-empty",
+  };
+}
+
+function shortHash(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}
