@@ -11,6 +11,7 @@
  * - buildah and podman, which build images;
  * - Prometheus and promtool, and systemd to check its units;
  * - kube-apiserver, kube-controller-manager and kube-scheduler, from conda-forge;
+ * - docker-compose, from conda-forge, to compare our model of Compose files;
  * - a recent runc, from conda-forge, because it is stricter than Debian's;
  * - three versions of Node, from conda-forge, and a cable with a delay, for the matrix;
  * - kubectl in all supported versions, helm 3 and 4, and the JavaScript clients of Kubernetes and

@@ -11,6 +11,7 @@ await runNamed("verify", {
   chaos: "real members with network, process, clock and disk faults (Linux, root)",
   fuzz: "our parsers with generated and damaged input",
   "stress-port": "the store's port with floods, half-open connections and bad messages",
+  "compare-compose": "generated or given Compose projects with docker-compose config and with us",
   "compare-etcd": "random calls on etcd and on our store, with restarts and restores",
   "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
   "compare-validation": "unusual objects on kube-apiserver and on ours",

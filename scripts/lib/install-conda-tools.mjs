@@ -22,6 +22,7 @@ import {
  * @type {Readonly<Record<string, Readonly<Record<string, string>>>>}
  */
 const PROGRAMS = {
+  "docker-compose=5.5.1": { "docker-compose": "docker-compose" },
   "kubernetes-client=1.31.4": { kubectl: "kubectl-1.31" },
   "kubernetes-client=1.32.3": { kubectl: "kubectl-1.32" },
   "kubernetes-client=1.33.4": { kubectl: "kubectl-1.33" },

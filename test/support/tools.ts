@@ -13,6 +13,7 @@ const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 export type Tool =
   | "buildah"
   | "chromium"
+  | "docker-compose"
   | "etcd"
   | "etcdctl"
   | "kube-controller-manager"

@@ -3,7 +3,9 @@ import type { Variables } from "./compose/interpolate.js";
 import { withAddresses } from "./addresses.js";
 import type { LiveSettings } from "./compose/compose-context.js";
 import { readCompose } from "./compose/compose-to-workloads.js";
-import { loadProject, projectName } from "./compose/load-project.js";
+import { chooseFiles } from "./compose/choose-files.js";
+import { type ComposeProject, loadProject } from "./compose/load-project.js";
+import { folderProjectName } from "./compose/project-name.js";
 import { readMarathon } from "./marathon/read-marathon.js";
 import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.js";
 import { ImportError } from "./source/import-error.js";
@@ -13,7 +15,10 @@ import { isSourceMap } from "./source/source-tree.js";
 import type { Workload } from "./workload.js";
 
 export interface ImportChoice {
-  /** Several compose files are merged, like with `docker compose -f a -f b`. */
+  /**
+   * Several compose files are merged, like with `docker compose -f a -f b`. A folder stands for the
+   * files that `docker compose` uses there.
+   */
   readonly paths: readonly string[];
   readonly files: SourceFiles;
   readonly environment: Variables;
@@ -39,6 +44,8 @@ export interface ImportedProject {
 
 export interface Imported {
   readonly project: ImportedProject;
+  /** The resolved files of a compose project; undefined for Marathon apps. */
+  readonly model: ComposeProject | undefined;
   readonly workloads: readonly Workload[];
   readonly files: readonly ManifestFile[];
   readonly remarks: readonly Remark[];
@@ -46,10 +53,12 @@ export interface Imported {
 
 /** Converts the files. Throws `ImportError`. */
 export function importFiles(choice: ImportChoice): Imported {
-  const { paths, files } = choice;
+  const { files } = choice;
   const remarks = new Remarks();
+  const chosen = chooseFiles({ ...choice, remarks });
+  const { paths, folder } = chosen;
   const [first = ""] = paths;
-  const tree = files.tree(first);
+  const tree = files.documents(first)[0]?.tree;
   if (isSourceMap(tree) && tree["apiVersion"] !== undefined && tree["kind"] !== undefined) {
     throw new ImportError(
       `${first} is already a Kubernetes manifest: use sagong apply -f ${first}`,
@@ -58,16 +67,13 @@ export function importFiles(choice: ImportChoice): Imported {
   const isMarathon =
     Array.isArray(tree) ||
     (isSourceMap(tree) && ["id", "apps", "groups"].some((key) => key in tree));
-  const loaded = isMarathon ? undefined : loadProject({ ...choice, remarks });
+  const loaded = isMarathon ? undefined : loadProject(chosen, { ...choice, remarks });
   const read = loaded
     ? readCompose(loaded, { ...choice, remarks })
-    : paths.flatMap((path) => readMarathon(files.tree(path), remarks));
-  const folder = loaded?.folder ?? files.folderOf(first);
-  const project = {
-    name: loaded?.name ?? projectName(folder),
-    folder,
-    files: loaded?.files ?? paths,
-  };
+    : paths.flatMap((path) =>
+        files.documents(path).flatMap((one) => readMarathon(one.tree, remarks)),
+      );
+  const project = { name: loaded?.name ?? folderProjectName(folder), folder, files: paths };
   if (read.length === 0) {
     const [why] = remarks.all.filter(({ text }) => text.startsWith("not converted"));
     throw new ImportError(`${first} has no services${why ? `: ${why.path} is ${why.text}` : ""}`);
@@ -75,6 +81,7 @@ export function importFiles(choice: ImportChoice): Imported {
   const workloads = withAddresses(read);
   return {
     project,
+    model: loaded,
     workloads,
     files: writeManifests(workloads, remarks.all),
     remarks: remarks.all,

@@ -265,9 +265,11 @@ volumes: {cache: {}}
     ["[".repeat(100_000), "cannot parse compose.yaml: it is nested too deep"],
     ["apiVersion: v1\nkind: Pod\n", "is already a Kubernetes manifest"],
     [
-      "a: &a [1,1,1,1,1,1,1,1,1,1]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a,*a]\nc: &c [*b,*b,*b,*b,*b,*b,*b,*b,*b,*b]\nd: &d [*c,*c,*c,*c,*c,*c,*c,*c,*c,*c]\ne: [*d,*d,*d,*d,*d,*d,*d,*d,*d,*d]\n",
-      "Excessive alias count",
+      "a: &a [1,1,1,1,1,1,1,1,1,1]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a,*a]\nc: &c [*b,*b,*b,*b,*b,*b,*b,*b,*b,*b]\nd: &d [*c,*c,*c,*c,*c,*c,*c,*c,*c,*c]\ne: [*d,*d,*d,*d,*d,*d,*d,*d,*d,*d]\nf: [&e [*d,*d,*d,*d,*d,*d,*d,*d,*d,*d],*e,*e]\n",
+      "with its aliases expanded, it has more than",
     ],
+    ["a: &a {b: *a}", "an alias contains itself"],
+    ["a: &a {<<: *a}", "an alias contains itself"],
   ])("rejects %.60s with a clear error", (text, message) => {
     expect(() => imported(text)).toThrow(message);
   });

@@ -1,9 +1,10 @@
 /** Converts Compose files and Marathon apps to Kubernetes manifests. */
 export { type Build, isRemoteContext, type ServiceBuild } from "./build.js";
+export { COMPOSE_NAMES, NoComposeFileError } from "./compose/choose-files.js";
 export { parseDotenv } from "./compose/dotenv.js";
-export { importFiles } from "./import-files.js";
+export { type Imported, importFiles } from "./import-files.js";
 export type { ManifestFile } from "./manifests/workloads-to-manifests.js";
-export { parseSourceTree } from "./parse-source-tree.js";
+export { parseSourceDocuments } from "./parse-source-documents.js";
 export { ImportError } from "./source/import-error.js";
 export type { Remark } from "./source/remarks.js";
 export type { SourceFiles } from "./source/source-files.js";

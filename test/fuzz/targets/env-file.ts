@@ -7,8 +7,6 @@ import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
 
 const NAMES = ["A", "B", "C", "a.b", "constructor", "__proto__"];
 const WORDS = [..."\"'\\$#={}: \t\n\r".split(""), "export ", "${", ":-", "\ufeff", "$A"];
-/** We refuse an invalid name even in an unused default, and end a default at its first closing brace. */
-const KNOWN_DIFFERENCES = /\$\{a\.b|[-+]\{\}/;
 /**
  * Compose limits neither nesting nor growth: 40 lines of `A=$A$A` use all memory of the machine.
  * With this many dollar signs, a file stays small and within our 20 levels.
@@ -31,7 +29,7 @@ export const target: Target = {
     const mutated = mutate(dice, valid, WORDS);
     return {
       input: mutated,
-      isComparable: mutated.equals(valid) && !KNOWN_DIFFERENCES.test(valid.toString()),
+      isComparable: mutated.equals(valid),
       check(input) {
         const values = read(input);
         unlessRefused(ImportError, () =>
@@ -40,7 +38,7 @@ export const target: Target = {
         if (!values) return false;
         if (input.equals(valid))
           expectSame("does not read a quoted value", values["LAST"], literal);
-        const size = Object.values(values).reduce((sum, value) => sum + (value?.length ?? 0), 0);
+        const size = Object.values(values).reduce((sum, value) => sum + value.length, 0);
         if (size > GROWTH.factor * input.length + GROWTH.characters)
           throw new Fault("grows without limit", size);
         return true;
@@ -69,7 +67,7 @@ export const target: Target = {
   }),
 };
 
-function read(input: Buffer): Readonly<Record<string, string | null>> | undefined {
+function read(input: Buffer): Readonly<Record<string, string>> | undefined {
   return unlessRefused(ImportError, () =>
     parseDotenv(input.toString(), { source: "vars", around: {} }),
   );

@@ -2,11 +2,10 @@
  * Finds out how a folder describes its app: as a compose project, a kustomization, a Helm chart or
  * plain manifests. All of them become manifests.
  */
-import { existsSync, readdirSync, statSync } from "node:fs";
-import { basename, dirname, extname, join, resolve } from "node:path";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, extname, join, resolve } from "node:path";
 import { type Manifest, ObjectError, parseManifests, readManifest } from "@sagong/client/objects";
-import { importFiles, type Workload } from "@sagong/compose";
-import { COMPOSE_NAMES, composeFilesIn } from "../import/compose-files.js";
+import { COMPOSE_NAMES, importFiles, NoComposeFileError, type Workload } from "@sagong/compose";
 import { diskFiles } from "../import/disk-files.js";
 import { remarkLine } from "../import/remark-line.js";
 import { readManifests } from "../objects/manifests/read-manifests.js";
@@ -37,24 +36,42 @@ export const VOLUMES = "volumes";
 
 const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 const MANIFESTS = [".yaml", ".yml", ".json"];
+/** Files that change a compose project as soon as they are created. */
+const OPTIONAL_SOURCE = /^(?:\.env|(?:docker-)?compose(?:\.override)?\.ya?ml)$/;
 
 /** Throws `ImportError` or `ObjectError`. */
 export function loadProject(choice: ProjectChoice, io: Io): Promise<DevProject> {
   const [first = "."] = choice.paths;
   const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() ?? false;
-  const files = isFolder ? composeFilesIn(first) : choice.paths;
-  const isCompose = files.some((file) => /(?:^|[-.])compose\b/.test(basename(file)));
-  if (isCompose) return Promise.resolve(composeProject(files, choice, io));
-  if (!isFolder) return manifestProject(files, io);
+  if (!isFolder) {
+    const isCompose = choice.paths.some((file) => /(?:^|[-.])compose\b/.test(basename(file)));
+    if (!isCompose) return manifestProject(choice.paths, io);
+    return Promise.resolve(composeProject(choice.paths, choice, io));
+  }
   const containsAnyFile = (names: readonly string[]): boolean =>
     names.some((name) => existsSync(join(first, name)));
+  if (containsAnyFile(COMPOSE_NAMES)) return Promise.resolve(composeProject([first], choice, io));
   if (containsAnyFile(KUSTOMIZATIONS)) return renderedProject(first, kustomize(first, io));
   if (containsAnyFile(["Chart.yaml"])) return renderedProject(first, helm(first, io));
-  if (readdirSync(first).some((name) => MANIFESTS.includes(extname(name))))
-    return manifestProject([first], io);
+  const candidates = readdirSync(first).filter((name) => MANIFESTS.includes(extname(name)));
+  if (!candidates.some((name) => hasManifest(join(first, name)))) {
+    try {
+      // COMPOSE_FILE may name the files, or a parent folder may have them.
+      return Promise.resolve(composeProject([first], choice, io));
+    } catch (error) {
+      if (!(error instanceof NoComposeFileError)) throw error;
+    }
+  }
+  if (candidates.length > 0) return manifestProject([first], io);
   throw new CommandError(
     `${resolve(first)} has nothing to run: expected ${COMPOSE_NAMES[0]}, ${KUSTOMIZATIONS[0]}, Chart.yaml or Kubernetes manifests`,
   );
+}
+
+/** Tells a manifest from a file such as package.json. Zero bytes occur in UTF-16. */
+function hasManifest(path: string): boolean {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return false;
+  return readFileSync(path, "latin1").replaceAll("\0", "").includes("apiVersion");
 }
 
 function composeProject(
@@ -63,17 +80,18 @@ function composeProject(
   io: Io,
 ): DevProject {
   const disk = diskFiles(undefined);
-  const [source = ""] = paths;
-  const sources = new Set([join(dirname(resolve(source)), ".env")]);
+  const sources = new Set<string>();
   const recordSource = (path: string): string => {
     sources.add(resolve(path));
     return path;
   };
-  const { files, workloads, remarks } = importFiles({
+  const { project, files, workloads, remarks } = importFiles({
     paths,
     files: {
       ...disk,
-      tree: (path) => disk.tree(recordSource(path)),
+      documents: (path) => disk.documents(recordSource(path)),
+      kindOf: (path) =>
+        disk.kindOf(OPTIONAL_SOURCE.test(basename(path)) ? recordSource(path) : path),
       text: (path) => disk.text(recordSource(path)),
       bytes: (path) => disk.bytes(recordSource(path)),
     },
@@ -81,6 +99,7 @@ function composeProject(
     profiles,
     live: { volumesFolder: join(dataDir, VOLUMES) },
   });
+  const [source = ""] = project.files;
   const parsed = files.flatMap(({ objects }) =>
     objects.flatMap((object) => readManifest(object, source)),
   );

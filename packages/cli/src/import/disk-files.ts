@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { decodeManifest, ObjectError } from "@sagong/client/objects";
-import { ImportError, parseSourceTree, type SourceFiles } from "@sagong/compose";
+import { ImportError, parseSourceDocuments, type SourceFiles } from "@sagong/compose";
 
 /** Maximum size of a source file. Larger files are not written by people. */
 const MAX_SOURCE_BYTES = 8 * 1024 * 1024;
@@ -36,7 +36,7 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
       /^~(?:$|[\\/])/.test(path) ? join(homedir(), path.slice(1)) : resolve(folder, path),
     folderOf: (path) => resolve(path === STDIN ? "." : dirname(path)),
     text,
-    tree: (path) => parseSourceTree(text(path), path),
+    documents: (path) => parseSourceDocuments(text(path), path),
     kindOf: (path) => {
       const found = statSync(path, { throwIfNoEntry: false });
       if (!found) return undefined;

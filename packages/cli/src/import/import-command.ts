@@ -1,5 +1,5 @@
 /** `sagong import`: converts compose files and Marathon apps to Kubernetes manifests. */
-import { mkdirSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readStream } from "@sagong/base/real";
 import { formatReadableYaml } from "@sagong/client/objects";
@@ -8,7 +8,6 @@ import { createProgram, parseArguments } from "../command-line.js";
 import { addOptions, collectWhole, switchOption } from "../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { buildAll } from "./build-all.js";
-import { COMPOSE_NAMES, composeFilesIn } from "./compose-files.js";
 import { diskFiles, STDIN } from "./disk-files.js";
 import { remarkLine } from "./remark-line.js";
 
@@ -56,7 +55,7 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
   if (exit !== undefined) return exit;
   const flags = program.opts<ImportFlags>();
   try {
-    const paths = program.args.flatMap(filesAt);
+    const paths = program.args;
     const stdin = paths.includes(STDIN) ? await readAll(io) : undefined;
     const { files, remarks, workloads } = importFiles({
       paths,
@@ -83,14 +82,6 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
     io.err(`error: ${error.message}\n`);
     return EXIT_FAILURE;
   }
-}
-
-/** A folder stands for the files that compose would use there. */
-function filesAt(path: string): readonly string[] {
-  if (path === STDIN || !statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
-  const found = composeFilesIn(path);
-  if (found.length > 0) return found;
-  throw new ImportError(`${path} has no compose file: expected one of ${COMPOSE_NAMES.join(", ")}`);
 }
 
 const MAX_STDIN_BYTES = 8 * 1024 * 1024;

@@ -4,7 +4,7 @@ import { memberPath, unexpected } from "../source/fields.js";
 import {
   isSourceList,
   isSourceMap,
-  REPLACED,
+  mapEntries,
   type SourceMap,
   type SourceTree,
 } from "../source/source-tree.js";
@@ -12,12 +12,9 @@ import {
 /** Prefix of an additional context that is the image of a service. */
 export const SERVICE_PREFIX = "service:";
 
-/** Key with the folder of the file. It is the context if no file names one. */
-export const DEFAULT_CONTEXT = "x-default-context";
+const PAIRS = ["ssh", "additional_contexts"];
 
-const PAIRS = ["args", "labels", "ssh", "additional_contexts"];
-
-/** The default context has a key of its own, so that it does not replace an earlier file's context. */
+/** The default context is added after the merge, so that it does not replace an earlier file's context. */
 export function canonicalBuild(
   tree: SourceTree,
   path: string,
@@ -31,20 +28,14 @@ export function canonicalBuild(
       : resolvePath(context);
   const resolveKey = (key: SourceTree): SourceTree =>
     typeof key === "string" && key !== "" ? resolvePath(key) : key;
-  return mapValues({ ...given, [DEFAULT_CONTEXT]: resolvePath(".") }, (value, key) => {
+  return mapEntries(given, (value, key) => {
     if (key === "context") return resolveContext(value);
     const pairs = PAIRS.includes(key) ? pairsToMap(value, memberPath(path, key)) : value;
     if (!isSourceMap(pairs)) return pairs;
-    if (key === "additional_contexts") return mapValues(pairs, resolveContext);
-    if (key === "ssh") return mapValues(pairs, resolveKey);
+    if (key === "additional_contexts") return mapEntries(pairs, resolveContext);
+    if (key === "ssh") return mapEntries(pairs, resolveKey);
     return key === "extra_hosts" ? hostsToList(pairs) : pairs;
   });
-}
-
-function mapValues(map: SourceMap, change: (value: SourceTree, key: string) => SourceTree) {
-  return Object.fromEntries(
-    Object.entries(map).map(([key, value]) => [key, key === REPLACED ? value : change(value, key)]),
-  );
 }
 
 function pairsToMap(tree: SourceTree, path: string): SourceTree {
@@ -60,11 +51,9 @@ function pairsToMap(tree: SourceTree, path: string): SourceTree {
 
 /** A host may have several addresses, and a later file adds to them. */
 function hostsToList(hosts: SourceMap): SourceTree {
-  return Object.entries(hosts)
-    .filter(([host]) => host !== REPLACED)
-    .flatMap(([host, value]) =>
-      (isSourceList(value) ? value : [value]).map((one) =>
-        typeof one === "string" ? `${host}=${one}` : one,
-      ),
-    );
+  return Object.entries(hosts).flatMap(([host, value]) =>
+    (isSourceList(value) ? value : [value]).map((one) =>
+      typeof one === "string" ? `${host}=${one}` : one,
+    ),
+  );
 }

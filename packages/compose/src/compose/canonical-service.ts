@@ -1,7 +1,7 @@
 /**
  * Converts a service of a compose file to a canonical form, so that services of several files can
  * be merged by field. Short forms become long forms, paths are resolved, and lists in which later
- * entries replace earlier ones become maps. Pure.
+ * entries replace earlier ones become maps. complete-service.ts does the rest after the merge. Pure.
  */
 import { Fields, memberPath, unexpected } from "../source/fields.js";
 import type { Remarks } from "../source/remarks.js";
@@ -9,12 +9,11 @@ import type { SourceFiles } from "../source/source-files.js";
 import {
   isSourceList,
   isSourceMap,
-  REPLACED,
+  mapEntries,
   type SourceMap,
   type SourceTree,
 } from "../source/source-tree.js";
 import { canonicalBuild } from "./canonical-build.js";
-import { shellWords } from "./shell-words.js";
 import { longPorts, longVolume } from "./short-forms.js";
 
 export interface ServicePlace {
@@ -27,27 +26,18 @@ export interface ServicePlace {
 
 type Canonical = (tree: SourceTree, path: string, place: ServicePlace) => SourceTree;
 
-export function canonicalService(tree: SourceTree, place: ServicePlace): SourceMap {
-  if (!isSourceMap(tree)) throw unexpected(place.path, tree, "a map");
-  const replaced = tree[REPLACED];
-  return Object.fromEntries(
-    Object.entries(tree)
-      .filter(
-        ([key, value]) => value !== null || (isSourceList(replaced) && replaced.includes(key)),
-      )
-      .map(([key, value]) => {
-        const form = Object.hasOwn(FORMS, key) && value !== null ? FORMS[key] : undefined;
-        return [key, form ? form(value, memberPath(place.path, key), place) : value];
-      }),
-  );
+export function canonicalService(tree: SourceMap, place: ServicePlace): SourceMap {
+  return mapEntries(tree, (value, key) => {
+    const form = Object.hasOwn(FORMS, key) && value !== null ? FORMS[key] : undefined;
+    return form ? form(value, memberPath(place.path, key), place) : value;
+  });
 }
 
 const FORMS: Readonly<Record<string, Canonical>> = {
-  annotations: pairsToMap,
   build: (tree, path, place) => canonicalBuild(tree, path, (one) => resolvePath(one, place)),
-  command: splitCommand,
-  configs: readReferences,
-  depends_on: namesToMap,
+  configs: (tree, path) => indexReferences(tree, path, ""),
+  depends_on: (tree, path) =>
+    namesToMap(tree, path, { condition: "service_started", required: "true" }),
   develop: (tree, _path, place) => {
     const watch = isSourceMap(tree) ? tree["watch"] : undefined;
     if (!isSourceMap(tree) || !isSourceList(watch)) return tree;
@@ -58,93 +48,129 @@ const FORMS: Readonly<Record<string, Canonical>> = {
     });
     return { ...tree, watch: rules };
   },
-  entrypoint: splitCommand,
-  env_file: (tree, _path, place) =>
-    (isSourceList(tree) ? tree : [tree]).map((item): SourceTree => {
+  dns: (tree) => listOf(tree).filter((server) => server !== ""),
+  dns_opt: listOf,
+  dns_search: listOf,
+  env_file: (tree, path, place) => {
+    const entries = listOf(tree).map((item, index) => {
+      const at = `${path}[${index}]`;
       const file = isSourceMap(item) ? item : { path: item };
-      return typeof file["path"] === "string"
-        ? { ...file, path: resolvePath(file["path"], place) }
-        : file;
-    }),
-  environment: pairsToMap,
-  extra_hosts: (tree, path) => pairsToMap(tree, path, /[=:]/),
+      const written = textOf(file["path"] ?? null, at);
+      return [`${place.folder}: ${written}`, { ...file, path: resolvePath(written, place), at }];
+    });
+    return Object.fromEntries(entries);
+  },
+  extends: (tree, _path, place) => {
+    if (!isSourceMap(tree)) return { service: tree };
+    const { file } = tree;
+    return typeof file === "string" ? { ...tree, file: resolvePath(file, place) } : tree;
+  },
+  extra_hosts: hostsToMap,
   healthcheck: (tree, path) => {
     if (!isSourceMap(tree)) throw unexpected(path, tree, "a map");
     const { test } = tree;
     if (typeof test !== "string") return tree;
     return { ...tree, test: ["CMD-SHELL", test] };
   },
-  labels: pairsToMap,
-  networks: namesToMap,
-  ports: (tree, path) => {
-    if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
-    const ports = tree.flatMap((item, index) => {
-      const at = `${path}[${index}]`;
-      const long = isSourceMap(item) ? [item] : longPorts(textOf(item, at), at);
-      return long.map((port) => ({ ...port, at }));
-    });
-    return indexBy(ports, ["host_ip", "published", "target", "protocol"]);
-  },
-  secrets: readReferences,
-  sysctls: pairsToMap,
-  tmpfs: (tree) => (typeof tree === "string" ? [tree] : tree),
-  volumes: (tree, path, place) => {
-    if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
-    const volumes = tree.map((item, index): SourceMap => {
-      const at = `${path}[${index}]`;
-      const long = isSourceMap(item) ? item : longVolume(textOf(item, at), at);
-      const { source, type } = long;
-      const isBind = type === "bind" && typeof source === "string";
-      if (!isBind) return { ...long, at };
-      const isRelative = !/^(?:[/~\\]|[A-Za-z]:)/.test(source);
-      return { ...long, source: resolvePath(source, place), in_project: String(isRelative), at };
-    });
-    return indexBy(volumes, ["target"]);
-  },
+  label_file: (tree, path, place) =>
+    listOf(tree).map((item, index) => resolvePath(textOf(item, `${path}[${index}]`), place)),
+  networks: (tree, path) => namesToMap(tree, path, null),
+  ports: indexPorts,
+  secrets: (tree, path) => indexReferences(tree, path, "/run/secrets"),
+  tmpfs: listOf,
+  volumes: indexVolumes,
 };
+
+/** Maximum number of ports of a range that are listed, because each one becomes an entry of a Service. */
+export const MAX_RANGE = 1_000;
+
+function indexPorts(tree: SourceTree, path: string, { remarks }: ServicePlace): SourceTree {
+  if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
+  const ports = tree.flatMap((item, index) => {
+    const at = `${path}[${index}]`;
+    const long = isSourceMap(item) ? [item] : longPorts(textOf(item, at), at);
+    if (long.length > MAX_RANGE)
+      remarks.lose(at, `has ${long.length} ports: only the first ${MAX_RANGE} are published`);
+    return long.slice(0, MAX_RANGE).map((port) => ({ ...port, at }));
+  });
+  return indexBy(ports, ({ host_ip = "0.0.0.0", published, target, protocol = "tcp" }) => [
+    host_ip,
+    published,
+    target,
+    protocol,
+  ]);
+}
+
+function indexVolumes(tree: SourceTree, path: string, place: ServicePlace): SourceTree {
+  if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
+  const volumes = tree.map((item, index): SourceMap => {
+    const at = `${path}[${index}]`;
+    const long = isSourceMap(item) ? item : longVolume(textOf(item, at), at);
+    const { source, type, target = null } = long;
+    const volume = { ...long, target: cleanPath(textOf(target, `${at}.target`)), at };
+    if (type !== "bind" || typeof source !== "string") return volume;
+    const isRelative = !/^(?:[/~\\]|[A-Za-z]:)/.test(source);
+    return { ...volume, source: resolvePath(source, place), in_project: String(isRelative) };
+  });
+  return indexBy(volumes, ({ target }) => target);
+}
+
+/** Removes `.`, `..` and needless slashes from a path in the container. */
+function cleanPath(path: string): string {
+  const parts: string[] = [];
+  for (const part of path.split("/")) {
+    if (part === "..") parts.pop();
+    else if (part !== "" && part !== ".") parts.push(part);
+  }
+  return `${path.startsWith("/") ? "/" : ""}${parts.join("/")}`;
+}
 
 function resolvePath(path: string, { files, folder }: ServicePlace): string {
   // Accepts backslashes, as used on Windows.
   return files.resolve(folder, /^\.{1,2}\\/.test(path) ? path.replaceAll("\\", "/") : path);
 }
 
-/** Splits a command line into arguments if it is a single string. */
-function splitCommand(tree: SourceTree, path: string): SourceTree {
-  return typeof tree === "string" ? shellWords(tree, path) : tree;
+function listOf(tree: SourceTree): readonly SourceTree[] {
+  return isSourceList(tree) ? tree : [tree];
 }
 
-/** Converts `[A=b, C]` to `{A: b, C: null}`. */
-function pairsToMap(tree: SourceTree, path: string, separator: unknown = "="): SourceTree {
+/** Converts `[db:10.0.0.1, db=::1]` to `{db: [10.0.0.1, ::1]}`. */
+function hostsToMap(tree: SourceTree, path: string): SourceTree {
+  if (isSourceMap(tree)) return mapEntries(tree, listOf);
+  if (!isSourceList(tree)) throw unexpected(path, tree, "a list or a map");
+  const hosts = new Map<string, readonly string[]>();
+  for (const [index, item] of tree.entries()) {
+    const text = textOf(item, `${path}[${index}]`);
+    const at = text.search(/[=:]/);
+    if (at < 1)
+      throw unexpected(`${path}[${index}]`, text, "a name and an address, such as db=10.0.0.1");
+    const name = text.slice(0, at);
+    hosts.set(name, [...(hosts.get(name) ?? []), ...text.slice(at + 1).split(",")]);
+  }
+  return Object.fromEntries(hosts);
+}
+
+/** Converts `[db]` to `{db: entry}`. */
+function namesToMap(tree: SourceTree, path: string, entry: SourceTree): SourceTree {
   if (!isSourceList(tree)) return tree;
-  return Object.fromEntries(
-    tree.map((item, index) => {
-      const text = textOf(item, `${path}[${index}]`);
-      const at = separator instanceof RegExp ? text.search(separator) : text.indexOf("=");
-      return at < 0 ? [text, null] : [text.slice(0, at), text.slice(at + 1)];
-    }),
-  );
+  return Object.fromEntries(tree.map((item, index) => [textOf(item, `${path}[${index}]`), entry]));
 }
 
-/** Converts `[db]` to a map like `{db: {condition: …}}`. */
-function namesToMap(tree: SourceTree, path: string): SourceTree {
-  if (!isSourceList(tree)) return tree;
-  return Object.fromEntries(tree.map((item, index) => [textOf(item, `${path}[${index}]`), null]));
-}
-
-/** References of a service to configs or secrets of the project. */
-function readReferences(tree: SourceTree, path: string): SourceTree {
+/** References of a service to configs or secrets. `folder` is their default place in the container. */
+function indexReferences(tree: SourceTree, path: string, folder: string): SourceTree {
   if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
   const found = tree.map((item, index) => ({
     ...(isSourceMap(item) ? item : { source: textOf(item, `${path}[${index}]`) }),
     at: `${path}[${index}]`,
   }));
-  return indexBy(found, ["source", "target"]);
+  return indexBy(
+    found,
+    ({ source = null, target }) => target ?? `${folder}/${textOf(source, path)}`,
+  );
 }
 
-function indexBy(items: readonly SourceMap[], keys: readonly string[]): SourceMap {
-  return Object.fromEntries(
-    items.map((item) => [JSON.stringify(keys.map((key) => item[key] ?? "")), item]),
-  );
+function indexBy(items: readonly SourceMap[], keyOf: (item: SourceMap) => unknown): SourceMap {
+  return Object.fromEntries(items.map((item) => [JSON.stringify(keyOf(item)), item]));
 }
 
 function textOf(tree: SourceTree, path: string): string {

@@ -25,7 +25,11 @@ export function checkReferences(services: readonly Fields[], project: ComposePro
       at: `${service.at("links")}[${index}]`,
       name: text.split(":", 1)[0] ?? "",
     }));
-    check([...needed, ...linked], project.services, "a service of this project");
+    check(
+      [...needed, ...linked],
+      { ...project.inactiveServices, ...project.services },
+      "a service of this project",
+    );
     const volumes = entriesOf(service, "volumes")
       .filter((volume) => (volume.text("type") ?? "volume") === "volume")
       .flatMap((volume) => sourceOf(volume));

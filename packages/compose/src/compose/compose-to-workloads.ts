@@ -23,13 +23,11 @@ import { variablesOf } from "./service-variables.js";
 import { UNSUPPORTED_FIELDS } from "./unsupported-fields.js";
 
 export interface ComposeChoice extends ComposeInput {
-  /** Enabled profiles. Services without a profile are always included; `*` enables all. */
-  readonly profiles: readonly string[];
   readonly live?: LiveSettings | undefined;
 }
 
 export function readCompose(project: ComposeProject, choice: ComposeChoice): readonly Workload[] {
-  const { files, remarks, profiles, live } = choice;
+  const { files, remarks, live } = choice;
   const context: ComposeContext = {
     project,
     files,
@@ -39,7 +37,7 @@ export function readCompose(project: ComposeProject, choice: ComposeChoice): rea
     secrets: new ObjectNames(),
     claims: new ObjectNames(),
   };
-  const chosen = chooseServices(context, profiles);
+  const chosen = chooseServices(context);
   for (const { service } of chosen) checkValues(service);
   checkReferences(
     chosen.map(({ service }) => service),

@@ -32,14 +32,13 @@ describe("parseDotenv()", () => {
       F: "1-x",
       G: "a#b",
       H: "",
-      I: null,
       J: "yes",
       K: '{"a": "b"}',
       L: "Let's go",
       M: String.raw`C:\dir` + "\\",
     };
     expect(parse(text.join("\n"))).toEqual(found);
-    expect(parse(`\uFEFF${text.join("\r\n")}`)).toEqual(found);
+    expect(parse(`\uFEFF${text.join("\r\n")}`)).toEqual({ ...found, E: "two\r\nlines" });
   });
 
   it("starts a comment only after a value and a space, as Compose does", () => {
@@ -49,6 +48,23 @@ describe("parseDotenv()", () => {
       C: "c\t#d",
       D: "d",
     });
+  });
+
+  it("reads Compose's escapes, and a second entry after a quoted value", () => {
+    expect(parse(String.raw`A="\a\0101\q" B=2`)).toEqual({ A: "\u0007A\\q", B: "2" });
+  });
+
+  it.each([
+    ["=====", "has a value without a name"],
+    ['A="x" y z', "has text after the closing quote"],
+    ['A="open', "has an unclosed quote"],
+    ["A/B=1", "has a name that Compose refuses"],
+    ["A=pa$word", "uses the variable word, which is not set"],
+  ])("warns of the line %s", (line, warning) => {
+    const found: string[] = [];
+    const onWarning = (place: string, text: string) => found.push(`${place} ${text}`);
+    parseDotenv(`\n${line}\n`, { source: ".env", around: {}, onWarning });
+    expect(found).toEqual([expect.stringContaining(`.env: line 2 ${warning}`)]);
   });
 
   it("keeps a value if its name is repeated without one", () => {
@@ -72,11 +88,11 @@ describe("parseDotenv()", () => {
   });
 
   it("counts the lines of a multi-line value", () => {
-    expect(() => parse('A="1\n2"\n# comment\n=x')).toThrow(".env: line 4 ");
+    expect(() => parse('A="1\n2"\n# comment\na b')).toThrow(".env: line 4 ");
   });
 
   it("reports the number of an invalid line", () => {
-    expect(() => parse("A=1\n\n=x\n")).toThrow(".env: line 3 is not of the form NAME=value");
+    expect(() => parse("A=1\n\na b\n")).toThrow(".env: line 3 is not of the form NAME=value");
     expect(() => parse("two words\n")).toThrow(".env: line 1 ");
   });
 });

@@ -1,63 +1,154 @@
-/** Parses files with variables (`.env`, `env_file`): one variable per line, with quotes, comments and `export`. */
+/**
+ * Parses files with variables (`.env`, `env_file`, `label_file`) by Compose's rules: quotes,
+ * escapes, comments, `export` and references to other variables. Pure.
+ */
 import { ImportError } from "../source/import-error.js";
-import { type Inserted, interpolate, type Variables } from "./interpolate.js";
-
-const BLANK = /[^\S\n]*(?:#[^\n]*)?(?:\n|$)/y;
-const ENTRY =
-  /[^\S\n]*(?:export[^\S\n]+)?([^\s=:#]+)[^\S\n]*(?:[=:][^\S\n]*("(?:[^"\\]|\\[\s\S])*"|'(?:[^'\\]|\\[\s\S])*'|[^\n]*)[^\n]*|(?:#[^\n]*)?)(?:\n|$)/y;
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
+import { type Inserted, interpolate, variableOf, type Variables } from "./interpolate.js";
 
 export interface DotenvOptions {
   readonly source: string;
+  /** Variables for references and for names without a value. They have priority over the file's own. */
   readonly around: Variables;
+  /** Variables of earlier files. The file's own have priority over them. */
+  readonly earlier?: Variables;
   /** Whether values are used literally, including quotes and dollar signs. */
   readonly isRaw?: boolean;
+  readonly onWarning?: (place: string, text: string) => void;
 }
 
-/** Values may refer to earlier variables and to those in `around`. A name that never has a value results in null. */
+/** The variables that the file sets. Throws `ImportError`. */
 export function parseDotenv(
   file: string,
-  { source, around, isRaw = false }: DotenvOptions,
-): Readonly<Record<string, string | null>> {
-  const text = file.replaceAll(/\r\n?/g, "\n").replace(/^\uFEFF/, "");
-  const found = new Map<string, string | null>();
-  // Without a prototype, `__proto__` is a name like any other.
-  const variables: Record<string, string | undefined> = Object.assign(Object.create(null), around);
-  const inserted = { characters: 0 };
-  for (let at = 0, line = 1; at < text.length;) {
-    BLANK.lastIndex = ENTRY.lastIndex = at;
-    if (BLANK.test(text)) {
-      at = BLANK.lastIndex;
-      line++;
-      continue;
-    }
-    const place = `${source}: line ${line}`;
-    const [entry = "", name = "", raw] = ENTRY.exec(text) ?? [];
-    if (name === "") throw new ImportError(`${place} is not of the form NAME=value`);
-    at = ENTRY.lastIndex;
-    line += entry.split("\n").length - 1;
-    const value = isRaw || raw === undefined ? raw : valueOf(raw, variables, { place, inserted });
-    found.set(name, value ?? found.get(name) ?? null);
-    if (value !== undefined && !Object.hasOwn(around, name)) variables[name] = value;
+  options: DotenvOptions,
+): Readonly<Record<string, string>> {
+  let text = file.replace(/^\uFEFF/, "");
+  if (!text.includes("\n") && text.trimEnd().includes("\r")) {
+    options.onWarning?.(options.source, "ends its lines with CR alone, which Compose misreads");
+    text = text.replaceAll("\r", "\n");
   }
-  return Object.fromEntries(found);
+  return new DotenvReader(text, options).run();
 }
 
-function valueOf(
-  raw: string,
-  variables: Variables,
-  { place, inserted }: { readonly place: string; readonly inserted: Inserted },
-): string {
-  // Like Compose, treats missing variables as empty, without a warning.
-  const context = { path: place, inserted, onMissing: () => {} };
-  const [, quote, inner = ""] = /^(["'])([\s\S]*)\1$/.exec(raw) ?? [];
-  if (quote === "'") return inner.replaceAll(String.raw`\'`, "'");
-  if (quote === undefined) {
-    return interpolate(raw.replace(/ #.*$/, "").trim(), variables, context);
+const SPACE = /\s+|#[^\n]*/y;
+const NAME = /(?:export[^\S\n]+)?([^\s=:#]*)[^\S\n]*(?:([=:])[^\S\n]*|(?=[#\n]|$))/y;
+const RAW_ENTRY = /([^\s=]+)(?:=([^\n]*?))?\r?(?=\n|$)/y;
+const QUOTED = /"(?:[^"\\]|\\[\s\S])*"|'(?:[^'\\]|\\[\s\S])*'/y;
+const REST_OF_LINE = /[^\n]*/y;
+const COMPOSE_NAME = /^[\p{L}\p{N}_.[\]-]+$/u;
+const ESCAPES: Readonly<Record<string, string>> = {
+  a: "\u0007",
+  b: "\b",
+  f: "\f",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  v: "\v",
+  $: "$$",
+};
+
+class DotenvReader {
+  readonly #text: string;
+  readonly #options: DotenvOptions;
+  readonly #found = new Map<string, string>();
+  /** Values of references. Without a prototype, `__proto__` is a name like any other. */
+  readonly #known: Record<string, string | undefined>;
+  readonly #inserted: Inserted = { characters: 0 };
+  #at = 0;
+  #line = 1;
+  /** Line on which the last quoted value ended. Another entry may follow there. */
+  #quoteLine = 0;
+  #place = "";
+
+  constructor(text: string, options: DotenvOptions) {
+    this.#text = text;
+    this.#options = options;
+    this.#known = Object.assign(Object.create(null), options.earlier, options.around);
   }
-  const text = inner.replaceAll(/\\([\s\S])/g, (all, char: string) => {
-    if (char === "$") return "$$";
-    return ESCAPES[char] ?? (/["\\]/.test(char) ? char : all);
-  });
-  return interpolate(text, variables, context);
+
+  run(): Readonly<Record<string, string>> {
+    while (this.#at < this.#text.length) {
+      if (this.#take(SPACE)) continue;
+      this.#place = `${this.#options.source}: line ${this.#line}`;
+      if (this.#options.isRaw) this.#readRawEntry();
+      else this.#readEntry();
+    }
+    return Object.fromEntries(this.#found);
+  }
+
+  #readRawEntry(): void {
+    const [, name, value] = this.#take(RAW_ENTRY) ?? [];
+    if (name === undefined) this.#skipLine("is not of the form NAME=value");
+    else this.#set(name, value);
+  }
+
+  #readEntry(): void {
+    const [, name, separator] = this.#take(NAME) ?? [];
+    if (name === undefined) {
+      if (this.#line === this.#quoteLine) return this.#skipLine("has text after the closing quote");
+      throw new ImportError(`${this.#place} is not of the form NAME=value`);
+    }
+    if (name === "") return this.#skipLine("has a value without a name");
+    if (!COMPOSE_NAME.test(name))
+      this.#warn("has a name that Compose refuses: expected letters, digits, _, . and -");
+    this.#set(name, separator === undefined ? undefined : this.#readValue());
+  }
+
+  #readValue(): string {
+    const [quoted] = this.#take(QUOTED) ?? [];
+    if (quoted !== undefined) {
+      this.#quoteLine = this.#line;
+      return this.#unquote(quoted);
+    }
+    const [line = ""] = this.#take(REST_OF_LINE) ?? [];
+    const value = (line.split(" #", 1)[0] ?? "").trimEnd();
+    if (/^["']/.test(value)) this.#warn("has an unclosed quote, which Compose refuses");
+    return /^(["']).*\1$/.test(value) ? this.#unquote(value) : this.#interpolate(value);
+  }
+
+  #unquote(quoted: string): string {
+    const inner = quoted.slice(1, -1);
+    if (quoted.startsWith("'")) return inner.replaceAll(String.raw`\'`, "'");
+    const text = inner.replaceAll(/\\(?:0(\d{0,3})|[abfnrtv$"\\])/g, (all, digits?: string) => {
+      if (digits === undefined) return ESCAPES[all.slice(1)] ?? all.slice(1);
+      const isByte = /^[0-3][0-7]{2}$/.test(digits);
+      return isByte ? String.fromCodePoint(Number.parseInt(digits, 8)) : `\\${digits}`;
+    });
+    return this.#interpolate(text);
+  }
+
+  #interpolate(text: string): string {
+    return interpolate(text, this.#known, {
+      path: this.#place,
+      inserted: this.#inserted,
+      onMissing: (name) =>
+        this.#warn(`uses the variable ${name}, which is not set: it is replaced by an empty text`),
+    });
+  }
+
+  #set(name: string, given: string | undefined): void {
+    const outer = variableOf(this.#options.around, name);
+    const value = given ?? outer;
+    if (value === undefined) return;
+    this.#found.set(name, value);
+    this.#known[name] = outer ?? value;
+  }
+
+  #skipLine(why: string): void {
+    this.#take(REST_OF_LINE);
+    this.#warn(`${why}: that text is ignored`);
+  }
+
+  #warn(text: string): void {
+    this.#options.onWarning?.(this.#place, text);
+  }
+
+  /** Consumes the pattern if the remaining text begins with it. */
+  #take(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#at;
+    const match = pattern.exec(this.#text);
+    if (!match) return null;
+    this.#at = pattern.lastIndex;
+    this.#line += match[0].split("\n").length - 1;
+    return match;
+  }
 }

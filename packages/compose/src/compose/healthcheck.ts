@@ -29,14 +29,15 @@ export function readinessOf(service: Fields): Probe | undefined {
     return undefined;
   }
   return {
-    ...actionOf(kind, words, check.at("test")),
+    ...actionOf(kind, words, check),
     ...(period === undefined ? {} : { periodSeconds: period }),
     timeoutSeconds: timeout,
     ...(retries === RETRIES || retries === 0 ? {} : { failureThreshold: retries }),
   };
 }
 
-function actionOf(kind: string, words: readonly string[], path: string): Probe {
+function actionOf(kind: string, words: readonly string[], check: Fields): Probe {
+  const path = check.at("test");
   if (kind !== "CMD" && kind !== "CMD-SHELL") {
     throw unexpected(
       path,
@@ -46,7 +47,8 @@ function actionOf(kind: string, words: readonly string[], path: string): Probe {
   }
   const [line = ""] = words;
   const isPlain = kind === "CMD" || !/[$`;&<>()]|\|(?!\|)/.test(withoutExit(line));
-  const plain = kind === "CMD" ? words : isPlain ? shellWords(withoutExit(line), path) : [];
+  const plain =
+    kind === "CMD" ? words : isPlain ? shellWords(withoutExit(line), path, check.remarks) : [];
   const httpGet = httpCheckOf(plain);
   if (httpGet) return { httpGet };
   return { exec: { command: kind === "CMD" ? words : ["/bin/sh", "-c", line] } };

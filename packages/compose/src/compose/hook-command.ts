@@ -15,7 +15,9 @@ const IN_FOLDER = 'cd "$0" && exec env "$@"';
 export function hookCommand(hook: Fields): readonly string[] {
   const line = hook.tree("command");
   const command =
-    typeof line === "string" ? shellWords(line, hook.at("command")) : hook.texts("command");
+    typeof line === "string"
+      ? shellWords(line, hook.at("command"), hook.remarks)
+      : hook.texts("command");
   const folder = hook.text("working_dir");
   const variables = variablesOf(hook);
   hook.loseRest({ user: "is that of the container", privileged: "is that of the container" });

@@ -18,6 +18,8 @@ describe("interpolate()", () => {
     ["${SET:+x}${EMPTY:+y}${EMPTY+z}${NONE+w}", "xz"],
     ["${SET:?must be set}", "a"],
     ["$$SET $${SET} $(date) 5$", "$SET ${SET} $(date) 5$"],
+    ['${SET:-{"a":1}}|${NONE:-{"a":1}}', 'a|{"a":1}'],
+    ["${SET:-x}}${NONE:-{}}", "a}{}"],
     ["${NONE:-a:b/c?d=e}", "a:b/c?d=e"],
   ])("expands %s to %s", (text, value) => {
     expect(fill(text)).toBe(value);
@@ -36,7 +38,10 @@ describe("interpolate()", () => {
       "${NONE:-x",
       'services.web.image has a variable without the closing "}" (write $$ for a dollar sign)',
     ],
-    ["${A:-".repeat(30), "services.web.image has variables that are nested deeper than 20"],
+    [
+      "${A:-".repeat(30) + "}".repeat(30),
+      "services.web.image has variables that are nested deeper than 20",
+    ],
   ])("rejects %s with a clear error", (text, message) => {
     expect(() => fill(text)).toThrow(message);
   });

@@ -9,6 +9,11 @@ import { isSourceList, isSourceMap, type SourceTree } from "../source/source-tre
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
+/** The value of a variable, ignoring inherited properties of JavaScript objects. */
+export function variableOf(variables: Variables, name: string): string | undefined {
+  return Object.hasOwn(variables, name) ? variables[name] : undefined;
+}
+
 /**
  * Maximum number of characters that variables insert into one file. Without a limit, a value that
  * doubles on each line could reach any size.
@@ -37,7 +42,6 @@ export function interpolateTree(
       path,
       inserted,
       onMissing: (name) => {
-        if (/^services\.[^.]+\.build\b/.test(path)) return; // The image is not built here.
         remarks.lose(
           path,
           `uses the variable ${name}, which is not set: it is replaced by an empty text`,
@@ -68,81 +72,71 @@ interface Context {
 
 export function interpolate(text: string, variables: Variables, context: Context): string {
   if (!text.includes("$")) return text;
-  return new Interpolation(text, variables, context).run();
+  return new Interpolation(variables, context).expand(text, 0);
 }
 
 const MAX_DEPTH = 20;
-const NAME = /[A-Za-z_]\w*/y;
+/** What follows a dollar sign: a second one, a name, or a brace with a name and an operator. */
+const VARIABLE = /\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)?(:?[-+?]|\})?/y;
 
 class Interpolation {
-  readonly #text: string;
   readonly #variables: Variables;
   readonly #context: Context;
   readonly #inserted: Inserted;
-  #at = 0;
 
-  constructor(text: string, variables: Variables, context: Context) {
-    this.#text = text;
+  constructor(variables: Variables, context: Context) {
     this.#variables = variables;
     this.#context = context;
     this.#inserted = context.inserted ?? { characters: 0 };
   }
 
-  run(): string {
-    return this.#readUntil("", 0, true);
-  }
-
-  /** Reads up to and including `end`. The values of unused variables are not evaluated. */
-  #readUntil(end: "" | "}", depth: number, isUsed: boolean): string {
+  expand(text: string, depth: number): string {
     if (depth > MAX_DEPTH)
       throw this.#syntaxError(`has variables that are nested deeper than ${MAX_DEPTH}`);
     let result = "";
-    while (this.#at < this.#text.length) {
-      const char = this.#text[this.#at] ?? "";
-      if (char === end) {
-        this.#at++;
-        return result;
-      }
-      this.#at++;
-      result += char === "$" ? this.#readVariable(depth, isUsed) : char;
+    let at = 0;
+    for (let sign = text.indexOf("$"); sign >= 0; sign = text.indexOf("$", at)) {
+      const { value, end } = this.#readVariable(text, sign + 1, depth);
+      result += text.slice(at, sign) + value;
+      at = end;
     }
-    if (end === "") return result;
-    throw this.#syntaxError(`has a variable without the closing "}" (write $$ for a dollar sign)`);
+    return result + text.slice(at);
   }
 
-  /** Reads a variable after its dollar sign. */
-  #readVariable(depth: number, isUsed: boolean): string {
-    const next = this.#text[this.#at];
-    if (next === "$") {
-      this.#at++;
-      return "$";
-    }
-    const isBraced = next === "{";
-    if (isBraced) this.#at++;
-    const name = this.#readName();
+  /** Reads the variable that begins after a dollar sign. */
+  #readVariable(text: string, start: number, depth: number): { value: string; end: number } {
+    VARIABLE.lastIndex = start;
+    const [head = "", bare, name, operator] = VARIABLE.exec(text) ?? [];
+    const end = start + head.length;
+    if (bare !== undefined) return { value: this.#insert(bare), end };
     // `$(date)` is left for the shell in the container.
-    if (name === "" && !isBraced) return "$";
-    if (name === "") throw this.#syntaxError("has a variable without a name: ${}");
-    const value = Object.hasOwn(this.#variables, name) ? this.#variables[name] : undefined;
-    if (!isBraced) return this.#valueOf(name, value, isUsed);
-    const [operator = ""] = /^(?::?[-+?]|\})/.exec(this.#text.slice(this.#at, this.#at + 2)) ?? [];
-    if (operator === "") throw this.#syntaxError(`has an unknown form of a variable: \${${name}…`);
-    this.#at += operator.length;
-    if (operator === "}") return this.#valueOf(name, value, isUsed);
-    const isSet = operator.startsWith(":")
-      ? value !== undefined && value !== ""
-      : value !== undefined;
-    const kind = operator.at(-1);
-    const word = this.#readUntil("}", depth + 1, isUsed && (kind === "+" ? isSet : !isSet));
-    if (kind === "+") return isSet ? word : "";
-    if (isSet) return this.#valueOf(name, value, isUsed);
-    if (kind === "-") return word;
-    if (!isUsed) return "";
-    throw this.#syntaxError(`needs the variable ${name}${word === "" ? "" : `: ${word}`}`);
+    if (!head.startsWith("{")) return { value: "$", end };
+    if (name === undefined) throw this.#syntaxError("has a variable without a name: ${}");
+    if (operator === undefined)
+      throw this.#syntaxError(`has an unknown form of a variable: \${${name}…`);
+    if (operator === "}") return { value: this.#insert(name), end };
+    const close = closingBrace(text, end);
+    if (close < 0)
+      throw this.#syntaxError(
+        `has a variable without the closing "}" (write $$ for a dollar sign)`,
+      );
+    const word = (): string => this.expand(text.slice(end, close), depth + 1);
+    return { value: this.#applyOperator(name, operator, word), end: close + 1 };
   }
 
-  #valueOf(name: string, value: string | undefined, isUsed: boolean): string {
-    if (!isUsed) return "";
+  /** The operator's text is only evaluated if it is used. */
+  #applyOperator(name: string, operator: string, word: () => string): string {
+    const value = this.#lookUp(name);
+    const isSet = value !== undefined && (value !== "" || !operator.startsWith(":"));
+    if (operator.endsWith("+")) return isSet ? word() : "";
+    if (isSet) return this.#insert(name);
+    const text = word();
+    if (operator.endsWith("-")) return text;
+    throw this.#syntaxError(`needs the variable ${name}${text === "" ? "" : `: ${text}`}`);
+  }
+
+  #insert(name: string): string {
+    const value = this.#lookUp(name);
     if (value === undefined) this.#context.onMissing(name);
     this.#inserted.characters += value?.length ?? 0;
     if (this.#inserted.characters <= MAX_INSERTED_CHARACTERS) return value ?? "";
@@ -151,14 +145,31 @@ class Interpolation {
     );
   }
 
-  #readName(): string {
-    NAME.lastIndex = this.#at;
-    const [name = ""] = NAME.exec(this.#text) ?? [];
-    this.#at += name.length;
-    return name;
+  #lookUp(name: string): string | undefined {
+    return variableOf(this.#variables, name);
   }
 
   #syntaxError(what: string): ImportError {
     return new ImportError(`${this.#context.path} ${what}`);
   }
+}
+
+/**
+ * Position of the brace that ends an operator's text; -1 if there is none. Compose counts nested
+ * braces, except the character after an opening one. If they are not balanced, the last brace of
+ * the line ends the text.
+ */
+function closingBrace(text: string, start: number): number {
+  let open = 1;
+  let last = -1;
+  let ignored = -1;
+  for (let at = start; at < text.length && (text[at] !== "\n" || last < 0); at++) {
+    if (text[at] === "}") last = at;
+    if (at === ignored) continue;
+    if (text[at] === "}" && --open === 0) break;
+    if (text[at] !== "{") continue;
+    open++;
+    ignored = at + 1;
+  }
+  return last;
 }

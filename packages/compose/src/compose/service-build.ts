@@ -11,8 +11,8 @@ import { Fields, memberPath, unexpected } from "../source/fields.js";
 import { ImportError } from "../source/import-error.js";
 import { sizeBytes } from "../source/quantities.js";
 import { isSecretValue } from "../source/secret-values.js";
-import { entryOf, isSourceMap, REPLACED } from "../source/source-tree.js";
-import { DEFAULT_CONTEXT, SERVICE_PREFIX } from "./canonical-build.js";
+import { entryOf, isSourceMap } from "../source/source-tree.js";
+import { SERVICE_PREFIX } from "./canonical-build.js";
 import type { ComposeContext, NamedService } from "./compose-context.js";
 
 type Service = Pick<NamedService, "name" | "service">;
@@ -27,7 +27,7 @@ const UNSUPPORTED_KEYS: Readonly<Record<string, string>> = {
 };
 
 /** Keys that a command line of `sagong image build` can express. */
-const COMMAND_KEYS = ["context", "dockerfile", "target", "args", DEFAULT_CONTEXT];
+const COMMAND_KEYS = ["context", "dockerfile", "target", "args"];
 
 export function imageOf(
   named: Service,
@@ -53,8 +53,7 @@ export function imageOf(
 
 /** Undefined if the service has no `build`. */
 export function buildContextOf(service: Fields): string | undefined {
-  const build = service.fields("build");
-  return build.text("context") ?? build.text(DEFAULT_CONTEXT);
+  return service.fields("build").text("context");
 }
 
 function imageName({ name, service }: Service, { project }: ComposeContext): string {
@@ -199,17 +198,15 @@ function shmBytesOf(build: Fields): number | undefined {
 }
 
 function ulimitsOf(ulimits: Fields): readonly string[] {
-  return ulimits.keys
-    .filter((name) => name !== REPLACED)
-    .map((name) => {
-      const tree = ulimits.tree(name);
-      const [soft, hard] = isSourceMap(tree)
-        ? [ulimits.fields(name).number("soft"), ulimits.fields(name).number("hard")]
-        : [ulimits.number(name), ulimits.number(name)];
-      if (soft === undefined || hard === undefined)
-        throw unexpected(ulimits.at(name), tree, "a number, or soft and hard");
-      return `${name}=${soft}:${hard}`;
-    });
+  return ulimits.keys.map((name) => {
+    const tree = ulimits.tree(name);
+    const [soft, hard] = isSourceMap(tree)
+      ? [ulimits.fields(name).number("soft"), ulimits.fields(name).number("hard")]
+      : [ulimits.number(name), ulimits.number(name)];
+    if (soft === undefined || hard === undefined)
+      throw unexpected(ulimits.at(name), tree, "a number, or soft and hard");
+    return `${name}=${soft}:${hard}`;
+  });
 }
 
 /** Undefined if no command line can express the build, or if it would show a secret. */

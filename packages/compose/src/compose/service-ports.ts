@@ -2,7 +2,7 @@
 import { parseIp } from "@sagong/api/meta";
 import { unexpected, type Fields } from "../source/fields.js";
 import type { WorkloadPort } from "../workload.js";
-import { entriesOf } from "./canonical-service.js";
+import { entriesOf, MAX_RANGE } from "./canonical-service.js";
 import { longPorts } from "./short-forms.js";
 
 const PROTOCOLS: Readonly<Record<string, WorkloadPort["protocol"]>> = {
@@ -19,7 +19,9 @@ export function portsOf(service: Fields): readonly WorkloadPort[] {
     ...service.texts("expose").flatMap((text, index) => {
       const path = `${service.at("expose")}[${index}]`;
       if (text.includes(":")) throw unexpected(path, text, "a port of the container, such as 80");
-      return longPorts(text, path).map(({ target, protocol }): WorkloadPort => ({
+      // Other containers reach all ports, whether they are listed or not.
+      const listed = longPorts(text, path).slice(0, MAX_RANGE);
+      return listed.map(({ target, protocol }): WorkloadPort => ({
         number: Number(target),
         protocol: protocolOf(typeof protocol === "string" ? protocol : "tcp", path),
         isPublic: false,

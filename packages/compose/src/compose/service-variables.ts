@@ -6,59 +6,57 @@ import { type Fields, memberPath } from "../source/fields.js";
 import { dataKey } from "../source/data-files.js";
 import { dnsLabel } from "../source/object-names.js";
 import { isSecretValue } from "../source/secret-values.js";
-import type { DataSet, Variable, Workload } from "../workload.js";
+import type { DataSet, Workload } from "../workload.js";
+import { entriesOf } from "./canonical-service.js";
 import type { ComposeContext } from "./compose-context.js";
-import { parseDotenv } from "./dotenv.js";
+
+/** Names that a ConfigMap or Secret allows as keys. */
+const DATA_KEY = /^(?!\.\.|\.$)[\w.-]{1,253}$/;
 
 export function variablesOf(
   service: Fields,
   context: ComposeContext,
 ): Pick<Workload, "variables" | "variableSets"> {
-  const shell = context.project.variables;
-  const variables = Object.entries(service.pairs("environment")).flatMap(
-    ([name, given]): readonly Variable[] => {
-      const value = given ?? shell[name];
-      if (value !== undefined) return [{ name, value, isSecret: isSecretValue(name, value) }];
-      context.remarks.lose(
+  const own = service.pairs("environment");
+  const single = new Map<string, string>();
+  const variableSets = entriesOf(service, "env_file").flatMap((file) => {
+    const shared = new Map<string, string>();
+    for (const [name, value] of Object.entries(file.pairs("variables"))) {
+      // A name without a value in `environment` unsets the variable.
+      if (value !== null && own[name] !== null)
+        (DATA_KEY.test(name) ? shared : single).set(name, value);
+    }
+    return setsOf(file.text("path") ?? "", shared, context);
+  });
+  for (const [name, value] of Object.entries(own)) {
+    if (value !== null) single.set(name, value);
+    else {
+      context.remarks.note(
         memberPath(service.at("environment"), name),
         "has no value in the file, and is not set in the shell",
       );
-      return [];
-    },
-  );
-  return {
-    variables,
-    variableSets: service.each("env_file").flatMap((file) => setsOf(file, context)),
-  };
+    }
+  }
+  const variables = [...single].map(([name, value]) => ({
+    name,
+    value,
+    isSecret: DATA_KEY.test(name) && isSecretValue(name, value),
+  }));
+  return { variables, variableSets };
 }
 
-/** Converts a file to a ConfigMap and, for its secret variables, a Secret. */
-function setsOf(file: Fields, context: ComposeContext): readonly DataSet[] {
-  const { files, project, remarks, configMaps, secrets } = context;
-  const path = file.text("path") ?? "";
-  const isRequired = file.flag("required") ?? true;
-  const isRaw = file.text("format") === "raw";
-  file.loseRest();
-  if (files.kindOf(path) !== "file") {
-    if (isRequired) remarks.lose(file.path, `${path} does not exist: its variables are missing`);
-    return [];
-  }
-  const found = parseDotenv(files.text(path), {
-    source: path,
-    around: project.variables,
-    isRaw,
+/** Converts the variables of a file to a ConfigMap and, for the secret ones, a Secret. */
+function setsOf(
+  path: string,
+  variables: ReadonlyMap<string, string>,
+  { configMaps, secrets }: ComposeContext,
+): readonly DataSet[] {
+  return [false, true].flatMap((isSecret) => {
+    const found = [...variables].filter(([name, value]) => isSecretValue(name, value) === isSecret);
+    if (found.length === 0) return [];
+    // Services share a set only if the file has the same values for them.
+    const owner = JSON.stringify([path, found]);
+    const name = (isSecret ? secrets : configMaps).take(dnsLabel(dataKey(path), "env"), owner);
+    return [{ name, isSecret, entries: Object.fromEntries(found) }];
   });
-  const [open, secret]: [Record<string, string>, Record<string, string>] = [{}, {}];
-  for (const [name, given] of Object.entries(found)) {
-    const value = given ?? project.variables[name];
-    if (value === undefined) continue; // Like in Compose, the variable is not set.
-    (isSecretValue(name, value) ? secret : open)[name] = value;
-  }
-  const wanted = dnsLabel(dataKey(path), "env");
-  return [
-    { isSecret: false, names: configMaps, entries: open },
-    { isSecret: true, names: secrets, entries: secret },
-  ]
-    .filter(({ entries }) => Object.keys(entries).length > 0)
-    .map(({ names, ...set }) => ({ ...set, name: names.take(wanted, `variables of ${path}`) }));
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { httpCheckOf } from "../source/http-check.js";
 import { cpuQuantity, sizeQuantity } from "../source/quantities.js";
+import { Remarks } from "../source/remarks.js";
 import { longPorts, longVolume } from "./short-forms.js";
 import { shellWords } from "./shell-words.js";
 
@@ -18,7 +19,8 @@ describe("longPorts()", () => {
         { target: "81", published: "91" },
       ],
     ],
-    ["9000-9010:80", [{ target: "80", published: "9000" }]],
+    ["9000-9010:80", [{ target: "80", published: "9000-9010" }]],
+    ["::1:6000:6000", [{ target: "6000", published: "6000", host_ip: "::1" }]],
   ])("reads %s", (text, ports) => {
     expect(longPorts(text, "p")).toEqual(ports);
   });
@@ -30,7 +32,7 @@ describe("longPorts()", () => {
     "0",
     "70000",
     "1-9:2-3",
-    "1-60000",
+    "70000:80",
     "80:80:80:80",
     "80a:80",
     "127.0.0.1:80",
@@ -45,7 +47,10 @@ describe("longVolume()", () => {
   it.each([
     ["/data", { type: "volume", target: "/data" }],
     ["data:/data", { type: "volume", source: "data", target: "/data" }],
-    ["./a:/a:ro,z", { type: "bind", source: "./a", target: "/a", read_only: "true" }],
+    [
+      "./a:/a:ro,z",
+      { type: "bind", source: "./a", target: "/a", read_only: "true", bind: { selinux: "z" } },
+    ],
     ["~/a:/a", { type: "bind", source: "~/a", target: "/a" }],
     ["C:\\a:/a", { type: "bind", source: "C:\\a", target: "/a" }],
   ])("reads %s", (text, volume) => {
@@ -55,16 +60,10 @@ describe("longVolume()", () => {
 
 describe("shellWords()", () => {
   it("honours quotes and backslashes", () => {
-    expect(shellWords(`sh -c 'a "b"  c' "d \\"e\\" $F" g\\ h '' i"j"k`, "c")).toEqual([
-      "sh",
-      "-c",
-      'a "b"  c',
-      'd "e" $F',
-      "g h",
-      "",
-      "ijk",
-    ]);
-    expect(() => shellWords("echo 'a", "services.web.command")).toThrow(
+    expect(
+      shellWords(`sh -c 'a "b"  c' "d \\"e\\" $F" g\\ h '' i"j"k`, "c", new Remarks()),
+    ).toEqual(["sh", "-c", 'a "b"  c', 'd "e" $F', "g h", "", "ijk"]);
+    expect(() => shellWords("echo 'a", "services.web.command", new Remarks())).toThrow(
       "services.web.command has an unclosed quote, or a backslash at the end: 'a",
     );
   });

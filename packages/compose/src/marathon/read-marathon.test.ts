@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { withAddresses } from "../addresses.js";
 import { writeManifests } from "../manifests/workloads-to-manifests.js";
-import { parseSourceTree } from "../parse-source-tree.js";
+import { parseSourceDocuments } from "../parse-source-documents.js";
 import { Remarks } from "../source/remarks.js";
 import { readMarathon } from "./read-marathon.js";
 
@@ -10,7 +10,7 @@ function imported(source: unknown): {
   readonly losses: readonly string[];
 } {
   const remarks = new Remarks();
-  const tree = parseSourceTree(JSON.stringify(source), "app.json");
+  const tree = parseSourceDocuments(JSON.stringify(source), "app.json")[0]?.tree ?? null;
   const workloads = withAddresses(readMarathon(tree, remarks));
   const files = writeManifests(workloads, remarks.all);
   return {

@@ -10,7 +10,6 @@ import {
   entryOf,
   isSourceList,
   isSourceMap,
-  REPLACED,
   type SourceMap,
   type SourceTree,
 } from "./source-tree.js";
@@ -19,7 +18,7 @@ export class Fields {
   readonly path: string;
   readonly remarks: Remarks;
   readonly #map: SourceMap;
-  readonly #read = new Set<string>([REPLACED]);
+  readonly #read = new Set<string>();
   /**
    * Readers of nested maps. All callers share them, so a field that one caller reads counts as
    * read.
@@ -100,9 +99,10 @@ export class Fields {
   /** Texts by name. Null for a name without a value. */
   pairs(key: string): Readonly<Record<string, string | null>> {
     const fields = this.fields(key);
-    const pairs = fields.keys
-      .filter((name) => name !== REPLACED)
-      .map((name): readonly [string, string | null] => [name, fields.text(name) ?? null]);
+    const pairs = fields.keys.map((name): readonly [string, string | null] => [
+      name,
+      fields.text(name) ?? null,
+    ]);
     return Object.fromEntries(pairs);
   }
 
@@ -143,7 +143,7 @@ export class Fields {
   }
 
   #unknownFieldMessage(key: string, reasons: Readonly<Record<string, string>>): string {
-    const known = [...this.#read, ...Object.keys(reasons)].filter((name) => name !== REPLACED);
+    const known = [...this.#read, ...Object.keys(reasons)];
     return `is unknown${didYouMean(key, known)}`;
   }
 

@@ -1,4 +1,4 @@
-import type { SourceTree } from "./source-tree.js";
+import type { SourceDocument } from "./source-tree.js";
 
 export interface FileAccess {
   readonly uid: number;
@@ -12,7 +12,7 @@ export interface SourceFiles {
   resolve(folder: string, path: string): string;
   folderOf(path: string): string;
   /** Parses a YAML or JSON file. Throws `ImportError` if that fails. */
-  tree(path: string): SourceTree;
+  documents(path: string): readonly SourceDocument[];
   kindOf(path: string): "file" | "folder" | "other" | undefined;
   /** Owner and permissions of a file. Undefined if containers would not see them, as on macOS. */
   accessOf?(path: string): FileAccess | undefined;

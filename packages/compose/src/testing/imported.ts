@@ -1,7 +1,7 @@
 /** Runs `importFiles()` on files in memory, for its tests. */
 import { encodeUtf8 } from "@sagong/base";
 import { type ImportChoice, importFiles } from "../import-files.js";
-import { parseSourceTree } from "../parse-source-tree.js";
+import { parseSourceDocuments } from "../parse-source-documents.js";
 import type { SourceFiles } from "../source/source-files.js";
 
 /** Files in memory below the folder `/shop`. Names with a final slash are empty folders. */
@@ -21,7 +21,7 @@ export function memoryFiles(texts: Readonly<Record<string, string>>): SourceFile
     resolve,
     folderOf: (path) => resolve("/shop", path).replace(/\/[^/]*$/, ""),
     text,
-    tree: (path) => parseSourceTree(text(path), path),
+    documents: (path) => parseSourceDocuments(text(path), path),
     kindOf: (path) => {
       if (below(path).length > 0 || `${path}/` === "/shop/empty/") return "folder";
       return found.has(path) ? "file" : undefined;

@@ -1,0 +1,102 @@
+/**
+ * Finds fields that contradict each other. Compose refuses such a project. Here it runs with a
+ * warning, unless it could never start. Pure.
+ */
+import { Fields, unexpected } from "../source/fields.js";
+import { sizeQuantity } from "../source/quantities.js";
+import type { Remarks } from "../source/remarks.js";
+import { asMap, type SourceMap } from "../source/source-tree.js";
+
+interface Parts {
+  readonly services: SourceMap;
+  readonly volumes: SourceMap;
+  readonly configs: SourceMap;
+  readonly secrets: SourceMap;
+}
+
+export function checkConsistency(project: Parts, remarks: Remarks): void {
+  const each = (part: keyof Parts): readonly (readonly [string, Fields])[] => {
+    const entries = new Fields(project[part], part, remarks);
+    return entries.keys.map((name) => [name, entries.fields(name)]);
+  };
+  const services = new Map(each("services"));
+  for (const service of services.values()) {
+    checkService(service);
+    checkLimits(service);
+  }
+  for (const [, volume] of each("volumes")) {
+    const other = ["driver", "driver_opts", "labels"].find((key) => volume.keys.includes(key));
+    if (other !== undefined && volume.tree("external") === "true")
+      refuse(volume, other, "is set for an external volume");
+  }
+  for (const [, data] of [...each("configs"), ...each("secrets")]) {
+    if (data.tree("file") !== undefined && (data.tree("environment") ?? data.tree("content")))
+      refuse(data, "file", "is set together with environment or content");
+  }
+  checkCycles(services);
+}
+
+function refuse(fields: Fields, key: string, what: string): void {
+  fields.remarks.lose(fields.at(key), `${what}, which Compose refuses`);
+}
+
+function checkService(service: Fields): void {
+  if (service.text("network_mode") && service.fields("networks").keys.length > 0)
+    refuse(service, "network_mode", "is set together with networks");
+  const [scale, replicas] = [
+    service.integer("scale"),
+    service.fields("deploy").integer("replicas"),
+  ];
+  if (scale !== undefined && replicas !== undefined && scale !== replicas)
+    refuse(service, "scale", `is ${scale} while deploy.replicas is ${replicas}`);
+  if (service.text("container_name") && (scale ?? replicas ?? 1) > 1)
+    refuse(service, "container_name", `is one name for ${scale ?? replicas} containers`);
+  const volumes = Object.values(asMap(service.tree("volumes")));
+  const targets = new Set(volumes.map((volume) => asMap(volume)["target"]));
+  for (const text of new Set(service.texts("tmpfs"))) {
+    const [target] = text.split(":", 1);
+    if (targets.has(target)) refuse(service, "tmpfs", `mounts ${target} a second time`);
+    targets.add(target);
+  }
+}
+
+/** Fields of a service, and the fields below `deploy.resources` with the same meaning. */
+const LIMITS = [
+  { key: "cpus", group: "limits", name: "cpus", read: Number },
+  { key: "pids_limit", group: "limits", name: "pids", read: Number },
+  { key: "mem_limit", group: "limits", name: "memory", read: sizeQuantity },
+  { key: "mem_reservation", group: "reservations", name: "memory", read: sizeQuantity },
+] as const;
+
+function checkLimits(service: Fields): void {
+  const resources = service.fields("deploy").fields("resources");
+  for (const { key, group, name, read } of LIMITS) {
+    const own = service.text(key);
+    if (!own || Number(own) === 0 || resources.tree(group) === undefined) continue;
+    const other = resources.fields(group).text(name);
+    if (read(own) !== read(other ?? "0"))
+      refuse(
+        service,
+        key,
+        `is ${own} while deploy.resources.${group}.${name} is ${other ?? "missing"}`,
+      );
+  }
+}
+
+function checkCycles(services: ReadonlyMap<string, Fields>): void {
+  const finished = new Set<string>();
+  const visit = (name: string, waiting: readonly string[]): void => {
+    const service = services.get(name);
+    if (!service || finished.has(name)) return;
+    const chain = [...waiting, name];
+    for (const next of service.fields("depends_on").keys) {
+      if (chain.includes(next)) {
+        const cycle = [...chain.slice(chain.indexOf(next)), next].join(" → ");
+        throw unexpected(service.at("depends_on"), next, `no cycle of dependencies: ${cycle}`);
+      }
+      visit(next, chain);
+    }
+    finished.add(name);
+  };
+  for (const name of services.keys()) visit(name, []);
+}

@@ -1,0 +1,177 @@
+/**
+ * Reads compose files and merges them. For each document, in Compose's order: substitutes
+ * variables, adds included projects, resolves `extends`, and applies the result on top of the
+ * earlier documents. Pure except for the files that it reads.
+ */
+import { Fields, memberPath, unexpected } from "../source/fields.js";
+import { ImportError } from "../source/import-error.js";
+import type { Remarks } from "../source/remarks.js";
+import type { SourceFiles } from "../source/source-files.js";
+import {
+  asMap,
+  entryOf,
+  isSourceMap,
+  mapEntries,
+  type SourceDocument,
+  type SourceMap,
+  type SourcePath,
+} from "../source/source-tree.js";
+import { canonicalFile } from "./canonical-file.js";
+import { defaultEnvFile, withEnvFiles } from "./choose-files.js";
+import { interpolateTree, type Variables } from "./interpolate.js";
+import { mergeMaps, pathsBelow, withoutPaths } from "./merge-trees.js";
+import { withProjectDefaults } from "./project-defaults.js";
+import { readUnquotedValues } from "./unquoted-values.js";
+
+/** Maximum number of files that one project reads. A file that is included twice counts twice. */
+const MAX_FILES = 1_000;
+const MAX_EXTENDS_DEPTH = 100;
+
+/** The surroundings of a file. An included project has its own. */
+interface Around {
+  /** Base folder of relative paths. */
+  readonly folder: string;
+  readonly variables: Variables;
+  /** The including files, to detect cycles. */
+  readonly above: readonly string[];
+}
+
+/** The services that `extends` without a file can name. */
+interface Scope {
+  readonly path: string;
+  readonly services: SourceMap;
+  readonly replaced: readonly SourcePath[];
+}
+
+interface Extending {
+  /** Scopes of other files, by path. */
+  readonly scopes: Map<string, Scope>;
+  readonly around: Around;
+  /** The extending services, to detect cycles. */
+  readonly chain: readonly string[];
+}
+
+export class FileMerger {
+  readonly #files: SourceFiles;
+  readonly #remarks: Remarks;
+  readonly #documents = new Map<string, readonly SourceDocument[]>();
+  #count = 0;
+
+  constructor(files: SourceFiles, remarks: Remarks) {
+    this.#files = files;
+    this.#remarks = remarks;
+  }
+
+  documentsOf(path: string): readonly SourceDocument[] {
+    const documents = this.#documents.get(path) ?? this.#files.documents(path);
+    this.#documents.set(path, documents);
+    return documents;
+  }
+
+  mergeFiles(paths: readonly string[], around: Around): SourceMap {
+    const scopes = new Map<string, Scope>();
+    let project: SourceMap = {};
+    for (const path of paths) {
+      if (around.above.includes(path))
+        throw new ImportError(`${path} includes itself: ${[...around.above, path].join(" → ")}`);
+      for (const { tree, replaced } of this.#read(path, around)) {
+        const { include, ...own } = tree;
+        let file: SourceMap = own;
+        const inner = { ...around, above: [...around.above, path] };
+        for (const one of new Fields({ include: include ?? null }, "", this.#remarks).each(
+          "include",
+        ))
+          file = mergeMaps(
+            withoutPaths(this.#include(one, inner), shadowed(replaced, file)),
+            file,
+            [],
+          );
+        const scope = { path, services: asMap(file["services"]), replaced };
+        const services = mapEntries(scope.services, (_service, name) =>
+          this.#extend(name, scope, { scopes, around, chain: [] }),
+        );
+        project = mergeMaps(withoutPaths(project, replaced), { ...file, services }, []);
+      }
+    }
+    return withProjectDefaults(project, around);
+  }
+
+  /** The documents of a file, with substituted variables and in canonical form. */
+  #read(
+    path: string,
+    { folder, variables }: Around,
+  ): readonly { readonly tree: SourceMap; readonly replaced: readonly SourcePath[] }[] {
+    if (++this.#count > MAX_FILES)
+      throw new ImportError(`more than ${MAX_FILES} files are included`);
+    const [files, remarks] = [this.#files, this.#remarks];
+    const inserted = { characters: 0 };
+    return this.documentsOf(path).map((document) => {
+      if (!isSourceMap(document.tree)) throw new ImportError(`${path} has no map with services`);
+      const written = readUnquotedValues(document, remarks);
+      const filled = asMap(interpolateTree(written, variables, { path: "", remarks, inserted }));
+      const tree = canonicalFile(filled, { path: "", folder, files, remarks });
+      return { tree, replaced: document.replaced };
+    });
+  }
+
+  #include(entry: Fields, around: Around): SourceMap {
+    const [files, remarks] = [this.#files, this.#remarks];
+    const resolve = (path: string): string => files.resolve(around.folder, path);
+    const written = entry.texts("path");
+    const remote = written.find((path) => /^(?:\w+:\/\/|git@)/.test(path));
+    if (remote !== undefined || written.length === 0)
+      throw unexpected(entry.at("path"), remote, "a file on this machine");
+    const paths = written.map(resolve);
+    const given = entry.text("project_directory");
+    const folder = given ? resolve(given) : files.folderOf(paths[0] ?? "");
+    const named = entry.texts("env_file").map(resolve);
+    entry.loseRest();
+    const envFiles = named.length > 0 ? named : defaultEnvFile(folder, files);
+    const variables = withEnvFiles(around.variables, envFiles, { files, remarks });
+    return this.mergeFiles(paths, { folder, variables, above: around.above });
+  }
+
+  /** A service, merged with the service that it extends. */
+  #extend(name: string, scope: Scope, extending: Extending): SourceMap {
+    const { extends: base, ...own } = asMap(entryOf(scope.services, name));
+    if (base === undefined || base === null) return own;
+    const path = memberPath("services", name);
+    const step = `${scope.path}: ${name}`;
+    if (extending.chain.includes(step)) throw new ImportError(`${path} extends itself`);
+    if (extending.chain.length >= MAX_EXTENDS_DEPTH)
+      throw new ImportError(`${path} extends a chain of more than ${MAX_EXTENDS_DEPTH} services`);
+    const from = new Fields(base, `${path}.extends`, this.#remarks);
+    const wanted = from.text("service") ?? name;
+    const file = from.text("file");
+    from.loseRest();
+    const other = file === undefined ? scope : this.#scopeOf(file, extending);
+    if (entryOf(other.services, wanted) === undefined)
+      throw new ImportError(`${from.path}: ${other.path} has no service ${wanted}`);
+    const found = this.#extend(wanted, other, { ...extending, chain: [...extending.chain, step] });
+    const replaced = pathsBelow(pathsBelow(scope.replaced, "services"), name);
+    const kept = replaced.some(({ length }) => length === 0) ? {} : withoutPaths(found, replaced);
+    return mergeMaps(kept, own, ["services", name]);
+  }
+
+  #scopeOf(path: string, { scopes, around }: Extending): Scope {
+    const known = scopes.get(path);
+    if (known) return known;
+    const documents = this.#read(path, { ...around, folder: this.#files.folderOf(path) });
+    const merged = documents.reduce<SourceMap>(
+      (earlier, { tree, replaced }) => mergeMaps(withoutPaths(earlier, replaced), tree, []),
+      {},
+    );
+    const replaced = documents.at(-1)?.replaced ?? [];
+    const scope = { path, services: asMap(merged["services"]), replaced };
+    scopes.set(path, scope);
+    return scope;
+  }
+}
+
+/** The tags of a file change an included service or volume only if the file has one of that name. */
+function shadowed(replaced: readonly SourcePath[], file: SourceMap): readonly SourcePath[] {
+  return replaced.filter(
+    ([part = "", name]) =>
+      name !== undefined && entryOf(asMap(entryOf(file, String(part))), String(name)) !== undefined,
+  );
+}

@@ -1,0 +1,88 @@
+/** Merges the canonical content of two compose files, or of two services, by Compose's rules. Pure. */
+import {
+  entryOf,
+  isSourceList,
+  isSourceMap,
+  mapEntries,
+  type SourceMap,
+  type SourcePath,
+  type SourceTree,
+} from "../source/source-tree.js";
+
+/** Fields that are a map, or a list of `NAME=value`. A field's path has `*` for the name of its owner. */
+export const PAIR_FIELDS: ReadonlySet<string> = new Set([
+  ...["annotations", "environment", "labels", "sysctls", "deploy.labels"].map(ofServices),
+  ...["additional_contexts", "args", "labels"].map((key) => ofServices(`build.${key}`)),
+  ...["configs", "networks", "secrets", "volumes"].map((part) => `${part}.*.labels`),
+]);
+
+/** Fields that a later value replaces, even if it is null. */
+const REPLACED_FIELDS = new Set(["command", "entrypoint", "healthcheck.test"].map(ofServices));
+
+/** Maps in which a later entry replaces the whole earlier entry with the same key. */
+const INDEXED_FIELDS = new Set(
+  ["configs", "env_file", "ports", "secrets", "ulimits", "volumes"].map(ofServices),
+);
+
+function ofServices(key: string): string {
+  return `services.*.${key}`;
+}
+
+/** `path` is the position of both maps: empty for whole files, or `["services", name]`. */
+export function mergeMaps(base: SourceMap, over: SourceMap, path: readonly string[]): SourceMap {
+  return {
+    ...base,
+    ...mapEntries(over, (value, key) => {
+      const before = entryOf(base, key);
+      return before === undefined ? value : mergeTrees(before, value, [...path, key]);
+    }),
+  };
+}
+
+/** Maps are merged, lists are extended, and other values are replaced. */
+function mergeTrees(base: SourceTree, over: SourceTree, path: readonly string[]): SourceTree {
+  const field = path.map((key, at) => (at === 1 ? "*" : key)).join(".");
+  if (REPLACED_FIELDS.has(field)) return over;
+  if (PAIR_FIELDS.has(field)) return [...pairList(base), ...pairList(over)];
+  if (over === null) return base;
+  if (isSourceMap(base) && isSourceMap(over)) {
+    if (INDEXED_FIELDS.has(field)) return { ...base, ...over };
+    if (field === ofServices("logging") && hasOtherDriver(base, over)) return over;
+    return mergeMaps(base, over, path);
+  }
+  if (!isSourceList(base) || !isSourceList(over)) return over;
+  const known = new Set(base.map((item) => JSON.stringify(item)));
+  return [...base, ...over.filter((item) => !known.has(JSON.stringify(item)))];
+}
+
+/** Options of one logging driver mean nothing to another. */
+function hasOtherDriver({ driver: before }: SourceMap, { driver: after }: SourceMap): boolean {
+  return before !== undefined && after !== undefined && before !== after;
+}
+
+/**
+ * Converts `{A: b, C: null}` to `[A=b, C]`. Merged pairs stay a list, because `!reset` of a single
+ * name has no effect on lists in Compose.
+ */
+function pairList(tree: SourceTree): readonly SourceTree[] {
+  if (!isSourceMap(tree)) return tree === null ? [] : [tree].flat();
+  return Object.entries(tree).map(([name, value]) => {
+    if (value === null) return name;
+    return typeof value === "string" ? `${name}=${value}` : { [name]: value };
+  });
+}
+
+/** Removes the fields at `paths`. A path through a list has no effect. */
+export function withoutPaths(map: SourceMap, paths: readonly SourcePath[]): SourceMap {
+  if (paths.length === 0) return map;
+  return mapEntries(map, (value, key) => {
+    const inner = pathsBelow(paths, key);
+    if (inner.some((path) => path.length === 0)) return undefined;
+    return isSourceMap(value) ? withoutPaths(value, inner) : value;
+  });
+}
+
+/** The rest of the paths that begin with `key`. */
+export function pathsBelow(paths: readonly SourcePath[], key: string): readonly SourcePath[] {
+  return paths.filter(([first]) => first === key).map((path) => path.slice(1));
+}

@@ -1,0 +1,44 @@
+/**
+ * Fills in the values that depend on a project's folder or variables, after its files are merged.
+ * An included project has its own folder and variables. Pure.
+ */
+import {
+  asMap,
+  isSourceList,
+  isSourceMap,
+  mapEntries,
+  type SourceMap,
+  type SourceTree,
+} from "../source/source-tree.js";
+import { variableOf, type Variables } from "./interpolate.js";
+
+interface ProjectPlace {
+  readonly folder: string;
+  readonly variables: Variables;
+}
+
+export function withProjectDefaults(project: SourceMap, place: ProjectPlace): SourceMap {
+  return mapEntries(project, (entries, part) =>
+    mapEntries(asMap(entries), (entry) => {
+      if (part === "services") return withServiceDefaults(asMap(entry), place);
+      const { environment } = asMap(entry);
+      const content =
+        typeof environment === "string" ? variableOf(place.variables, environment) : undefined;
+      return content === undefined ? entry : { ...asMap(entry), content };
+    }),
+  );
+}
+
+function withServiceDefaults(service: SourceMap, { folder, variables }: ProjectPlace): SourceMap {
+  const withValue = (item: SourceTree): SourceTree => {
+    if (typeof item !== "string") return item;
+    const value = variableOf(variables, item);
+    return value === undefined ? item : `${item}=${value}`;
+  };
+  return mapEntries(service, (value, key) => {
+    if (key === "build" && isSourceMap(value))
+      return { ...value, context: value["context"] ?? folder };
+    // In Compose, only the list form uses the variables of an included project.
+    return key === "environment" && isSourceList(value) ? value.map(withValue) : value;
+  });
+}

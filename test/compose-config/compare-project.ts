@@ -1,0 +1,150 @@
+/** Reads one project with Sagong and with `docker-compose config`, and judges the differences. */
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { diskFiles } from "@sagong/cli/disk-files";
+import { type Imported, ImportError, importFiles } from "@sagong/compose";
+import { type FlatModel, ourFlatModel, theirFlatModel } from "./comparable-model.js";
+import { generateProject, type Invocation } from "./generate-project.js";
+
+export const VERDICTS = {
+  same: "have the same model",
+  refused: "are refused by both",
+  warned: "differ in a field that a warning names",
+  tolerated: "are refused by Compose, and read with a warning about the cause",
+  stricter: "are accepted by Compose, but have a value that no container can run with",
+  different: "differ without a warning, or are refused only by Sagong",
+} as const;
+
+export interface Comparison {
+  readonly verdict: keyof typeof VERDICTS;
+  readonly details: readonly string[];
+}
+
+/** Fields that differ on purpose, and the warning that must say so. `NAME` is the end of the field. */
+const EXPLAINED_FIELDS: readonly (readonly [RegExp, string])[] = [
+  [
+    /\.(?:annotations|args|environment|labels|options|sysctls)\./,
+    "NAME.*: is passed on as written",
+  ],
+  [/\.ports\./, "only the first \\d+ are published"],
+];
+
+/** Errors of Compose, and the warning that names the same cause. */
+const EXPLAINED_ERRORS: readonly (readonly [RegExp, RegExp])[] = [
+  [/additional propert/i, /is unknown|first version|Compose refuses/],
+  [/(?:env|label) file .* not found/, /does not exist: its/],
+  [/neither an image nor a build/, /neither image nor build/],
+  [/depends on undefined service/, /is not converted, so nothing waits|a service that runs/],
+  [/must be a|must be an|must be null/, /is empty, which Compose|because it expects a text/],
+  [/distinct values|mutual|must be unique|already mounted|conflicting/, /which Compose refuses$/m],
+  [/invalid command line string/, /outside of quotes/],
+  [/trailing space/, /ends with a space/],
+  [/project name/, /the project is named/],
+  [/line \d+: (?:unexpected char|unterminated|key cannot)/, /: line \d+: has /],
+  [/error while interpolating|invalid|failed to cast/, /which is not set/],
+];
+
+/** Our errors for projects that `docker-compose config` prints, but `docker-compose up` refuses. */
+const REFUSED_LATER = /expected an absolute path in the container|has no services/;
+
+export async function compareFolder(
+  program: string,
+  folder: string,
+  invocation: Invocation = { cwd: ".", files: [], envFiles: [], profiles: [], environment: {} },
+): Promise<Comparison> {
+  const cwd = realpathSync(resolve(folder, invocation.cwd));
+  const environment = { HOME: homedir(), PWD: cwd, ...invocation.environment };
+  const theirs = await runCompose(program, { ...invocation, cwd, environment });
+  const ours = importOrError({ ...invocation, cwd, environment });
+  if (ours instanceof ImportError) {
+    if (!theirs.isOk) return { verdict: "refused", details: [ours.message, theirs.text] };
+    const verdict = REFUSED_LATER.test(ours.message) ? "stricter" : "different";
+    return { verdict, details: [`only Sagong refuses it: ${ours.message}`] };
+  }
+  const remarks = ours.remarks.map(({ path, text }) => `${path}: ${text}`).join("\n");
+  if (!theirs.isOk) {
+    const isNamed = EXPLAINED_ERRORS.some(
+      ([error, warning]) => error.test(theirs.text) && warning.test(remarks),
+    );
+    return {
+      verdict: isNamed ? "tolerated" : "different",
+      details: [`only Compose refuses it: ${theirs.text}`],
+    };
+  }
+  return compareModels(ourFlatModel(ours), theirFlatModel(theirs.text), remarks);
+}
+
+/** Writes the project of a seed to a temporary folder, which is kept if there is a difference. */
+export async function compareSeed(program: string, seed: number): Promise<Comparison> {
+  const { files, invocation } = generateProject(seed);
+  const folder = mkdtempSync(join(tmpdir(), "sagong-compose-"));
+  for (const [name, text] of files) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  }
+  const { verdict, details } = await compareFolder(program, folder, invocation);
+  if (verdict === "different")
+    return { verdict, details: [...details, `in ${folder}: ${JSON.stringify(invocation)}`] };
+  rmSync(folder, { recursive: true });
+  return { verdict, details };
+}
+
+function compareModels(ours: FlatModel, theirs: FlatModel, remarks: string): Comparison {
+  const fields = [...new Set([...ours.keys(), ...theirs.keys()])].filter(
+    (field) => ours.get(field) !== theirs.get(field),
+  );
+  if (fields.length === 0) return { verdict: "same", details: [] };
+  const silent = fields.filter((field) => {
+    const name = /\w*$/.exec(field)?.[0] ?? "";
+    return !EXPLAINED_FIELDS.some(
+      ([kind, warning]) =>
+        kind.test(field) && new RegExp(warning.replace("NAME", name)).test(remarks),
+    );
+  });
+  const details = (silent.length > 0 ? silent : fields).map(
+    (field) =>
+      `${field}: ours ${JSON.stringify(ours.get(field))}, Compose's ${JSON.stringify(theirs.get(field))}`,
+  );
+  return { verdict: silent.length > 0 ? "different" : "warned", details };
+}
+
+function importOrError({ cwd, files, envFiles, ...rest }: Invocation): Imported | ImportError {
+  try {
+    return importFiles({
+      ...rest,
+      paths: files.length > 0 ? files.map((path) => resolve(cwd, path)) : [cwd],
+      envFiles: envFiles.map((path) => resolve(cwd, path)),
+      files: diskFiles(undefined),
+    });
+  } catch (error) {
+    if (error instanceof ImportError) return error;
+    throw error;
+  }
+}
+
+/** `text` is the model in JSON, or the error. */
+function runCompose(
+  program: string,
+  { cwd, files, envFiles, profiles, projectName, environment }: Invocation,
+): Promise<{ readonly isOk: boolean; readonly text: string }> {
+  const words = [
+    ...files.map((path) => `--file=${path}`),
+    ...envFiles.map((path) => `--env-file=${path}`),
+    ...profiles.map((name) => `--profile=${name}`),
+    ...(projectName === undefined ? [] : [`--project-name=${projectName}`]),
+    "--all-resources",
+    "config",
+    "--format=json",
+  ];
+  const options = { cwd, env: environment, maxBuffer: 64 * 1024 * 1024 };
+  return new Promise((done, fail) => {
+    execFile(program, words, options, (error, stdout, stderr) => {
+      if (!error) done({ isOk: true, text: stdout });
+      else if (typeof error.code !== "number") fail(error);
+      else
+        done({ isOk: false, text: stderr.replaceAll(/^time=.*\n/gm, "").replaceAll(/\s+/g, " ") });
+    });
+  });
+}
