@@ -53,7 +53,7 @@ export async function besideKubeApiServer(options) {
     const peer = await measureRates((folder) => startKubeApiServer(options, folder), options);
     runs.push({ sagong, peer });
     for (const [load, rate] of Object.entries(sagong)) {
-      const rates = `Sagong ${rate.toFixed(0)}/s, kube-apiserver ${peer[load].toFixed(0)}/s`;
+      const rates = `Sagong ${rate.toFixed(0)}/s, kube-apiserver ${peer[load]?.toFixed(0)}/s`;
       console.log(`round ${round}  ${load.padEnd(32)} ${rates}`);
     }
   }
@@ -71,10 +71,10 @@ function recordOf(runs, { binary, etcd, rounds }) {
   rmSync(folder, { recursive: true });
   const version = execFileSync(binary, ["--version"], { encoding: "utf8" });
   const peer = `${version.trim().replace("Kubernetes v", "kube-apiserver ")} on etcd ${machine.etcd}`;
-  const rows = Object.keys(runs[0].sagong).map((load) => ({
+  const rows = Object.keys(runs[0]?.sagong ?? {}).map((load) => ({
     load,
     peer,
-    ratio: median(runs.map((run) => run.sagong[load] / run.peer[load])),
+    ratio: median(runs.map((run) => Number(run.sagong[load]) / Number(run.peer[load]))),
   }));
   return { commit: machine.commit, machine, rounds, rows, runs };
 }

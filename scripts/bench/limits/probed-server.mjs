@@ -122,7 +122,7 @@ function encodeBody({ body, ...request }) {
 
 /**
  * @param {import("node:http2").ClientHttp2Session} session
- * @param {ReturnType<typeof encoded>} request
+ * @param {ReturnType<typeof encodeBody>} request
  * @returns {Promise<Answer>}
  */
 async function exchange(session, { method = "GET", path, body, lines = Infinity, ...request }) {
