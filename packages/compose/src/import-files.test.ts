@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { container, imported, pod } from "./testing/imported.js";
 
+const RESTARTS = "services: other clusters restart each one that ends, whatever its restart policy";
 const NEW_VOLUMES =
   "volumes: new volumes begin with the image's files on Sagong, and are empty on other clusters";
 
@@ -38,6 +39,8 @@ volumes: {data: }
               annotations: {
                 "sagong.dev/names": "shop_default=db,shop-db-#",
                 "sagong.dev/copy-from-image": "/var/lib/postgresql/data",
+                "sagong.dev/restart-policy": "always",
+                "sagong.dev/health-check": "interval=5s,timeout=500ms,retries=10",
               },
             },
             spec: {
@@ -179,6 +182,7 @@ secrets: {key: {content: s3cret}}
     );
     expect(notes).toEqual([
       "services.api.volumes[0]: /shop/api is copied into the ConfigMap api, which pods cannot change: import again after an edit",
+      RESTARTS,
     ]);
   });
 
@@ -272,6 +276,7 @@ secrets: {key: {external: true}}
       "services.web.volumes[2]: /shop/conf/a.toml is copied into the ConfigMap a-toml, which pods cannot change: import again after an edit",
       NEW_VOLUMES,
       "secrets.key: must exist in the cluster: kubectl create secret generic key --from-file=key=FILE",
+      RESTARTS,
     ]);
   });
 
@@ -289,6 +294,6 @@ secrets: {key: {external: true}}
     expect(objects["PersistentVolumeClaim/app"]).toMatchObject({
       spec: { accessModes: ["ReadWriteMany"] },
     });
-    expect(notes).toEqual([NEW_VOLUMES]);
+    expect(notes).toEqual([NEW_VOLUMES, RESTARTS]);
   });
 });

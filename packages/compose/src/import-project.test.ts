@@ -70,7 +70,9 @@ services:
       "Service/seed",
     ]);
     expect(objects["Job/migrate"]).toMatchObject({
-      spec: { backoffLimit: 3, template: { spec: { restartPolicy: "OnFailure" } } },
+      spec: {
+        template: { metadata: { annotations: { "sagong.dev/restart-policy": "on-failure:3" } } },
+      },
     });
     expect(notes).toContain("services.debug: not converted: only with --profile dev");
   });

@@ -4,7 +4,7 @@
  * already have Kubernetes' format.
  */
 import type { Container, EnvVar, PodSpec, Volume } from "@sagong/api/gen/core-v1";
-import type { AwaitedWorkload, FileOwner } from "@sagong/api/types";
+import type { AwaitedWorkload, FileOwner, HealthSettings, RestartPolicy } from "@sagong/api/types";
 import type { Build } from "./build.js";
 
 export interface Workload {
@@ -30,8 +30,10 @@ export interface Workload {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   readonly rollout?: Rollout | undefined;
-  /** Number of retries for a workload that runs once. */
-  readonly retries?: number | undefined;
+  /** Docker's restart policy. Default: Kubernetes' rules. */
+  readonly restart?: RestartPolicy | undefined;
+  /** Set if the container is checked by Docker's rules, with its readiness probe or its image's test. */
+  readonly health?: HealthSettings | undefined;
   readonly routes: readonly Route[];
   /** Workloads that must have started before its pods do. */
   readonly waitsFor?: readonly AwaitedWorkload[] | undefined;

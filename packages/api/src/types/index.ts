@@ -15,6 +15,17 @@ export {
 } from "./csi-volume.js";
 export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.js";
 export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
+export {
+  type Health,
+  HEALTH_CHECK,
+  HEALTH_CONDITION,
+  HEALTH_DEFAULTS,
+  healthCheckText,
+  healthFinding,
+  healthOf,
+  type HealthSettings,
+  parseHealthCheck,
+} from "./health-check-annotation.js";
 export { isHostImage } from "./host-image.js";
 export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
 export { MIRROR_ANNOTATION } from "./mirror-pod.js";
@@ -70,6 +81,14 @@ export { podTotals, type ResourceList } from "./pod-totals.js";
 export { isExtended } from "./resource-name.js";
 export { amountOf } from "./resource-requirements.js";
 export {
+  parseRestartPolicy,
+  RESTART_POLICY,
+  RESTART_POLICY_FORMS,
+  type RestartPolicy,
+  restartPolicyOf,
+  restartPolicyText,
+} from "./restart-policy-annotation.js";
+export {
   IDLE_TIMEOUT,
   ON_DEMAND,
   parseIdleTimeoutMs,
@@ -77,6 +96,13 @@ export {
   USE_REPORT_MS,
 } from "./scale-to-zero.js";
 export { portsOf } from "./service-ports.js";
+export {
+  findDependencyFailure,
+  hasFinished,
+  hasStarted,
+  serviceState,
+  serviceStateText,
+} from "./service-state.js";
 export { classNameOf } from "./storage-class-name.js";
 export { checkSpread } from "./topology-spread.js";
 export {
@@ -140,6 +166,7 @@ export {
 } from "./volume-snapshot-names.js";
 export {
   type AwaitedWorkload,
+  isWaitingForWorkloads,
   parseWaitFor,
   WAIT_FOR,
   type WaitCondition,

@@ -7,10 +7,6 @@ interface Rule {
   readonly expected: string;
 }
 
-const RESTART: Rule = {
-  allowed: /^(?:no|none|false|always|unless-stopped|on-failure(?::\d+)?)$/,
-  expected: "no, always, on-failure, on-failure:3 or unless-stopped",
-};
 const PULL_POLICY: Rule = {
   allowed: /^(?:always|never|missing|if_not_present|build|refresh|daily|weekly|every_\w+)$/,
   expected: "always, never, missing, build, daily, weekly or every_12h",
@@ -18,10 +14,6 @@ const PULL_POLICY: Rule = {
 const MODE: Rule = {
   allowed: /^(?:replicated|global)(?:-job)?$/,
   expected: "replicated, global, replicated-job or global-job",
-};
-const CONDITION: Rule = {
-  allowed: /^(?:none|on-failure|any)$/,
-  expected: "none, on-failure or any",
 };
 const PORT_MODE: Rule = { allowed: /^(?:host|ingress)$/, expected: "host or ingress" };
 const TARGET: Rule = {
@@ -32,10 +24,8 @@ const TARGET: Rule = {
 /** Throws `ImportError` for the first invalid value. */
 export function checkValues(service: Fields): void {
   const deploy = service.fields("deploy");
-  check(service, "restart", RESTART);
   check(service, "pull_policy", PULL_POLICY);
   check(deploy, "mode", MODE);
-  check(deploy.fields("restart_policy"), "condition", CONDITION);
   for (const port of entriesOf(service, "ports")) check(port, "mode", PORT_MODE);
   for (const volume of entriesOf(service, "volumes")) check(volume, "target", TARGET);
 }

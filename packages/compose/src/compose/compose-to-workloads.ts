@@ -8,7 +8,7 @@ import { chooseServices } from "./choose-services.js";
 import type { ComposeContext, LiveSettings, NamedService } from "./compose-context.js";
 import { awaitedWorkloads, needsOf } from "./depends-on.js";
 import { watchRulesOf } from "./develop.js";
-import { readinessOf } from "./healthcheck.js";
+import { healthOf } from "./healthcheck.js";
 import type { ComposeInput, ComposeProject } from "./load-project.js";
 import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
@@ -62,13 +62,13 @@ function readService(named: NamedService, context: ComposeContext): Workload {
   const given = textPairs({ ...service.pairs("labels"), ...service.pairs("annotations") });
   const routes = routesOf({ ...given, ...textPairs(deploy.pairs("labels")) }, variables, ports);
   const kept = Object.entries(given).filter(([key]) => !key.startsWith("traefik."));
-  const readinessProbe = readinessOf(service);
   const { image, build } = imageOf(named, context);
   const mounts = mountsOf(named, context);
   const { labels, annotations } = splitLabels(Object.fromEntries(kept), {
     path: service.at("labels"),
     remarks: context.remarks,
   });
+  const { health, readinessProbe } = healthOf(named);
   const workload: Workload = {
     name: label,
     sourceName: named.name,
@@ -94,6 +94,7 @@ function readService(named: NamedService, context: ComposeContext): Workload {
     },
     rollout: rolloutOf(deploy),
     routes,
+    health,
     waitsFor: awaitedWorkloads(service, named.labels),
     build,
     ...(context.live ? { watch: watchRulesOf(service) } : {}),

@@ -1,4 +1,4 @@
-/** Reads `depends_on` and `links`, which decide the order in which services start. Pure. */
+/** Reads `depends_on`. The loader has added the entries that `links` and other keys imply. Pure. */
 import type { AwaitedWorkload, WaitCondition } from "@sagong/api/types";
 import { type Fields, unexpected } from "../source/fields.js";
 
@@ -28,8 +28,6 @@ export function needsOf(services: readonly Fields[]): Needs {
         throw unexpected(one.at("condition"), condition, Object.keys(CONDITIONS).join(", "));
       addCondition(name, condition);
     }
-    for (const link of service.texts("links"))
-      addCondition(link.split(":", 1)[0] ?? "", "service_started");
   }
   return found;
 }
@@ -44,12 +42,16 @@ export function awaitedWorkloads(
   labels: ReadonlyMap<string, string>,
 ): readonly AwaitedWorkload[] {
   const needed = service.fields("depends_on");
-  return needed.keys.flatMap((name) => {
+  const awaited = needed.keys.flatMap((name) => {
     const label = labels.get(name);
     const one = needed.fields(name);
     const condition = CONDITIONS[one.text("condition") ?? "service_started"];
-    if (label === undefined && one.flag("required") !== false)
+    const isOptional = one.flag("required") === false;
+    if (label === undefined && !isOptional)
       service.remarks.lose(one.path, `${name} is not converted, so nothing waits for it`);
-    return label === undefined || !condition ? [] : [{ name: label, condition }];
+    return label === undefined || !condition ? [] : [{ name: label, condition, isOptional }];
   });
+  if (awaited.length > 0)
+    service.remarks.note("services", "other clusters start them in any order");
+  return awaited;
 }

@@ -1,76 +1,89 @@
 /**
- * Converts `healthcheck` to a readiness probe. A liveness probe would be wrong: Docker does not
- * restart an unhealthy container, but only delays the services that depend on it.
+ * Converts `healthcheck` to the settings of a check by Docker's rules, and to a readiness probe with
+ * its command. A liveness probe would be wrong: Docker does not restart an unhealthy container, but
+ * only delays the services that depend on it.
  */
 import type { Probe } from "@sagong/api/gen/core-v1";
+import { HEALTH_DEFAULTS, type HealthSettings } from "@sagong/api/types";
 import { parseDurationMs } from "@sagong/base";
 import { type Fields, unexpected } from "../source/fields.js";
-import { httpCheckOf } from "../source/http-check.js";
-import { shellWords } from "./shell-words.js";
+import type { NamedService } from "./compose-context.js";
 
-/** Docker's default timeout of a check. Kubernetes' default is one second. */
-const TIMEOUT_SECONDS = 30;
-const RETRIES = 3;
+export interface ServiceHealth {
+  /** Undefined if all checks are turned off, also that of the image. */
+  readonly health?: HealthSettings;
+  /** Undefined if the service has no test of its own. */
+  readonly readinessProbe?: Probe;
+}
 
-export function readinessOf(service: Fields): Probe | undefined {
+export function healthOf({ name, service, needs }: NamedService): ServiceHealth {
   const check = service.fields("healthcheck");
-  if (check.keys.length === 0) return undefined;
-  const [kind = "", ...words] = check.texts("test");
-  const isOff = check.flag("disable") === true || kind === "NONE";
-  const period = seconds(check, "interval");
-  const timeout = seconds(check, "timeout") ?? TIMEOUT_SECONDS;
-  const retries = check.integer("retries") ?? RETRIES;
-  // These fields are not needed, because a starting pod is not ready anyway.
-  check.pass("start_period", "start_interval");
+  const test = check.texts("test");
+  const isOff = check.flag("disable") === true || test[0] === "NONE";
+  const health: HealthSettings = {
+    intervalMs: readMs(check, "interval"),
+    timeoutMs: readMs(check, "timeout"),
+    startPeriodMs: readMs(check, "start_period"),
+    startIntervalMs: readMs(check, "start_interval"),
+    retries: check.integer("retries") || undefined,
+  };
   check.loseRest();
-  if (isOff) return undefined;
-  if (kind === "") {
-    check.remarks.lose(check.path, "has no test: the test of the image is not known here");
-    return undefined;
+  const isAwaited = needs.get(name)?.has("service_healthy") === true;
+  if (isOff) {
+    if (isAwaited)
+      check.remarks.lose(
+        check.path,
+        "is turned off, so services that need it healthy only wait until it runs",
+      );
+    return {};
   }
+  if (test.length > 0)
+    return { health, readinessProbe: probeOf(commandOf(test, check.at("test")), health) };
+  if (isAwaited || check.keys.length > 0)
+    check.remarks.note(check.path, "uses the test of the image, which other clusters do not run");
+  return { health };
+}
+
+/** A duration in whole seconds, as the fields of Kubernetes require. */
+export function durationSeconds(text: string, path: string): number {
+  return toSeconds(parseMs(text, path));
+}
+
+/** The times are for other clusters. Kubernetes' default timeout of a second would be too short. */
+function probeOf(command: readonly string[], health: HealthSettings): Probe {
+  const {
+    intervalMs,
+    timeoutMs = HEALTH_DEFAULTS.timeoutMs,
+    retries = HEALTH_DEFAULTS.retries,
+  } = health;
   return {
-    ...actionOf(kind, words, check),
-    ...(period === undefined ? {} : { periodSeconds: period }),
-    timeoutSeconds: timeout,
-    ...(retries === RETRIES || retries === 0 ? {} : { failureThreshold: retries }),
+    exec: { command },
+    ...(intervalMs === undefined ? {} : { periodSeconds: toSeconds(intervalMs) }),
+    timeoutSeconds: toSeconds(timeoutMs),
+    ...(retries === HEALTH_DEFAULTS.retries ? {} : { failureThreshold: retries }),
   };
 }
 
-function actionOf(kind: string, words: readonly string[], check: Fields): Probe {
-  const path = check.at("test");
-  if (kind !== "CMD" && kind !== "CMD-SHELL") {
-    throw unexpected(
-      path,
-      [kind, ...words],
-      `a text, or a list that begins with "CMD" or "CMD-SHELL"`,
-    );
-  }
-  const [line = ""] = words;
-  const isPlain = kind === "CMD" || !/[$`;&<>()]|\|(?!\|)/.test(withoutExit(line));
-  const plain =
-    kind === "CMD" ? words : isPlain ? shellWords(withoutExit(line), path, check.remarks) : [];
-  const httpGet = httpCheckOf(plain);
-  if (httpGet) return { httpGet };
-  return { exec: { command: kind === "CMD" ? words : ["/bin/sh", "-c", line] } };
+function commandOf(test: readonly string[], path: string): readonly string[] {
+  const [kind, ...words] = test;
+  if (kind === "CMD" && words.length > 0) return words;
+  if (kind === "CMD-SHELL" && words.length > 0) return ["/bin/sh", "-c", ...words];
+  throw unexpected(path, test, `a text, or a list that begins with "CMD" or "CMD-SHELL"`);
 }
 
-/** Removes the exit command: `curl … || exit 1` has the same result as `curl …`. */
-function withoutExit(line: string): string {
-  return line.replace(
-    /\s*(?:>\s*\/dev\/null(?:\s+2>&1)?)?\s*\|\|\s*(?:exit\s+1|false)\s*;?\s*$/,
-    "",
-  );
-}
-
-/** A duration in whole seconds, as probes require. */
-function seconds(fields: Fields, key: string): number | undefined {
+/** Zero counts as missing, as in Docker. */
+function readMs(fields: Fields, key: string): number | undefined {
   const text = fields.text(key);
   if (text === undefined || text === "") return undefined;
-  return durationSeconds(text, fields.at(key));
+  return Math.ceil(parseMs(text, fields.at(key))) || undefined;
 }
 
-export function durationSeconds(text: string, path: string): number {
+function parseMs(text: string, path: string): number {
   const ms = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
   if (ms === undefined || ms < 0) throw unexpected(path, text, "a duration such as 30s or 1m30s");
+  return ms;
+}
+
+function toSeconds(ms: number): number {
   return Math.max(1, Math.ceil(ms / 1_000));
 }

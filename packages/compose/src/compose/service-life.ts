@@ -1,28 +1,83 @@
-/** Converts the restart policy of a service. */
+/** Converts the restart policy of a service. Pure. */
+import { parseRestartPolicy, type RestartPolicy } from "@sagong/api/types";
+import { type Fields, unexpected } from "../source/fields.js";
 import type { Workload } from "../workload.js";
 import type { NamedService } from "./compose-context.js";
 
+/** Other words for a policy. Nobody stops a container by hand here, so `unless-stopped` is `always`. */
+const SYNONYMS: ReadonlyMap<string, string> = new Map([
+  ["none", "no"],
+  ["false", "no"],
+  ["any", "always"],
+  ["unless-stopped", "always"],
+]);
+
 /**
- * Whether the service runs forever or completes. This follows from the conditions of dependent
- * services and from its restart policy.
+ * The restart policy of the service, and whether it is a Job. The latter follows from the
+ * conditions of dependent services and from an explicit `restart: "no"`.
  */
 export function lifeOf(
   { name, service, needs }: NamedService,
   isServer: boolean,
-): Pick<Workload, "runs" | "retries"> {
-  const deploy = service.fields("deploy");
-  const policy = deploy.fields("restart_policy");
-  const mode = deploy.text("mode") ?? "replicated";
-  const restart = policy.text("condition") ?? service.text("restart");
-  const attempts =
-    policy.integer("max_attempts") ?? Number(/^on-failure:(\d+)$/.exec(restart ?? "")?.[1] ?? 0);
-  policy.pass("delay", "window");
-  policy.loseRest();
+): Pick<Workload, "runs" | "restart"> {
+  const { remarks } = service;
+  const mode = service.fields("deploy").text("mode") ?? "replicated";
+  const given = policyOf(service);
+  const restart = given ?? { when: "no" };
   const conditions = needs.get(name) ?? new Set();
   const isOnce =
     mode.endsWith("-job") ||
     conditions.has("service_completed_successfully") ||
-    (/^(?:no|none|false)$/.test(restart ?? "") && !isServer && conditions.size === 0);
-  if (isOnce) return { runs: "once", ...(attempts > 0 ? { retries: attempts } : {}) };
-  return { runs: mode === "global" ? "on-every-node" : "always" };
+    (given?.when === "no" && !isServer && conditions.size === 0);
+  if (!isOnce) {
+    if (restart.when !== "always")
+      remarks.note(
+        "services",
+        "other clusters restart each one that ends, whatever its restart policy",
+      );
+    return { runs: mode === "global" ? "on-every-node" : "always", restart };
+  }
+  if (restart.when !== "no")
+    remarks.note(service.at("restart"), "other clusters do not try this Job again after a failure");
+  if (restart.when !== "always") return { runs: "once", restart };
+  remarks.lose(
+    service.at("restart"),
+    "the service has to complete, so it only restarts after a failure",
+  );
+  return { runs: "once", restart: { when: "on-failure" } };
+}
+
+/** `deploy.restart_policy` replaces `restart`. Undefined if the service names no policy. */
+function policyOf(service: Fields): RestartPolicy | undefined {
+  const plain = readPolicy(service, "restart");
+  const fields = service.fields("deploy").fields("restart_policy");
+  if (fields.keys.length === 0) return plain;
+  const policy = readPolicy(fields, "condition");
+  if (!policy)
+    fields.remarks.note(
+      fields.path,
+      "has no condition, so the service does not restart, as with Docker Compose",
+    );
+  const retries = fields.integer("max_attempts") || undefined;
+  for (const key of ["delay", "window"]) {
+    if (fields.text(key) !== undefined)
+      fields.remarks.note(fields.at(key), "has no effect, as with Docker Compose");
+  }
+  fields.loseRest();
+  if (policy?.when === "on-failure") return { ...policy, retries };
+  if (policy?.when === "always" && retries !== undefined)
+    fields.remarks.lose(fields.at("max_attempts"), "only applies to the condition on-failure");
+  return policy;
+}
+
+function readPolicy(fields: Fields, key: string): RestartPolicy | undefined {
+  const text = fields.text(key);
+  if (text === undefined || text === "") return undefined;
+  const policy = parseRestartPolicy(SYNONYMS.get(text) ?? text);
+  if (policy) return policy;
+  const expected =
+    key === "restart"
+      ? "no, always, unless-stopped, on-failure or on-failure:N"
+      : "none, on-failure or any";
+  throw unexpected(fields.at(key), text, expected);
 }

@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { httpCheckOf } from "../source/http-check.js";
 import { cpuQuantity, sizeQuantity } from "../source/quantities.js";
 import { Remarks } from "../source/remarks.js";
 import { longPorts, longVolume } from "./short-forms.js";
@@ -66,23 +65,6 @@ describe("shellWords()", () => {
     expect(() => shellWords("echo 'a", "services.web.command", new Remarks())).toThrow(
       "services.web.command has an unclosed quote, or a backslash at the end: 'a",
     );
-  });
-});
-
-describe("httpCheckOf()", () => {
-  it.each([
-    ["curl -f http://localhost:8080/health", { path: "/health", port: 8080 }],
-    ["curl -sSfk https://127.0.0.1/", { path: "/", port: 443, scheme: "HTTPS" }],
-    ["wget -q --spider http://localhost", { path: "/", port: 80 }],
-    [
-      "wget --no-verbose --tries=1 -O /dev/null http://localhost:1/a?b=c",
-      { path: "/a?b=c", port: 1 },
-    ],
-    ["curl -X POST http://localhost/", undefined],
-    ["curl http://db:80/", undefined],
-    ["pg_isready", undefined],
-  ])("recognizes whether %s is an HTTP check", (line, probe) => {
-    expect(httpCheckOf(line.split(" "))).toEqual(probe);
   });
 });
 

@@ -7,6 +7,10 @@ import {
   type FileOwner,
   VOLUME_OWNERS,
   volumeOwnersText,
+  HEALTH_CHECK,
+  healthCheckText,
+  RESTART_POLICY,
+  restartPolicyText,
   WAIT_FOR,
   waitForText,
 } from "@sagong/api/types";
@@ -25,7 +29,7 @@ export function workloadObject(
   workload: Workload,
   needs: WorkloadNeeds,
 ): Deployment | StatefulSet | DaemonSet | Job {
-  const { name, runs, replicas = 1, retries, rollout = {} } = workload;
+  const { name, runs, replicas = 1, rollout = {} } = workload;
   const { minReadySeconds, ...steps } = rollout;
   const metadata = { name };
   const template = templateOf(workload, needs);
@@ -35,8 +39,14 @@ export function workloadObject(
       kind: "Job",
       metadata,
       spec: {
-        ...(retries === undefined ? {} : { backoffLimit: retries }),
-        template: { ...template, spec: { restartPolicy: "OnFailure", ...podOf(template) } },
+        // The node carries out the restart policy. Only a pod that was evicted is replaced.
+        backoffLimit: 0,
+        podFailurePolicy: {
+          rules: [
+            { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
+          ],
+        },
+        template: { ...template, spec: { restartPolicy: "Never", ...podOf(template) } },
       },
     };
   }
@@ -80,10 +90,12 @@ function podOf({ spec }: PodTemplateSpec): NonNullable<PodTemplateSpec["spec"]> 
 }
 
 function templateOf(workload: Workload, needs: WorkloadNeeds): PodTemplateSpec {
-  const { name, labels, pod, mounts, waitsFor = [] } = workload;
+  const { name, labels, pod, mounts, restart, health, waitsFor = [] } = workload;
   const annotations: Record<string, string> = {
     ...workload.annotations,
     ...workload.network?.annotations,
+    ...(restart ? { [RESTART_POLICY]: restartPolicyText(restart) } : {}),
+    ...(health ? { [HEALTH_CHECK]: healthCheckText(health) } : {}),
     ...(waitsFor.length > 0 ? { [WAIT_FOR]: waitForText(waitsFor) } : {}),
   };
   const names = new ObjectNames();

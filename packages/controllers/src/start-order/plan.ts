@@ -20,17 +20,31 @@ export function isFulfilled(
 ): boolean {
   const others = [deployment, statefulSet, daemonSet].filter((one) => one !== undefined);
   if (others.length === 0 && !job) return false;
-  if (condition === "started")
-    return [...others, ...(job ? [job] : [])].every(({ spec }) => hasStarted(spec?.selector));
-  const isDone = (job?.status?.conditions ?? []).some(
-    ({ type, status }) => type === "Complete" && status === "True",
-  );
+  const isDone = hasCondition(job, "Complete");
+  if (condition === "started") {
+    // Workloads without replicas never start a pod, and the pods of a complete Job may be gone.
+    const awaited = [
+      ...[deployment, statefulSet].filter((one) => one && one.spec?.replicas !== 0),
+      daemonSet,
+      isDone ? undefined : job,
+    ];
+    return awaited.every((one) => !one || hasStarted(one.spec?.selector));
+  }
   if (job && !isDone) return false;
   // Only a Job can be complete.
   if (condition === "complete") return job !== undefined;
   return (
     areReady(deployment) && areReady(statefulSet) && (!daemonSet || isDaemonSetReady(daemonSet))
   );
+}
+
+export function hasJobFailed({ job }: NamedWorkloads): boolean {
+  return hasCondition(job, "Failed");
+}
+
+function hasCondition(job: Job | undefined, wanted: string): boolean {
+  const { conditions = [] } = job?.status ?? {};
+  return conditions.some(({ type, status }) => type === wanted && status === "True");
 }
 
 function areReady(workload: Deployment | StatefulSet | undefined): boolean {

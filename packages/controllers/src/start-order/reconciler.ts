@@ -15,16 +15,22 @@ import {
   STATEFUL_SETS,
 } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import { type AwaitedWorkload, parseWaitFor, WAIT_FOR } from "@sagong/api/types";
+import {
+  type AwaitedWorkload,
+  findDependencyFailure,
+  hasStarted,
+  isWaitingForWorkloads,
+  parseWaitFor,
+  WAIT_FOR,
+} from "@sagong/api/types";
 import {
   type Controller,
   type ControllerContext,
   patchIfUnchanged,
   WorkQueue,
 } from "@sagong/client/controller";
-import { isFulfilled } from "./plan.js";
+import { hasJobFailed, isFulfilled } from "./plan.js";
 
 export class StartOrderController implements Controller {
   readonly name: string = "start-order";
@@ -71,7 +77,7 @@ export class StartOrderController implements Controller {
     if (!pod) return;
     const { namespace = "" } = pod.metadata;
     const known = this.#waiting.get(namespace);
-    if (now && isGated(now)) {
+    if (now && isWaitingForWorkloads(now)) {
       this.#waiting.set(namespace, (known ?? new Set()).add(keyText(keyOf(now))));
     } else if (known?.delete(keyText(keyOf(pod))) && known.size === 0) {
       this.#waiting.delete(namespace);
@@ -85,10 +91,13 @@ export class StartOrderController implements Controller {
 
   async #reconcile(key: string): Promise<void> {
     const pod = this.#pods.get(key);
-    if (!pod || !isGated(pod)) return;
+    if (!pod || !isWaitingForWorkloads(pod)) return;
     const { namespace = "", annotations = {} } = pod.metadata;
     const awaited = parseWaitFor(annotations[WAIT_FOR] ?? "");
-    if (!awaited.every((one) => this.#isFulfilled(one, namespace))) return;
+    const peers = this.#pods
+      .list()
+      .filter(({ metadata }) => metadata.namespace === namespace && !metadata.deletionTimestamp);
+    if (!awaited.every((one) => this.#isSettled(one, pod, peers))) return;
     const schedulingGates = (pod.spec?.schedulingGates ?? []).filter(
       ({ name }) => name !== WAIT_FOR,
     );
@@ -99,30 +108,19 @@ export class StartOrderController implements Controller {
     }
   }
 
-  #isFulfilled(awaited: AwaitedWorkload, namespace: string): boolean {
-    const key = keyText({ namespace, name: awaited.name });
+  /** Whether the pod need not wait for the workload any more. `peers` are the pods of its namespace. */
+  #isSettled(awaited: AwaitedWorkload, pod: Pod, peers: readonly Pod[]): boolean {
+    const key = keyText({ namespace: pod.metadata.namespace, name: awaited.name });
     const workloads = {
       deployment: this.#deployments.get(key),
       statefulSet: this.#statefulSets.get(key),
       daemonSet: this.#daemonSets.get(key),
       job: this.#jobs.get(key),
     };
-    return isFulfilled(awaited, workloads, (selector) => this.#hasStarted(selector, namespace));
+    if (findDependencyFailure(awaited, pod, peers)) return awaited.isOptional === true;
+    if (awaited.isOptional && hasJobFailed(workloads)) return true;
+    return isFulfilled(awaited, workloads, (selector) =>
+      peers.some((peer) => hasStarted(peer) && matchesLabels(selector, peer.metadata.labels ?? {})),
+    );
   }
-
-  #hasStarted(selector: LabelSelector | undefined, namespace: string): boolean {
-    return this.#pods
-      .list()
-      .some(
-        ({ metadata, status }) =>
-          metadata.namespace === namespace &&
-          status?.phase !== undefined &&
-          status.phase !== "Pending" &&
-          matchesLabels(selector, metadata.labels ?? {}),
-      );
-  }
-}
-
-function isGated({ spec }: Pod): boolean {
-  return (spec?.schedulingGates ?? []).some(({ name }) => name === WAIT_FOR);
 }

@@ -18,6 +18,7 @@ function pod(text: string): Stored<Pod> {
     metadata: {
       name: `db-${ordinal}`,
       labels: { "controller-revision-hash": hash },
+      ...(is("docker") ? { annotations: { "sagong.dev/restart-policy": "no" } } : {}),
       ...(is("going") ? { deletionTimestamp: "2026-01-01T00:09:00Z" } : {}),
     },
     status: {
@@ -158,3 +159,8 @@ describe("planStatefulSet()", () => {
 function firstFiveHundred(): readonly string[] {
   return Array.from({ length: 500 }, (_, i) => `+${i} new`);
 }
+
+it("planStatefulSet() replaces an old pod with Docker's restart policy that is not ready", () => {
+  expect(changes(plan(["0 old docker"], { replicas: 1 }))).toEqual(["-0"]);
+  expect(changes(plan(["0 new docker"], { replicas: 1 }))).toEqual([]);
+});

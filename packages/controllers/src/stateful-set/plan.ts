@@ -8,7 +8,8 @@
  *
  * Therefore an update to a template whose pods never become ready stops after the first pod. A corrected
  * template does not continue the update: somebody must delete that pod, as Kubernetes documents it
- * ("forced rollback").
+ * ("forced rollback"). Exception: a pod with Docker's restart policy may have ended for good, so the
+ * update does not wait for it.
  */
 import type { Stored } from "@sagong/api";
 import type { ControllerRevision, StatefulSet, StatefulSetStatus } from "@sagong/api/gen/apps-v1";
@@ -20,6 +21,7 @@ import {
   isAvailable,
   isReady,
   nextAvailableAtMs,
+  restartPolicyOf,
 } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
 import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.js";
@@ -111,6 +113,11 @@ function oneByOne(members: Members): StatefulSetChange {
     const member = byOrdinal.get(ordinal);
     if (!member) return { create: [podForOrdinal(members, ordinal)], remove: [] };
     if (hasEnded(member.pod)) return { create: [], remove: nonTerminatingPods([member]) };
+    if (!member.isWell && restartPolicyOf(member.pod))
+      return {
+        create: [],
+        remove: selectPodsToUpdate(members).filter((pod) => pod === member.pod),
+      };
     if (!member.isWell) return NO_CHANGE;
   }
   const [last] = surplus;

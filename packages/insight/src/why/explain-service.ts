@@ -16,9 +16,11 @@ import {
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainTargetPorts } from "./explain-target-ports.js";
 import type { Facts } from "./facts.js";
-import { explainPodProblems } from "./workloads/owned-pods.js";
+import { explainFinished, explainPodProblems } from "./workloads/owned-pods.js";
 
 export function explainService(facts: Facts, service: Stored<Service>): Answer {
+  const finished = explainFinished(nameOf("service", service), matchedPods(facts, service));
+  if (finished && service.metadata.deletionTimestamp === undefined) return finished;
   const answer = explainAnswers(facts, service);
   return answer.isWell ? (explainUnready(facts, service) ?? answer) : answer;
 }

@@ -169,7 +169,11 @@ class Agent implements NodeAgent {
     await podCheck;
     if (shutdownGraceMs > 0) {
       const graceMs = Math.max(1, endAtMs - clock.monotonicMs());
-      await shutDownContainers(this.#currentPods, { graceMs, criticalMs }, this.#dependencies);
+      await shutDownContainers(
+        this.#currentPods,
+        { graceMs, criticalMs, dataDir },
+        this.#dependencies,
+      );
     }
     const isLeft = (await runtime.listContainers()).some(({ phase }) => phase === "running");
     await runtime.close();

@@ -8,7 +8,7 @@ import type {
   Pod,
 } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
+import { HOST_PROCESS_FORBIDDEN, restartPolicyOf } from "@sagong/api/types";
 import { causeLines } from "@sagong/base";
 import { withNamespace, type Answer, nameOf, problemAnswer, withoutHelp } from "../answer.js";
 import type { Facts, LogRun } from "../facts.js";
@@ -19,6 +19,7 @@ import {
   reasonsSince,
   timeOf,
 } from "./container-events.js";
+import { explainHealth } from "./explain-health.js";
 import { hostProcessHelp, explainRefusedFallback } from "./host-process-help.js";
 import { imageHelp, isUnanswered } from "./image-help.js";
 import { templateHelp } from "./pod-template.js";
@@ -80,7 +81,11 @@ export function explainContainer(facts: Facts, placed: PlacedContainer): Answer 
     return explainNotStarted(facts, placed, waiting);
   }
   if (waiting) return undefined;
-  if (status?.state?.running && !status.ready) return explainUnready(facts, placed, last);
+  if (status?.state?.running && !status.ready) {
+    const isFirst = placed.container === placed.pod.spec?.containers[0];
+    const health = isFirst ? explainHealth(facts, placed.pod, commandsFor(placed)) : undefined;
+    return health ?? explainUnready(facts, placed, last);
+  }
   // Without a readiness probe, a crashing container is ready between two crashes.
   if (
     status?.state?.running &&
@@ -213,7 +218,9 @@ function explainCrash(
   const reasons = reasonsSince(events, last.startedAt).filter(canEndContainer);
   const change = recentChange(facts, pod, crashTimes(last, events));
   const ofPort = killed === undefined ? portHelp(facts, pod, reasons) : undefined;
-  return problemAnswer(nameOf("pod", pod), `does not stay up: ${called(placed)} ${why}${again}`, {
+  const isFinal = status?.state?.terminated !== undefined && restartPolicyOf(pod) !== undefined;
+  const verdict = isFinal ? "has failed and does not restart" : "does not stay up";
+  return problemAnswer(nameOf("pod", pod), `${verdict}: ${called(placed)} ${why}${again}`, {
     field: killed === undefined ? endField(last, place) : `${place}.livenessProbe`,
     evidence: [...(killed === undefined ? [] : [killed]), ...reasons, ...said],
     // A port conflict is a known cause, so do not suggest a rollback. It could even bring back a
@@ -316,6 +323,7 @@ const ABOUT_COMMAND = /\b(?:exec|executable|command)\b/i;
 
 function startField({ place }: PlacedContainer, waiting: ContainerStateWaiting): string {
   const { reason, message = "" } = waiting;
+  if (message.startsWith("annotation ")) return "metadata.annotations";
   if (reason === "CreateContainerConfigError") return `${place}.env`;
   return reason === "CommandRequired" || ABOUT_COMMAND.test(message) ? `${place}.command` : place;
 }

@@ -4,7 +4,13 @@
 import { NODES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
-import { hasEnded, HOST_PROCESS_FORBIDDEN, volumeClaimName, WAIT_FOR } from "@sagong/api/types";
+import {
+  hasEnded,
+  hasFinished,
+  HOST_PROCESS_FORBIDDEN,
+  volumeClaimName,
+  WAIT_FOR,
+} from "@sagong/api/types";
 import {
   withNamespace,
   type Answer,
@@ -23,6 +29,7 @@ import { agoText } from "../moment-text.js";
 import { missingFolderHelp } from "../placement/explain-lost-volumes.js";
 import { explainPlacement } from "../placement/explain-placement.js";
 import { explainContainer, type PlacedContainer } from "./explain-container.js";
+import { explainDependencies } from "./explain-dependencies.js";
 import { hostProcessHelp } from "./host-process-help.js";
 import { withMissingImages } from "./missing-image.js";
 import { explainMissingPath } from "./missing-path.js";
@@ -52,6 +59,7 @@ function explainOldTemplate(facts: Facts, pod: Stored<Pod>, answer: Answer): Ans
 function explainStaying(facts: Facts, pod: Stored<Pod>): Answer {
   const { spec, status } = pod;
   if (status?.phase === "Succeeded") return healthyAnswer(nameOf("pod", pod), "has completed");
+  if (hasFinished(pod)) return healthyAnswer(nameOf("pod", pod), "has finished with exit code 0");
   if (status?.phase === "Failed") return explainFailure(facts, pod);
   if (!spec?.nodeName) return explainWaiting(facts, pod);
   const answer = withMissingImages(facts, explainPlaced(facts, pod), [pod]);
@@ -95,16 +103,7 @@ function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
   const [gate] = pod.spec?.schedulingGates ?? [];
   if (!gate)
     return missingClaims(facts, pod) ?? unboundClaims(facts, pod) ?? explainPlacement(facts, pod);
-  const awaited = gate.name === WAIT_FOR ? pod.metadata.annotations?.[WAIT_FOR] : undefined;
-  if (awaited !== undefined) {
-    return problemAnswer(
-      nameOf("pod", pod),
-      `waits until other workloads have started: ${awaited}`,
-      {
-        field: `metadata.annotations[${WAIT_FOR}]`,
-      },
-    );
-  }
+  if (gate.name === WAIT_FOR) return explainDependencies(facts, pod, explainPod);
   const text = `waits for a node: its scheduling gate ${gate.name} is closed`;
   return problemAnswer(nameOf("pod", pod), text, {
     field: "spec.schedulingGates[0]",

@@ -12,7 +12,7 @@ import { checkPlacement } from "../placement/check-placement.js";
 import { obstacleAnswers, waysOut } from "../placement/explain-placement.js";
 import { withMissingImages } from "../pods/missing-image.js";
 import { explainUnseen } from "./explain-replicas.js";
-import { creationFailure, podsOf, explainPodProblems } from "./owned-pods.js";
+import { creationFailure, explainFinished, podsOf, explainPodProblems } from "./owned-pods.js";
 
 export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
   const about = nameOf("daemonset", set);
@@ -51,6 +51,8 @@ export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
     );
   }
   const pods = podsOf(facts, set);
+  const finished = explainFinished(about, pods, wanted);
+  if (finished) return finished;
   const refused = pods.length < wanted ? creationFailure(facts, set, about) : [];
   return problemAnswer(about, `has ${numberAvailable} of ${formatCount(wanted, "pod")} available`, {
     causes: [...refused, ...explainPodProblems(facts, pods)],

@@ -10,7 +10,13 @@ import type { Facts } from "../facts.js";
 import { withMissingImages } from "../pods/missing-image.js";
 import { ordinalOf } from "../pods/pod-template.js";
 import { rolloutChange } from "../pods/recent-change.js";
-import { creationFailure, filterOwnedBy, podsOf, explainPodProblems } from "./owned-pods.js";
+import {
+  creationFailure,
+  explainFinished,
+  filterOwnedBy,
+  podsOf,
+  explainPodProblems,
+} from "./owned-pods.js";
 
 export function explainDeployment(facts: Facts, deployment: Stored<Deployment>): Answer {
   const about = nameOf("deployment", deployment);
@@ -52,6 +58,12 @@ export function explainDeployment(facts: Facts, deployment: Stored<Deployment>):
     facts.list(REPLICA_SETS, deployment.metadata.namespace) ?? [],
     deployment,
   );
+  const finished = explainFinished(
+    about,
+    owned.flatMap((set) => replicasOf(facts, set)),
+    wanted,
+  );
+  if (finished && updatedReplicas >= wanted) return finished;
   const causes = owned
     .filter((set) => (set.spec?.replicas ?? 0) > 0 || (set.status?.replicas ?? 0) > 0)
     .map((set) => explainReplicaSet(facts, set))
@@ -97,6 +109,8 @@ export function explainReplicaSet(
   const ready = pods.filter(isReady).length;
   if (ready === wanted && pods.length === wanted)
     return explainReady(facts, { about, wanted, pods });
+  const finished = explainFinished(about, pods, wanted);
+  if (finished) return finished;
   const missing = wanted - pods.length;
   const text =
     missing > 0
@@ -127,6 +141,8 @@ export function explainStatefulSet(facts: Facts, set: Stored<StatefulSet>): Answ
   if (ready === wanted && updateRevision === currentRevision) {
     return explainReady(facts, { about, wanted, pods });
   }
+  const finished = explainFinished(about, pods, wanted);
+  if (finished) return finished;
   const isOrdered = set.spec?.podManagementPolicy !== "Parallel";
   const first = pods.find((pod) => !isReady(pod));
   const waiting = wanted - pods.length;

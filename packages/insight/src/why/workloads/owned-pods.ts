@@ -1,9 +1,9 @@
 /** Explains the problems of an owner's pods. Equal problems are merged. Pure. */
 import { type KubeObject, PODS, RESOURCE_QUOTAS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isReady } from "@sagong/api/types";
-import { shellWord } from "@sagong/base";
-import { withNamespace, type Answer, problemAnswer } from "../answer.js";
+import { hasFinished, isReady } from "@sagong/api/types";
+import { formatCount, shellWord } from "@sagong/base";
+import { withNamespace, type Answer, healthyAnswer, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { explainPod } from "../pods/explain-pod.js";
 import { latestChange } from "../pods/recent-change.js";
@@ -28,9 +28,29 @@ export function podsOf(facts: Facts, owner: KubeObject): readonly Stored<Pod>[] 
   return filterOwnedBy(facts.list(PODS, owner.metadata.namespace) ?? [], owner);
 }
 
+/**
+ * Explains an object of which some pods have finished with exit code 0, and all others are ready.
+ * Such pods stay without being ready, which is no problem. Undefined in all other cases.
+ */
+export function explainFinished(
+  about: string,
+  pods: readonly Pod[],
+  wanted: number = pods.length,
+): Answer | undefined {
+  const staying = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const finished = staying.filter(hasFinished).length;
+  const ready = staying.filter(isReady).length;
+  if (finished === 0 || finished + ready < Math.max(wanted, staying.length)) return undefined;
+  const text =
+    ready === 0
+      ? "has finished with exit code 0"
+      : `has ${formatCount(ready, "pod")} ready, and ${finished} finished with exit code 0`;
+  return healthyAnswer(about, text);
+}
+
 /** Problems of the unready pods. If all pods are ready, their other problems. */
 export function explainPodProblems(facts: Facts, pods: readonly Stored<Pod>[]): readonly Answer[] {
-  const unready = pods.filter((pod) => !isReady(pod));
+  const unready = pods.filter((pod) => !isReady(pod) && !hasFinished(pod));
   const looked = (unready.length > 0 ? unready : pods).slice(0, MAX_EXPLAINED);
   const answers = mergeSimilarAnswers(
     looked.map((pod) => explainPod(facts, pod)).filter(({ isWell }) => !isWell),

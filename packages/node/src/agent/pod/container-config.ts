@@ -10,10 +10,12 @@ import type { RuntimeImage } from "../runtime/image-service.js";
 import type { ContainerConfig, ContainerState } from "../runtime/runtime.js";
 import { writeAccountKubeconfig } from "./account-kubeconfig.js";
 import { containerEnvironment, environmentReferences } from "./container-environment.js";
+import { dockerRestartAnnotations } from "./docker-restart.js";
 import { expandVariables } from "./expand-variables.js";
 import { hostsFile } from "./names/hosts-file.js";
 import { podDomain, podHostname } from "./pod-hostname.js";
 import { readContainerAnnotation } from "./read-annotation.js";
+import { healthAnnotations } from "./probes/health-check.js";
 import { resourceAnnotations } from "./resize/container-resources.js";
 import { containerLimits } from "./resize/resource-limits.js";
 import {
@@ -82,6 +84,8 @@ export async function containerConfig(
       [BACKOFF_ANNOTATION]: String(nextBackoffMs(before)),
       ...(sinceMs === undefined ? {} : { [CRASHING_SINCE_ANNOTATION]: String(sinceMs) }),
       ...resourceAnnotations(place.pod, container),
+      ...dockerRestartAnnotations(container, before, place),
+      ...healthAnnotations(place.pod, container, image),
     },
   };
 }

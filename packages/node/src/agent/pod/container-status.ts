@@ -9,6 +9,7 @@ import type {
 } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import type { ContainerState } from "../runtime/runtime.js";
+import { dockerPolicyOf } from "./docker-restart.js";
 import { delayMsAfter, initFailure, willRestart } from "./plan-pod-actions.js";
 import {
   attemptsOf,
@@ -168,7 +169,10 @@ function waitingForRestart(
     return { reason: failure.reason, message: failure.message };
   }
   const delayMs = delayMsAfter(observation, container, ended);
-  if (delayMs === 0 || nowMs >= (ended.finishedAtMs ?? 0) + delayMs) {
+  // Under Docker's policies, `terminated` is only reported for a container that stays ended.
+  const isDocker = dockerPolicyOf(pod, container) !== undefined;
+  if (isDocker && delayMs === 0) return { reason: "ContainerCreating" };
+  if (!isDocker && (delayMs === 0 || nowMs >= (ended.finishedAtMs ?? 0) + delayMs)) {
     const reason = "RestartingAllContainers";
     return reset.has(ended.id) ? { reason, message: "The pod begins again" } : undefined;
   }
@@ -204,8 +208,9 @@ function messageOf(state: ContainerState, { pod, messages }: PodObservation): st
   return Buffer.from(texts.join(": ")).subarray(0, share).toString("utf8");
 }
 
-/** Formats whole seconds like Go's time.Duration: 10s, 1m20s, 5m0s. */
+/** Formats a delay like Go's time.Duration: 100ms, 10s, 1m20s, 5m0s. */
 function durationText(ms: number): string {
+  if (ms < 1_000) return `${ms}ms`;
   const seconds = Math.round(ms / 1000);
   return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
 }

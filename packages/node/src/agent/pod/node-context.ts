@@ -30,6 +30,10 @@ export interface NodeContext {
   readonly apiServer: { readonly host: string; readonly port: number } | undefined;
   /** A parent of the pods' folders that other users may not enter. Undefined if there is none. */
   readonly closedFolder: string | undefined;
+  /** Changes with each start of the machine. */
+  readonly bootId?: string | undefined;
+  /** Ids of the containers that the last shutdown of the node has stopped. */
+  readonly stoppedContainers?: ReadonlySet<string> | undefined;
 }
 
 /**

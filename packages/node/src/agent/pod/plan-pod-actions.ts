@@ -14,6 +14,7 @@ import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import type { ContainerState } from "../runtime/runtime.js";
+import { dockerDelayMs, dockerPolicyOf, restartsByDocker } from "./docker-restart.js";
 import { type GraceChoice, graceMsOf } from "./grace-period.js";
 import {
   attemptsOf,
@@ -135,6 +136,8 @@ export function willRestart(
   if (isSidecar(pod, container) || replaced.has(ended.id) || reset.has(ended.id)) return true;
   if (restartCause(observation)) return true;
   if (isInit(pod, container) && ended.exitCode === 0) return false;
+  const policy = dockerPolicyOf(pod, container);
+  if (policy) return observation.interrupted.has(ended.id) || restartsByDocker(policy, ended);
   return restartsAfter(pod, container, ended.exitCode ?? 137);
 }
 
@@ -146,18 +149,20 @@ export function delayMsAfter(
 ): number {
   const isEndedByAgent =
     observation.replaced.has(ended.id) || isRestartedByOther(observation, container, ended);
-  return isEndedByAgent ? 0 : restartDelayMs(ended);
+  if (isEndedByAgent) return 0;
+  return dockerPolicyOf(observation.pod, container) ? dockerDelayMs(ended) : restartDelayMs(ended);
 }
 
 /**
- * Whether the container restarts only because another container triggered a restart of the whole
- * pod.
+ * Whether the container restarts only because its node was stopped, or because another container
+ * triggered a restart of the whole pod.
  */
 function isRestartedByOther(
-  { reset }: PodObservation,
+  { reset, interrupted }: PodObservation,
   container: Container,
   ended: ContainerState,
 ): boolean {
+  if (interrupted.has(ended.id)) return true;
   return reset.has(ended.id) && !restartsAll(container, ended.exitCode ?? 137);
 }
 
@@ -319,7 +324,7 @@ function planRestart(
     wakes.push(readyAtMs);
     return [];
   }
-  // The backoff does not grow if another container has caused the restart.
+  // The backoff does not grow if the container has not caused the restart.
   const previous = isRestartedByOther(observation, container, ended) ? undefined : ended;
   return [{ kind: "start-container", container, attempt: ended.attempt + 1, previous }];
 }

@@ -5,7 +5,7 @@
 import { allContainers } from "@sagong/api";
 import type { ContainerStatus, PodCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import { mayRestartAll } from "@sagong/api/types";
+import { HEALTH_CONDITION, healthFinding, mayRestartAll } from "@sagong/api/types";
 import { restartCause } from "./plan-pod-actions.js";
 import { attemptsOf, isSidecar, type PodObservation } from "./pod-observation.js";
 import { neededResize } from "./resize/container-resources.js";
@@ -37,6 +37,7 @@ export function podConditions(observation: PodObservation, input: ConditionInput
     ["ContainersReady", containersReady],
     ...restartAllConditions(observation, input.phase),
     ...disruptionConditions(observation),
+    ...healthConditions(observation),
     ...(isOver ? [] : resizeConditions(observation)),
   ];
   const before = (observation.reported ?? pod.status)?.conditions ?? [];
@@ -75,8 +76,20 @@ function disruptionConditions({
   return [["DisruptionTarget", { status: "True", reason: "TerminationByKubelet", message }]];
 }
 
-/** Conditions that only exist while they are true. No other component writes them. */
-export const PASSING_CONDITIONS: readonly string[] = ["PodResizePending", RESIZE_IN_PROGRESS];
+/** Only one container of a pod can have a health check by Docker's rules. */
+function healthConditions({
+  probes,
+}: PodObservation): (readonly [type: string, finding: Finding])[] {
+  const health = [...probes.values()].find((one) => one.health)?.health;
+  return health ? [[HEALTH_CONDITION, healthFinding(health)]] : [];
+}
+
+/** Conditions that only exist while they apply. No other component writes them. */
+export const PASSING_CONDITIONS: readonly string[] = [
+  "PodResizePending",
+  RESIZE_IN_PROGRESS,
+  HEALTH_CONDITION,
+];
 
 /**
  * Conditions of a resize (KEP-1287). Both can be true if a new resize is requested during the

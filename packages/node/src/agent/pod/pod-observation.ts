@@ -1,5 +1,6 @@
 /** The state of one pod that planning and status reports are based on. */
 import type { Container, Pod, PodStatus } from "@sagong/api/gen/core-v1";
+import type { Health } from "@sagong/api/types";
 import { type ContainerState, type ResourceLimits, START_ERROR } from "../runtime/runtime.js";
 import type { PendingResize } from "./resize/pod-allocation.js";
 
@@ -30,6 +31,8 @@ export interface PodObservation {
    * begins again with its init containers.
    */
   readonly reset: ReadonlySet<string>;
+  /** Ids of containers with Docker's restart policy that ended with their node. They restart at once. */
+  readonly interrupted: ReadonlySet<string>;
   /** Termination messages, keyed by container id. */
   readonly messages: ReadonlyMap<string, string>;
   /**
@@ -75,6 +78,8 @@ export interface ProbeResults {
   readonly ready: boolean;
   /** Set if a liveness or startup probe has finally failed. The container must then be stopped. */
   readonly unhealthy: string | undefined;
+  /** Result of a health check by Docker's rules, which replaces the readiness probe. */
+  readonly health?: Health | undefined;
 }
 
 export interface StartFailure {

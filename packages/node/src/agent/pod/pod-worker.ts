@@ -17,6 +17,7 @@ import type { ContainerRuntime, ContainerState, ResourceLimits } from "../runtim
 import type { Refusal } from "./admit-pod.js";
 import { backoffEvents } from "./backoff-events.js";
 import { ContainerLifecycle } from "./container-lifecycle.js";
+import { findInterrupted } from "./docker-restart.js";
 import type { ImagePuller } from "./images/image-puller.js";
 import { lastLogLines } from "./last-log-lines.js";
 import type { NodeContext, PodDevices, PodSources } from "./node-context.js";
@@ -280,6 +281,11 @@ export class PodWorker {
       busy: this.#loop.busy,
       replaced: this.#replaced,
       reset: this.#reset.ids,
+      interrupted: findInterrupted(containers, {
+        pod: this.#pod,
+        node: this.#options.node,
+        watchedSinceMs: this.#createdAtMs,
+      }),
       messages: this.#terminationMessages,
       withoutPort: serving ? await this.#dependencies.ports.withoutPort(serving) : new Set(),
       volumes: this.#volumes.state,

@@ -2,6 +2,8 @@
  * The interface for images: the CRI's ImageService. The agent decides when to pull an image and
  * with which credentials. The runtime stores the images and creates containers from them.
  */
+import type { HealthSettings } from "@sagong/api/types";
+
 export interface ImageService {
   /** Folder with the pull records, shared by all nodes that have these images. */
   readonly pullsDir: string;
@@ -70,6 +72,15 @@ export interface RuntimeImage {
   readonly isPinned?: boolean;
   /** The image's default user. Default: root. */
   readonly user?: { readonly uid: number } | { readonly name: string };
+  /** The image's HEALTHCHECK. The CRI does not report it. */
+  readonly healthCheck?: ImageHealthCheck;
+  /** The image's SHELL, which runs the line of a health check. Default: `/bin/sh -c`. */
+  readonly shell?: readonly string[];
+}
+
+export interface ImageHealthCheck extends HealthSettings {
+  /** `CMD` and the words of a command, `CMD-SHELL` and a line, or `NONE`. */
+  readonly test: readonly string[];
 }
 
 export interface ImageUsage {

@@ -1,14 +1,16 @@
 /** Stops all containers of a node that shuts down (KEP-2000), in the order of shutdown-waves.ts. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Logger } from "@sagong/base";
+import { errorText, type Logger } from "@sagong/base";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { shutdownWaves } from "./shutdown-waves.js";
+import { saveStoppedContainers } from "./stopped-containers.js";
 
 export interface ShutdownOptions {
   /** Total time for all containers. */
   readonly graceMs: number;
   /** Part of the time for critical pods. Default: a quarter. */
   readonly criticalMs: number | undefined;
+  readonly dataDir: string;
 }
 
 /** Default share of the shutdown grace period for critical pods. */
@@ -16,11 +18,18 @@ const CRITICAL_SHARE = 1 / 4;
 
 export async function shutDownContainers(
   pods: readonly Pod[],
-  { graceMs, criticalMs = graceMs * CRITICAL_SHARE }: ShutdownOptions,
+  { graceMs, criticalMs = graceMs * CRITICAL_SHARE, dataDir }: ShutdownOptions,
   { runtime, logger }: { readonly runtime: ContainerRuntime; readonly logger: Logger },
 ): Promise<void> {
+  const all = await runtime.listContainers();
+  try {
+    saveStoppedContainers(dataDir, all);
+  } catch (error) {
+    // A full disk must not keep the containers running.
+    logger.warn("stopped containers could not be recorded", { error: errorText(error) });
+  }
   // Includes containers that are just starting: nothing else would stop them.
-  const left = (await runtime.listContainers()).filter(({ phase }) => phase !== "exited");
+  const left = all.filter(({ phase }) => phase !== "exited");
   logger.info("shutting containers down", { count: left.length, graceMs });
   const sandboxes = await runtime.listPodSandboxes();
   const running = left.map(({ id: containerId, sandboxId }) => {

@@ -43,6 +43,16 @@ export interface ImageConfig {
     readonly Cmd?: readonly string[] | null;
     readonly WorkingDir?: string;
     readonly StopSignal?: string;
+    /** Docker's extension. Times are in nanoseconds. */
+    readonly Healthcheck?: {
+      readonly Test?: readonly string[] | null;
+      readonly Interval?: number;
+      readonly Timeout?: number;
+      readonly StartPeriod?: number;
+      readonly StartInterval?: number;
+      readonly Retries?: number;
+    } | null;
+    readonly Shell?: readonly string[] | null;
     readonly Labels?: Readonly<Record<string, string>> | null;
     readonly ExposedPorts?: Readonly<Record<string, object>> | null;
     readonly Volumes?: Readonly<Record<string, object>> | null;

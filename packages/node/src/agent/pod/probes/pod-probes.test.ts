@@ -11,7 +11,7 @@ const pod: Pod = {
   spec: { containers: [{ name: "c", readinessProbe: { exec: { command: ["true"] } } }] },
 };
 const running = [
-  { id: "id", name: "c", createdAtMs: 0, startedAtMs: 0 },
+  { id: "id", name: "c", createdAtMs: 0, startedAtMs: 0, annotations: {} },
 ] as unknown as readonly ContainerState[];
 
 function open() {

@@ -1,10 +1,13 @@
 /** The probes of one pod, with one runner per running container, and their results. */
-import type { Pod } from "@sagong/api/gen/core-v1";
+import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { healthOf } from "@sagong/api/types";
 import type { ContainerState } from "../../runtime/runtime.js";
 import type { PodEvent } from "../pod-event.js";
 import type { PodObservation, ProbeResults } from "../pod-observation.js";
 import type { ProbeMetrics } from "./probe-metrics.js";
 import { ContainerProbes, type ProbeDependencies } from "./container-probes.js";
+import { healthCheckOf, isHealthy } from "./health-check.js";
+import { HealthMonitor } from "./health-monitor.js";
 import { startedInMs } from "./started-delay.js";
 
 export interface PodProbesDependencies extends Omit<
@@ -20,6 +23,8 @@ export interface PodProbesDependencies extends Omit<
 export class PodProbes {
   readonly #dependencies: PodProbesDependencies;
   readonly #runners = new Map<string, ContainerProbes>();
+  /** Health checks by Docker's rules, keyed by container id. */
+  readonly #monitors = new Map<string, HealthMonitor>();
   #isStopped = false;
 
   constructor(dependencies: PodProbesDependencies) {
@@ -27,7 +32,12 @@ export class PodProbes {
   }
 
   get results(): PodObservation["probes"] {
-    return new Map([...this.#runners].map(([id, runner]) => [id, runner.results]));
+    const entries = [...this.#runners].map(([id, { results }]): [string, ProbeResults] => {
+      const health = this.#monitors.get(id)?.health;
+      if (!health) return [id, results];
+      return [id, { ...results, ready: results.ready && isHealthy(health), health }];
+    });
+    return new Map(entries);
   }
 
   /** Whether a container started so recently that its state should not be reported yet. */
@@ -45,7 +55,10 @@ export class PodProbes {
       const isRunning = running.some((one) => one.id === id);
       if (isRunning && !isEnding) continue;
       runner.stop();
-      if (!isRunning) this.#runners.delete(id);
+      this.#monitors.get(id)?.stop();
+      if (isRunning) continue;
+      this.#runners.delete(id);
+      this.#monitors.delete(id);
     }
     if (isEnding || this.#isStopped) return;
     const { containers = [], initContainers = [] } = pod.spec ?? {};
@@ -54,7 +67,9 @@ export class PodProbes {
       const container = [...containers, ...initContainers].find((one) => one.name === name);
       if (!container || this.#runners.has(id)) continue;
       const former = this.#formerResults(pod, id);
-      const target = { container, containerId: id, podIp, former };
+      const isMonitored = this.#startMonitor(pod, container, state);
+      const probed = isMonitored ? { ...container, readinessProbe: undefined } : container;
+      const target = { container: probed, containerId: id, podIp, former };
       const recordEvent = (reason: string, message: string): void =>
         this.#dependencies.onEvent({ container, type: "Warning", reason, message });
       const runner = new ContainerProbes(
@@ -75,6 +90,32 @@ export class PodProbes {
   stop(): void {
     this.#isStopped = true;
     for (const runner of this.#runners.values()) runner.stop();
+    for (const monitor of this.#monitors.values()) monitor.stop();
+  }
+
+  /** Returns whether the container has a health check by Docker's rules. */
+  #startMonitor(pod: Pod, container: Container, state: ContainerState): boolean {
+    const check = healthCheckOf(state);
+    if (!check) return false;
+    const { clock, counts, onEvent } = this.#dependencies;
+    const { id: containerId, createdAtMs, startedAtMs = createdAtMs } = state;
+    const former = this.#formerResults(pod, containerId) && healthOf(pod);
+    const firstInMs = startedInMs(state, clock.wallMs());
+    const monitor = new HealthMonitor(
+      { check, containerId, startedAtMs, firstInMs, former },
+      {
+        ...this.#dependencies,
+        onOutcome: (outcome) => {
+          counts.add(pod, { container: container.name, kind: "Readiness", ok: outcome.ok });
+          if (outcome.ok) return;
+          const message = `Health check failed: ${outcome.message}`;
+          onEvent({ container, type: "Warning", reason: "Unhealthy", message });
+        },
+      },
+    );
+    this.#monitors.set(containerId, monitor);
+    monitor.start();
+    return true;
   }
 
   /**

@@ -50,13 +50,7 @@ export async function runProbe(
   try {
     if (probe.exec) {
       const command = probeCommand(probe.exec, target.container);
-      const run = runtime.execSync(target.containerId, command, timeoutMs);
-      const { timedOut, exitCode, stdout, stderr } = await run;
-      if (timedOut) {
-        const limit = `${timeoutMs / 1000}s`;
-        return failedOutcome(`command timed out: "${command.join(" ")}" timed out after ${limit}`);
-      }
-      return exitCode === 0 ? { ok: true } : failedOutcome(stdout + stderr);
+      return await runCheckCommand(command, target.containerId, { runtime, timeoutMs });
     }
     const place = probeTargetOf(probe, target.container);
     if (!place)
@@ -75,11 +69,33 @@ export async function runProbe(
   }
 }
 
+/** Runs a command in the container. Never rejects: every error is a result. */
+export async function runCheckCommand(
+  command: readonly string[],
+  containerId: string,
+  { runtime, timeoutMs }: Omit<ProbeMeans, "clock">,
+): Promise<Outcome> {
+  try {
+    const run = runtime.execSync(containerId, command, timeoutMs);
+    const { timedOut, exitCode, stdout, stderr } = await run;
+    if (timedOut) {
+      const limit = `${timeoutMs / 1000}s`;
+      return failedOutcome(`command timed out: "${command.join(" ")}" timed out after ${limit}`);
+    }
+    return exitCode === 0 ? { ok: true } : failedOutcome(stdout + stderr);
+  } catch (error) {
+    return failedOutcome(errorText(error));
+  }
+}
+
 /**
  * Expands variables in a probe's command. Only `env` entries with a `value` are known; those with
  * `valueFrom` are empty (the kubelet's ExpandContainerCommandOnlyStatic).
  */
-function probeCommand({ command = [] }: ExecAction, { env = [] }: Container): readonly string[] {
+export function probeCommand(
+  { command = [] }: ExecAction,
+  { env = [] }: Container,
+): readonly string[] {
   const variables = new Map(env.map(({ name, value = "" }) => [name, value]));
   return command.map((word) => expandVariables(word, variables));
 }

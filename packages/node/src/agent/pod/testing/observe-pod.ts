@@ -14,6 +14,7 @@ export function observePod(pod: Pod, more: Partial<PodObservation> = {}): PodObs
     busy: new Set(),
     replaced: new Set(),
     reset: new Set(),
+    interrupted: new Set(),
     messages: new Map(),
     withoutPort: new Set(),
     volumes: "ready",

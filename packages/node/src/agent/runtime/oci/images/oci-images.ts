@@ -24,6 +24,7 @@ import type {
   RuntimeImage,
 } from "../../image-service.js";
 import { RuntimeError } from "../../runtime.js";
+import { imageHealthCheck } from "./image-health-check.js";
 import { LayerFolders } from "./layer-folders.js";
 import { pullWithCredentials, tryCredentials } from "./try-credentials.js";
 
@@ -235,6 +236,7 @@ function runtimeImage({ opened, names }: KnownImage): RuntimeImage {
     tags: all.filter((name) => !name.includes("@")),
     digests: all.filter((name) => name.includes("@")),
     sizeBytes: sizes.reduce((sum, size) => sum + size, 0),
+    ...imageHealthCheck(config),
     ...(user === "" ? {} : { user: /^\d+$/.test(user) ? { uid: Number(user) } : { name: user } }),
   };
 }

@@ -1,0 +1,31 @@
+/** Explains a pod that waits for other workloads (`sagong.dev/wait-for`). Pure. */
+import { PODS, type Stored } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { serviceState, WAIT_FOR } from "@sagong/api/types";
+import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.js";
+import type { Facts } from "../facts.js";
+
+export function explainDependencies(
+  facts: Facts,
+  pod: Stored<Pod>,
+  explainPod: (facts: Facts, pod: Stored<Pod>) => Answer,
+): Answer {
+  const about = nameOf("pod", pod);
+  const field = `metadata.annotations[${WAIT_FOR}]`;
+  const pods = facts.list(PODS, pod.metadata.namespace) ?? [];
+  const state = serviceState(pod, pods);
+  if (state.kind !== "blocked") {
+    const awaited = pod.metadata.annotations?.[WAIT_FOR] ?? "";
+    return problemAnswer(about, `waits until other workloads have started: ${awaited}`, { field });
+  }
+  const failed = pods.find((one) => one === state.pod);
+  // The reason already includes the chain behind a pod that waits, too.
+  const cause = failed?.spec?.nodeName ? explainPod(facts, failed) : undefined;
+  const text = `will not start: it depends on ${state.service}, which ${state.reason}`;
+  if (!cause?.isWell) return problemAnswer(about, text, { field, causes: cause ? [cause] : [] });
+  const help =
+    state.pod.status?.containerStatuses?.[0]?.state?.running === undefined
+      ? `to wait for its end, use service_completed_successfully`
+      : `give ${state.service} a longer start_period; to start now: kubectl delete ${withNamespace(about, pod)}`;
+  return problemAnswer(about, text, { field, help: [help] });
+}

@@ -1,0 +1,40 @@
+/** Explains a container that does not pass its health check (`sagong.dev/health-check`). Pure. */
+import type { Stored } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { ageOf } from "@sagong/api/meta";
+import { HEALTH_CHECK, healthOf } from "@sagong/api/types";
+import { type Answer, nameOf, problemAnswer } from "../answer.js";
+import type { Facts } from "../facts.js";
+import { probeHelp, probeText } from "./probe-text.js";
+
+/** Undefined if the first container has no such check, or passes it. */
+export function explainHealth(
+  facts: Facts,
+  pod: Stored<Pod>,
+  commands: { readonly logs: string; readonly exec: string },
+): Answer | undefined {
+  const { state, output = "" } = healthOf(pod) ?? {};
+  if (state !== "starting" && state !== "unhealthy") return undefined;
+  const { name, readinessProbe: probe } = pod.spec?.containers[0] ?? {};
+  const about = nameOf("pod", pod);
+  const check = probe ? `its health check, ${probeText(probe)}` : "the HEALTHCHECK of its image";
+  const field = probe
+    ? "spec.containers[0].readinessProbe"
+    : `metadata.annotations[${HEALTH_CHECK}]`;
+  if (state === "starting") {
+    const status = pod.status?.containerStatuses?.find((one) => one.name === name);
+    const since = ageOf(status?.state?.running?.startedAt, facts.nowMs);
+    return problemAnswer(about, `has been running for ${since}, and has not yet passed ${check}`, {
+      field,
+    });
+  }
+  return problemAnswer(about, `is unhealthy: it fails ${check}`, {
+    field,
+    evidence: output.split("\n").filter((line) => line !== ""),
+    help: [
+      probe
+        ? probeHelp(probe, { failure: output, ...commands })
+        : `${commands.logs}, for the whole log`,
+    ],
+  });
+}

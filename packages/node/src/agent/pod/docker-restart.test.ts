@@ -1,0 +1,91 @@
+import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
+import { RESTART_POLICY, serviceState, serviceStateText } from "@sagong/api/types";
+import { describe, expect, it } from "vitest";
+import type { ContainerState } from "../runtime/runtime.js";
+import { dockerDelayMs, dockerRestartAnnotations, findInterrupted } from "./docker-restart.js";
+import type { NodeContext } from "./node-context.js";
+import { planPod } from "./plan-pod-actions.js";
+import { podStatus } from "./pod-status.js";
+import { observePod } from "./testing/observe-pod.js";
+
+const container = { name: "c", image: "i" };
+const node = { bootId: "first" } as NodeContext;
+const podWith = (policy: string, status: PodStatus = {}): Pod => ({
+  metadata: { annotations: { [RESTART_POLICY]: policy } },
+  spec: { containers: [container] },
+  status,
+});
+
+function endedRun(pod: Pod, exitCode: number, previous?: ContainerState): ContainerState {
+  const annotations = dockerRestartAnnotations(container, previous, { pod, node });
+  const run = { id: "id", name: "c", attempt: 0, phase: "exited", startedAtMs: 1, finishedAtMs: 2 };
+  return { ...run, exitCode, annotations } as ContainerState;
+}
+
+/** The first runs of a container that always ends with the same code, at most 12. */
+function runsOf(pod: Pod, exitCode: number): readonly ContainerState[] {
+  const runs = [endedRun(pod, exitCode)];
+  while (runs.length < 12) {
+    const observation = observePod(pod, { containers: runs.slice(-1), nowMs: 100_000 });
+    const [action] = planPod(observation).actions;
+    if (action?.kind !== "start-container") break;
+    runs.push(endedRun(pod, exitCode, action.previous));
+  }
+  return runs;
+}
+
+describe("Docker's restart policies", () => {
+  it.each([
+    ["no", 0, 1, "exited with code 0"],
+    ["no", 1, 1, "exited with code 1"],
+    ["on-failure", 0, 1, "exited with code 0"],
+    ["on-failure:2", 1, 3, "exited with code 1"],
+    ["on-failure", 1, 12, "restarting after exit code 1"],
+    ["always", 0, 12, "restarting after exit code 0"],
+  ])("%s with exit code %i gives %i runs, and the state %s", (policy, code, count, text) => {
+    const pod = podWith(policy);
+    const runs = runsOf(pod, code);
+    expect(runs).toHaveLength(count);
+    const observation = observePod(pod, { containers: runs.slice(-1), nowMs: 100_000 });
+    const status = podStatus(observation, { hostIp: "", scheme: "x" });
+    expect(serviceStateText(serviceState({ ...pod, status }, []))).toBe(text);
+  });
+
+  it("doubles the delay from 100 ms to a minute, and resets it after 10 s of running", () => {
+    const runs = runsOf(podWith("always"), 1);
+    expect(runs.map(dockerDelayMs).slice(0, 3)).toEqual([100, 200, 400]);
+    expect(runs.slice(-1).map(dockerDelayMs)).toEqual([60_000]);
+    expect(runs.slice(-1).map((run) => dockerDelayMs({ ...run, finishedAtMs: 10_001 }))).toEqual([
+      100,
+    ]);
+  });
+
+  it("names an invalid policy", () => {
+    expect(() => endedRun(podWith("never"), 0)).toThrow(
+      `${RESTART_POLICY}: "never" is invalid, expected no`,
+    );
+  });
+});
+
+describe("findInterrupted()", () => {
+  const reported = {
+    containerStatuses: [{ containerID: "x://id", state: { terminated: {} } }],
+  } as unknown as PodStatus;
+  it.each([
+    ["a reboot", true, 0, { bootId: "second" }, {}],
+    ["a shutdown of the node", true, 0, { stoppedContainers: new Set(["id"]) }, {}],
+    ["a kill while no agent ran", true, 137, {}, {}],
+    ["its own end while no agent ran", false, 1, {}, {}],
+    ["its own end before a reboot", false, 0, { bootId: "second" }, reported],
+  ])("after %s, starting again is %s", (_cause, isAgain, exitCode, now, status) => {
+    const pod = podWith("no", status);
+    const containers = [endedRun(pod, exitCode)];
+    const interrupted = findInterrupted(containers, {
+      pod,
+      node: { ...node, ...now },
+      watchedSinceMs: 5,
+    });
+    const { actions } = planPod(observePod(pod, { containers, interrupted, nowMs: 5 }));
+    expect(actions.map(({ kind }) => kind)).toEqual(isAgain ? ["start-container"] : []);
+  });
+});

@@ -1,0 +1,106 @@
+/**
+ * Restarts by Docker's rules, for pods with the annotation `sagong.dev/restart-policy`. The counts
+ * are stored in annotations of the container, so they survive a restart of the agent. Pure.
+ */
+import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import {
+  RESTART_POLICY,
+  RESTART_POLICY_FORMS,
+  type RestartPolicy,
+  restartPolicyOf,
+} from "@sagong/api/types";
+import { type ContainerState, RuntimeError } from "../runtime/runtime.js";
+import type { NodeContext } from "./node-context.js";
+import { BACKOFF_ANNOTATION } from "./restart-backoff.js";
+
+/** Number of restarts since the container was last started for another reason than its own end. */
+const RETRIES_ANNOTATION = "sagong.dev/retries";
+/** The boot of the machine in which the container was created. */
+const BOOT_ANNOTATION = "sagong.dev/boot-id";
+
+const DELAY_MS_MIN = 100;
+const DELAY_MS_MAX = 60_000;
+const RESET_AFTER_MS = 10_000;
+/** Exit codes after SIGKILL and SIGTERM. Runtimes also report the first if they have lost the code. */
+const SIGNAL_CODES: readonly (number | undefined)[] = [137, 143];
+
+/** Undefined if Kubernetes' rules apply: also to init containers, and to those with a policy of their own. */
+export function dockerPolicyOf(pod: Pod, container: Container): RestartPolicy | undefined {
+  const isMain = pod.spec?.containers.some(({ name }) => name === container.name) ?? false;
+  return isMain && container.restartPolicy === undefined ? restartPolicyOf(pod) : undefined;
+}
+
+export function restartsByDocker(
+  { when, retries = Infinity }: RestartPolicy,
+  ended: ContainerState,
+): boolean {
+  if (when !== "on-failure") return when === "always";
+  return ended.exitCode !== 0 && retriesOf(ended) < retries;
+}
+
+/** The delay starts at 100 ms and doubles up to a minute. Ten seconds of running reset it. */
+export function dockerDelayMs({
+  startedAtMs,
+  finishedAtMs = 0,
+  annotations,
+}: ContainerState): number {
+  if (finishedAtMs - (startedAtMs ?? finishedAtMs) >= RESET_AFTER_MS) return DELAY_MS_MIN;
+  return Number(annotations[BACKOFF_ANNOTATION]) || DELAY_MS_MIN;
+}
+
+/** Annotations for the attempt after `previous`. Throws `RuntimeError` if the pod's policy is invalid. */
+export function dockerRestartAnnotations(
+  container: Container,
+  previous: ContainerState | undefined,
+  { pod, node }: { readonly pod: Pod; readonly node: NodeContext },
+): Readonly<Record<string, string>> {
+  const text = pod.metadata.annotations?.[RESTART_POLICY];
+  if (text !== undefined && !restartPolicyOf(pod)) {
+    const message = `annotation ${RESTART_POLICY}: ${JSON.stringify(text)} is invalid, expected ${RESTART_POLICY_FORMS}`;
+    throw new RuntimeError("CreateContainerConfigError", message);
+  }
+  if (!dockerPolicyOf(pod, container)) return {};
+  const delayMs = previous ? Math.min(2 * dockerDelayMs(previous), DELAY_MS_MAX) : DELAY_MS_MIN;
+  return {
+    [BACKOFF_ANNOTATION]: String(delayMs),
+    [RETRIES_ANNOTATION]: String(previous ? retriesOf(previous) + 1 : 0),
+    [BOOT_ANNOTATION]: node.bootId ?? "",
+  };
+}
+
+/**
+ * Ids of the containers that ended with their node, and not by themselves. They start again under
+ * every policy, so that an app comes back after a reboot. An end that the pod's status already shows
+ * was the container's own. `watchedSinceMs` is the time since which this agent watches the pod.
+ */
+export function findInterrupted(
+  containers: readonly ContainerState[],
+  {
+    pod,
+    node,
+    watchedSinceMs,
+  }: { readonly pod: Pod; readonly node: NodeContext; readonly watchedSinceMs: number },
+): ReadonlySet<string> {
+  const { bootId = "", stoppedContainers } = node;
+  const isReported = (id: string): boolean =>
+    (pod.status?.containerStatuses ?? []).some(
+      ({ state, containerID }) => state?.terminated && containerID?.endsWith(`://${id}`),
+    );
+  const found = containers.filter(
+    ({ id, phase, annotations, exitCode, reason, finishedAtMs = 0 }) => {
+      const boot = annotations[BOOT_ANNOTATION];
+      if (phase !== "exited" || boot === undefined || isReported(id)) return false;
+      const isKilled = SIGNAL_CODES.includes(exitCode) && reason !== "OOMKilled";
+      return (
+        boot !== bootId ||
+        stoppedContainers?.has(id) === true ||
+        (isKilled && finishedAtMs <= watchedSinceMs)
+      );
+    },
+  );
+  return new Set(found.map(({ id }) => id));
+}
+
+function retriesOf({ annotations }: ContainerState): number {
+  return Number(annotations[RETRIES_ANNOTATION] ?? 0);
+}

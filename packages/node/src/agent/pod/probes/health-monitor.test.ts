@@ -1,0 +1,116 @@
+import type { Pod, Probe } from "@sagong/api/gen/core-v1";
+import { type Health, HEALTH_CHECK, HEALTH_DEFAULTS } from "@sagong/api/types";
+import { VirtualClock } from "@sagong/base";
+import { elapse } from "@sagong/insight/fork";
+import { describe, expect, it } from "vitest";
+import { imageHealthCheck } from "../../runtime/oci/images/image-health-check.js";
+import type { ContainerRuntime, ContainerState } from "../../runtime/runtime.js";
+import { healthAnnotations, type HealthCheck, healthCheckOf } from "./health-check.js";
+import { HealthMonitor } from "./health-monitor.js";
+
+/** Runs a check for 40 s, and returns the changes of health with their times in seconds. */
+async function changesOf(
+  settings: Partial<HealthCheck>,
+  passesAt: (seconds: number) => boolean,
+  former?: Health,
+): Promise<readonly string[]> {
+  const clock = new VirtualClock();
+  const startedAtMs = clock.wallMs();
+  const seconds = (): number => (clock.wallMs() - startedAtMs) / 1_000;
+  const execSync = async () => ({
+    exitCode: passesAt(seconds()) ? 0 : 1,
+    stdout: "",
+    stderr: "",
+    timedOut: false,
+  });
+  const changes: string[] = [];
+  const check = { ...HEALTH_DEFAULTS, command: ["check"], ...settings };
+  const monitor: HealthMonitor = new HealthMonitor(
+    { check, containerId: "id", startedAtMs, firstInMs: 250, former },
+    {
+      clock,
+      runtime: { execSync } as unknown as ContainerRuntime,
+      onChange: () => changes.push(`${seconds()} ${monitor.health.state}`),
+      onOutcome: () => {},
+    },
+  );
+  monitor.start();
+  await elapse(clock, 40_000);
+  monitor.stop();
+  return changes;
+}
+
+describe("HealthMonitor", () => {
+  it("notices a quick start before the first interval is over", async () => {
+    expect(await changesOf({}, () => true)).toEqual(["0.25 healthy"]);
+    expect(await changesOf({}, (at) => at > 1)).toEqual(["5.25 healthy"]);
+  });
+
+  it("counts only the failures that Docker would have seen", async () => {
+    expect(await changesOf({ intervalMs: 12_000 }, () => false)).toEqual(["36 unhealthy"]);
+  });
+
+  it("uses the start interval and ignores failures during the start period", async () => {
+    const settings = {
+      intervalMs: 4_000,
+      startPeriodMs: 10_000,
+      startIntervalMs: 1_000,
+      retries: 2,
+    };
+    expect(await changesOf(settings, () => false)).toEqual(["14 unhealthy"]);
+    // The first success ends the start period.
+    expect(await changesOf(settings, (at) => at === 1)).toEqual(["1 healthy", "9 unhealthy"]);
+  });
+
+  it("distinguishes a late start from a recovery", async () => {
+    const settings = { intervalMs: 1_000, retries: 1 };
+    expect(await changesOf(settings, (at) => at > 1)).toEqual(["1 unhealthy", "2 late"]);
+    expect(await changesOf(settings, (at) => at !== 1.25)).toEqual([
+      "0.25 healthy",
+      "1.25 unhealthy",
+      "2.25 healthy",
+    ]);
+  });
+
+  it("keeps the result of the previous agent", async () => {
+    expect(await changesOf({}, () => false, { state: "healthy" })).toEqual([]);
+  });
+});
+
+describe("healthAnnotations()", () => {
+  const Healthcheck = { Test: ["CMD-SHELL", "of image"], Interval: 2e9, Timeout: 0, Retries: 7 };
+  const checkOf = (text: string, config: object, readinessProbe?: Probe) => {
+    const container = { name: "c", readinessProbe };
+    const pod: Pod = {
+      metadata: { annotations: { [HEALTH_CHECK]: text } },
+      spec: { containers: [container] },
+    };
+    const image = imageHealthCheck({ config, rootfs: { type: "layers", diff_ids: [] } });
+    return healthCheckOf({
+      annotations: healthAnnotations(pod, container, image),
+    } as ContainerState);
+  };
+
+  it("takes each setting from the pod, or else from the image, or else from Docker's defaults", () => {
+    const command = ["/bin/sh", "-c", "of image"];
+    const expected = { ...HEALTH_DEFAULTS, command, intervalMs: 2_000, retries: 1 };
+    expect(checkOf("retries=1", { Healthcheck })).toEqual(expected);
+  });
+
+  it("runs the line of the probe in the image's shell", () => {
+    const probe = { exec: { command: ["/bin/sh", "-c", "own"] } };
+    const check = checkOf("default", { Healthcheck, Shell: ["bash", "-c"] }, probe);
+    expect(check).toMatchObject({ command: ["bash", "-c", "own"], retries: 7 });
+  });
+
+  it("gives no check for an image without one", () => {
+    expect(checkOf("default", {})).toBeUndefined();
+    expect(checkOf("default", { Healthcheck: { Test: ["NONE"] } })).toBeUndefined();
+  });
+
+  it("names an invalid setting", () => {
+    expect(() => checkOf("retries=x", {})).toThrow(
+      `annotation ${HEALTH_CHECK}: "retries=x" is invalid`,
+    );
+  });
+});

@@ -1,0 +1,27 @@
+/** Reads HEALTHCHECK and SHELL from the configuration of an image. Invalid values count as missing. Pure. */
+import type { ImageConfig } from "../../../../images/format/manifest.js";
+import type { RuntimeImage } from "../../image-service.js";
+
+const NS_PER_MS = 1_000_000;
+
+export function imageHealthCheck({
+  config,
+}: ImageConfig): Pick<RuntimeImage, "healthCheck" | "shell"> {
+  const { Healthcheck: check, Shell: shell } = config ?? {};
+  const ofShell = isWords(shell) ? { shell } : {};
+  if (!check) return ofShell;
+  const settings = {
+    intervalMs: Number(check.Interval) / NS_PER_MS,
+    timeoutMs: Number(check.Timeout) / NS_PER_MS,
+    startPeriodMs: Number(check.StartPeriod) / NS_PER_MS,
+    startIntervalMs: Number(check.StartInterval) / NS_PER_MS,
+    retries: Number(check.Retries),
+  };
+  // Zero stands for the default. Docker refuses times below a millisecond.
+  const given = Object.fromEntries(Object.entries(settings).filter(([, value]) => value >= 1));
+  return { ...ofShell, healthCheck: { ...given, test: isWords(check.Test) ? check.Test : [] } };
+}
+
+function isWords(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === "string");
+}
