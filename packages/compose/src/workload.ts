@@ -101,6 +101,8 @@ export interface PublishedPort {
   readonly number?: number | undefined;
   /** Whether only this machine may reach it. */
   readonly isLoopback: boolean;
+  /** A loopback address other than 127.0.0.1. */
+  readonly address?: string | undefined;
 }
 
 /** An HTTP route from outside, by host and path. */

@@ -92,3 +92,5 @@ export { Progress } from "./run/progress.js";
 export { runProcesses } from "./run/run-processes.js";
 export type { ClusterDependencies, RunningCluster } from "./run/running-cluster.js";
 export type { StepDependencies, WaitDependencies } from "./step-dependencies.js";
+export { forwardDatagrams, type Relay } from "./run/rootless/relay.js";
+export { MACHINE_SOCKETS } from "./run/rootless/sockets.js";

@@ -2,6 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import type { Container, PodTemplateSpec, Service } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
+import type { Workload } from "@sagong/compose";
 import type { DevProject } from "./load-project.js";
 import type { PortWish } from "./published-ports.js";
 
@@ -13,14 +14,7 @@ export type PortWishes = ReadonlyMap<string, readonly PortWish[]>;
  */
 export function portWishes({ workloads, manifests }: DevProject): PortWishes {
   if (workloads.length > 0) {
-    return new Map(
-      workloads.map(({ name, ports }) => [
-        name,
-        ports.flatMap(({ number, published, protocol }) =>
-          published && protocol === "TCP" ? [{ port: number, number: published.number }] : [],
-        ),
-      ]),
-    );
+    return new Map(workloads.map((workload) => [workload.name, composeWishes(workload)]));
   }
   const objects = manifests.map(({ object }) => object);
   const services = objects.filter((object): object is Service => object.kind === "Service");
@@ -38,6 +32,15 @@ function templateOf(object: KubeObject): PodTemplateSpec | undefined {
   if (object.kind === "Pod") return object;
   const { template } = (object as { spec?: { template?: PodTemplateSpec } }).spec ?? {}; // Only workloads have one.
   return template;
+}
+
+function composeWishes({ ports, network }: Workload): readonly PortWish[] {
+  return ports.flatMap(({ number, published, protocol, isPublic }) => {
+    if (!published || protocol === "SCTP") return [];
+    const udp =
+      protocol === "UDP" ? { service: isPublic ? network?.publicName : undefined } : undefined;
+    return [{ port: number, number: published.number, address: published.address, udp }];
+  });
 }
 
 function selects({ metadata, spec }: Service, owner: KubeObject, pod: PodTemplateSpec): boolean {

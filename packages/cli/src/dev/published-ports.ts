@@ -1,13 +1,22 @@
 /**
- * Publishes ports of the app at localhost, as Compose does. Each connection goes to a ready pod,
- * through the API server, so that it works with every network and container runtime.
+ * Publishes ports of the app at localhost, as Compose does: they lead to a running container, whether
+ * it is healthy or not. TCP goes through the API server, so that it works with every network and
+ * container runtime. UDP goes to the pod's address, or to a node port if the machine has no route to it.
  */
 import { once } from "node:events";
-import { createServer, type Server, type Socket } from "node:net";
-import type { Pod } from "@sagong/api/gen/core-v1";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { SERVICES } from "@sagong/api";
+import type { Pod, Service } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
 import { errorText, hasCode } from "@sagong/base";
 import { openPodPorts, type PodPorts } from "@sagong/client/objects";
-import { isPortFree, substitutePort } from "@sagong/orchestrator/parts";
+import {
+  forwardDatagrams,
+  isPortFree,
+  MACHINE_SOCKETS,
+  type Relay,
+  substitutePort,
+} from "@sagong/orchestrator/parts";
 import type { Session } from "../objects/session/session.js";
 
 export interface PortWish {
@@ -15,11 +24,16 @@ export interface PortWish {
   readonly port: number;
   /** Port of this machine; undefined: any free one. */
   readonly number?: number | undefined;
+  /** A loopback address of this machine. Default: 127.0.0.1. */
+  readonly address?: string | undefined;
+  /** Set for a UDP port, with the Service that has a node port for it. */
+  readonly udp?: { readonly service: string | undefined } | undefined;
 }
 
 interface Published {
-  readonly server: Server;
-  readonly number: number;
+  readonly app: string;
+  readonly wish: PortWish;
+  readonly relay: Promise<Relay>;
 }
 
 const LOCALHOST = "127.0.0.1";
@@ -28,82 +42,180 @@ export class PublishedPorts {
   readonly #session: Pick<Session, "calls">;
   readonly #print: (sentence: string) => void;
   readonly #published = new Map<string, Published>();
-  readonly #ready = new Map<string, readonly Pod[]>();
+  readonly #wishes = new Map<string, readonly PortWish[]>();
+  readonly #running = new Map<string, readonly Pod[]>();
   readonly #pods = new Map<string, Promise<PodPorts>>();
   readonly #sockets = new Set<Socket>();
+  readonly #said = new Set<string>();
 
   constructor(session: Pick<Session, "calls">, say: (sentence: string) => void) {
     this.#session = session;
     this.#print = say;
   }
 
-  /** Sets the pods of an app to which new connections go. */
-  setReady(app: string, pods: readonly Pod[]): void {
-    this.#ready.set(app, pods);
+  /** Sets the ports that open as soon as a container runs. Closes those that are no longer wanted. */
+  async setWishes(wishes: ReadonlyMap<string, readonly PortWish[]>): Promise<void> {
+    const keys = new Set([...wishes].flatMap(([app, own]) => own.map((wish) => keyOf(app, wish))));
+    const numbers = new Set([...wishes.values()].flat().flatMap(({ number }) => number ?? []));
+    // An app that is not listed may still run. It only gives up ports that another app wants.
+    const unwanted = [...this.#published].filter(([key, { app, wish }]) =>
+      wishes.has(app) ? !keys.has(key) : numbers.has(wish.number ?? 0),
+    );
+    for (const [, { app }] of unwanted) this.#wishes.delete(app);
+    await this.#closePorts(unwanted);
+    for (const [app, own] of wishes) {
+      this.#wishes.set(app, own);
+      this.#openEarly(app);
+    }
   }
 
-  readyPods(app: string): readonly Pod[] {
-    return this.#ready.get(app) ?? [];
+  /** Sets the pods of an app. New connections go to a running one, and prefer a ready one. */
+  setPods(app: string, pods: readonly Pod[]): void {
+    const hadPods = this.runningPods(app).length > 0;
+    const running = pods
+      .filter(({ status }) => status?.containerStatuses?.some(({ state }) => state?.running))
+      .toSorted((one, other) => Number(isReady(other)) - Number(isReady(one)));
+    this.#running.set(app, running);
+    if (!hadPods) this.#openEarly(app);
+  }
+
+  runningPods(app: string): readonly Pod[] {
+    return this.#running.get(app) ?? [];
   }
 
   /** Resolves with the port of this machine. Another one is chosen if a program uses the wanted one. */
-  async publish(app: string, { port, number: wanted }: PortWish): Promise<number> {
-    const key = `${app}:${port}:${wanted}`;
-    const known = this.#published.get(key);
-    if (known) return known.number;
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
-      this.#sockets.add(socket);
-      socket.once("close", () => this.#sockets.delete(socket));
-      void this.#forward(app, port, socket);
-    });
-    const number = await this.#listen(server, app, { port, number: wanted });
-    this.#published.set(key, { server, number });
-    return number;
+  async publish(app: string, wish: PortWish): Promise<number> {
+    const key = keyOf(app, wish);
+    const published = this.#published.get(key) ?? { app, wish, relay: this.#open(app, wish) };
+    this.#published.set(key, published);
+    try {
+      return (await published.relay).port;
+    } catch (error) {
+      this.#published.delete(key);
+      throw error;
+    }
   }
 
   async close(): Promise<void> {
-    for (const { server } of this.#published.values()) server.close();
+    this.#wishes.clear();
+    await this.#closePorts([...this.#published]);
     for (const socket of this.#sockets) socket.destroy();
     for (const ports of await Promise.allSettled(this.#pods.values()))
       if (ports.status === "fulfilled") ports.value.close();
   }
 
-  async #listen(server: Server, app: string, { port, number: wanted }: PortWish): Promise<number> {
+  async #closePorts(ports: readonly (readonly [string, Published])[]): Promise<void> {
+    for (const [key] of ports) this.#published.delete(key);
+    for (const relay of await Promise.allSettled(ports.map(([, one]) => one.relay)))
+      if (relay.status === "fulfilled") relay.value.close();
+  }
+
+  #openEarly(app: string): void {
+    if (this.runningPods(app).length === 0) return;
+    for (const wish of this.#wishes.get(app) ?? []) {
+      // A program that is still starting may need this port of the machine itself.
+      if (wish.number === wish.port && this.#isOnHost(app)) continue;
+      this.publish(app, wish).catch((error: unknown) =>
+        this.#sayOnce(`${app}: cannot publish port ${wish.port}: ${errorText(error)}`),
+      );
+    }
+  }
+
+  async #open(app: string, wish: PortWish): Promise<Relay> {
+    const { port, number: wanted } = wish;
     try {
-      server.listen({ host: LOCALHOST, port: wanted ?? 0 });
-      await once(server, "listening");
+      return await this.#listen(app, wish, wanted);
     } catch (error) {
       const isTaken = hasCode(error, "EADDRINUSE") || hasCode(error, "EACCES");
       if (!isTaken || wanted === undefined) throw error;
       // Pods that share the machine's network may listen at localhost themselves.
-      if (wanted === port && this.#isOnHost(app)) return wanted;
+      if (wanted === port && this.#isOnHost(app)) return { port, close: () => {} };
       const substitute = hasCode(error, "EACCES") ? substitutePort(wanted) : undefined;
       const isFree = substitute !== undefined && (await isPortFree(substitute));
-      const number = await this.#listen(server, app, {
-        port,
-        number: isFree ? substitute : undefined,
-      });
+      const relay = await this.#listen(app, wish, isFree ? substitute : undefined).catch(() =>
+        // The substitute may be free for TCP only, or another port has just taken it.
+        this.#listen(app, wish, undefined),
+      );
       const why = hasCode(error, "EACCES") ? "needs root" : "is in use by another program";
-      this.#print(`${app}: port ${wanted} ${why}; it answers at port ${number} instead`);
-      return number;
+      this.#print(`${app}: port ${wanted} ${why}; it answers at port ${relay.port} instead`);
+      return relay;
     }
-    const address = server.address();
-    return typeof address === "object" && address ? address.port : 0;
+  }
+
+  async #listen(app: string, wish: PortWish, number: number | undefined): Promise<Relay> {
+    const place = { host: wish.address ?? LOCALHOST, port: number ?? 0 };
+    if (wish.udp) return this.#listenForDatagrams(app, wish, place);
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+      this.#sockets.add(socket);
+      socket.once("close", () => this.#sockets.delete(socket));
+      void this.#forward(app, wish.port, socket);
+    });
+    await once(server.listen(place), "listening");
+    const { port } = server.address() as AddressInfo; // A TCP server has such an address.
+    return { port, close: () => void server.close() };
+  }
+
+  async #listenForDatagrams(
+    app: string,
+    wish: PortWish,
+    place: { readonly host: string; readonly port: number },
+  ): Promise<Relay> {
+    // Without root, pods with networks of their own are in a namespace that hides their addresses.
+    const isDirect = process.getuid?.() === 0 || this.#isOnHost(app);
+    const nodePort = isDirect ? undefined : await this.#nodePortOf(app, wish);
+    return forwardDatagrams(await MACHINE_SOCKETS.bind(place), {
+      target: () => {
+        if (!isDirect)
+          return nodePort === undefined ? undefined : { host: LOCALHOST, port: nodePort };
+        const host = this.runningPods(app)[0]?.status?.podIP;
+        // A datagram to our own socket would come back forever.
+        const isLoop = host === place.host && wish.port === place.port;
+        return host === undefined || isLoop ? undefined : { host, port: wish.port };
+      },
+      bind: () => MACHINE_SOCKETS.bind({ host: isDirect ? "0.0.0.0" : LOCALHOST, port: 0 }),
+      onFailure: (error) => this.#sayOnce(`${app}: cannot forward UDP: ${errorText(error)}`),
+    });
+  }
+
+  async #nodePortOf(
+    app: string,
+    { port, number = port, udp }: PortWish,
+  ): Promise<number | undefined> {
+    const namespace = this.runningPods(app)[0]?.metadata.namespace;
+    const name = udp?.service;
+    const service: Service | undefined =
+      name && namespace ? await this.#session.calls.get(SERVICES, { namespace, name }) : undefined;
+    const found = service?.spec?.ports?.find(
+      (one) => one.protocol === "UDP" && one.port === number,
+    );
+    if (!found?.nodePort) {
+      this.#sayOnce(
+        `${app}: without root, UDP ports do not answer if they are bound to a loopback address, or if the service has more than 100 ports`,
+      );
+    }
+    return found?.nodePort;
+  }
+
+  #sayOnce(sentence: string): void {
+    if (!this.#said.has(sentence)) this.#print(sentence);
+    this.#said.add(sentence);
   }
 
   #isOnHost(app: string): boolean {
-    return this.readyPods(app).some(({ status }) => status?.podIP?.startsWith("127."));
+    return this.runningPods(app).some(({ status }) => status?.podIP?.startsWith("127."));
   }
 
   async #forward(app: string, port: number, socket: Socket): Promise<void> {
-    const [pod] = this.readyPods(app);
+    const [pod] = this.runningPods(app);
     if (!pod) {
       socket.destroy();
       return;
     }
     try {
       const failure = await (await this.#portsOf(pod)).forward(socket, port);
-      if (failure !== undefined) this.#print(`${app}: port ${port} does not answer: ${failure}`);
+      // A container that is still starting is expected to refuse connections.
+      if (failure !== undefined && isReady(pod))
+        this.#print(`${app}: port ${port} does not answer: ${failure}`);
     } catch (error) {
       socket.destroy();
       this.#print(`${app}: cannot connect to pod ${pod.metadata.name}: ${errorText(error)}`);
@@ -121,4 +233,8 @@ export class PublishedPorts {
     opening.then(({ closed }) => closed.then(forget), forget);
     return opening;
   }
+}
+
+function keyOf(app: string, { port, number, address, udp }: PortWish): string {
+  return [app, port, number, address, udp ? "udp" : "tcp"].join(" ");
 }

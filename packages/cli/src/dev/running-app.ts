@@ -15,6 +15,7 @@ import type { AppLog } from "./app-log.js";
 import { withComposeFields } from "./compose-fields.js";
 import type { App } from "./deploy.js";
 import { podTrouble } from "./pod-trouble.js";
+import { type GrantedPort, portAddresses } from "./port-addresses.js";
 import type { PortWishes } from "./port-wishes.js";
 import { type PortWish, PublishedPorts } from "./published-ports.js";
 
@@ -27,9 +28,6 @@ export interface RunningAppOptions {
   /** Whether the app comes from a compose file. */
   readonly isCompose: boolean;
 }
-
-/** Ports that do not speak HTTP: databases, queues and mail. */
-const OTHER_PROTOCOLS = [25, 1025, 1433, 3306, 4222, 5432, 5672, 6379, 9042, 11_211, 27_017];
 
 const POLL_MS = 50;
 /** Maximum time for containers to end. Their own limit is usually ten seconds. */
@@ -85,6 +83,7 @@ export class RunningApp {
     this.#explained.clear();
     this.#options.log.add(apps.map(({ name }) => name));
     this.#updateAll();
+    await this.#ports.setWishes(ports);
     const results = await Promise.all(
       apps.map(async (app) => {
         try {
@@ -102,7 +101,7 @@ export class RunningApp {
   }
 
   readyPods(name: string): readonly Pod[] {
-    return this.#ports.readyPods(name);
+    return this.#ports.runningPods(name);
   }
 
   /** Resolves when no container runs any more. */
@@ -123,12 +122,10 @@ export class RunningApp {
     const version = `${uid} ${generation}`;
     if (this.#ready.get(app.name) === version) return;
     this.#ready.set(app.name, version);
-    const addresses: string[] = [];
-    for (const wish of wishes) {
-      const number = await this.#ports.publish(app.name, wish);
-      const isHttp = !OTHER_PROTOCOLS.includes(wish.port);
-      addresses.push(`${isHttp ? "http://" : ""}localhost:${number}`);
-    }
+    const granted: GrantedPort[] = [];
+    for (const wish of wishes)
+      granted.push({ ...wish, number: await this.#ports.publish(app.name, wish) });
+    const addresses = portAddresses(granted);
     const state = app.resource.resource === "jobs" ? "is done" : "is ready";
     this.#options.say([`${app.name} ${state}`, ...addresses].join("  "));
   }
@@ -142,10 +139,7 @@ export class RunningApp {
     const pods = this.#pods.filter(
       (pod) => app.hasPod(pod) && pod.metadata.deletionTimestamp === undefined,
     );
-    const ready = pods.filter(({ status }) =>
-      (status?.conditions ?? []).some((one) => one.type === "Ready" && one.status === "True"),
-    );
-    this.#ports.setReady(app.name, ready);
+    this.#ports.setPods(app.name, pods);
     const [trouble] = pods.flatMap((pod) => podTrouble(pod) ?? []);
     if (trouble === undefined || this.#explained.get(app.name) === trouble) return;
     this.#explained.set(app.name, trouble);

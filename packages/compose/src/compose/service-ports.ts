@@ -44,7 +44,10 @@ function publishedPorts(port: Fields): readonly WorkloadPort[] {
   const onMachine = {
     ...(published === undefined ? {} : { number: published }),
     isLoopback: LOOPBACK.test(host),
+    ...(LOOPBACK.test(host) && !["127.0.0.1", "localhost"].includes(host) ? { address: host } : {}),
   };
+  if (!LOOPBACK.test(host) && !["", "0.0.0.0", "::"].includes(host))
+    port.remarks.lose(port.at("host_ip"), `${host} is not used: the cluster chooses the addresses`);
   if (LOOPBACK.test(host)) {
     port.remarks.note(
       port.path,

@@ -1,6 +1,12 @@
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { type Listener, machineRelays, objectRelays, type WantedRelay } from "./plan-relays.js";
+import {
+  type Listener,
+  gatewayRelays,
+  machineRelays,
+  objectRelays,
+  type WantedRelay,
+} from "./plan-relays.js";
 
 const NODE = "192.0.2.1";
 
@@ -52,4 +58,18 @@ it("machineRelays() selects TCP and DNS servers on localhost, except the cluster
     "TCP 127.0.0.1 5000 127.0.0.1",
     "UDP 127.0.0.53 53 127.0.0.53",
   ]);
+});
+
+it("gatewayRelays() leads pods only to servers that listen on all addresses", () => {
+  const listeners = [
+    { protocol: "TCP", address: "0.0.0.0", port: 3000 },
+    { protocol: "TCP", address: "::", port: 3000 },
+    { protocol: "TCP", address: "127.0.0.1", port: 5432 },
+    { protocol: "TCP", address: "0.0.0.0", port: 30_080 },
+  ] as const;
+  const [taken, node] = [new Set([30_080]), "192.0.2.1"];
+  expect(gatewayRelays(listeners, taken, { node, machine: "10.0.0.7" })).toEqual([
+    { protocol: "TCP", from: { host: node, port: 3000 }, to: { host: "10.0.0.7", port: 3000 } },
+  ]);
+  expect(gatewayRelays(listeners, taken, { node, machine: undefined })).toEqual([]);
 });

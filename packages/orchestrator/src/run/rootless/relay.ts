@@ -88,7 +88,26 @@ async function relayDatagrams(
   sides: RelaySides,
   onFailure: OnFailure,
 ): Promise<Relay> {
-  const front = await sides.clients.bind(from);
+  return forwardDatagrams(await sides.clients.bind(from), {
+    target: () => to,
+    bind: () => sides.server.bind({ host: to.host, port: 0 }),
+    onFailure,
+  });
+}
+
+export interface DatagramRoute {
+  /** The server for the next datagram. Undefined: the datagram is dropped. */
+  readonly target: () => Place | undefined;
+  /** Creates a socket that reaches the server. */
+  readonly bind: () => Promise<DatagramSocket>;
+  readonly onFailure: OnFailure;
+}
+
+/** Forwards the datagrams that arrive at `front`, and their answers. Closing the relay closes `front`. */
+export function forwardDatagrams(
+  front: DatagramSocket,
+  { target, bind, onFailure }: DatagramRoute,
+): Relay {
   /** Sockets by client, in the order of their last use. */
   const backs = new Map<string, Promise<DatagramSocket | undefined>>();
   let isOpen = true;
@@ -97,7 +116,7 @@ async function relayDatagrams(
     return undefined; // The client tries again.
   };
   const openBack = async ({ address, port }: RemoteInfo): Promise<DatagramSocket> => {
-    const back = await sides.server.bind({ host: to.host, port: 0 });
+    const back = await bind();
     return back.on("error", reportFailure).on("message", (answer) => {
       if (isOpen) front.send(answer, port, address);
     });
@@ -107,6 +126,8 @@ async function relayDatagrams(
     backs.delete(client);
   };
   front.on("error", reportFailure).on("message", (datagram, sender) => {
+    const to = target();
+    if (!to) return;
     const client = `${sender.address} ${sender.port}`;
     const back = backs.get(client) ?? openBack(sender).catch(reportFailure);
     backs.delete(client);

@@ -32,3 +32,10 @@ it("appends hostAliases, also to the machine's own hosts file", () => {
     "# Kubernetes-managed hosts file (host network).\n127.0.0.1 localhost laptop\n\n# Entries added by HostAliases.\n192.0.2.9\tdb\tdb.example\n",
   );
 });
+
+it("gives the node's address to the names of the host gateway", () => {
+  const metadata = { annotations: { "sagong.dev/host-gateway": "host.docker.internal,my_host" } };
+  expect(names(hostsFile({ metadata }, place))).toContain(
+    "192.0.2.1\thost.docker.internal\tmy_host",
+  );
+});

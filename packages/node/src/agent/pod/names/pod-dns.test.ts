@@ -15,6 +15,18 @@ const OF_CLUSTER = {
 };
 
 describe("podDns", () => {
+  it("searches first among the peers of a pod with names", () => {
+    const metadata = {
+      namespace: "shop",
+      uid: "u-1",
+      annotations: { "sagong.dev/names": "a=web" },
+    };
+    expect(podDns({ metadata }, { cluster, machine }).config.searches).toEqual([
+      "u-1.peers.cluster.local",
+      ...OF_CLUSTER.searches,
+    ]);
+  });
+
   it.each([
     ["uses the cluster's DNS by default", {}, OF_CLUSTER],
     ["uses the machine's servers with the policy Default", { dnsPolicy: "Default" }, machine],
