@@ -46,9 +46,9 @@ if (process.env["npm_command"] !== undefined && !isSupervised) {
 }
 if (isSupervised) {
   // The supervisor holds the other end of standard input. It closes when the supervisor ends, even
-  // if it was killed.
-  process.stdin.once("close", () => stop.abort());
-  process.stdin.resume();
+  // if it was killed. A supervisor that writes to it lets this process outlive it.
+  const end = (): void => stop.abort();
+  process.stdin.once("close", end).once("data", () => process.stdin.off("close", end));
 }
 // The reader of our output has ended (`| head`, or a killed supervisor), so nobody needs more output.
 process.stdout.on("error", () => stop.abort());

@@ -2,6 +2,7 @@
 export { checkNodeAffinity } from "./affinity.js";
 export { completeTypes } from "./built-in-types.js";
 export { aggregateRules } from "./cluster-role-aggregation.js";
+export { configNames } from "./config-names.js";
 export { CONFIGURATION_DIGEST } from "./configuration-digest.js";
 export { defaultPullPolicy, mayRestartAll } from "./container.js";
 export {
@@ -100,6 +101,7 @@ export {
   findDependencyFailure,
   hasFinished,
   hasStarted,
+  type ServiceState,
   serviceState,
   serviceStateText,
 } from "./service-state.js";

@@ -26,6 +26,12 @@ export interface DetachedStart {
   readonly endsWithParent?: boolean;
 }
 
+export interface BackgroundCluster {
+  readonly pid: number;
+  /** Lets a cluster that was started with `endsWithParent` outlive this program. */
+  readonly release: () => void;
+}
+
 /** Whether a cluster runs in the folder, or is starting there. */
 export function isRunning(dataDir: string): boolean {
   return clusterProcess(dataDir)?.isStopping === false;
@@ -48,20 +54,20 @@ export async function startDetached(
   { args, dataDir }: DetachedStart,
   { io, clock, progress }: CommandContext,
 ): Promise<void> {
-  const pid = await progress.step("Starting the cluster in the background", () =>
+  const { pid } = await progress.step("Starting the cluster in the background", () =>
     runInBackground({ args, dataDir }, { io, clock }),
   );
   io.out(`The cluster runs in the background (process ${pid}).\n${usage(dataDir, io)}`);
 }
 
 /**
- * Runs `sagong start` as a process of its own. Resolves with its process id when the cluster is
- * ready. Rejects with the program's error if it ends before.
+ * Runs `sagong start` as a process of its own. Resolves when the cluster is ready. Rejects
+ * with the program's error if it ends before.
  */
 export async function runInBackground(
   { args, dataDir, endsWithParent = false }: DetachedStart,
   { io, clock }: Pick<CommandContext, "io" | "clock">,
-): Promise<number> {
+): Promise<BackgroundCluster> {
   const log = join(dataDir, "log", "start.log");
   mkdirSync(join(dataDir, "log"), { recursive: true });
   const output = openSync(log, "w", 0o600);
@@ -81,7 +87,8 @@ export async function runInBackground(
   child.once("exit", end).once("error", end);
   const signal = AbortSignal.any([io.signal, ended.signal]);
   try {
-    return (await clusterReady(dataDir, { clock, signal })).pid;
+    const { pid } = await clusterReady(dataDir, { clock, signal });
+    return { pid, release: () => void child.stdin?.end("release\n") };
   } catch (error) {
     if (ended.signal.aborted) throw new ClusterError(readStartError(log));
     child.kill("SIGTERM");

@@ -14,6 +14,11 @@ export class AppLog {
     this.#io = io;
   }
 
+  /** Prints a line without the name of its service. */
+  showPlain(line: string): void {
+    this.#io.out(`${line}\n`, EXEMPT.log);
+  }
+
   /** Reserves a colour and room for the names. */
   add(names: readonly string[]): void {
     for (const name of names) if (!this.#names.has(name)) this.#names.set(name, this.#names.size);

@@ -34,3 +34,26 @@ export function withComposeFields(text: string, service: ComposeService): string
     return attribute === undefined ? field : `services.${service.name}.${attribute}`;
   });
 }
+
+const OBJECT = String.raw`(?:pod|deployment|statefulset|daemonset|job)/([-.a-z0-9]*[a-z0-9])`;
+const LOGS_COMMAND = new RegExp(
+  String.raw`sagong logs (?:${OBJECT}|([-.a-z0-9]*[a-z0-9]))(?: (?:-[cn] [-\w]+|-p\b|--previous))*`,
+  "g",
+);
+/** Other commands, such as `sagong why pod/web-1`, need the name of the object. */
+const MENTION = new RegExp(String.raw`(?<!sagong .*)\b${OBJECT}`, "g");
+
+/** `services` has the service of each workload and pod, by name. Quoted log lines stay as they are. */
+export function withServiceNames(text: string, services: ReadonlyMap<string, string>): string {
+  const rename = (line: string): string =>
+    line
+      .replaceAll(LOGS_COMMAND, (all: string, name?: string, pod?: string) => {
+        const service = services.get(name ?? pod ?? "");
+        return service === undefined ? all : `sagong dev logs ${service}`;
+      })
+      .replaceAll(MENTION, (all: string, name: string) => services.get(name) ?? all);
+  return text
+    .split("\n")
+    .map((line) => (/^ *\| /.test(line) ? line : rename(line)))
+    .join("\n");
+}

@@ -5,14 +5,18 @@
  * also describes it.
  */
 import { createHash } from "node:crypto";
-import { statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
-import { ifFound, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
+import {
+  ifFound,
+  isApiError,
+  type KubeObject,
+  NAMESPACES,
+  PODS,
+  qualifiedResource,
+} from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { loadSchema } from "@sagong/api/load-schema";
-import { matchesLabels } from "@sagong/api/selectors";
+import { configNames, serviceState } from "@sagong/api/types";
 import {
   applyManifest,
   discover,
@@ -21,22 +25,13 @@ import {
   type Manifest,
   type ManifestTarget,
   manifestTarget,
-  type ServerResource,
 } from "@sagong/client/objects";
 import { CommandError } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
+import { templateOf, withTemplateAnnotations } from "./pod-template.js";
+import { type App, appOf, OWN_LABEL, REVISION, SERVICE, WORKLOADS } from "./project-apps.js";
 
-/** Label of objects that `sagong dev` has created. Its value is the project. */
-const OWN_LABEL = "sagong.dev/created-by";
-const ID_LENGTH = 12;
-
-/** Value of the label for a project, by its folder. */
-export function projectLabel([path = "."]: readonly string[]): string {
-  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-  const folder = resolve(isFolder ? path : dirname(path));
-  const digest = createHash("sha256").update(folder).digest("hex");
-  return `sagong-dev-${digest.slice(0, ID_LENGTH)}`;
-}
+const REVISION_LENGTH = 16;
 
 /** Kinds that other kinds need before they can be created. */
 const FIRST = ["Namespace", "CustomResourceDefinition"];
@@ -54,28 +49,13 @@ const DERIVED = [
   "events.events.k8s.io",
 ];
 
-const WORKLOADS = [
-  "deployments.apps",
-  "statefulsets.apps",
-  "daemonsets.apps",
-  "jobs.batch",
-  "pods",
-];
-
-/** A workload of the project. */
-export interface App {
-  readonly name: string;
-  readonly namespace: string;
-  readonly resource: ServerResource;
-  readonly object: KubeObject;
-  readonly hasPod: (pod: Pod) => boolean;
-}
-
 export interface DeployOptions {
-  /** Result of `projectLabel()`. */
+  /** Label of the project. */
   readonly project: string;
-  /** Whether Jobs and pods that have run to their end run again, like with `docker compose up`. */
-  readonly runsAgain: boolean;
+  /** The compose service of each workload. */
+  readonly services: ReadonlyMap<string, string>;
+  /** Whether the containers of a service run again if they have ended, like with `docker compose up`. */
+  readonly runsAgain: (service: string) => boolean;
 }
 
 /** Applies all manifests, and deletes own objects that they no longer contain. */
@@ -91,25 +71,77 @@ export async function deploy(
   const current = { ...session, resources };
   const targets = rest.map((manifest) => manifestTarget(manifest, current));
   const apps: App[] = [];
+  const others: KubeObject[] = [];
   for (const target of targets) {
+    const service = templateOf(target.object) && options.services.get(target.name);
+    if (service !== undefined) {
+      apps.push(await applyService(current, asService(target, service, others), options));
+      continue;
+    }
     const object = await applyOwn(current, target, options);
-    if (WORKLOADS.includes(qualifiedResource(target.resource))) apps.push(appOf(target, object));
+    if (WORKLOADS.includes(qualifiedResource(target.resource)))
+      apps.push(appOf(target.resource, object));
+    else others.push(object);
   }
   await removeOwn(current, options.project, targets);
   return apps;
 }
 
-function appOf({ resource, name, namespace = "" }: ManifestTarget, object: KubeObject): App {
-  const { selector } = (object as { spec?: { selector?: LabelSelector } }).spec ?? {}; // Workloads have one, pods have none.
-  return {
-    name,
-    namespace,
-    resource,
-    object,
-    hasPod: ({ metadata }) =>
-      metadata.namespace === namespace &&
-      (selector ? matchesLabels(selector, metadata.labels ?? {}) : metadata.name === name),
-  };
+/** Creates the session's namespace if it is missing. */
+export async function ensureNamespace({ calls, namespace: name }: Session): Promise<void> {
+  if (await ifFound(calls.get(NAMESPACES, { name }))) return;
+  await calls.create(NAMESPACES, { apiVersion: "v1", kind: "Namespace", metadata: { name } });
+}
+
+/**
+ * Marks the workload of a compose service with the service's name, and its pods with a digest of
+ * their settings. The digest includes the versions of their Secrets and ConfigMaps. So changed
+ * variables and files replace a container, as in Compose, and an old pod is not taken for a new one.
+ */
+function asService(
+  target: ManifestTarget,
+  service: string,
+  applied: readonly KubeObject[],
+): ManifestTarget {
+  const { object } = target;
+  const template = templateOf(object) ?? {};
+  const { configMaps, secrets } = configNames(template);
+  const versions = applied
+    .filter(({ kind, metadata: { name = "" } }) =>
+      kind === "Secret"
+        ? secrets.includes(name)
+        : kind === "ConfigMap" && configMaps.includes(name),
+    )
+    .map(({ metadata }) => `${metadata.uid} ${metadata.resourceVersion}`);
+  const text = JSON.stringify([template, versions.toSorted()]);
+  const revision = createHash("sha256").update(text).digest("hex").slice(0, REVISION_LENGTH);
+  const annotations = { ...object.metadata.annotations, [SERVICE]: service };
+  const named = { ...object, metadata: { ...object.metadata, annotations } };
+  return { ...target, object: withTemplateAnnotations(named, { [REVISION]: revision }) };
+}
+
+async function applyService(
+  session: Session,
+  target: ManifestTarget,
+  options: DeployOptions,
+): Promise<App> {
+  const { calls } = session;
+  const { resource, name, namespace, object } = target;
+  const { service, hasPod } = appOf(resource, object);
+  const runsAgain = options.runsAgain(service);
+  const listed = runsAgain
+    ? await calls.list(PODS, { namespace, labelSelector: `app=${name}` })
+    : undefined;
+  const pods = (listed?.items ?? []) as readonly Pod[]; // The resource determines the type.
+  const ended = pods.filter((pod) => hasPod(pod) && serviceState(pod, []).kind === "exited");
+  const applied = await applyOwn(session, target, { ...options, runsAgain: () => runsAgain });
+  // Other controllers than that of Jobs replace a deleted pod.
+  for (const { metadata } of resource.resource === "jobs" ? [] : ended)
+    await ifFound(calls.delete(PODS, { namespace, name: metadata.name ?? "" }, {}));
+  const app = appOf(resource, applied);
+  const isReplaced = (pod: Pod): boolean =>
+    resource.resource !== "jobs" && ended.some(({ metadata }) => metadata.uid === pod.metadata.uid);
+  return { ...app, isCurrent: (pod) => app.isCurrent(pod) && !isReplaced(pod) };
 }
 
 async function applyOwn(
@@ -136,21 +168,31 @@ async function applyOwn(
     ...target,
     object: { ...object, metadata: { ...metadata, ...(labels ? { labels } : {}) } },
   };
-  const options = {
+  if (existing && isOwn && hasEnded(target, existing) && runsAgain(name))
+    return recreate(session, marked);
+  try {
+    return await apply(session, marked);
+  } catch (error) {
+    // Some fields cannot be changed, such as the template of a Job.
+    if (!existing || !isOwn || isData || !isApiError(error, "Invalid")) throw error;
+    return recreate(session, marked);
+  }
+}
+
+/** Deletes an object, and creates it again. */
+export async function recreate(session: Session, target: ManifestTarget): Promise<KubeObject> {
+  await remove(session, target);
+  return apply(session, target);
+}
+
+async function apply(session: Session, target: ManifestTarget): Promise<KubeObject> {
+  const { object } = await applyManifest(session, target, {
     schema: loadSchema(),
     dryRun: "none",
     fieldManager: "sagong-dev",
     fieldValidation: "Strict",
-  } as const;
-  if (runsAgain && existing && isOwn && hasEnded(target, existing)) await remove(session, target);
-  try {
-    return (await applyManifest(session, marked, options)).object;
-  } catch (error) {
-    // Some fields cannot be changed, such as the template of a Job.
-    if (!existing || !isOwn || isData || !isApiError(error, "Invalid")) throw error;
-    await remove(session, target);
-    return (await applyManifest(session, marked, options)).object;
-  }
+  });
+  return object;
 }
 
 /** Whether the object is a Job or a pod that has run to its end. */

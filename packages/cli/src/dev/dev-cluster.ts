@@ -1,5 +1,4 @@
 /** The cluster of a project: the one that runs in its data folder, or one that is started for it. */
-import { join } from "node:path";
 import { type Clock, errorText } from "@sagong/base";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
 import type { ImageStore, NamedImage } from "@sagong/node/images";
@@ -16,13 +15,12 @@ import {
   recordedNetwork,
   stopCluster,
 } from "@sagong/orchestrator/parts";
-import { runInBackground } from "../cluster/start-detached.js";
+import { type BackgroundCluster, runInBackground } from "../cluster/start-detached.js";
 import { flagsWithoutEffect } from "../daemon/cluster-flags.js";
 import { checkPodNetworks } from "../daemon/pod-networks.js";
 import type { Io } from "../terminal.js";
 
 export interface DevCluster {
-  readonly kubeconfig: string;
   /** Whether this program has started it. */
   readonly isOwn: boolean;
   /** Copies an image to a node that does not use this machine's store. */
@@ -31,6 +29,8 @@ export interface DevCluster {
     from: { readonly store: ImageStore; readonly signal: AbortSignal },
   ) => Promise<void>;
   stop(): Promise<void>;
+  /** Lets the cluster outlive this program. Undefined if it does so anyway. */
+  readonly release?: () => void;
 }
 
 interface ClusterChoice {
@@ -40,6 +40,8 @@ interface ClusterChoice {
   readonly hostProcesses?: HostProcessPolicy | undefined;
   /** From `chooseNetwork()`. */
   readonly network: NetworkKind;
+  /** Whether a cluster that is started outlives this program. */
+  readonly isDetached: boolean;
 }
 
 /**
@@ -90,26 +92,25 @@ export async function openCluster(
   context: { readonly io: Io; readonly clock: Clock },
 ): Promise<DevCluster> {
   const { dataDir } = choice;
-  const kubeconfig = join(dataDir, "kubeconfig");
+  const stop = async (): Promise<void> => {
+    await stopCluster(dataDir, { clock: context.clock, signal: new AbortController().signal });
+  };
   if (clusterProcess(dataDir)?.isReady) {
     // The app must not start without the protection that the user has asked for.
     const ignored =
       choice.hostProcesses === "never" &&
       flagsWithoutEffect(dataDir, { "--host-processes": "never" });
     if (ignored) throw new ClusterError(ignored);
-    return { kubeconfig, isOwn: false, stop: () => Promise.resolve() };
+    return { isOwn: false, stop };
   }
-  await startCluster(choice, context);
-  const stop = async (): Promise<void> => {
-    await stopCluster(dataDir, { clock: context.clock, signal: new AbortController().signal });
-  };
-  return { kubeconfig, isOwn: true, stop };
+  const { release } = await startCluster(choice, context);
+  return { isOwn: true, stop, release };
 }
 
 async function startCluster(
   { dataDir, network, ...choice }: ClusterChoice,
   { io, clock }: { readonly io: Io; readonly clock: Clock },
-): Promise<void> {
+): Promise<BackgroundCluster> {
   const known = recordedMembers(dataDir);
   const members = known ?? 1;
   const portOffset =
@@ -126,7 +127,7 @@ async function startCluster(
     // Nodes that run images without root need processes of their own.
     ...(imageObstacle({ isSingle: true }) === undefined ? ["--single"] : []),
   ];
-  await runInBackground({ args, dataDir, endsWithParent: true }, { io, clock });
+  return runInBackground({ args, dataDir, endsWithParent: !choice.isDetached }, { io, clock });
 }
 
 /** Network of the folder's cluster. Undefined if there is no cluster. */

@@ -74,12 +74,11 @@ async function openCluster(
     ];
     return cluster.start({ ...options, members: members ?? 1, portOffset, folders, startArgs });
   };
-  const { kubeconfig } = await (isOwn ? start() : cluster.ready());
+  await (isOwn ? start() : cluster.ready());
   return {
-    kubeconfig,
     isOwn,
     shareImage: (image, around) => shareImage(cluster, image, around),
-    stop: () => (isOwn ? cluster.stop() : Promise.resolve()),
+    stop: () => cluster.stop(),
   };
 }
 

@@ -16,9 +16,7 @@ export interface Development {
 }
 
 /** Annotation with which `kubectl rollout restart` replaces pods. */
-const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
-/** Like in Compose, changed variables and files restart a service. */
-const RESTART_ON_CHANGE = "sagong.dev/restart-on-change";
+export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 const IMAGE = "sagong.dev/image";
 /** Compose's default grace period for stopping a container. */
 const STOP_SECONDS = 10;
@@ -60,11 +58,8 @@ export function developmentObject(object: KubeObject, development: Development):
       ...(volumes.length > 0 ? { volumes } : {}),
     },
   };
-  const restarting = { ...object.metadata.annotations, [RESTART_ON_CHANGE]: "true" };
-  const own = { ...object.metadata, annotations: restarting };
   return {
     ...object,
-    metadata: own,
     spec: { ...strategyOf(object), ...spec, template },
   } as KubeObject;
 }

@@ -12,7 +12,7 @@ import {
   UPDATES_MAX,
 } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import { execInPod } from "@sagong/client/objects";
+import { execInPod, type Manifest } from "@sagong/client/objects";
 import type { WatchRule, Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
 import { hasManyIds } from "@sagong/node/runtime";
@@ -25,12 +25,12 @@ import { fullName } from "../images/run-builder.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
 import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
-import { type App, deploy } from "./deploy.js";
 import type { DevCluster } from "./dev-cluster.js";
 import { type Development, developmentObject } from "./development-object.js";
 import { type DevProject, VOLUMES } from "./load-project.js";
 import { namesObstacle } from "./names-obstacle.js";
 import { portWishes } from "./port-wishes.js";
+import type { App } from "./project-apps.js";
 import type { RunningApp } from "./running-app.js";
 import { copyPath, stagedPath } from "./watch/copy-path.js";
 import { stageFiles } from "./watch/prepare-shared-folders.js";
@@ -44,8 +44,10 @@ export interface LiveProjectOptions extends CommandContext {
   readonly dataDir: string;
   /** Resolves when the cluster's pod check has passed. */
   readonly podsWork: Promise<void>;
-  /** Label of the project's objects. */
-  readonly label: string;
+  readonly namespace: string;
+  readonly watchesFiles: boolean;
+  /** Called when the app is ready for the first time, with a sentence without a full stop. */
+  readonly announce: (state: string) => void;
   readonly shareImage?: DevCluster["shareImage"] | undefined;
   /** Image builds that started together with the command. */
   readonly early: ServiceBuilds;
@@ -53,6 +55,7 @@ export interface LiveProjectOptions extends CommandContext {
   readonly timeoutMs: number;
   /** Reads the project again after its own files have changed. */
   readonly load: () => Promise<DevProject>;
+  readonly deploy: (manifests: readonly Manifest[]) => Promise<readonly App[]>;
 }
 
 /** Number of file names in a message. */
@@ -73,30 +76,34 @@ export class LiveProject {
   readonly #updates = new Map<string, readonly FileUpdate[]>();
   #needsReload = false;
   #apps: readonly App[] = [];
-  /** Number of folders for shared files. */
-  #shared = 0;
+  /** Number of the next folder for shared files. Containers of an earlier process have lower ones. */
+  #shared: number;
+  /** Callers of `reload()`. Each gets the result of the next update. */
+  readonly #reloads: ((update: Promise<void>) => void)[] = [];
   /** Cancels the wait for ready services, so that the next change is not delayed. */
   #next = new AbortController();
 
   constructor(project: DevProject, options: LiveProjectOptions) {
     this.#project = project;
     this.#options = options;
+    this.#shared = options.clock.wallMs();
   }
 
   /** Builds and deploys everything. */
   async start(): Promise<void> {
-    const { dataDir, early } = this.#options;
-    emptyDevFolder(dataDir, SHARED);
+    const { dataDir, early, namespace } = this.#options;
+    emptyDevFolder(dataDir, SHARED, namespace);
     claimDevFolder(dataDir, VOLUMES); // A folder of the user works too, but --reset leaves it.
     await this.#prepareAll(this.#project.workloads, early);
-    await this.#deploy(true);
+    await this.#deploy();
   }
 
-  /** Waits for all services. Resolves with the number of those that are not ready in time. */
-  ready(): Promise<number> {
-    const { app, timeoutMs, io } = this.#options;
-    const signal = AbortSignal.any([io.signal, this.#next.signal]);
-    return app.ready(this.#apps, portWishes(this.#project), { timeoutMs, signal });
+  /** Reads the project again, and deploys what has changed. Only works during `follow()`. */
+  reload(): Promise<void> {
+    this.#needsReload = true;
+    for (const { name } of this.#project.workloads) this.#toBuild.add(name);
+    this.#next.abort();
+    return new Promise((resolve) => this.#reloads.push(resolve));
   }
 
   /**
@@ -110,32 +117,46 @@ export class LiveProject {
 
   /** Shows when the services are ready, and follows changes until the user stops the command. */
   async follow(): Promise<void> {
-    const { io, progress } = this.#options;
+    const { io, announce } = this.#options;
     let endWatch = await this.#watch();
     try {
       for (let isAnnounced = false; ;) {
         await this.#reportErrors(async () => {
-          if ((await this.ready()) > 0 || isAnnounced) return;
+          if ((await this.#waitForApp()) > 0 || isAnnounced) return;
           // The pod check never passes without DNS, but an app with only one service still works.
           const hasNames = namesObstacle(this.#options.dataDir) === undefined;
           if (hasNames && !(await this.#waitForPods())) return;
-          progress.say(`${this.shortfall() ?? "The app is ready"}. Ctrl-C stops it.`);
+          announce(this.shortfall() ?? "The app is ready");
           isAnnounced = true;
         });
         await this.#waitForChange();
         if (io.signal.aborted) return;
         this.#next = new AbortController();
-        await this.#reportErrors(async () => {
-          if (!(await this.#update())) return;
+        const callers = this.#reloads.splice(0);
+        const update = this.#update().then(async (hasOtherFiles) => {
+          if (!hasOtherFiles) return;
           // The old watch ends last, so that no change is missed.
           const endOld = endWatch;
           endWatch = await this.#watch();
           await endOld();
         });
+        for (const tell of callers) tell(update);
+        // Callers show the error themselves.
+        await (callers.length > 0
+          ? Promise.allSettled([update])
+          : this.#reportErrors(() => update));
       }
     } finally {
+      for (const tell of this.#reloads.splice(0)) tell(Promise.reject(new Error("the app stops")));
       await endWatch();
     }
+  }
+
+  /** Waits for all services. Resolves with the number of those that have failed. */
+  #waitForApp(): Promise<number> {
+    const { app, timeoutMs, io } = this.#options;
+    const signal = AbortSignal.any([io.signal, this.#next.signal]);
+    return app.wait({ timeoutMs, signal, isStrict: true, endsAtFailure: false });
   }
 
   /** Resolves with false if a change or the end of the command comes first. */
@@ -182,7 +203,7 @@ export class LiveProject {
       const updatedFiles = updates && updatedFilesText(updates);
       this.#developments.set(name, { ...known, restartedAt, updatedFiles });
     }
-    await this.#deploy(false);
+    await this.#deploy();
     return needsReload;
   }
 
@@ -205,7 +226,7 @@ export class LiveProject {
 
   /** Waits for the service's image, and prepares the files that it shares. */
   async #prepare(workload: Workload, builds: ServiceBuilds): Promise<void> {
-    const { io, clock, dataDir, shareImage } = this.#options;
+    const { io, clock, dataDir, shareImage, namespace } = this.#options;
     const { name, build } = workload;
     const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
     const image = await (build ? builds.imageOf(workload) : this.#pull(workload, store));
@@ -216,7 +237,7 @@ export class LiveProject {
     if (isSame && known?.image === digest) return;
     this.#prepared.set(name, preparation);
     // Running containers keep their old folder. The new folder makes the cluster replace them.
-    const folder = join(dataDir, SHARED, name, String(this.#shared++));
+    const folder = join(dataDir, SHARED, namespace, name, String(this.#shared++));
     const withoutRoot = !shareImage && needsNamespace() && hasManyIds();
     const context = { store, image, signal: io.signal, withoutRoot };
     if (image) await shareImage?.(image, context);
@@ -239,7 +260,7 @@ export class LiveProject {
     return store.find(fullName(image));
   }
 
-  async #deploy(runsAgain: boolean): Promise<void> {
+  async #deploy(): Promise<void> {
     const manifests = this.#project.manifests.map((manifest) => {
       const { object } = manifest;
       const development = this.#developments.get(object.metadata.name ?? "");
@@ -247,12 +268,14 @@ export class LiveProject {
         ? { ...manifest, object: developmentObject(object, development) }
         : manifest;
     });
-    const { session, label } = this.#options;
-    this.#apps = await deploy(session, manifests, { runsAgain, project: label });
+    const { app, deploy } = this.#options;
+    this.#apps = await deploy(manifests);
+    await app.setApps(this.#apps, portWishes(this.#project));
   }
 
   async #watch(): Promise<EndWatch> {
-    const { clock, dataDir, progress } = this.#options;
+    const { clock, dataDir, progress, watchesFiles } = this.#options;
+    if (!watchesFiles) return () => Promise.resolve();
     const common = { clock, dataDir, onError: progress.say };
     const { workloads, sources } = this.#project;
     const ends = await Promise.all([

@@ -5,7 +5,13 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, extname, join, resolve } from "node:path";
 import { type Manifest, ObjectError, parseManifests, readManifest } from "@sagong/client/objects";
-import { COMPOSE_NAMES, importFiles, NoComposeFileError, type Workload } from "@sagong/compose";
+import {
+  COMPOSE_NAMES,
+  importFiles,
+  NoComposeFileError,
+  type LiveSettings,
+  type Workload,
+} from "@sagong/compose";
 import { diskFiles } from "../import/disk-files.js";
 import { remarkLine } from "../import/remark-line.js";
 import { readManifests } from "../objects/manifests/read-manifests.js";
@@ -13,7 +19,13 @@ import { CommandError, throwAll } from "../objects/session/errors.js";
 import { runForOutput } from "../run-for-output.js";
 import type { Io } from "../terminal.js";
 
-export interface DevProject {
+export interface DevProject extends ProjectContent {
+  readonly name: string;
+  /** An absolute path. */
+  readonly folder: string;
+}
+
+interface ProjectContent {
   readonly manifests: readonly Manifest[];
   /** Services of a compose project, with their images, ports and watch rules. */
   readonly workloads: readonly Workload[];
@@ -29,6 +41,11 @@ export interface ProjectChoice {
   readonly profiles: readonly string[];
   /** Data folder of the cluster. */
   readonly dataDir: string;
+  /** Whether `paths` are compose files, whatever their names. */
+  readonly isCompose?: boolean | undefined;
+  readonly projectName?: string | undefined;
+  readonly envFiles?: readonly string[] | undefined;
+  readonly volumeName?: LiveSettings["volumeName"];
 }
 
 /** Folder in the cluster's data folder with the named volumes of compose projects. */
@@ -40,7 +57,30 @@ const MANIFESTS = [".yaml", ".yml", ".json"];
 const OPTIONAL_SOURCE = /^(?:\.env|(?:docker-)?compose(?:\.override)?\.ya?ml)$/;
 
 /** Throws `ImportError` or `ObjectError`. */
-export function loadProject(choice: ProjectChoice, io: Io): Promise<DevProject> {
+export async function loadProject(choice: ProjectChoice, io: Io): Promise<DevProject> {
+  if (choice.isCompose) return composeProject(choice.paths, choice, io);
+  const folder = projectFolder(choice);
+  // A compose project has its own name and folder.
+  return {
+    name: choice.projectName ?? basename(folder),
+    folder,
+    ...(await loadContent(choice, io)),
+  };
+}
+
+/** The folder that was named, or that of the first file. */
+export function projectFolder({ paths: [path = "."] }: ProjectChoice): string {
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+  return resolve(isFolder ? path : join(path, ".."));
+}
+
+/** The same choice for a process with another working folder. */
+export function withAbsolutePaths(choice: ProjectChoice): ProjectChoice {
+  const paths = (choice.paths.length > 0 ? choice.paths : ["."]).map((path) => resolve(path));
+  return { ...choice, paths, envFiles: choice.envFiles?.map((path) => resolve(path)) };
+}
+
+function loadContent(choice: ProjectChoice, io: Io): Promise<ProjectContent> {
   const [first = "."] = choice.paths;
   const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() ?? false;
   if (!isFolder) {
@@ -76,7 +116,7 @@ function hasManifest(path: string): boolean {
 
 function composeProject(
   paths: readonly string[],
-  { profiles, dataDir }: ProjectChoice,
+  { profiles, dataDir, projectName, envFiles, volumeName }: ProjectChoice,
   io: Io,
 ): DevProject {
   const disk = diskFiles(undefined);
@@ -97,13 +137,17 @@ function composeProject(
     },
     environment: io.env,
     profiles,
-    live: { volumesFolder: join(dataDir, VOLUMES) },
+    projectName,
+    envFiles,
+    live: { volumesFolder: join(dataDir, VOLUMES), volumeName },
   });
   const [source = ""] = project.files;
   const parsed = files.flatMap(({ objects }) =>
     objects.flatMap((object) => readManifest(object, source)),
   );
   return {
+    name: project.name,
+    folder: resolve(project.folder),
     manifests: withoutErrors(parsed),
     workloads,
     warnings: remarks.filter(({ isLoss }) => isLoss).map(remarkLine),
@@ -111,14 +155,14 @@ function composeProject(
   };
 }
 
-async function manifestProject(files: readonly string[], io: Io): Promise<DevProject> {
+async function manifestProject(files: readonly string[], io: Io): Promise<ProjectContent> {
   const { manifests, errors } = await readManifests({ filename: files }, io);
   throwAll(errors);
   if (manifests.length === 0) throw new CommandError(`${files.join(", ")} has no manifests`);
   return { manifests, workloads: [], warnings: [], sources: files };
 }
 
-async function renderedProject(folder: string, text: Promise<string>): Promise<DevProject> {
+async function renderedProject(folder: string, text: Promise<string>): Promise<ProjectContent> {
   const manifests = withoutErrors(parseManifests(await text, folder));
   return { manifests, workloads: [], warnings: [], sources: [folder] };
 }

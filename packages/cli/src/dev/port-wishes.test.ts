@@ -30,7 +30,7 @@ spec: {selector: {app: db}, ports: [{port: 5432}]}
   const manifests = parseManifests(text, "app.yaml").flatMap((one) =>
     "object" in one ? [one] : [],
   );
-  const wishes = portWishes({ manifests, workloads: [], warnings: [], sources: [] });
+  const wishes = portWishes({ manifests, workloads: [] });
   expect([...wishes]).toEqual([
     [
       "web",

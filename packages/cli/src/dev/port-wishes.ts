@@ -12,7 +12,10 @@ export type PortWishes = ReadonlyMap<string, readonly PortWish[]>;
 /**
  * A compose file lists the host ports. For other projects, the ports are taken from the Services.
  */
-export function portWishes({ workloads, manifests }: DevProject): PortWishes {
+export function portWishes({
+  workloads,
+  manifests,
+}: Pick<DevProject, "workloads" | "manifests">): PortWishes {
   if (workloads.length > 0) {
     return new Map(workloads.map((workload) => [workload.name, composeWishes(workload)]));
   }

@@ -1,178 +1,258 @@
 /** Runs `sagong dev`, from starting the cluster to stopping it. */
-import { setMaxListeners } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { errorText } from "@sagong/base";
-import { findKubeconfig, RestConnection } from "@sagong/client/rest";
-import type { HostProcessPolicy } from "@sagong/node/runtime";
-import { type NetworkKind, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
+import { removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
+import { aborted } from "../aborted.js";
 import type { CommandContext } from "../command-context.js";
-import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
-import type { ContainerFlags } from "../in-container/container-flags.js";
-import { openSession, type Session } from "../objects/session/session.js";
+import { CommandError } from "../objects/session/errors.js";
+import type { Session } from "../objects/session/session.js";
 import { EXIT_FAILURE, EXIT_OK } from "../terminal.js";
-import { AppLog } from "./app-log.js";
-import { projectLabel, removeOwn } from "./deploy.js";
+import { rewriteCommandHints } from "../typed-commands.js";
+import { loadServices } from "./chosen-services.js";
+import type { DevCluster } from "./dev-cluster.js";
+import { removeClusterInContainer } from "./dev-in-container.js";
+import { type DevProject, loadProject, withAbsolutePaths } from "./load-project.js";
 import {
-  chooseNetwork,
-  type DevCluster,
-  openCluster,
-  portOffsetWithoutEffect,
-} from "./dev-cluster.js";
-import { containerOpener, removeClusterInContainer } from "./dev-in-container.js";
-import { LiveProject } from "./live-project.js";
-import { type DevProject, loadProject, type ProjectChoice } from "./load-project.js";
+  type HostOptions,
+  type PortsRequest,
+  ProjectHost,
+  type UpAnswer,
+  type UpRequest,
+} from "./project-host.js";
+import {
+  askProjectProcess,
+  endProjectProcess,
+  findProjectProcess,
+  type ProjectPlace,
+  type ProjectProcess,
+  serveProject,
+} from "./projects/project-process.js";
+import {
+  claimProject,
+  findProject,
+  FIRST_NAMESPACE,
+  listProjects,
+  readProject,
+} from "./projects/project-records.js";
+import { withProjectSession, writeProjectKubeconfig } from "./projects/project-session.js";
+import {
+  clusterOpener,
+  type ClusterOptions,
+  isLastInCluster,
+  leaveCluster,
+} from "./projects/shared-cluster.js";
+import { startInBackground } from "./projects/start-in-background.js";
+import { removeApp } from "./remove-app.js";
 import { runInShell } from "./run-program.js";
-import { RunningApp } from "./running-app.js";
 
-export interface DevOptions extends ProjectChoice, ContainerFlags {
-  readonly dataDir: string;
+export interface DevOptions extends ClusterOptions {
+  readonly request: UpRequest;
   /** Whether all data of the cluster is deleted first. */
-  readonly reset: boolean;
+  readonly reset?: boolean | undefined;
   /** Whether images are built even without a change. */
   readonly build?: boolean | undefined;
-  readonly portOffset?: number | undefined;
-  readonly network?: NetworkKind | undefined;
-  readonly hostProcesses?: HostProcessPolicy | undefined;
-  /** Services whose logs are shown. Empty: all. */
-  readonly shown: readonly string[];
+  /** Services whose logs are shown. Default: all. */
+  readonly shown?: readonly string[] | undefined;
   /** Command to run once when the app is ready. */
   readonly test?: string | undefined;
-  readonly timeoutMs: number;
 }
 
-/**
- * Maximum number of concurrent requests, including logs. Above this limit, Node warns about a leak.
- */
-const MAX_REQUESTS = 2_000;
+/** A project that runs in another process. */
+export interface Detached {
+  readonly place: ProjectPlace;
+  readonly answer: UpAnswer;
+}
 
 /** Resolves with the exit code of the test, if there is one. */
 export async function runProject(options: DevOptions, context: CommandContext): Promise<number> {
-  const { io, progress } = context;
-  const project = await loadProject(options, io);
-  for (const warning of project.warnings) progress.say(warning);
-  if (options.reset) await reset(options.dataDir, context);
-  const open = (await containerOpener(options, project, context)) ?? localOpener(options, context);
-  const early = new ServiceBuilds(project.workloads, {
-    ...context,
-    say: progress.say,
-    dataDir: options.dataDir,
-    isForced: options.build,
-  }).start(project.workloads);
+  const { dataDir, test, isDetached } = options;
+  const project = await readServices(options, context);
+  if (options.reset) await reset(dataDir, context);
+  const other = processOf(project, dataDir);
+  if (isDetached || (other && test !== undefined)) {
+    const detached = await startDetached(project, options, context);
+    if (test !== undefined) return runTest(test, detached, context);
+    reportDetached(detached, context);
+    return detached.answer.isReady ? EXIT_OK : EXIT_FAILURE;
+  }
+  if (other && !other.isBackground) {
+    const advice = rewriteCommandHints("sagong dev logs -f, or sagong dev down", context.io.env);
+    throw new CommandError(`${project.name} already runs in process ${other.pid}: use ${advice}`);
+  }
+  const open = await clusterOpener(options, project, context);
+  const early = serviceBuilds(project, options, context).start(project.workloads);
   try {
     const cluster = await open();
+    const place = { dataDir, namespace: claimProject(dataDir, project).namespace };
     try {
-      return await runInCluster({ project, cluster, options, early }, context);
+      await endProjectProcess(place, { ...context, signal: context.io.signal });
+      return await runInForeground({ cluster, place, early }, options, context);
     } finally {
-      if (cluster.isOwn) await progress.step("\nStopping the cluster", () => cluster.stop());
+      await leaveCluster(cluster, place, context);
     }
   } finally {
     await early.close();
   }
 }
 
-function localOpener(options: DevOptions, context: CommandContext): () => Promise<DevCluster> {
-  const { progress } = context;
-  const network = chooseNetwork(options, progress);
-  const ignored = portOffsetWithoutEffect(options);
-  if (ignored !== undefined) progress.say(ignored);
-  return () => progress.step("Cluster", () => openCluster({ ...options, network }, context));
+/** Reads the services that the request starts, and prints the warnings about them. */
+export async function readServices(
+  { request }: DevOptions,
+  { io, progress }: CommandContext,
+): Promise<DevProject> {
+  const { choice } = request;
+  const { project } = await loadServices({ ...request, kept: [] }, (withAllProfiles) =>
+    loadProject(withAllProfiles ? { ...choice, profiles: ["*"] } : choice, io),
+  );
+  for (const warning of project.warnings) progress.say(warning);
+  return project;
+}
+
+/** Hands the request to the project's process. Starts this process and a cluster if necessary. */
+export async function startDetached(
+  project: DevProject,
+  options: DevOptions,
+  context: CommandContext,
+): Promise<Detached> {
+  const { dataDir, request } = options;
+  const { io, clock } = context;
+  const open = await clusterOpener({ ...options, isDetached: true }, project, context);
+  // The first builds run while the cluster starts. The project's process then finds the images.
+  const isFirst = processOf(project, dataDir) === undefined;
+  const toBuild = isFirst || options.build ? project.workloads.filter((one) => one.build) : [];
+  const early = serviceBuilds(project, options, context).start(toBuild);
+  try {
+    const cluster = await open();
+    const place = { dataDir, namespace: claimProject(dataDir, project).namespace };
+    try {
+      for (const workload of toBuild) await early.imageOf(workload);
+      const host = findProjectProcess(place) ?? (await startInBackground(place, context));
+      const sent: UpRequest = { ...request, choice: withAbsolutePaths(request.choice) };
+      const answer = await askProjectProcess(host, sent, { print: io.err, signal: io.signal });
+      return { place, answer: answer as UpAnswer }; // The request determines the type.
+    } catch (error) {
+      if (isFirst && readProject(dataDir, place.namespace).runs === undefined) {
+        await endProjectProcess(place, { clock, signal: new AbortController().signal });
+        await leaveCluster(cluster, place, context);
+      }
+      throw error;
+    }
+  } finally {
+    await early.close();
+  }
+}
+
+/** The process of `-d`: serves requests until it is stopped. The containers keep running then. */
+export async function serveInBackground(
+  place: ProjectPlace,
+  context: CommandContext,
+): Promise<void> {
+  const { io } = context;
+  const open = await clusterOpener({ ...place, isDetached: true }, { workloads: [] }, context);
+  const options = { ...context, cluster: await open(), mode: "background", shown: [] } as const;
+  await withHost(place, options, (host) => Promise.race([host.ended, aborted(io.signal)]));
+}
+
+async function runInForeground(
+  {
+    cluster,
+    place,
+    early,
+  }: { readonly cluster: DevCluster; readonly place: ProjectPlace; readonly early: ServiceBuilds },
+  { request, test, shown = [] }: DevOptions,
+  context: CommandContext,
+): Promise<number> {
+  const { io, progress } = context;
+  const mode = test === undefined ? "foreground" : "test";
+  const run = async (host: ProjectHost): Promise<number> => {
+    if (test !== undefined)
+      return runTest(test, { place, answer: await host.up(request, io.signal) }, context);
+    await host.start(request);
+    await host.ended;
+    return EXIT_OK;
+  };
+  return withHost(place, { ...context, cluster, mode, shown, early }, async (host, session) => {
+    try {
+      return await Promise.race([run(host), host.ended.then(() => EXIT_OK)]);
+    } finally {
+      await host.close();
+      if (io.signal.aborted) io.err("\n"); // The terminal has printed ^C.
+      // If the cluster goes on, the containers must end first.
+      await removeApp(session, place, { waits: !isLastInCluster(place) }).catch((error: unknown) =>
+        progress.say(`Cannot remove the app: ${errorText(error)}`),
+      );
+    }
+  });
+}
+
+function withHost<T>(
+  place: ProjectPlace,
+  options: Omit<HostOptions, "session" | "dataDir" | "record">,
+  work: (host: ProjectHost, session: Session) => Promise<T>,
+): Promise<T> {
+  const { dataDir, namespace } = place;
+  return withProjectSession(place, options.io, async (session) => {
+    const record = readProject(dataDir, namespace);
+    const host = new ProjectHost({ ...options, session, dataDir, record });
+    host.ended.catch(() => {}); // `work` reports an early end. Later, the session's end causes it.
+    let endServing: (() => void) | undefined;
+    try {
+      endServing = await serveProject(place, {
+        isBackground: options.mode === "background",
+        handle: (request, caller) => host.handle(request as UpRequest | PortsRequest, caller), // Only this user's commands have the token.
+      });
+      return await work(host, session);
+    } finally {
+      await host.close();
+      endServing?.();
+    }
+  });
+}
+
+async function runTest(
+  test: string,
+  { place, answer }: Detached,
+  { io, progress }: CommandContext,
+): Promise<number> {
+  if (!answer.isReady) return EXIT_FAILURE;
+  if (answer.shortfall !== undefined) progress.say(answer.shortfall);
+  return runInShell(test, { ...io, env: { ...io.env, KUBECONFIG: writeProjectKubeconfig(place) } });
+}
+
+function reportDetached({ place, answer }: Detached, { io, progress }: CommandContext): void {
+  const state = answer.isReady ? (answer.shortfall ?? "The app is ready") : "The app has failed";
+  const advice = answer.isReady
+    ? "To stop it: sagong dev down"
+    : "To see more: sagong dev ps -a, sagong dev logs. To stop it: sagong dev down";
+  if (place.namespace !== FIRST_NAMESPACE)
+    progress.say(`For kubectl: KUBECONFIG=${writeProjectKubeconfig(place)}`);
+  progress.say(`${state}. ${rewriteCommandHints(advice, io.env)}`);
+}
+
+function serviceBuilds(
+  { workloads }: Pick<DevProject, "workloads">,
+  { dataDir, build }: DevOptions,
+  context: CommandContext,
+): ServiceBuilds {
+  const options = { ...context, say: context.progress.say, dataDir, isForced: build };
+  return new ServiceBuilds(workloads, options);
+}
+
+function processOf(project: DevProject, dataDir: string): ProjectProcess | undefined {
+  const record = findProject(dataDir, project);
+  return record && findProjectProcess({ dataDir, namespace: record.namespace });
 }
 
 async function reset(dataDir: string, { io, clock, progress }: CommandContext): Promise<void> {
   const { signal } = io;
   await progress.step(`Deleting all data in ${dataDir}`, async () => {
+    for (const { namespace } of listProjects(dataDir))
+      await endProjectProcess({ dataDir, namespace }, { clock, signal });
     await removeClusterInContainer(dataDir, { io, progress });
     await stopCluster(dataDir, { clock, signal });
     removeDataDir(dataDir);
   });
   const kept = existsSync(dataDir) ? readdirSync(dataDir).filter((one) => one[0] !== ".") : [];
   if (kept.length > 0) progress.say(`Kept what Sagong did not make: ${kept.join(", ")}`);
-}
-
-interface Run {
-  readonly project: DevProject;
-  readonly cluster: DevCluster;
-  readonly options: DevOptions;
-  readonly early: ServiceBuilds;
-}
-
-async function runInCluster(run: Run, context: CommandContext): Promise<number> {
-  const { project, cluster, options } = run;
-  const { io, progress } = context;
-  const config = findKubeconfig({ kubeconfig: cluster.kubeconfig, context: undefined, env: {} });
-  const connection = new RestConnection(config);
-  // Ctrl-C ends the work, but not the clean-up.
-  const all = new AbortController();
-  setMaxListeners(MAX_REQUESTS, all.signal);
-  const session = await openSession(connection, config, { io, signal: all.signal });
-  const app = new RunningApp(session, {
-    say: progress.say,
-    log: new AppLog(options.test === undefined ? io : { ...io, out: io.err }),
-    shown: options.shown,
-    isCompose: project.workloads.length > 0,
-  });
-  const following = app.follow();
-  const label = projectLabel(options.paths);
-  const podCheck = watchPodCheck(
-    { dataDir: options.dataDir, isFresh: !cluster.isOwn },
-    { ...context, say: progress.say },
-  );
-  try {
-    return await Promise.race([
-      runApp(run, { app, session, podCheck }, context),
-      following.then(() => EXIT_FAILURE),
-    ]);
-  } catch (error) {
-    if (!io.signal.aborted) throw error;
-    return EXIT_OK;
-  } finally {
-    await podCheck.close();
-    await app.close();
-    try {
-      await removeOwn(session, label);
-      if (!cluster.isOwn) await app.ended(); // The cluster goes on, so the containers must end first.
-    } catch (error) {
-      progress.say(`Cannot remove the app: ${errorText(error)}`);
-    }
-    all.abort();
-    await following.catch(() => {}); // Ended by the line above.
-    connection.close();
-  }
-}
-
-async function runApp(
-  { project, cluster, options, early }: Run,
-  {
-    app,
-    session,
-    podCheck,
-  }: { readonly app: RunningApp; readonly session: Session; readonly podCheck: PodCheckWatch },
-  context: CommandContext,
-): Promise<number> {
-  const { io, progress } = context;
-  const { dataDir, timeoutMs, test } = options;
-  const load = (): Promise<DevProject> => loadProject(options, io);
-  const live = new LiveProject(project, {
-    ...context,
-    session,
-    app,
-    dataDir,
-    early,
-    podsWork: podCheck.ended,
-    timeoutMs,
-    shareImage: cluster.shareImage,
-    load,
-    label: projectLabel(options.paths),
-  });
-  await live.start();
-  if (test === undefined) {
-    await live.follow();
-    return EXIT_OK;
-  }
-  if ((await live.ready()) > 0) return EXIT_FAILURE;
-  const shortfall = live.shortfall();
-  if (shortfall !== undefined) progress.say(shortfall);
-  else await podCheck.reported; // The cause of a failing test should stand before its output.
-  return runInShell(test, { ...io, env: { ...io.env, KUBECONFIG: session.kubeconfig } });
 }

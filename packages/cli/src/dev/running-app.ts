@@ -2,36 +2,44 @@
  * Reports on a running app: which services are ready, their addresses, why a service is not ready,
  * and the logs of all services. All reports are based on one watch of the pods.
  */
-import { type KubeObject, PODS } from "@sagong/api";
-import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { delay, errorText } from "@sagong/base";
+import { PODS } from "@sagong/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { serviceState, serviceStateText } from "@sagong/api/types";
+import { delay, errorText, hostAndPort } from "@sagong/base";
 import { followObjects, ObjectError, waitUntilReady } from "@sagong/client/objects";
-import { Inquiry } from "@sagong/insight/inquiry";
 import { LogFollower } from "../objects/logs/log-follower.js";
-import { withScheduler } from "../objects/session/scheduler-settings.js";
 import type { Session } from "../objects/session/session.js";
-import { explanationText } from "../objects/why/explanation-text.js";
 import type { AppLog } from "./app-log.js";
-import { withComposeFields } from "./compose-fields.js";
-import type { App } from "./deploy.js";
+import { explainApp } from "./explain-app.js";
 import { podTrouble } from "./pod-trouble.js";
 import { type GrantedPort, portAddresses } from "./port-addresses.js";
 import type { PortWishes } from "./port-wishes.js";
-import { type PortWish, PublishedPorts } from "./published-ports.js";
+import type { App } from "./project-apps.js";
+import { PublishedPorts } from "./published-ports.js";
+import { serviceVerdict, settledPods, type Verdict } from "./service-verdict.js";
 
 export interface RunningAppOptions {
   /** Prints a sentence for the user. */
   readonly say: (sentence: string) => void;
-  readonly log: AppLog;
+  /** Undefined: no logs are shown. */
+  readonly log: AppLog | undefined;
   /** Services whose logs are shown. Empty: all. */
   readonly shown: readonly string[];
-  /** Whether the app comes from a compose file. */
-  readonly isCompose: boolean;
+}
+
+export interface AppWait {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+  /** Default: all. */
+  readonly services?: readonly string[] | undefined;
+  /** Whether an unhealthy service is a failure, even if no other service waits for it. */
+  readonly isStrict: boolean;
+  /** Whether the first failure ends the wait for the other services. */
+  readonly endsAtFailure: boolean;
 }
 
 const POLL_MS = 50;
-/** Maximum time for containers to end. Their own limit is usually ten seconds. */
-const END_LIMIT_MS = 60_000;
 
 export class RunningApp {
   readonly #session: Session;
@@ -39,10 +47,16 @@ export class RunningApp {
   readonly #ports: PublishedPorts;
   readonly #logs: LogFollower;
   /** Problems that were explained and still exist, by service. */
-  readonly #explained = new Map<string, string>();
-  /** Versions of the services that were reported as ready. */
-  readonly #ready = new Map<string, string>();
+  readonly #explained = new Map<
+    string,
+    { readonly trouble: string; readonly end: Promise<void> }
+  >();
+  /** The last report on each service, with the service's version. */
+  readonly #reported = new Map<string, string>();
+  /** Published ports by workload. */
+  readonly #granted = new Map<string, readonly GrantedPort[]>();
   #apps: readonly App[] = [];
+  #wishes: PortWishes = new Map();
   #pods: readonly Pod[] = [];
 
   constructor(session: Session, options: RunningAppOptions) {
@@ -53,10 +67,11 @@ export class RunningApp {
     this.#logs = new LogFollower(session, {
       signal: session.signal,
       isWanted: (pod) => {
-        const name = this.#appOf(pod)?.name;
-        return name !== undefined && (shown.length === 0 || shown.includes(name));
+        const app = log && this.#appOf(pod);
+        if (!app) return false;
+        return shown.length === 0 || shown.includes(app.name) || shown.includes(app.service);
       },
-      show: ({ pod, namespace }, line) => log.show(this.#nameOf(namespace, pod), line),
+      show: ({ pod, namespace }, line) => log?.show(this.#nameOf(namespace, pod), line),
       onError: (error) => say(`Cannot read a log: ${errorText(error)}`),
     });
   }
@@ -70,64 +85,122 @@ export class RunningApp {
     }
   }
 
-  /**
-   * Waits until all apps are ready, and prints a line for each. Resolves with the number of those
-   * that are not ready after the timeout.
-   */
-  async ready(
-    apps: readonly App[],
-    ports: PortWishes,
-    { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
-  ): Promise<number> {
-    this.#apps = apps;
+  /** Sets the workloads that were deployed, and their ports. */
+  async setApps(apps: readonly App[], wishes: PortWishes): Promise<void> {
+    [this.#apps, this.#wishes] = [apps, wishes];
     this.#explained.clear();
-    this.#options.log.add(apps.map(({ name }) => name));
+    this.#options.log?.add(apps.map(({ service }) => service));
     this.#updateAll();
-    await this.#ports.setWishes(ports);
-    const results = await Promise.all(
-      apps.map(async (app) => {
-        try {
-          await waitUntilReady(this.#session, app, { timeoutMs, signal });
-          await this.#announceReady(app, ports.get(app.name) ?? []);
-          return true;
-        } catch (error) {
-          if (signal.aborted || !(error instanceof ObjectError)) throw error;
-          if (!this.#explained.has(app.name)) await this.#explain(app);
-          return false;
-        }
-      }),
-    );
-    return results.filter((isReady) => !isReady).length;
+    await this.#ports.setWishes(wishes);
+  }
+
+  /** Makes the next wait print a line for these services again. Default: all. */
+  forgetReports(services?: readonly string[]): void {
+    for (const { name, service } of this.#apps)
+      if (services?.includes(service) ?? true) this.#reported.delete(name);
+  }
+
+  /** Waits for the services, and prints a line for each. Resolves with the number of failures. */
+  wait(wait: AppWait): Promise<number> {
+    const isCompose = this.#apps.some((app) => app.isCompose);
+    return isCompose ? this.#waitForServices(wait) : this.#waitForWorkloads(wait);
   }
 
   readyPods(name: string): readonly Pod[] {
     return this.#ports.runningPods(name);
   }
 
-  /** Resolves when no container runs any more. */
-  async ended(): Promise<void> {
-    const { clock } = this.#session;
-    const untilMs = clock.monotonicMs() + END_LIMIT_MS;
-    while (this.#pods.some((pod) => this.#appOf(pod)) && clock.monotonicMs() < untilMs)
-      await delay(clock, POLL_MS);
+  /** Texts such as `localhost:8080->80`, by service. */
+  publishedPorts(): Readonly<Record<string, readonly string[]>> {
+    const textOf = ({ address = "localhost", number, port, udp }: GrantedPort): string =>
+      `${hostAndPort(address, number)}->${port}${udp ? "/udp" : ""}`;
+    return Object.fromEntries(
+      this.#apps.map(({ name, service }) => [service, (this.#granted.get(name) ?? []).map(textOf)]),
+    );
   }
 
   close(): Promise<void> {
     return this.#ports.close();
   }
 
-  async #announceReady(app: App, wishes: readonly PortWish[]): Promise<void> {
-    this.#update(app);
-    const { uid, generation } = app.object.metadata;
-    const version = `${uid} ${generation}`;
-    if (this.#ready.get(app.name) === version) return;
-    this.#ready.set(app.name, version);
+  /** The services of a compose file are judged by their containers, as Compose does. */
+  async #waitForServices(wait: AppWait): Promise<number> {
+    const { services, timeoutMs, signal, isStrict, endsAtFailure } = wait;
+    const { clock } = this.#session;
+    const [sinceMs, hasSettled] = [clock.monotonicMs(), settledPods(clock)];
+    for (;;) {
+      const waitedMs = clock.monotonicMs() - sinceMs;
+      const all = this.#apps.flatMap((app) => this.#currentPods(app));
+      const apps = this.#apps.filter(({ service }) => services?.includes(service) ?? true);
+      const seen = apps.map((app) => {
+        const [pods, isJob] = [this.#currentPods(app), app.resource.resource === "jobs"];
+        const replicas = (app.object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
+        const observation = { pods, all, replicas, isJob, hasSettled };
+        return { app, pods, verdict: serviceVerdict(observation, { isStrict, waitedMs }) };
+      });
+      for (const { app, verdict } of seen) if (verdict) await this.#report(app, verdict);
+      const failures = seen.filter(({ verdict }) => verdict?.isFailure).length;
+      const open = seen.filter(({ verdict }) => !verdict);
+      if (open.length === 0 || (failures > 0 && endsAtFailure)) return failures;
+      if (waitedMs >= timeoutMs) {
+        for (const {
+          app,
+          pods: [pod],
+        } of open) {
+          const state = pod ? `: ${serviceStateText(serviceState(pod, all))}` : "";
+          const text = `is not ready after ${timeoutMs / 1_000} s${state}`;
+          await this.#report(app, { text, isFailure: true });
+          await (this.#explained.get(app.name)?.end ?? this.#explain(app, "timeout"));
+        }
+        return failures + open.length;
+      }
+      await delay(clock, POLL_MS, signal);
+    }
+  }
+
+  async #waitForWorkloads({ timeoutMs, signal: outer, endsAtFailure }: AppWait): Promise<number> {
+    const failed = new AbortController();
+    const signal = AbortSignal.any([outer, failed.signal]);
+    const results = await Promise.all(
+      this.#apps.map(async (app) => {
+        try {
+          await waitUntilReady(this.#session, app, { timeoutMs, signal });
+          const text = app.resource.resource === "jobs" ? "is done" : "is ready";
+          this.#update(app);
+          await this.#report(app, { text, isFailure: false });
+          return true;
+        } catch (error) {
+          if (failed.signal.aborted && !outer.aborted) return false;
+          if (signal.aborted || !(error instanceof ObjectError)) throw error;
+          await (this.#explained.get(app.name)?.end ?? this.#explain(app, "timeout"));
+          if (endsAtFailure) failed.abort(error);
+          return false;
+        }
+      }),
+    );
+    return results.filter((isUp) => !isUp).length;
+  }
+
+  /** Publishes the ports of a workload that runs. Resolves with their addresses. */
+  async #publish({ name }: App): Promise<readonly string[]> {
+    const wishes = this.readyPods(name).length > 0 ? (this.#wishes.get(name) ?? []) : [];
     const granted: GrantedPort[] = [];
     for (const wish of wishes)
-      granted.push({ ...wish, number: await this.#ports.publish(app.name, wish) });
-    const addresses = portAddresses(granted);
-    const state = app.resource.resource === "jobs" ? "is done" : "is ready";
-    this.#options.say([`${app.name} ${state}`, ...addresses].join("  "));
+      granted.push({ ...wish, number: await this.#ports.publish(name, wish) });
+    this.#granted.set(name, granted);
+    return portAddresses(granted);
+  }
+
+  /** Prints the state of a service once for each of its versions. The cause of a failure comes first. */
+  async #report(app: App, { text, isFailure }: Verdict): Promise<void> {
+    if (isFailure) await this.#explained.get(app.name)?.end;
+    const addresses = await this.#publish(app);
+    const { uid, generation } = app.object.metadata;
+    const [state] = text.split(":", 1); // Details may change with every health check.
+    const version = [uid, generation, state, ...addresses].join(" ");
+    if (this.#reported.get(app.name) === version) return;
+    this.#reported.set(app.name, version);
+    this.#options.say([`${app.service} ${text}`, ...addresses].join("  "));
   }
 
   #updateAll(): void {
@@ -136,30 +209,30 @@ export class RunningApp {
   }
 
   #update(app: App): void {
-    const pods = this.#pods.filter(
-      (pod) => app.hasPod(pod) && pod.metadata.deletionTimestamp === undefined,
-    );
+    const pods = this.#currentPods(app);
     this.#ports.setPods(app.name, pods);
     const [trouble] = pods.flatMap((pod) => podTrouble(pod) ?? []);
-    if (trouble === undefined || this.#explained.get(app.name) === trouble) return;
-    this.#explained.set(app.name, trouble);
-    void this.#explain(app);
+    if (trouble !== undefined && this.#explained.get(app.name)?.trouble !== trouble)
+      void this.#explain(app, trouble);
+  }
+
+  #currentPods(app: App): readonly Pod[] {
+    return this.#pods.filter((pod) => app.hasPod(pod) && app.isCurrent(pod));
   }
 
   /** Prints the answer of `sagong why`. */
-  async #explain({ resource, namespace, name, object }: App): Promise<void> {
-    const { say, isCompose } = this.#options;
-    try {
-      const inquiry = new Inquiry(withScheduler(this.#session, {}));
-      const { answer } = await inquiry.why(resource, { namespace, name });
-      if (answer.isWell) return;
-      const view = { nodes: false, env: this.#session.io.env };
-      const text = explanationText(answer, view).trimEnd();
-      const service = { name, hasEntrypoint: hasCommand(object) };
-      say(isCompose ? withComposeFields(text, service) : text);
-    } catch (error) {
-      if (!this.#session.signal.aborted) say(`Cannot explain ${name}: ${errorText(error)}`);
-    }
+  #explain(app: App, trouble: string): Promise<void> {
+    const { say } = this.#options;
+    const around = { apps: this.#apps, pods: this.#pods };
+    const end = explainApp(this.#session, app, around).then(
+      (text) => (text === undefined ? undefined : say(text)),
+      (error: unknown) => {
+        if (!this.#session.signal.aborted)
+          say(`Cannot explain ${app.service}: ${errorText(error)}`);
+      },
+    );
+    this.#explained.set(app.name, { trouble, end });
+    return end;
   }
 
   #appOf(pod: Pod): App | undefined {
@@ -170,12 +243,6 @@ export class RunningApp {
     const pod = this.#pods.find(
       ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
     );
-    return (pod && this.#appOf(pod)?.name) ?? name;
+    return (pod && this.#appOf(pod)?.service) ?? name;
   }
-}
-
-/** Whether the first container of a workload overrides the command of its image. */
-function hasCommand(workload: KubeObject): boolean {
-  const { spec } = workload as { spec?: { template?: PodTemplateSpec } }; // Only workloads have a template.
-  return spec?.template?.spec?.containers[0]?.command !== undefined;
 }

@@ -1,6 +1,6 @@
 /** `sagong exec`: runs a command in a container, with its input, output and exit code. */
 import { StringDecoder } from "node:string_decoder";
-import { execInPod, findLogSources } from "@sagong/client/objects";
+import { execInPod, findLogSources, type LogSource, type PodCommand } from "@sagong/client/objects";
 import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import * as common from "./session/common-options.js";
@@ -61,27 +61,45 @@ async function exec(
     },
   });
   if (!source) throw new CommandError("there is no container to run it in");
+  const output = containerOutput(io, flags.tty);
+  const code = await execWithInput(session, source, { ...flags, ...output, command });
+  if (code !== 0) throw new ExitCodeError(code);
+}
+
+type ContainerOutput = Pick<PodCommand, "stdout" | "stderr">;
+
+/** Prints the streams of a program in a container. With `tty`, the program controls the terminal. */
+export function containerOutput(io: Io, tty: boolean): ContainerOutput {
+  const decoder = new StringDecoder("utf8");
+  const exemption = tty ? EXEMPT.control : EXEMPT.log;
+  return {
+    stdout: (bytes) => {
+      if (io.outBytes) io.outBytes(bytes, exemption);
+      else io.out(Buffer.from(bytes).toString("utf8"), exemption);
+    },
+    stderr: (bytes) => io.err(decoder.write(Buffer.from(bytes)), exemption),
+  };
+}
+
+/** Runs a command with the user's input and terminal. Resolves with its exit code. */
+export async function execWithInput(
+  session: Session,
+  source: LogSource,
+  { stdin, tty, ...run }: Pick<ExecFlags, "stdin" | "tty"> & Omit<PodCommand, "stdin" | "terminal">,
+): Promise<number> {
+  const { io } = session;
   const { terminal } = io;
-  const hasTerminal = flags.tty && flags.stdin && terminal !== undefined;
-  if (flags.tty && !hasTerminal) {
+  const hasTerminal = tty && stdin && terminal !== undefined;
+  if (tty && !hasTerminal) {
     io.err("Unable to use a TTY - input is not a terminal or the right kind of file\n");
   }
-  const decoder = new StringDecoder("utf8");
-  const exemption = flags.tty ? EXEMPT.control : EXEMPT.log;
-  const out = (bytes: Uint8Array): void => {
-    if (io.outBytes) io.outBytes(bytes, exemption);
-    else io.out(Buffer.from(bytes).toString("utf8"), exemption);
-  };
   if (hasTerminal) terminal.setRaw(true);
   try {
-    const code = await execInPod(session, source, {
-      command,
-      stdin: flags.stdin ? io.stdin : undefined,
-      stdout: out,
-      stderr: (bytes) => io.err(decoder.write(Buffer.from(bytes)), exemption),
+    return await execInPod(session, source, {
+      ...run,
+      stdin: stdin ? io.stdin : undefined,
       terminal: hasTerminal ? (tell) => terminal.onSize(tell) : undefined,
     });
-    if (code !== 0) throw new ExitCodeError(code);
   } finally {
     if (hasTerminal) terminal.setRaw(false);
   }

@@ -9,7 +9,8 @@ import { ObjectError } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";
 
 export interface PodCommand {
-  readonly command: readonly string[];
+  /** Undefined: attaches to the main process of the container. */
+  readonly command: readonly string[] | undefined;
   /** Undefined: the command has no input. */
   readonly stdin?: AsyncIterable<Uint8Array> | undefined;
   readonly stdout: (bytes: Uint8Array) => void;
@@ -39,8 +40,9 @@ export async function execInPod(
   const query = new URLSearchParams({ container, stdout: "true" });
   if (stdin) query.set("stdin", "true");
   query.set(terminal ? "tty" : "stderr", "true");
-  for (const word of command) query.append("command", word);
-  const path = resourcePath(PODS, { namespace, name: pod, subresource: "exec" });
+  for (const word of command ?? []) query.append("command", word);
+  const subresource = command ? "exec" : "attach";
+  const path = resourcePath(PODS, { namespace, name: pod, subresource });
   const { channels, closed, ping } = await calls.channels(`${path}?${query.toString()}`, CHANNELS);
   const [input, output, errors, status, sizes] = channels;
   output?.on("data", stdout);

@@ -13,7 +13,7 @@ export {
   formatKind,
   formatObjectName,
 } from "./discovery.js";
-export { type ClientSize, execInPod } from "./exec-in-pod.js";
+export { type ClientSize, execInPod, type PodCommand } from "./exec-in-pod.js";
 export { followObject, followObjects } from "./follow-object.js";
 export { openPodPorts, type PodPorts } from "./forward-to-pod.js";
 export { splitJsonStream } from "./json-stream.js";

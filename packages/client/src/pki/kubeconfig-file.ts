@@ -17,6 +17,8 @@ export interface KubeconfigFile {
   readonly ca: string;
   readonly user: string;
   readonly pair: KeyPair;
+  /** Namespace of the context. */
+  readonly namespace?: string;
 }
 
 /** Name of the cluster and the context in a kubeconfig. */
@@ -118,7 +120,7 @@ function entriesIn(document: Document, list: string): readonly YAMLMap[] {
   });
 }
 
-function entriesOf({ server, objectServer, ca, user, pair }: KubeconfigFile) {
+function entriesOf({ server, objectServer, ca, user, pair, namespace }: KubeconfigFile) {
   const base64 = (text: string): string => Buffer.from(text).toString("base64");
   const extension = { name: OBJECTS_EXTENSION, extension: { server: objectServer } };
   return {
@@ -134,7 +136,14 @@ function entriesOf({ server, objectServer, ca, user, pair }: KubeconfigFile) {
       name: user,
       user: { "client-certificate-data": base64(pair.cert), "client-key-data": base64(pair.key) },
     },
-    contexts: { name: KUBECONFIG_CONTEXT, context: { cluster: KUBECONFIG_CONTEXT, user } },
+    contexts: {
+      name: KUBECONFIG_CONTEXT,
+      context: {
+        cluster: KUBECONFIG_CONTEXT,
+        user,
+        ...(namespace === undefined ? {} : { namespace }),
+      },
+    },
   };
 }
 

@@ -11,7 +11,7 @@ export interface LiveSettings {
   readonly volumesFolder: string;
   /**
    * Chooses the name of a volume's folder, so that projects have separate volumes. A volume with
-   * `name` or `external` is shared by all projects. Default: `name`.
+   * `name` is shared by all projects. Not called for external volumes. Default: `name`.
    */
   readonly volumeName?: ((name: string, isShared: boolean) => string) | undefined;
 }

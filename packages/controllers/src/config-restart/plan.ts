@@ -1,42 +1,8 @@
-/** Finds the configuration that pods use, and decides whether a change must restart them. Pure. */
-import type { PodSpec, PodTemplateSpec } from "@sagong/api/gen/core-v1";
+/** Decides whether a change of their configuration must restart pods. Pure. */
 import { CONFIGURATION_DIGEST } from "@sagong/api/types";
 
 /** Annotation of a workload whose pods restart when their configuration changes. */
 export const RESTART_ON_CHANGE = "sagong.dev/restart-on-change";
-
-export interface ConfigNames {
-  readonly configMaps: readonly string[];
-  readonly secrets: readonly string[];
-}
-
-/** ConfigMaps and Secrets in variables and volumes, sorted. */
-export function configNames({ spec }: PodTemplateSpec): ConfigNames {
-  const { volumes = [], containers = [], initContainers = [] }: Partial<PodSpec> = spec ?? {};
-  const configMaps = new Set<string | undefined>();
-  const secrets = new Set<string | undefined>();
-  for (const { env = [], envFrom = [] } of [...initContainers, ...containers]) {
-    for (const { valueFrom } of env) {
-      configMaps.add(valueFrom?.configMapKeyRef?.name);
-      secrets.add(valueFrom?.secretKeyRef?.name);
-    }
-    for (const { configMapRef, secretRef } of envFrom) {
-      configMaps.add(configMapRef?.name);
-      secrets.add(secretRef?.name);
-    }
-  }
-  for (const { configMap, secret, projected } of volumes) {
-    configMaps.add(configMap?.name);
-    secrets.add(secret?.secretName);
-    for (const source of projected?.sources ?? []) {
-      configMaps.add(source.configMap?.name);
-      secrets.add(source.secret?.name);
-    }
-  }
-  const named = (names: Set<string | undefined>): readonly string[] =>
-    [...names].filter((name) => name !== undefined).toSorted();
-  return { configMaps: named(configMaps), secrets: named(secrets) };
-}
 
 export interface Digests {
   readonly current: string;

@@ -22,7 +22,7 @@ export type FolderKind = "cluster" | "machine" | "node";
 const RECORDS = /^(?:cluster|container|membership)\.json$/;
 const OF_CLUSTER = String.raw`cluster\.json|lock(?:\.\d+|\.record)?|env|kubeconfig|pki|log|store-\d+(?:\.restored|\.before-restore(?:-\d+)?)?(?:\.restoring)?`;
 const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
-  cluster: names(String.raw`${OF_CLUSTER}|container\.json|node-\d+`),
+  cluster: names(String.raw`${OF_CLUSTER}|container\.json|node-\d+|dev-projects`),
   machine: names(String.raw`${OF_CLUSTER}|node|backups|metrics\.prom|servers\.json|snapshot\.db`),
   node: names(
     String.raw`(?:membership|servers|routes|devices|csi-volumes)\.json|lock(?:\.\d+)?|kubeconfig|serving\.(?:crt|key)|` +
@@ -113,15 +113,15 @@ export function claimDevFolder(dataDir: string, name: string): boolean {
   return true;
 }
 
-/** Empties a folder of `sagong dev`. Throws `ClusterError` if it is the user's. */
-export function emptyDevFolder(dataDir: string, name: string): void {
+/** Removes a project's part from a folder of `sagong dev`. Throws `ClusterError` if it is the user's. */
+export function emptyDevFolder(dataDir: string, name: string, project: string): void {
   const folder = join(dataDir, name);
   if (!claimDevFolder(dataDir, name)) {
     throw new ClusterError(
       `Cannot use ${folder}: Sagong needs this name for its own files; move the folder away, or choose another --data-dir`,
     );
   }
-  for (const entry of readdirSync(folder)) if (entry !== MARK) removeFolder(join(folder, entry));
+  removeFolder(join(folder, project));
 }
 
 function hasOwnText(dataDir: string, name: string): boolean {

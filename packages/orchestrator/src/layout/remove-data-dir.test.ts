@@ -57,7 +57,7 @@ it("removeDataDir() keeps the user's files, and a new cluster can start beside t
   claimDevFolder(dataDir, "volumes");
   const users = [".gitignore", "app.yaml", "dev", "lock.json", "node", "snapshot.db"];
   make(...OF_CLUSTER, "volumes/db/a", ...users.map((one) => (one === "dev" ? "dev/a" : one)));
-  expect(() => emptyDevFolder(dataDir, "dev")).toThrow("move the folder away");
+  expect(() => emptyDevFolder(dataDir, "dev", "a")).toThrow("move the folder away");
   for (let round = 0; round < 2; round++) {
     removeDataDir(dataDir);
     removeDataDir(dataDir); // A second reset finds nothing to do.

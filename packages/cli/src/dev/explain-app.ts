@@ -1,0 +1,39 @@
+/** Explains why a workload of a project is not ready. A compose project is explained in its own terms. */
+import { PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
+import { Inquiry } from "@sagong/insight/inquiry";
+import { withScheduler } from "../objects/session/scheduler-settings.js";
+import type { Session } from "../objects/session/session.js";
+import { explanationText } from "../objects/why/explanation-text.js";
+import { withComposeFields, withServiceNames } from "./compose-fields.js";
+import { templateOf } from "./pod-template.js";
+import type { App } from "./project-apps.js";
+
+/** Resolves with the answer of `sagong why`, or with undefined if it finds no problem. */
+export async function explainApp(
+  session: Session,
+  app: App,
+  { apps, pods }: { readonly apps: readonly App[]; readonly pods: readonly Pod[] },
+): Promise<string | undefined> {
+  const { namespace, isCompose, object } = app;
+  // The objects between a service and its container mean nothing to a user of Compose.
+  const pod = pods.find((one) => app.hasPod(one) && app.isCurrent(one) && !isReady(one));
+  const podName = isCompose ? pod?.metadata.name : undefined;
+  const resource = podName === undefined ? app.resource : session.resources.byKind("v1", PODS.kind);
+  const inquiry = new Inquiry(withScheduler(session, {}));
+  const key = { namespace, name: podName ?? app.name };
+  const { answer } = await inquiry.why(resource ?? app.resource, key);
+  if (answer.isWell) return undefined;
+  const text = explanationText(answer, { nodes: false, env: session.io.env }).trimEnd();
+  if (!isCompose) return text;
+  const hasEntrypoint = templateOf(object)?.spec?.containers[0]?.command !== undefined;
+  const services = new Map(
+    apps.flatMap(({ name, service, hasPod }) =>
+      [name, ...pods.filter(hasPod).map(({ metadata }) => metadata.name ?? "")].map(
+        (one) => [one, service] as const,
+      ),
+    ),
+  );
+  return withServiceNames(withComposeFields(text, { name: app.service, hasEntrypoint }), services);
+}

@@ -1,0 +1,288 @@
+/**
+ * Runs a project in a cluster, in the foreground or in the background. Later commands send
+ * requests to the same host, so that published ports and unchanged containers stay as they are.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
+import type { Manifest } from "@sagong/client/objects";
+import { Progress } from "@sagong/orchestrator/parts";
+import type { CommandContext } from "../command-context.js";
+import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
+import { ServiceBuilds } from "../images/services/service-builds.js";
+import type { Session } from "../objects/session/session.js";
+import type { Io } from "../terminal.js";
+import { AppLog } from "./app-log.js";
+import { type ChosenServices, loadServices, type ServiceChoice } from "./chosen-services.js";
+import { deploy, ensureNamespace } from "./deploy.js";
+import type { DevCluster } from "./dev-cluster.js";
+import { LiveProject } from "./live-project.js";
+import { type DevProject, loadProject, type ProjectChoice, VOLUMES } from "./load-project.js";
+import { templateOf } from "./pod-template.js";
+import type { App } from "./project-apps.js";
+import type { Caller } from "./projects/project-process.js";
+import {
+  describeProject,
+  listProjects,
+  type ProjectRecord,
+  volumeFolder,
+  writeProject,
+} from "./projects/project-records.js";
+import { RunningApp } from "./running-app.js";
+
+/** Starts services, or brings them up to date. */
+export interface UpRequest extends ServiceChoice {
+  readonly kind: "up";
+  readonly choice: ProjectChoice;
+  readonly env: Io["env"];
+  readonly timeoutMs: number;
+  /** Whether an unhealthy service is a failure, even if no other service waits for it. */
+  readonly isStrict: boolean;
+}
+
+export interface UpAnswer {
+  readonly isReady: boolean;
+  /** The reason why the app cannot work although its services are ready, without a full stop. */
+  readonly shortfall?: string | undefined;
+  /** Settings of the request's one-off service. */
+  readonly template?: PodTemplateSpec | undefined;
+}
+
+/** Asks for the published ports of each service, such as `localhost:8080->80`. */
+export interface PortsRequest {
+  readonly kind: "ports";
+}
+export type PortsAnswer = Readonly<Record<string, readonly string[]>>;
+
+export interface HostOptions extends CommandContext {
+  readonly session: Session;
+  readonly dataDir: string;
+  readonly record: ProjectRecord;
+  readonly cluster: Pick<DevCluster, "isOwn" | "shareImage">;
+  /** `test` watches no files, and `background` shows no logs. */
+  readonly mode: "foreground" | "test" | "background";
+  /** Services whose logs are shown. Empty: all. */
+  readonly shown: readonly string[];
+  /** Image builds that started together with the command. */
+  readonly early?: ServiceBuilds | undefined;
+}
+
+export class ProjectHost {
+  /** Rejects if the cluster no longer answers. Resolves after Ctrl-C, if the app has started. */
+  readonly ended: Promise<void>;
+  readonly #options: HostOptions;
+  readonly #progress: Progress;
+  readonly #app: RunningApp;
+  readonly #podCheck: PodCheckWatch;
+  readonly #callers = new Set<Caller>();
+  readonly #closing = new AbortController();
+  #record: ProjectRecord;
+  #live: LiveProject | undefined;
+  #following: Promise<void> = Promise.resolve();
+  #onLiveEnd: (end: Promise<void>) => void = () => {};
+  /** Resolves when the requests so far have been deployed. */
+  #queue: Promise<unknown> = Promise.resolve();
+  /** The latest request. Changed files are read with its choices. */
+  #request: UpRequest | undefined;
+  /** Whether the project was not yet read for the latest request. */
+  #isNewRequest = false;
+  /** Services of earlier requests, which keep running. */
+  #kept: readonly string[] = [];
+  /** Services whose ended containers start again with the next deployment. Undefined: all. */
+  #toRerun: readonly string[] | undefined = [];
+  #chosen: ChosenServices | undefined;
+  #template: PodTemplateSpec | undefined;
+
+  constructor(options: HostOptions) {
+    const { io, clock, session, dataDir, cluster, mode, shown } = options;
+    this.#options = options;
+    this.#record = options.record;
+    const err = (text: string): void => {
+      io.err(text);
+      for (const { print } of this.#callers) print(text);
+    };
+    this.#progress = new Progress({ err, signal: io.signal }, clock);
+    const { say } = this.#progress;
+    const log = new AppLog(mode === "test" ? { ...io, out: io.err } : io);
+    this.#app = new RunningApp(session, {
+      say,
+      shown,
+      log: mode === "background" ? undefined : log,
+    });
+    this.#podCheck = watchPodCheck({ dataDir, isFresh: !cluster.isOwn }, { io, clock, say });
+    const liveEnd = new Promise<void>((resolve) => (this.#onLiveEnd = resolve));
+    this.ended = Promise.race([this.#app.follow(), liveEnd]);
+  }
+
+  /** Answers another command, and shows it the progress. */
+  async handle(request: UpRequest | PortsRequest, caller: Caller): Promise<UpAnswer | PortsAnswer> {
+    if (request.kind === "ports") return this.#app.publishedPorts();
+    this.#callers.add(caller);
+    try {
+      return await this.up(request, caller.signal);
+    } finally {
+      this.#callers.delete(caller);
+    }
+  }
+
+  /** Resolves when the request's services are ready, or when the first one has failed. */
+  async up(request: UpRequest, signal: AbortSignal): Promise<UpAnswer> {
+    const { timeoutMs, isStrict } = request;
+    const { live, services, template } = await this.start(request);
+    const wait = { timeoutMs, isStrict, services, endsAtFailure: true };
+    const signals = AbortSignal.any([signal, this.#options.io.signal, this.#closing.signal]);
+    if ((await this.#app.wait({ ...wait, signal: signals })) > 0) return { isReady: false };
+    const shortfall = live.shortfall();
+    // The cause of a failing test should stand before its output.
+    if (shortfall === undefined) await this.#podCheck.reported;
+    return { isReady: true, shortfall, template };
+  }
+
+  /** Builds and deploys the request's services. Requests take turns. */
+  start(request: UpRequest): Promise<Started> {
+    const started = this.#queue.then(() => this.#start(request));
+    this.#queue = started.catch(() => {}); // The caller gets the error.
+    return started;
+  }
+
+  /** Stops watching files and closes the ports. The containers keep running. */
+  async close(): Promise<void> {
+    this.#closing.abort(new Error("the process of the project is ending"));
+    await this.#podCheck.close();
+    await Promise.allSettled([this.#queue, this.#following]); // Errors were reported by `start()` and `ended`.
+    await this.#app.close();
+  }
+
+  async #start(request: UpRequest): Promise<Started> {
+    this.#closing.signal.throwIfAborted();
+    const before = { request: this.#request, kept: this.#kept };
+    [this.#request, this.#isNewRequest, this.#kept] = [request, true, this.#record.services];
+    try {
+      if (this.#live) await this.#live.reload();
+      else this.#live = await this.#startLive(request);
+    } catch (error) {
+      // A wrong request must not break the next reading of changed files.
+      if (this.#isNewRequest) [this.#request, this.#kept] = [before.request, before.kept];
+      this.#isNewRequest = false;
+      throw error;
+    }
+    return { live: this.#live, services: this.#startedServices(), template: this.#template };
+  }
+
+  async #startLive(request: UpRequest): Promise<LiveProject> {
+    const { session, dataDir, cluster, mode, clock } = this.#options;
+    const signal = AbortSignal.any([this.#options.io.signal, this.#closing.signal]);
+    const latestEnv = (): Io["env"] => (this.#request ?? request).env;
+    const io = {
+      ...this.#options.io,
+      signal,
+      get env() {
+        return latestEnv();
+      },
+    };
+    const progress = this.#progress;
+    const project = await this.#load();
+    const early =
+      this.#options.early ??
+      new ServiceBuilds(project.workloads, { io, clock, say: progress.say, dataDir });
+    const live = new LiveProject(project, {
+      io,
+      clock,
+      progress,
+      session,
+      dataDir,
+      early,
+      app: this.#app,
+      namespace: this.#record.namespace,
+      podsWork: this.#podCheck.ended,
+      timeoutMs: request.timeoutMs,
+      shareImage: cluster.shareImage,
+      watchesFiles: mode !== "test",
+      announce: (state) => mode === "foreground" && progress.say(`${state}. Ctrl-C stops it.`),
+      load: () => this.#load(),
+      deploy: (manifests) => this.#deploy(manifests),
+    });
+    await ensureNamespace(session);
+    await live.start();
+    this.#following = live.follow();
+    this.#onLiveEnd(this.#following);
+    return live;
+  }
+
+  async #load(): Promise<DevProject> {
+    const [request, isNew] = [this.#request, this.#isNewRequest];
+    if (!request) throw new Error("the project is read before its first request");
+    const { choice, env } = request;
+    const chosen = await loadServices({ ...request, kept: this.#kept }, (withAllProfiles) => {
+      const profiles = withAllProfiles ? ["*"] : choice.profiles;
+      const volumeName = (name: string, isShared: boolean) => this.#placeVolume(name, isShared);
+      return loadProject({ ...choice, profiles, volumeName }, { ...this.#options.io, env });
+    });
+    this.#chosen = chosen;
+    if (isNew) {
+      this.#isNewRequest = false;
+      this.#kept = this.#kept.filter((name) => !chosen.started.includes(name));
+      this.#toRerun = this.#startedServices();
+    }
+    return chosen.project;
+  }
+
+  /** Undefined if the project has no compose file. All its workloads start then. */
+  #startedServices(): readonly string[] | undefined {
+    return this.#chosen?.project.workloads.length ? this.#chosen.started : undefined;
+  }
+
+  #placeVolume(name: string, isShared: boolean): string {
+    const { dataDir } = this.#options;
+    const record = this.#record;
+    const others = listProjects(dataDir).filter((one) => one.namespace !== record.namespace);
+    const hasPlainFolder = existsSync(join(dataDir, VOLUMES, name));
+    const folder = isShared ? name : volumeFolder(name, record, { others, hasPlainFolder });
+    if (record.volumes[name] !== folder)
+      this.#save({ volumes: { ...record.volumes, [name]: folder } });
+    return folder;
+  }
+
+  async #deploy(manifests: readonly Manifest[]): Promise<readonly App[]> {
+    if (!this.#chosen) throw new Error("the project is deployed before it was read");
+    const { session, dataDir, mode } = this.#options;
+    const { project, running } = this.#chosen;
+    const services = new Map(project.workloads.map((one) => [one.name, one.sourceName]));
+    const serviceOf = ({ object }: Manifest): string | undefined =>
+      templateOf(object) && services.get(object.metadata.name ?? "");
+    const oneOff = this.#request?.oneOff;
+    const single = manifests.find((one) => oneOff !== undefined && serviceOf(one) === oneOff);
+    this.#template = single && templateOf(single.object);
+    const runs = mode === "background" ? "background" : "foreground";
+    this.#save({
+      ...describeProject(dataDir, project),
+      runs,
+      services: running,
+      isCompose: services.size > 0,
+    });
+    const toRerun = this.#toRerun;
+    this.#toRerun = [];
+    this.#app.forgetReports(toRerun);
+    const isIdle = oneOff !== undefined && !running.includes(oneOff);
+    return deploy(
+      session,
+      manifests.filter((one) => !isIdle || one !== single),
+      {
+        project: this.#record.label,
+        services,
+        runsAgain: (service) => toRerun?.includes(service) ?? true,
+      },
+    );
+  }
+
+  #save(changes: Partial<ProjectRecord>): void {
+    this.#record = { ...this.#record, ...changes };
+    writeProject(this.#options.dataDir, this.#record);
+  }
+}
+
+interface Started {
+  readonly live: LiveProject;
+  readonly services: readonly string[] | undefined;
+  readonly template: PodTemplateSpec | undefined;
+}

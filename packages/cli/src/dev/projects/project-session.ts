@@ -1,0 +1,53 @@
+/** Connects to the cluster of a project. */
+import { setMaxListeners } from "node:events";
+import { join } from "node:path";
+import { writeKubeconfig } from "@sagong/client/pki";
+import { findKubeconfig, type Kubeconfig, RestConnection } from "@sagong/client/rest";
+import { CommandError } from "../../objects/session/errors.js";
+import { openSession, type Session } from "../../objects/session/session.js";
+import type { Io } from "../../terminal.js";
+import type { ProjectPlace } from "./project-process.js";
+import { FIRST_NAMESPACE, projectFile } from "./project-records.js";
+
+/**
+ * Maximum number of concurrent requests, including logs. Above this limit, Node warns about a leak.
+ */
+const MAX_REQUESTS = 2_000;
+
+/**
+ * Runs `work` with a session in the project's namespace. Ctrl-C does not end the session, so that
+ * `work` can clean up.
+ */
+export async function withProjectSession<T>(
+  { dataDir, namespace }: ProjectPlace,
+  io: Io,
+  work: (session: Session) => Promise<T>,
+): Promise<T> {
+  const found = clusterConfig(dataDir);
+  const config = namespace === FIRST_NAMESPACE ? found : { ...found, namespace };
+  const connection = new RestConnection(config);
+  const all = new AbortController();
+  setMaxListeners(MAX_REQUESTS, all.signal);
+  try {
+    return await work(await openSession(connection, config, { io, signal: all.signal }));
+  } finally {
+    all.abort();
+    connection.close();
+  }
+}
+
+/** Returns the path of a kubeconfig with the project's namespace. Writes the file if necessary. */
+export function writeProjectKubeconfig({ dataDir, namespace }: ProjectPlace): string {
+  const shared = join(dataDir, "kubeconfig");
+  if (namespace === FIRST_NAMESPACE) return shared;
+  const { server, caData: ca, certData: cert, keyData: key } = clusterConfig(dataDir);
+  if (ca === undefined || cert === undefined || key === undefined)
+    throw new CommandError(`${shared}: expected a current context with a client certificate`);
+  const path = projectFile(dataDir, namespace, "kubeconfig");
+  writeKubeconfig(path, { server, ca, user: "kubernetes-admin", pair: { cert, key }, namespace });
+  return path;
+}
+
+function clusterConfig(dataDir: string): Kubeconfig {
+  return findKubeconfig({ kubeconfig: join(dataDir, "kubeconfig"), context: undefined, env: {} });
+}

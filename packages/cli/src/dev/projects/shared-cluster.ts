@@ -1,0 +1,106 @@
+/**
+ * Opens and leaves a cluster that several projects may use. If `sagong dev` has started the cluster,
+ * the last project that leaves it stops it.
+ */
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import type { HostProcessPolicy } from "@sagong/node/runtime";
+import { clusterProcess, type NetworkKind } from "@sagong/orchestrator/parts";
+import type { CommandContext } from "../../command-context.js";
+import { ContainerCluster } from "../../in-container/container-cluster.js";
+import type { ContainerFlags } from "../../in-container/container-flags.js";
+import {
+  chooseNetwork,
+  type DevCluster,
+  openCluster,
+  portOffsetWithoutEffect,
+} from "../dev-cluster.js";
+import { containerOpener } from "../dev-in-container.js";
+import type { DevProject } from "../load-project.js";
+import { findProjectProcess, type ProjectPlace } from "./project-process.js";
+import { listProjects, projectFile } from "./project-records.js";
+
+export interface ClusterOptions extends ContainerFlags {
+  readonly dataDir: string;
+  readonly portOffset?: number | undefined;
+  readonly network?: NetworkKind | undefined;
+  readonly hostProcesses?: HostProcessPolicy | undefined;
+  /** Whether a cluster that is started outlives this program. */
+  readonly isDetached: boolean;
+}
+
+/** Resolves with the function that opens the cluster, after all questions to the user. */
+export async function clusterOpener(
+  options: ClusterOptions,
+  project: Pick<DevProject, "workloads">,
+  context: CommandContext,
+): Promise<() => Promise<DevCluster>> {
+  const open = (await containerOpener(options, project, context)) ?? localOpener(options, context);
+  return async () => {
+    const cluster = await open();
+    if (!cluster.isOwn) return cluster;
+    const path = markOf(options.dataDir);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, identityOf(options.dataDir));
+    return cluster;
+  };
+}
+
+export async function isClusterRunning(dataDir: string, context: CommandContext): Promise<boolean> {
+  const inContainer = ContainerCluster.find(dataDir, context);
+  return inContainer ? inContainer.isRunning() : clusterProcess(dataDir)?.isReady === true;
+}
+
+/** Whether `leaveCluster()` would stop the cluster. */
+export function isLastInCluster(place: ProjectPlace): boolean {
+  return isStartedByDev(place.dataDir) && otherProjects(place).length === 0;
+}
+
+export async function leaveCluster(
+  cluster: DevCluster,
+  place: ProjectPlace,
+  { progress }: CommandContext,
+): Promise<void> {
+  if (!isStartedByDev(place.dataDir)) return;
+  const others = otherProjects(place);
+  if (others.length > 0) {
+    cluster.release?.();
+    progress.say(`The cluster keeps running for ${others.join(", ")}.`);
+    return;
+  }
+  await progress.step("Stopping the cluster", () => cluster.stop());
+  rmSync(markOf(place.dataDir), { force: true });
+}
+
+function localOpener(options: ClusterOptions, context: CommandContext): () => Promise<DevCluster> {
+  const { progress } = context;
+  const network = chooseNetwork(options, progress);
+  const ignored = portOffsetWithoutEffect(options);
+  if (ignored !== undefined) progress.say(ignored);
+  const open = (): Promise<DevCluster> => openCluster({ ...options, network }, context);
+  return () => (clusterProcess(options.dataDir)?.isReady ? open() : progress.step("Cluster", open));
+}
+
+/** Names of the other projects that run. A project of `-d` also runs if its process was killed. */
+function otherProjects({ dataDir, namespace: own }: ProjectPlace): readonly string[] {
+  return listProjects(dataDir)
+    .filter(({ namespace }) => namespace !== own)
+    .filter(
+      ({ namespace, runs }) => runs === "background" || findProjectProcess({ dataDir, namespace }),
+    )
+    .map(({ name }) => name);
+}
+
+function isStartedByDev(dataDir: string): boolean {
+  const path = markOf(dataDir);
+  return existsSync(path) && readFileSync(path, "utf8") === identityOf(dataDir);
+}
+
+/** The file that names the last cluster that `sagong dev` has started. */
+function markOf(dataDir: string): string {
+  return projectFile(dataDir, "cluster", "started");
+}
+
+function identityOf(dataDir: string): string {
+  return String(clusterProcess(dataDir)?.pid ?? "in a container");
+}

@@ -1,0 +1,59 @@
+/** The flags that `exec` and `run` have in common. */
+import { type Command as Program, InvalidArgumentError, Option } from "commander";
+import type { Io } from "../../terminal.js";
+import type { ProjectFlags } from "./project-flags.js";
+
+export interface CommandFlags extends ProjectFlags {
+  readonly TTY: boolean;
+  readonly env?: readonly string[];
+  readonly workdir?: string;
+}
+
+/** All words after the service belong to the command, including flags. */
+export function addCommandFlags(program: Program): Program {
+  return (
+    program
+      .passThroughOptions()
+      .option(
+        "-T, --no-TTY",
+        "do not give the command a terminal (default: only if this one has one)",
+      )
+      .option(
+        "-e, --env <name[=value]>",
+        "set a variable; without a value, to that in this shell; may be repeated",
+        variable,
+      )
+      .option("-w, --workdir <folder>", "working folder of the command")
+      // Both are the default. Users of Docker type them anyway.
+      .addOption(new Option("-i, --interactive").hideHelp())
+      .addOption(new Option("-t, --tty").hideHelp())
+  );
+}
+
+/** The words after the service. Users of kubectl put `--` before them. */
+export function commandOf({ args: [, ...words] }: Program): readonly string[] {
+  return words[0] === "--" ? words.slice(1) : words;
+}
+
+export function hasTty(flags: CommandFlags, io: Io): boolean {
+  return flags.TTY && io.isTerminal && io.terminal !== undefined;
+}
+
+/** The variables of `-e`. A name without a value is left out if the shell does not have it. */
+export function variablesOf(
+  { env = [] }: CommandFlags,
+  io: Pick<Io, "env">,
+): ReadonlyMap<string, string> {
+  return new Map(
+    env.flatMap((text) => {
+      const [name = "", ...rest] = text.split("=");
+      const value = rest.length > 0 ? rest.join("=") : io.env[name];
+      return value === undefined ? [] : [[name, value] as const];
+    }),
+  );
+}
+
+function variable(text: string, previous: readonly string[] = []): readonly string[] {
+  if (/^[^-=]/.test(text)) return [...previous, text];
+  throw new InvalidArgumentError("Expected NAME or NAME=VALUE.");
+}

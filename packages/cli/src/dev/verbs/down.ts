@@ -1,0 +1,102 @@
+/** `sagong dev down`: stops an app and removes its containers. */
+import { join } from "node:path";
+import { ifFound, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
+import { removeFolder } from "@sagong/orchestrator/parts";
+import type { CommandContext } from "../../command-context.js";
+import { createProgram } from "../../command-line.js";
+import { ContainerCluster } from "../../in-container/container-cluster.js";
+import type { Session } from "../../objects/session/session.js";
+import { EXIT_OK, type Io } from "../../terminal.js";
+import { VOLUMES } from "../load-project.js";
+import { OWN_LABEL } from "../project-apps.js";
+import { endProjectProcess, type ProjectPlace } from "../projects/project-process.js";
+import { listProjects, readProject } from "../projects/project-records.js";
+import { withProjectSession } from "../projects/project-session.js";
+import { clusterOpener, isClusterRunning, leaveCluster } from "../projects/shared-cluster.js";
+import { removeApp } from "../remove-app.js";
+import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
+import { findRecord } from "./running-project.js";
+
+interface Flags extends ProjectFlags {
+  readonly volumes: boolean;
+}
+
+export function downVerb(args: readonly string[], io: Io): Promise<number> {
+  const program = createProgram("sagong dev down", io)
+    .description(
+      "Stop the app and remove its containers. Also stops a cluster that sagong dev has started, if no other project runs in it.",
+    )
+    .option("-v, --volumes", "also delete the app's named volumes, except external ones", false)
+    .option("--remove-orphans", "has no effect: all containers of the app are removed");
+  return parseAndRun({ program: addProjectFlags(program), args, io }, async (context) => {
+    const flags = program.opts<Flags>();
+    const choice = projectChoice(flags);
+    const record = await findRecord(choice, io);
+    if (record)
+      await down({ dataDir: choice.dataDir, namespace: record.namespace }, flags, context);
+    else context.progress.say(`The app has not run in ${choice.dataDir}.`);
+    return EXIT_OK;
+  });
+}
+
+async function down(
+  place: ProjectPlace,
+  { volumes }: Flags,
+  context: CommandContext,
+): Promise<void> {
+  const { io, clock, progress } = context;
+  const { dataDir, namespace } = place;
+  await endProjectProcess(place, { clock, signal: io.signal });
+  const { name, runs, label, isCompose } = readProject(dataDir, namespace);
+  // The next start of a stopped cluster would bring the app back, so the cluster is started for its removal.
+  const hasVolumesInCluster = !isCompose || ContainerCluster.find(dataDir, context) !== undefined;
+  const needsCluster = runs !== undefined || (volumes && hasVolumesInCluster);
+  if (!needsCluster && !(await isClusterRunning(dataDir, context))) {
+    if (volumes) await removeVolumes(place, context);
+    else progress.say(`${name} does not run.`);
+    return;
+  }
+  const open = await clusterOpener({ dataDir, isDetached: false }, { workloads: [] }, context);
+  const cluster = await open();
+  try {
+    await withProjectSession(place, io, async (session) => {
+      const signal = AbortSignal.any([session.signal, io.signal]);
+      await progress.step(`Stopping ${name}`, () =>
+        removeApp({ ...session, signal }, place, { waits: true }),
+      );
+      if (volumes) await removeClaims(session, label);
+    });
+    if (volumes) await removeVolumes(place, context);
+  } finally {
+    await leaveCluster(cluster, place, context);
+  }
+}
+
+async function removeClaims({ calls }: Session, label: string): Promise<void> {
+  const { items } = await calls.list(PERSISTENT_VOLUME_CLAIMS, {
+    labelSelector: `${OWN_LABEL}=${label}`,
+  });
+  for (const { metadata } of items)
+    await ifFound(calls.delete(PERSISTENT_VOLUME_CLAIMS, metadata, {}));
+}
+
+async function removeVolumes(
+  { dataDir, namespace }: ProjectPlace,
+  context: CommandContext,
+): Promise<void> {
+  const { progress, io } = context;
+  const inContainer = ContainerCluster.find(dataDir, context);
+  const others = listProjects(dataDir).filter((one) => one.namespace !== namespace && one.runs);
+  for (const [volume, folder] of Object.entries(readProject(dataDir, namespace).volumes)) {
+    const user = others.find((one) => Object.values(one.volumes).includes(folder));
+    if (user) {
+      progress.say(`The volume ${volume} stays, because ${user.name} uses it.`);
+      continue;
+    }
+    const path = join(dataDir, VOLUMES, folder);
+    if (inContainer)
+      await inContainer.engine.run(["exec", inContainer.name, "rm", "-rf", "--", path], io);
+    else removeFolder(path);
+    progress.say(`Deleted the volume ${volume}.`);
+  }
+}

@@ -1,0 +1,82 @@
+/** The flags that choose a project, and the frame of all verbs. */
+import { resolve } from "node:path";
+import type { Command as Program } from "commander";
+import { clusterFolderOption } from "../../cluster-folder.js";
+import { type CommandContext, commandContext } from "../../command-context.js";
+import { parseArguments } from "../../command-line.js";
+import { CommandError, errorLine, ExitCodeError } from "../../objects/session/errors.js";
+import { collectWhole } from "../../objects/session/kubectl-flags.js";
+import { EXIT_FAILURE, type Io } from "../../terminal.js";
+import type { ProjectChoice } from "../load-project.js";
+
+export interface ProjectFlags {
+  readonly dataDir: string;
+  readonly file?: readonly string[];
+  readonly projectName?: string;
+  readonly envFile?: readonly string[];
+  readonly profile?: readonly string[];
+}
+
+/** Default of `--timeout`. */
+export const TIMEOUT_MS = 300_000;
+/** Exit code of shells for a program that SIGINT ended. */
+export const EXIT_INTERRUPTED = 130;
+
+/** `taken` is a short flag that has another meaning after this verb. */
+export function addProjectFlags(program: Program, taken?: "-f" | "-p"): Program {
+  const short = (flag: string): string => (flag === taken ? "" : `${flag}, `);
+  return program
+    .option(
+      `${short("-f")}--file <file>`,
+      "Compose file; may be repeated (default: that of this folder)",
+      collectWhole,
+    )
+    .option(`${short("-p")}--project-name <name>`, "name of the project (default: as in Compose)")
+    .option(
+      "--env-file <file>",
+      "file with variables in place of .env; may be repeated",
+      collectWhole,
+    )
+    .option(
+      "--profile <name>",
+      "include the services of this profile; may be repeated",
+      collectWhole,
+    )
+    .addOption(clusterFolderOption());
+}
+
+export function projectChoice(flags: ProjectFlags, paths: readonly string[] = []): ProjectChoice {
+  const { file: files, projectName, envFile: envFiles, profile: profiles = [] } = flags;
+  if (files && paths.length > 0)
+    throw new CommandError(`expected either --file or paths, found both: ${paths.join(" ")}`);
+  const dataDir = resolve(flags.dataDir);
+  return {
+    paths: files ?? paths,
+    isCompose: files !== undefined,
+    projectName,
+    envFiles,
+    profiles,
+    dataDir,
+  };
+}
+
+/** Parses the arguments, runs `work`, and prints its error. Resolves with the exit code. */
+export async function parseAndRun(
+  {
+    program,
+    args,
+    io,
+  }: { readonly program: Program; readonly args: readonly string[]; readonly io: Io },
+  work: (context: CommandContext) => Promise<number>,
+  exitCodeAfterCtrlC: () => number = () => EXIT_INTERRUPTED,
+): Promise<number> {
+  const exit = parseArguments(program, args);
+  if (exit !== undefined) return exit;
+  try {
+    return await work(commandContext(io));
+  } catch (error) {
+    if (io.signal.aborted) return exitCodeAfterCtrlC();
+    io.err(`${errorLine(error)}\n`);
+    return error instanceof ExitCodeError ? error.code : EXIT_FAILURE;
+  }
+}

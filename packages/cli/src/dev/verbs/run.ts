@@ -1,0 +1,200 @@
+/** `sagong dev run`: runs a command in a new container with the settings of a service. */
+import { ifFound, PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { serviceState, serviceStateText } from "@sagong/api/types";
+import { errorText } from "@sagong/base";
+import { followObjects, type LogSource } from "@sagong/client/objects";
+import { queryText, resourcePath } from "@sagong/client/rest";
+import { Remarks, shellWords } from "@sagong/compose";
+import { createProgram, durationMs } from "../../command-line.js";
+import { containerOutput, execWithInput } from "../../objects/exec.js";
+import { CommandError } from "../../objects/session/errors.js";
+import type { Session } from "../../objects/session/session.js";
+import { EXIT_FAILURE, type Io } from "../../terminal.js";
+import { podTrouble } from "../pod-trouble.js";
+import { isRunning } from "../project-apps.js";
+import type { UpRequest } from "../project-host.js";
+import { readProject } from "../projects/project-records.js";
+import { withProjectSession } from "../projects/project-session.js";
+import { readServices, startDetached } from "../run-project.js";
+import {
+  addCommandFlags,
+  type CommandFlags,
+  commandOf,
+  hasTty,
+  variablesOf,
+} from "./command-flags.js";
+import { oneOffPod } from "./one-off-pod.js";
+import { addProjectFlags, projectChoice, parseAndRun, TIMEOUT_MS } from "./project-flags.js";
+
+interface Flags extends CommandFlags {
+  readonly rm: boolean;
+  readonly deps: boolean;
+  readonly build: boolean;
+  readonly entrypoint?: string;
+  readonly timeout: number;
+}
+
+const EXAMPLES = `
+Examples:
+  sagong dev run --rm api npm run migrate
+  sagong dev run --rm --no-deps -e DEBUG=1 api sh`;
+
+export function runVerb(args: readonly string[], io: Io): Promise<number> {
+  const program = addCommandFlags(createProgram("sagong dev run", io))
+    .description(
+      "Run a command in a new container with the settings of a service, and return its exit code. The service's dependencies start first, and keep running until sagong dev down.",
+    )
+    .argument("<service>")
+    .argument("[command...]", "default: that of the service")
+    .option("--rm", "remove the container at its end", false)
+    .option("--no-deps", "do not start the dependencies")
+    .option("--entrypoint <command>", "replace the entrypoint of the service")
+    .option("--build", "build the images even if nothing has changed", false)
+    .option(
+      "--timeout <duration>",
+      "maximum time until the dependencies are ready",
+      durationMs,
+      TIMEOUT_MS,
+    )
+    .addHelpText("after", EXAMPLES);
+  return parseAndRun({ program: addProjectFlags(program, "-p"), args, io }, async (context) => {
+    const flags = program.opts<Flags>();
+    const [service = ""] = program.args;
+    const { deps, build, workdir, timeout: timeoutMs } = flags;
+    const entrypoint =
+      flags.entrypoint === undefined ? undefined : entrypointWords(flags.entrypoint);
+    const choice = projectChoice(flags);
+    const request: UpRequest = {
+      kind: "up",
+      choice,
+      env: io.env,
+      services: [],
+      oneOff: service,
+      deps,
+      timeoutMs,
+      isStrict: false,
+    };
+    const options = { dataDir: choice.dataDir, isDetached: true, request, build };
+    const { place, answer } = await startDetached(
+      await readServices(options, context),
+      options,
+      context,
+    );
+    const { template } = answer;
+    if (!answer.isReady || !template) return EXIT_FAILURE;
+    const { label } = readProject(place.dataDir, place.namespace);
+    const oneOff = {
+      service,
+      label,
+      entrypoint,
+      workdir,
+      command: commandOf(program),
+      variables: variablesOf(flags, io),
+      tty: hasTty(flags, io),
+    };
+    return withProjectSession(place, io, async (session) => {
+      const { calls, namespace } = session;
+      const { metadata } = await calls.create(PODS, oneOffPod(template, { ...oneOff, namespace }));
+      const key = { namespace, name: metadata.name ?? "" };
+      const signal = AbortSignal.any([session.signal, io.signal]);
+      const source = {
+        namespace,
+        pod: key.name,
+        container: template.spec?.containers[0]?.name ?? "",
+      };
+      let hasEnded = false;
+      try {
+        const exitCode = await followToEnd(
+          { ...session, signal, calls: calls.until(signal) },
+          source,
+          oneOff,
+        );
+        hasEnded = true;
+        return exitCode;
+      } finally {
+        if (flags.rm || !hasEnded) await ifFound(calls.delete(PODS, key, {}));
+      }
+    });
+  });
+}
+
+function entrypointWords(text: string): readonly string[] {
+  const remarks = new Remarks();
+  const words = shellWords(text, "--entrypoint", remarks);
+  const [remark] = remarks.all;
+  if (remark) throw new CommandError(`${remark.path} ${remark.text}`);
+  return words;
+}
+
+/**
+ * Resolves with the container's exit code. The output comes from its log, because a program may
+ * print or even end before anybody can attach to it.
+ */
+async function followToEnd(
+  session: Session,
+  source: LogSource,
+  { service, tty }: { readonly service: string; readonly tty: boolean },
+): Promise<number> {
+  const { io, calls, signal } = session;
+  const { namespace, pod: name, container } = source;
+  const exitCodeOf = (pod: Pod, pods: readonly Pod[]): number | undefined => {
+    const state = serviceState(pod, pods);
+    return state.kind === "exited" ? state.exitCode : undefined;
+  };
+  const started = await waitForPod(session, { name, service }, (pod, pods) =>
+    isRunning(pod) || exitCodeOf(pod, pods) !== undefined ? pod : undefined,
+  );
+  const { reason, message } = started.status?.containerStatuses?.[0]?.state?.terminated ?? {};
+  if (reason === "StartError") io.err(`error: ${service} cannot start: ${message}\n`);
+  const ending = new AbortController();
+  const attached = { ...session, calls: calls.until(ending.signal) };
+  const silent = { stdout: () => {}, stderr: () => {} };
+  const input = isRunning(started)
+    ? execWithInput(attached, source, { ...silent, command: undefined, stdin: true, tty })
+    : undefined;
+  const inputEnd = input?.catch((error: unknown) => {
+    // The program may end before its input is connected.
+    const isOver =
+      ending.signal.aborted ||
+      signal.aborted ||
+      /not running|not found|completed/i.test(errorText(error));
+    if (!isOver) io.err(`error: the input of ${service} is lost: ${errorText(error)}\n`);
+  });
+  try {
+    const { stdout, stderr } = containerOutput(io, tty);
+    const path = resourcePath(PODS, { namespace, name, subresource: "log" });
+    const copy = async (stream: string, print: (bytes: Uint8Array) => void): Promise<void> => {
+      const body = await calls.stream(`${path}${queryText({ container, stream, follow: true })}`);
+      for await (const bytes of body) print(bytes);
+    };
+    await Promise.all([copy("Stdout", stdout), copy("Stderr", stderr)]);
+    return await waitForPod(session, { name, service }, exitCodeOf);
+  } finally {
+    ending.abort();
+    await inputEnd;
+  }
+}
+
+/** Resolves with the first result of `read`. Rejects if the pod cannot get there. */
+async function waitForPod<T>(
+  session: Session,
+  { name, service }: { readonly name: string; readonly service: string },
+  read: (pod: Pod, pods: readonly Pod[]) => T | undefined,
+): Promise<T> {
+  const { namespace, signal } = session;
+  for await (const found of followObjects(session, PODS, { namespace, signal })) {
+    const pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
+    const pod = pods.find(({ metadata }) => metadata.name === name);
+    if (!pod) break;
+    const result = read(pod, pods);
+    if (result !== undefined) return result;
+    const state = serviceState(pod, pods);
+    if (state.kind === "blocked")
+      throw new CommandError(`${service} is ${serviceStateText(state)}`);
+    const trouble = state.kind === "starting" ? podTrouble(pod) : undefined;
+    const { message = trouble } = pod.status?.containerStatuses?.[0]?.state?.waiting ?? {};
+    if (trouble !== undefined) throw new CommandError(`${service} cannot start: ${message}`);
+  }
+  throw new CommandError(`the container of ${service} was removed before its end`);
+}

@@ -1,0 +1,90 @@
+/** Finds the project that a verb is about, and its containers. */
+import { resolve } from "node:path";
+import { PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { CommandContext } from "../../command-context.js";
+import { CommandError } from "../../objects/session/errors.js";
+import type { Session } from "../../objects/session/session.js";
+import type { Io } from "../../terminal.js";
+import { rewriteCommandHints } from "../../typed-commands.js";
+import { checkService } from "../chosen-services.js";
+import { loadProject, type ProjectChoice, projectFolder } from "../load-project.js";
+import { type App, listApps } from "../project-apps.js";
+import { findProject, listProjects, type ProjectRecord } from "../projects/project-records.js";
+import { withProjectSession } from "../projects/project-session.js";
+import { isClusterRunning } from "../projects/shared-cluster.js";
+
+export interface RunningProject {
+  readonly session: Session;
+  readonly record: ProjectRecord;
+  readonly apps: readonly App[];
+}
+
+/** Undefined if the project has never run in the cluster. */
+export async function findRecord(
+  choice: ProjectChoice,
+  io: Io,
+): Promise<ProjectRecord | undefined> {
+  const { dataDir, projectName } = choice;
+  const all = listProjects(dataDir);
+  const folder = projectFolder(choice);
+  const isHere = (one: ProjectRecord): boolean => resolve(dataDir, one.folder) === folder;
+  if (projectName !== undefined) {
+    // As in Compose, the name is enough, in any folder.
+    const named = all.filter(({ name }) => name === projectName);
+    return named.find(isHere) ?? onlyOne(named);
+  }
+  try {
+    return findProject(dataDir, await loadProject(choice, io));
+  } catch (error) {
+    // A project must also be stopped while its files have an error.
+    const here = all.filter(isHere);
+    if (here.length !== 1) throw error;
+    return here[0];
+  }
+}
+
+/** Runs `work` with a session that Ctrl-C ends. Resolves with undefined if the project does not run. */
+export async function withRunningProject<T>(
+  choice: ProjectChoice,
+  context: CommandContext,
+  work: (project: RunningProject) => Promise<T>,
+): Promise<T | undefined> {
+  const { dataDir } = choice;
+  const { io } = context;
+  const record = await findRecord(choice, io);
+  if (!record?.runs || !(await isClusterRunning(dataDir, context))) return undefined;
+  return withProjectSession({ dataDir, namespace: record.namespace }, io, async (whole) => {
+    const signal = AbortSignal.any([whole.signal, io.signal]);
+    const session = { ...whole, signal, calls: whole.calls.until(signal) };
+    return work({ session, record, apps: await listApps(session, record.label) });
+  });
+}
+
+export function throwNotRunning({ env }: Io): never {
+  throw new CommandError(
+    rewriteCommandHints("the app does not run: start it with sagong dev -d", env),
+  );
+}
+
+/** The workloads of the named services, or all of them without names. */
+export function chooseApps(apps: readonly App[], names: readonly string[]): readonly App[] {
+  const services = apps.map(({ service }) => service);
+  for (const name of names) checkService(name, services);
+  return apps.filter(({ service }) => names.length === 0 || names.includes(service));
+}
+
+/** The pods of all namespaces, because manifests may name their own. The oldest comes first. */
+export async function listPods({ calls }: Session): Promise<readonly Pod[]> {
+  const pods = (await calls.list(PODS)).items as readonly Pod[]; // The resource determines the type.
+  const ageOf = ({ metadata }: Pod): string => `${metadata.creationTimestamp} ${metadata.name}`;
+  return pods.toSorted((a, b) => ageOf(a).localeCompare(ageOf(b)));
+}
+
+function onlyOne(named: readonly ProjectRecord[]): ProjectRecord | undefined {
+  const [first, second] = named;
+  if (!first || !second) return first;
+  throw new CommandError(
+    `several projects have the name ${first.name}: run this in the folder of one`,
+  );
+}

@@ -1,0 +1,112 @@
+/** `sagong dev` and `sagong dev up`: start an app, in the foreground or in the background. */
+import type { HostProcessPolicy } from "@sagong/node/runtime";
+import { NETWORK_KINDS, type NetworkKind } from "@sagong/orchestrator/parts";
+import { type Command as Program, Option } from "commander";
+import { createProgram, durationMs, wholeNumber } from "../../command-line.js";
+import { hostProcessesOption } from "../../daemon/host-processes-flag.js";
+import { addContainerFlags, type ContainerFlags } from "../../in-container/container-flags.js";
+import { collect } from "../../objects/session/kubectl-flags.js";
+import { EXIT_OK, type Io } from "../../terminal.js";
+import type { UpRequest } from "../project-host.js";
+import {
+  addProjectFlags,
+  EXIT_INTERRUPTED,
+  projectChoice,
+  type ProjectFlags,
+  parseAndRun,
+  TIMEOUT_MS,
+} from "./project-flags.js";
+
+interface Flags extends ContainerFlags, ProjectFlags {
+  readonly detach: boolean;
+  readonly wait: boolean;
+  readonly deps?: boolean;
+  readonly portOffset?: number;
+  readonly network?: NetworkKind;
+  readonly hostProcesses: HostProcessPolicy;
+  readonly logs?: readonly string[];
+  readonly test?: string;
+  readonly build: boolean;
+  readonly reset: boolean;
+  readonly timeout: number;
+  readonly serve?: string;
+}
+
+export function upProgram(name: string, io: Io): Program {
+  const program = createProgram(name, io)
+    .option(
+      "-d, --detach",
+      "return when the app is ready or has failed, and keep it running in the background",
+      false,
+    )
+    .option("--wait", "like -d, but fail if any service is unhealthy", false);
+  return addContainerFlags(addProjectFlags(program))
+    .option(
+      "--port-offset <n>",
+      "number to add to every port of a cluster that it starts (default: that of the last start, or one with free ports)",
+      wholeNumber,
+    )
+    .addOption(
+      new Option(
+        "--network <kind>",
+        "network of a new cluster: pods: each container has its own, like in Compose (Linux); host: they share this machine's (default: pods if possible)",
+      ).choices(NETWORK_KINDS),
+    )
+    .addOption(hostProcessesOption())
+    .option("--logs <services>", "show the logs of these services only, comma-separated", collect)
+    .option("--build", "build the images even if nothing has changed", false)
+    .option(
+      "--remove-orphans",
+      "has no effect: services that the file no longer has are always removed",
+    )
+    .option("--reset", "delete all data of the cluster first, and begin with an empty one", false)
+    .addOption(
+      new Option(
+        "--test <command>",
+        "run this command when the app is ready, then stop, and return its exit code",
+      ).conflicts(["detach", "wait"]),
+    )
+    .option(
+      "--timeout <duration>",
+      "maximum time until all services are ready",
+      durationMs,
+      TIMEOUT_MS,
+    )
+    .addOption(new Option("--serve <namespace>", "be the background process of -d").hideHelp());
+}
+
+/** `words` tells what the arguments without a flag are. */
+export function upCommand(
+  program: Program,
+  { args, words }: { readonly args: readonly string[]; readonly words: "paths" | "services" },
+  io: Io,
+): Promise<number> {
+  const isDetached = (): boolean => program.opts<Flags>().detach || program.opts<Flags>().wait;
+  return parseAndRun(
+    { program, args, io },
+    async (context) => {
+      const flags = program.opts<Flags>();
+      const choice = projectChoice(flags, words === "paths" ? program.args : []);
+      const { dataDir } = choice;
+      // Imported late: the other verbs need only a small part of these modules.
+      const { runProject, serveInBackground } = await import("../run-project.js");
+      if (flags.serve !== undefined) {
+        await serveInBackground({ dataDir, namespace: flags.serve }, context);
+        return EXIT_OK;
+      }
+      const request: UpRequest = {
+        kind: "up",
+        choice,
+        env: io.env,
+        services: words === "services" ? program.args : [],
+        deps: flags.deps ?? true,
+        timeoutMs: flags.timeout,
+        isStrict: flags.wait || flags.test !== undefined,
+      };
+      const options = { ...flags, dataDir, request, shown: flags.logs, isDetached: isDetached() };
+      return runProject(options, context);
+    },
+    // In the foreground, Ctrl-C is the normal end.
+    () => (isDetached() ? EXIT_INTERRUPTED : EXIT_OK),
+  );
+}
