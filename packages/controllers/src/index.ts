@@ -26,5 +26,6 @@ export {
   type ControllerManagerOptions,
   startControllerManager,
 } from "./start-controller-manager.js";
+export { StartOrderController } from "./start-order/reconciler.js";
 export { StatefulSetController } from "./stateful-set/reconciler.js";
 export { VolumeSnapshotController } from "./volume-snapshot/reconciler.js";

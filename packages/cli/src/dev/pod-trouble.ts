@@ -1,5 +1,6 @@
 /** Recognizes pods that will not become ready without the user's help. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { healthOf } from "@sagong/api/types";
 
 /** Waiting reasons of containers that are starting normally. */
 const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];
@@ -8,17 +9,21 @@ const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];
  * The kind of problem that keeps a pod from becoming ready; undefined if it may only need time. The
  * same problem keeps its name while the node tries again.
  */
-export function podTrouble({ status = {}, spec }: Pod): string | undefined {
+export function podTrouble(pod: Pod): string | undefined {
+  const { status = {}, spec } = pod;
   const { conditions = [], containerStatuses = [], initContainerStatuses = [] } = status;
   const scheduled = conditions.find(({ type }) => type === "PodScheduled");
   if (scheduled?.reason === "Unschedulable") return "Unschedulable";
+  if (healthOf(pod)?.state === "unhealthy") return "unhealthy";
   for (const { name, state = {}, lastState = {} } of [
     ...initContainerStatuses,
     ...containerStatuses,
   ]) {
     const ended = state.terminated ?? lastState.terminated;
     const isCrash = ended !== undefined && ended.exitCode !== 0;
-    if (isCrash && (state.terminated || state.waiting)) return `${name} ended`;
+    // A container that ended with its node is created again at once.
+    const isBack = state.waiting?.reason === "ContainerCreating";
+    if (isCrash && (state.terminated || state.waiting) && !isBack) return `${name} ended`;
     // A program that should run forever has ended without an error.
     if (state.waiting?.reason === "CrashLoopBackOff") return `${name} ended`;
     const reason = state.waiting?.reason ?? "";

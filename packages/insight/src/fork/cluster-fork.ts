@@ -45,6 +45,7 @@ import {
   ReplicationManager,
   ResourceQuotaController,
   ServiceAccountController,
+  StartOrderController,
   StatefulSetController,
 } from "@sagong/controllers";
 import { runScheduler } from "@sagong/scheduler";
@@ -270,6 +271,7 @@ function controllersOf(
     new DaemonSetController(context, recorder),
     new StatefulSetController(context, recorder),
     new DisruptionController(context, recorder),
+    new StartOrderController(context),
     ...(knowsVolumes ? [new PersistentVolumeController(context, recorder)] : []),
     new ResourceQuotaController(context), // Deleted pods free a part of their quota.
     new ServiceAccountController(context), // Pods in a new namespace need a service account.

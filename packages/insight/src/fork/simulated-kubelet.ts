@@ -1,10 +1,11 @@
 /**
  * Simulates the kubelets of all nodes in a fork. New pods start after one second, and deleted pods
- * end after one second.
+ * end after one second. The Jobs of Compose projects succeed at once, because services wait for them.
  */
 import { isApiError, keyOf, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
+import { restartPolicyOf } from "@sagong/api/types";
 import { type Clock, errorText, type Logger, TaskGroup } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { Informer } from "@sagong/client/informer";
@@ -71,17 +72,19 @@ export class SimulatedKubelet {
     if (!(await canStart(pod))) return;
     const now = timeText(clock.wallMs());
     const condition = (type: string) => ({ type, status: "True", lastTransitionTime: now });
+    const isDone = pod.spec?.restartPolicy === "Never" && restartPolicyOf(pod) !== undefined;
     const containerStatuses = (pod.spec?.containers ?? []).map(({ name, image = "" }) => ({
       name,
       image,
       imageID: "",
-      ready: true,
-      started: true,
+      ready: !isDone,
+      started: !isDone,
       restartCount: 0,
-      state: { running: { startedAt: now } },
+      state: isDone ? { terminated: { exitCode: 0, finishedAt: now } } : { running: { startedAt: now } },
     }));
-    const conditions = ["PodScheduled", "Initialized", "ContainersReady", "Ready"].map(condition);
-    const status = { phase: "Running", startTime: now, conditions, containerStatuses };
+    const readiness = isDone ? [] : ["ContainersReady", "Ready"];
+    const conditions = ["PodScheduled", "Initialized", ...readiness].map(condition);
+    const status = { phase: isDone ? "Succeeded" : "Running", startTime: now, conditions, containerStatuses };
     await unlessGone(
       client.patch(PODS, keyOf(pod), { status }, { type: "merge", subresource: "status" }),
     );
