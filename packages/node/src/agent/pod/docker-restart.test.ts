@@ -49,6 +49,14 @@ describe("Docker's restart policies", () => {
     const observation = observePod(pod, { containers: runs.slice(-1), nowMs: 100_000 });
     const status = podStatus(observation, { hostIp: "", scheme: "x" });
     expect(serviceStateText(serviceState({ ...pod, status }, []))).toBe(text);
+    // A controller would replace a pod in a final phase.
+    expect(status.phase).toBe("Running");
+  });
+
+  it("gives the pod of a Job its final phase", () => {
+    const pod = { ...podWith("no"), spec: { containers: [container], restartPolicy: "Never" } };
+    const observation = observePod(pod, { containers: [endedRun(pod, 1)] });
+    expect(podStatus(observation, { hostIp: "", scheme: "x" }).phase).toBe("Failed");
   });
 
   it("doubles the delay from 100 ms to a minute, and resets it after 10 s of running", () => {

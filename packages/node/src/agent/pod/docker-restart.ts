@@ -30,6 +30,14 @@ export function dockerPolicyOf(pod: Pod, container: Container): RestartPolicy | 
   return isMain && container.restartPolicy === undefined ? restartPolicyOf(pod) : undefined;
 }
 
+/**
+ * Whether the pod keeps the phase Running after its containers have ended for good. In a final
+ * phase, its controller would replace it, and the program would run again.
+ */
+export function staysAfterEnd(pod: Pod): boolean {
+  return restartPolicyOf(pod) !== undefined && (pod.spec?.restartPolicy ?? "Always") === "Always";
+}
+
 export function restartsByDocker(
   { when, retries = Infinity }: RestartPolicy,
   ended: ContainerState,

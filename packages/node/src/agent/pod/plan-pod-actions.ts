@@ -14,7 +14,12 @@ import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import type { ContainerState } from "../runtime/runtime.js";
-import { dockerDelayMs, dockerPolicyOf, restartsByDocker } from "./docker-restart.js";
+import {
+  dockerDelayMs,
+  dockerPolicyOf,
+  restartsByDocker,
+  staysAfterEnd,
+} from "./docker-restart.js";
 import { type GraceChoice, graceMsOf } from "./grace-period.js";
 import {
   attemptsOf,
@@ -100,6 +105,7 @@ export function isDone(observation: PodObservation): boolean {
   const { pod } = observation;
   if (hasEnded(pod)) return true;
   if (initFailure(observation)) return true;
+  if (staysAfterEnd(pod)) return false;
   const containers = pod.spec?.containers ?? [];
   return (
     containers.length > 0 &&

@@ -7,6 +7,7 @@ import type { PodStatus } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { hasEnded, podTotals } from "@sagong/api/types";
 import { containerStatus } from "./container-status.js";
+import { staysAfterEnd } from "./docker-restart.js";
 import { initFailure, isInitialized, willRestart } from "./plan-pod-actions.js";
 import { podConditions } from "./pod-conditions.js";
 import { attemptsOf, type ObservedSandbox, type PodObservation } from "./pod-observation.js";
@@ -116,7 +117,7 @@ function podPhase(observation: PodObservation, initialized: boolean): string {
       const ended = states[i];
       return ended !== undefined && willRestart(observation, container, ended);
     });
-    if (isAgain && !isStopping) return "Running";
+    if ((isAgain || staysAfterEnd(pod)) && !isStopping) return "Running";
     return states.every((state) => state?.exitCode === 0) ? "Succeeded" : "Failed";
   }
   if (!initialized) return "Pending";
