@@ -19,9 +19,22 @@ it.each([
   ["runs again after a crash", podIn({ running: {} }, failed), undefined],
   ["has crashed", podIn(failed), "app ended"],
   ["waits after a crash", podIn({ waiting: { reason: "CrashLoopBackOff" } }, failed), "app ended"],
-  ["comes back with its node", podIn({ waiting: { reason: "ContainerCreating" } }, failed), undefined],
+  [
+    "comes back with its node",
+    podIn({ waiting: { reason: "ContainerCreating" } }, failed),
+    undefined,
+  ],
   ["has finished", podIn({ terminated: { exitCode: 0 } }), undefined],
-  ["is unhealthy", { metadata: {}, status: { conditions: [{ type: "sagong.dev/Healthy", status: "False", reason: "Unhealthy" }] } }, "unhealthy"],
+  [
+    "is unhealthy",
+    {
+      metadata: {},
+      status: {
+        conditions: [{ type: "sagong.dev/Healthy", status: "False", reason: "Unhealthy" }],
+      },
+    },
+    "unhealthy",
+  ],
   ["cannot pull", podIn({ waiting: { reason: "ErrImagePull" } }), "app image"],
   ["waits to pull again", podIn({ waiting: { reason: "ImagePullBackOff" } }), "app image"],
   [

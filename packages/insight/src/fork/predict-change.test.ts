@@ -98,6 +98,35 @@ async function outcomeOf(cluster: ClusterCopy, ...changes: readonly Change[]): P
 }
 
 describe("predictChange()", () => {
+  it("starts a service after the migration of a Compose project", async () => {
+    const containers = [{ name: "main", image: "none:1" }];
+    const migrate = {
+      metadata: { ...DEFAULT, name: "migrate" },
+      spec: {
+        template: {
+          metadata: { annotations: { "sagong.dev/restart-policy": "no" } },
+          spec: { containers, restartPolicy: "Never" },
+        },
+      },
+    };
+    const labels = { app: "web" };
+    const annotations = { "sagong.dev/wait-for": "migrate=complete" };
+    const web = {
+      metadata: place,
+      spec: {
+        selector: { matchLabels: labels },
+        template: { metadata: { labels, annotations }, spec: { containers } },
+      },
+    };
+    const { workloads, waiting } = await outcomeOf(
+      await clusterWith(),
+      put(DEPLOYMENTS, web),
+      put(JOBS, migrate),
+    );
+    expect(workloads[0]).toMatchObject({ about: "deployment/web", ready: { after: 1 } });
+    expect(waiting).toEqual([]);
+  });
+
   it("replaces pods by the rollout strategy when the image changes", async () => {
     const cluster = await clusterWith([DEPLOYMENTS, deployment(4)]);
     const { workloads, waiting, isAtRest } = await outcomeOf(

@@ -80,11 +80,18 @@ export class SimulatedKubelet {
       ready: !isDone,
       started: !isDone,
       restartCount: 0,
-      state: isDone ? { terminated: { exitCode: 0, finishedAt: now } } : { running: { startedAt: now } },
+      state: isDone
+        ? { terminated: { exitCode: 0, finishedAt: now } }
+        : { running: { startedAt: now } },
     }));
     const readiness = isDone ? [] : ["ContainersReady", "Ready"];
     const conditions = ["PodScheduled", "Initialized", ...readiness].map(condition);
-    const status = { phase: isDone ? "Succeeded" : "Running", startTime: now, conditions, containerStatuses };
+    const status = {
+      phase: isDone ? "Succeeded" : "Running",
+      startTime: now,
+      conditions,
+      containerStatuses,
+    };
     await unlessGone(
       client.patch(PODS, keyOf(pod), { status }, { type: "merge", subresource: "status" }),
     );
