@@ -75,6 +75,9 @@ export interface Variable extends EnvVar {
 export interface WorkloadNetwork {
   /** Annotations of the pods with their names. */
   readonly annotations: Readonly<Record<string, string>>;
+  readonly pod: PodSettings;
+  /** Whether it runs in the network of another workload, and is reached through that one. */
+  readonly isJoined: boolean;
   /** Name of the Service for the public ports. */
   readonly publicName: string;
   /** Destinations of its own connections. */

@@ -1,5 +1,5 @@
 /**
- * The annotations that give a pod the names of a container in Docker. The cluster's DNS answers
+ * The annotations that give a pod the names and the network of a container in Docker. The cluster's DNS answers
  * `names` and `links`. The node applies the others. Pure.
  */
 import { errorText } from "@sagong/base";
@@ -13,6 +13,10 @@ export const LINKS = "sagong.dev/links";
 export const HOSTNAME = "sagong.dev/hostname";
 /** Names for the node's address in the pod's /etc/hosts: `host.docker.internal`. */
 export const HOST_GATEWAY = "sagong.dev/host-gateway";
+/** Lets other pods of the namespace run in this pod's network, under this name. */
+export const OFFER_NETWORK = "sagong.dev/offer-network";
+/** Runs the pod's containers in the network that another pod offers under this name. */
+export const JOIN_NETWORK = "sagong.dev/join-network";
 
 /** A name that ends in this text stands for numbered names: `web-#` is `web-1`, `web-2`, … */
 export const REPLICA_SUFFIX = "-#";
@@ -92,6 +96,7 @@ export function namesAnnotationError(key: string, text: string): string | undefi
     if (key === NAMES) parseNames(text);
     if (key === LINKS) parseLinks(text);
     if (key === HOST_GATEWAY) parseHostGateway(text);
+    if (key === OFFER_NETWORK || key === JOIN_NETWORK) parseName(text);
     return undefined;
   } catch (error) {
     return errorText(error);

@@ -131,10 +131,30 @@ networks: {front: , back: {internal: true}}
     expect(objects["Service/alone"]).toBeUndefined();
   });
 
-  it("puts a service into the networks of the one it names, and warns about localhost", () => {
+  it("runs a service in the network of the one that it names", () => {
+    const offered = JSON.stringify(objects["Deployment/db"]).match(
+      /offer-network":"(db\.\w+)"/,
+    )?.[1];
+    expect(offered).toBeDefined();
     expect(objects["Deployment/side"]).toMatchObject(
-      annotated({ "sagong.dev/names": "shop_back=side,shop-side-#" }),
+      annotated({ "sagong.dev/names": "shop_back=", "sagong.dev/join-network": offered }),
     );
-    expect(losses).toEqual([expect.stringMatching(/^services.side.network_mode: .* localhost/)]);
+    expect(objects["Deployment/side"]).toMatchObject(pod({ affinity: { podAffinity: {} } }));
+    expect(objects["Service/side"]).toBeUndefined();
+    expect(losses).toEqual([]);
+  });
+
+  it("follows a chain to the machine's network, and warns about a foreign container", () => {
+    const other = imported(`
+services:
+  a: {image: x, network_mode: host, container_name: first}
+  b: {image: x, network_mode: "container:first"}
+  c: {image: x, network_mode: "service:b"}
+  d: {image: x, network_mode: "container:elsewhere"}
+`);
+    expect(other.objects["Deployment/c"]).toMatchObject(pod({ hostNetwork: true }));
+    expect(other.losses).toEqual([
+      "services.d.network_mode: container:elsewhere is not part of the project: the service runs in the default network",
+    ]);
   });
 });

@@ -21,10 +21,9 @@ import { ImportError } from "../source/import-error.js";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import { isSourceList } from "../source/source-tree.js";
 import type { PodSettings, WorkloadNetwork } from "../workload.js";
-import type { ComposeContext, NamedService } from "./compose-context.js";
+import type { ComposeContext } from "./compose-context.js";
 import { type Membership, networksOf } from "./service-networks.js";
-
-type Service = Pick<NamedService, "name" | "label" | "service">;
+import { networkOwners, type Service, sharingAnnotations } from "./shared-network.js";
 
 /** The address in `extra_hosts` that stands for the machine. */
 const GATEWAY = "host-gateway";
@@ -36,19 +35,26 @@ export function workloadNetworks(
   services: readonly Service[],
   context: ComposeContext,
 ): ReadonlyMap<string, WorkloadNetwork> {
-  const networks = networksOf(services, context);
+  const owners = networkOwners(services);
+  const networks = networksOf(services, owners, context);
   const objectNames = new ObjectNames();
   for (const { label } of services) objectNames.take(label, label);
   return new Map(
     services.map((one) => {
       const own = networks.get(one.name);
+      const owner = owners.get(one);
       const isApart = ({ name }: Service): boolean =>
         networks.get(name)?.every((other) => !own?.some((mine) => mine.name === other.name)) ===
         true;
       // A service without any network is stopped by its own policy.
       const others = services.filter(({ name }) => networks.get(name)?.length !== 0);
       const network: WorkloadNetwork = {
-        annotations: annotationsOf(one, own, context),
+        annotations: {
+          ...(owner ? joinedAnnotations(one, owner, own) : annotationsOf(one, own, context)),
+          ...sharingAnnotations(one, owners, context),
+        },
+        pod: podOf(owner, own),
+        isJoined: owner !== undefined,
         publicName: objectNames.take(`${one.label.slice(0, 56)}-public`, `ports of ${one.label}`),
         reach: reachOf(own),
         separatedFrom: own ? others.filter(isApart).map(({ label }) => label) : [],
@@ -58,7 +64,7 @@ export function workloadNetworks(
   );
 }
 
-/** The fields of the pod that come from `hostname`, `extra_hosts` and `network_mode`. */
+/** The fields of the pod that come from `hostname` and `extra_hosts`. */
 export function namesSettings(service: Fields): PodSettings {
   const hostname = service.text("hostname");
   const hostAliases = extraHosts(service)
@@ -66,10 +72,46 @@ export function namesSettings(service: Fields): PodSettings {
     .map(({ ip, name }) => ({ ip, hostnames: [name.toLowerCase()] }));
   return {
     ...(hostname ? { hostname: dnsLabel(hostname) } : {}),
-    ...(service.text("network_mode") === "host"
-      ? { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" }
-      : {}),
     ...(hostAliases.length > 0 ? { hostAliases } : {}),
+  };
+}
+
+/** The fields of the pod that come from `network_mode`. */
+function podOf(
+  owner: Service | undefined,
+  networks: readonly Membership[] | undefined,
+): PodSettings {
+  if (!networks) return { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" };
+  if (!owner) return {};
+  const { hostAliases } = namesSettings(owner.service);
+  const labelSelector = { matchLabels: { app: owner.label } };
+  const sameNode = { labelSelector, topologyKey: "kubernetes.io/hostname" };
+  return {
+    ...(hostAliases ? { hostAliases } : {}),
+    affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [sameNode] } },
+  };
+}
+
+/** A service in the network of another one resolves the same peers, but has no names of its own. */
+function joinedAnnotations(
+  { service }: Service,
+  owner: Service,
+  networks: readonly Membership[] | undefined,
+): Readonly<Record<string, string>> {
+  if (!networks) return {};
+  const { remarks } = service;
+  const apart = `other clusters give it a network of its own, without the localhost and routes of ${owner.name}`;
+  remarks.note(service.at("network_mode"), apart);
+  for (const key of ["ports", "hostname", "links"].filter((one) => service.tree(one) !== undefined))
+    remarks.lose(service.at(key), `has no effect in the network of ${owner.name}: set it there`);
+  const gateways = extraHosts(owner.service).filter(({ ip }) => ip === GATEWAY);
+  const texts = {
+    [LINKS]: linksText(linksOf(owner.service)),
+    [HOST_GATEWAY]: gateways.map(({ name }) => name).join(","),
+  };
+  return {
+    [NAMES]: namesText(new Map(networks.map(({ name }) => [name, []]))),
+    ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== "")),
   };
 }
 

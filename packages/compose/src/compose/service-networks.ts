@@ -1,7 +1,8 @@
 /** Finds the networks of a project's services, and the services that cannot reach each other. Pure. */
 import { isPeerName, PEER_NAME_FORM } from "@sagong/api/types";
 import { Fields, unexpected } from "../source/fields.js";
-import type { ComposeContext, NamedService } from "./compose-context.js";
+import type { ComposeContext } from "./compose-context.js";
+import type { Service } from "./shared-network.js";
 
 export interface Network {
   /** The name that Docker gives it, such as `shop_default`. */
@@ -13,8 +14,6 @@ export interface Membership extends Network {
   /** The service's settings for this network. Undefined with `network_mode`. */
   readonly settings?: Fields;
 }
-
-type Service = Pick<NamedService, "name" | "service">;
 
 const NO_FIXED_ADDRESSES = "is chosen by the cluster: use the name of the service";
 const NETWORK_FIELDS: Readonly<Record<string, string>> = {
@@ -35,41 +34,20 @@ const MEMBERSHIP_FIELDS: Readonly<Record<string, string>> = {
 /** The networks of each service, by its name. Undefined for a service in the machine's network. */
 export function networksOf(
   services: readonly Service[],
+  owners: ReadonlyMap<Service, Service>,
   context: ComposeContext,
 ): ReadonlyMap<string, readonly Membership[] | undefined> {
-  const byName = new Map(services.map(({ name, service }) => [name, service]));
-  const find = (service: Fields, above: readonly Fields[]): readonly Membership[] | undefined => {
+  const find = ({ service }: Service): readonly Membership[] | undefined => {
     const mode = service.text("network_mode") ?? "";
     if (mode === "host") return undefined;
     if (mode === "none") return [];
+    if (mode === "bridge") return [{ name: mode, isInternal: false }];
     if (mode === "" || mode === "default") return ownNetworks(service, context);
-    if (!/^(?:service|container):/.test(mode))
-      return [{ name: bridgeName(mode), isInternal: false }];
-    const owner = mode.startsWith("service:")
-      ? byName.get(mode.slice("service:".length))
-      : undefined;
-    if (!owner || above.includes(owner)) return [readNetwork("default", context)];
-    return find(owner, [...above, service])?.map(({ name, isInternal }) => ({ name, isInternal }));
+    const text = `${mode} is not part of the project: the service runs in the default network`;
+    service.remarks.lose(service.at("network_mode"), text);
+    return [readNetwork("default", context)];
   };
-  for (const { service } of services) remarkOnMode(service);
-  return new Map(services.map(({ name, service }) => [name, find(service, [])]));
-}
-
-/** Any other `network_mode` is the name of a network. `bridge` is Docker's default network. */
-function bridgeName(mode: string): string {
-  return isPeerName(mode) ? mode : "bridge";
-}
-
-function remarkOnMode(service: Fields): void {
-  const mode = service.text("network_mode") ?? "";
-  if (/^(?:|default|host|none|bridge)$/.test(mode)) return;
-  const [, other] = /^(?:service|container):(.*)$/.exec(mode) ?? [];
-  service.remarks.lose(
-    service.at("network_mode"),
-    other === undefined
-      ? `${mode} is not joined: the service runs in the cluster's network`
-      : `the service gets a network of its own: it does not share localhost, ports or routes (such as a VPN) with ${other}`,
-  );
+  return new Map(services.map((one) => [one.name, find(owners.get(one) ?? one)]));
 }
 
 /** Networks with a higher priority come first. */

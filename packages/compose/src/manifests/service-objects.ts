@@ -25,9 +25,9 @@ export function servicesOf(workload: Workload, isStateful: boolean): readonly Ku
 /** As in Docker, names and published ports lead to the containers whether they are healthy or not. */
 function composeServices(
   { name, ports, routes }: Workload,
-  { publicName, reach }: WorkloadNetwork,
+  { publicName, reach, isJoined }: WorkloadNetwork,
 ): readonly Service[] {
-  if (reach === "nothing") return [];
+  if (reach === "nothing" || isJoined) return [];
   const isRouted = ({ number }: WorkloadPort): boolean =>
     routes.some(({ port }) => port === number);
   const inner = ports

@@ -127,6 +127,8 @@ function templateOf(workload: Workload, needs: WorkloadNeeds): PodTemplateSpec {
       // with other meanings.
       enableServiceLinks: false,
       ...pod,
+      ...workload.network?.pod,
+      ...(pod.affinity ? { affinity: { ...pod.affinity, ...workload.network?.pod.affinity } } : {}),
       containers: [{ ...container, ...(volumeMounts.length > 0 ? { volumeMounts } : {}) }],
       ...(volumes.size > 0 ? { volumes: [...volumes.values()] } : {}),
     },

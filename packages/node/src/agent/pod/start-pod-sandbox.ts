@@ -1,7 +1,7 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
 import { allContainers, qosClass, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { HOST_GATEWAY, HOSTNAME, NAMES } from "@sagong/api/types";
+import { HOST_GATEWAY, HOSTNAME, JOIN_NETWORK, NAMES, OFFER_NETWORK } from "@sagong/api/types";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import {
   type ContainerRuntime,
@@ -67,6 +67,8 @@ export async function startPodSandbox(
     hostname: pod.spec?.hostNetwork ? undefined : podHostname(pod, node),
     dns: dns.config,
     hasDockerDns: pod.metadata.annotations?.[NAMES] !== undefined,
+    offersNetwork: pod.metadata.annotations?.[OFFER_NETWORK],
+    joinsNetwork: pod.metadata.annotations?.[JOIN_NETWORK],
     runtimeHandler,
     sysctls: Object.fromEntries(
       (securityContext?.sysctls ?? []).map(({ name: key, value }) => [key, value]),

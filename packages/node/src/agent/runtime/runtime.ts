@@ -185,6 +185,10 @@ export interface PodSandboxConfig {
   readonly dns?: DnsConfig | undefined;
   /** Whether the first server of `dns` also answers at 127.0.0.11. Only in networks of our own runtimes. */
   readonly hasDockerDns?: boolean;
+  /** Name under which other pods of the namespace may join this pod's network. */
+  readonly offersNetwork?: string | undefined;
+  /** Name of the network in which the containers run. The pod's own address stays unused. */
+  readonly joinsNetwork?: string | undefined;
   /** Handler of the pod's RuntimeClass. Default: the runtime chooses. */
   readonly runtimeHandler?: string | undefined;
   /** Kernel settings for the pod's own namespaces, with the names of sysctl(8). */

@@ -10,7 +10,7 @@ import {
   Protocol,
   UserNamespace,
 } from "@sagong/api/gen/grpc/cri";
-import type { IdRange, PodSandboxConfig } from "../runtime.js";
+import { type IdRange, type PodSandboxConfig, RuntimeError } from "../runtime.js";
 import { keyValues, valueOf } from "./key-values.js";
 import { podLabels } from "./pod-labels.js";
 
@@ -37,6 +37,12 @@ type Protocol = (typeof Protocol)[keyof typeof Protocol];
 
 export function criSandboxConfig(config: PodSandboxConfig, place: SandboxPlace): CriSandboxConfig {
   const { name, namespace, uid, dns, hostname = "", portMappings = [], sysctls = {} } = config;
+  if (config.joinsNetwork !== undefined) {
+    throw new RuntimeError(
+      "SandboxError",
+      `sagong.dev/join-network is "${config.joinsNetwork}", but CRI runtimes cannot join the network of another pod: expected the runtime oci`,
+    );
+  }
   return CriSandboxConfig.create({
     metadata: { name, namespace, uid, attempt: place.attempt },
     hostname,

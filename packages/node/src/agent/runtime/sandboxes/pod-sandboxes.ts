@@ -16,6 +16,7 @@ import { type PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import { readIdMaps } from "@sagong/base/real";
 import type { PodNetwork, PodPlace } from "../network/pod-network.js";
 import { writeHostnameFile } from "./hostname-file.js";
+import { networkOwner } from "./network-owner.js";
 import { writeResolvConf } from "./resolv-file.js";
 import { openUserNamespace, removeUserNamespace } from "./user-namespace.js";
 
@@ -119,13 +120,13 @@ export class PodSandboxes {
   wrapCommand(id: string, command: readonly string[]): readonly string[] {
     const sandbox = this.#all.get(id);
     if (!sandbox) return command;
-    return this.#dependencies.network.wrapCommand(this.#place(sandbox), command);
+    return this.#dependencies.network.wrapCommand(this.#networkPlace(sandbox), command);
   }
 
   /** Path of the pod's network namespace. Undefined if it uses the machine's network. */
   networkNamespace(id: string): string | undefined {
     const sandbox = this.#all.get(id);
-    return sandbox && this.#dependencies.network.namespace(this.#place(sandbox));
+    return sandbox && this.#dependencies.network.namespace(this.#networkPlace(sandbox));
   }
 
   /** Path of the pod's user namespace. Undefined if it uses the machine's users. */
@@ -188,6 +189,11 @@ export class PodSandboxes {
 
   #place({ id, config }: PodSandbox): PodPlace {
     return { id, folder: this.folder(id), config };
+  }
+
+  /** The pod in whose network the containers run. */
+  #networkPlace(sandbox: PodSandbox): PodPlace {
+    return this.#place(networkOwner(sandbox, this.#all.values()));
   }
 
   #state(isReady: boolean): Pick<PodSandbox, "isReady"> {

@@ -1,0 +1,45 @@
+/** Converts `network_mode: service:NAME`, with which a service runs in the network of another. Pure. */
+import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/types";
+import { crc32c, encodeUtf8 } from "@sagong/base";
+import type { ComposeContext, NamedService } from "./compose-context.js";
+
+export type Service = Pick<NamedService, "name" | "label" | "service">;
+
+/** The service that has the network, for each service that joins one. Chains are followed. */
+export function networkOwners(services: readonly Service[]): ReadonlyMap<Service, Service> {
+  const next = ({ service }: Service): Service | undefined => {
+    const mode = service.text("network_mode");
+    if (!/^(?:service|container):./.test(mode ?? "")) return undefined;
+    return services.find(
+      (other) =>
+        mode === `service:${other.name}` ||
+        mode === `container:${other.service.text("container_name") ?? ""}`,
+    );
+  };
+  const owners = new Map<Service, Service>();
+  for (const start of services) {
+    const chain = [start];
+    let one = next(start);
+    for (; one && !chain.includes(one); one = next(one)) chain.push(one);
+    // A cycle has no owner.
+    if (!one && chain.length > 1) owners.set(start, chain.at(-1) ?? start);
+  }
+  return owners;
+}
+
+/**
+ * The network's name contains a checksum of the owner's settings. A change of them then replaces the
+ * other services, too, which would otherwise stay in the old pod's network.
+ */
+export function sharingAnnotations(
+  one: Service,
+  owners: ReadonlyMap<Service, Service>,
+  { project }: ComposeContext,
+): Readonly<Record<string, string>> {
+  const owner = owners.get(one) ?? [...owners.values()].find((other) => other === one);
+  if (!owner || owner.service.text("network_mode") === "host") return {};
+  const checksum = crc32c(encodeUtf8(JSON.stringify(project.services[owner.name])));
+  return {
+    [owner === one ? OFFER_NETWORK : JOIN_NETWORK]: `${owner.label}.${checksum.toString(16)}`,
+  };
+}
