@@ -2,7 +2,7 @@
  * Keeps the running app in sync with the files of its project. Copied files need no deployment.
  * Other changes that occur during a deployment are collected for the next deployment.
  */
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { isApiError, PODS } from "@sagong/api";
 import {
   type FileUpdate,
@@ -22,6 +22,8 @@ import type { CommandContext } from "../command-context.js";
 import { needsNamespace } from "../daemon/pod-networks.js";
 import { pullCommand } from "../images/pull.js";
 import { fullName } from "../images/run-builder.js";
+import { ignoreFiles } from "../images/services/build-files.js";
+import { BuildError } from "../images/services/run-build.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
 import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
@@ -32,9 +34,10 @@ import { namesObstacle } from "./names-obstacle.js";
 import { portWishes } from "./port-wishes.js";
 import type { App } from "./project-apps.js";
 import type { RunningApp } from "./running-app.js";
-import { copyPath, stagedPath } from "./watch/copy-path.js";
 import { stageFiles } from "./watch/prepare-shared-folders.js";
+import { recordStagedFiles, stagingKey, takeUnchangedFiles } from "./watch/reuse-staged-files.js";
 import { effectOf } from "./watch/sync-or-rebuild.js";
+import { syncPaths } from "./watch/sync-paths.js";
 import type { EndWatch } from "./watch/watch-path.js";
 import { type FileChange, initialPaths, watchRules, watchSources } from "./watch/watch-rules.js";
 
@@ -58,6 +61,11 @@ export interface LiveProjectOptions extends CommandContext {
   readonly deploy: (manifests: readonly Manifest[]) => Promise<readonly App[]>;
 }
 
+interface UpdateChoice {
+  /** Whether a failed build is only printed. A command that waits for the update must fail instead. */
+  readonly keepsOldImages: boolean;
+}
+
 /** Number of file names in a message. */
 const SHOWN_FILES = 3;
 /** Folder in the cluster's data folder with the files that containers share with this machine. */
@@ -71,9 +79,14 @@ export class LiveProject {
   readonly #prepared = new Map<string, string>();
   /** Services to build again. */
   readonly #toBuild = new Set<string>();
+  /** Services with a synced folder that has become a file, or the reverse. */
+  readonly #toMountAgain = new Set<string>();
   readonly #toRestart = new Set<string>();
   /** The files that were copied into the containers of each service. */
   readonly #updates = new Map<string, readonly FileUpdate[]>();
+  /** Changes during a build. The new image may lack them, so they are copied again. */
+  #copiedMeanwhile: FileChange[] | undefined;
+  #endWatch: EndWatch | undefined;
   #needsReload = false;
   #apps: readonly App[] = [];
   /** Number of the next folder for shared files. Containers of an earlier process have lower ones. */
@@ -92,9 +105,10 @@ export class LiveProject {
   /** Builds and deploys everything. */
   async start(): Promise<void> {
     const { dataDir, early, namespace } = this.#options;
-    emptyDevFolder(dataDir, SHARED, namespace);
+    const kept = this.#project.workloads.map(({ name }) => name);
+    emptyDevFolder(dataDir, SHARED, namespace, kept);
     claimDevFolder(dataDir, VOLUMES); // A folder of the user works too, but --reset leaves it.
-    await this.#prepareAll(this.#project.workloads, early);
+    await this.#prepareAll(this.#project.workloads, early, { keepsOldImages: false });
     await this.#deploy();
   }
 
@@ -117,8 +131,8 @@ export class LiveProject {
 
   /** Shows when the services are ready, and follows changes until the user stops the command. */
   async follow(): Promise<void> {
-    const { io, announce } = this.#options;
-    let endWatch = await this.#watch();
+    const { io, announce, early } = this.#options;
+    this.#watch(early.startedMs);
     try {
       for (let isAnnounced = false; ;) {
         await this.#reportErrors(async () => {
@@ -133,13 +147,7 @@ export class LiveProject {
         if (io.signal.aborted) return;
         this.#next = new AbortController();
         const callers = this.#reloads.splice(0);
-        const update = this.#update().then(async (hasOtherFiles) => {
-          if (!hasOtherFiles) return;
-          // The old watch ends last, so that no change is missed.
-          const endOld = endWatch;
-          endWatch = await this.#watch();
-          await endOld();
-        });
+        const update = this.#update({ keepsOldImages: callers.length === 0 });
         for (const tell of callers) tell(update);
         // Callers show the error themselves.
         await (callers.length > 0
@@ -148,7 +156,7 @@ export class LiveProject {
       }
     } finally {
       for (const tell of this.#reloads.splice(0)) tell(Promise.reject(new Error("the app stops")));
-      await endWatch();
+      this.#endWatch?.();
     }
   }
 
@@ -176,49 +184,56 @@ export class LiveProject {
     }
   }
 
-  /** Resolves with whether other files must be watched now. */
-  async #update(): Promise<boolean> {
+  async #update({ keepsOldImages }: UpdateChoice): Promise<void> {
     const { load, clock, io, progress, dataDir } = this.#options;
-    const [toBuild, toRestart, needsReload] = [
-      [...this.#toBuild],
-      [...this.#toRestart],
-      this.#needsReload,
-    ];
-    this.#toBuild.clear();
-    this.#toRestart.clear();
+    const needsReload = this.#needsReload;
     this.#needsReload = false;
     if (needsReload) this.#replaceProject(await load());
     io.signal.throwIfAborted();
     const { workloads } = this.#project;
     const changed = workloads.filter(
-      (one) => toBuild.includes(one.name) || this.#prepared.get(one.name) !== preparationOf(one),
+      (one) => this.#toBuild.has(one.name) || this.#prepared.get(one.name) !== preparationOf(one),
     );
     const builds = new ServiceBuilds(workloads, { io, clock, say: progress.say, dataDir });
-    await this.#prepareAll(changed, builds);
+    this.#copiedMeanwhile = [];
+    await this.#prepareAll(changed, builds, { keepsOldImages });
+    for (const { workload, rule, paths } of this.#copiedMeanwhile.splice(0))
+      this.#copy(workload, rule, paths);
+    this.#copiedMeanwhile = undefined;
     for (const { name } of workloads) {
       const known = this.#developments.get(name);
-      if (!known || !toRestart.includes(name)) continue;
+      if (!known || !this.#toRestart.delete(name)) continue;
       const restartedAt = new Date(clock.wallMs()).toISOString();
       const updates = this.#updates.get(name);
       const updatedFiles = updates && updatedFilesText(updates);
       this.#developments.set(name, { ...known, restartedAt, updatedFiles });
     }
     await this.#deploy();
-    return needsReload;
   }
 
-  /** Shows the warnings that the previous version of the files did not cause. */
+  /** Watches the files of the new version, and shows the warnings that are new. */
   #replaceProject(project: DevProject): void {
     const known = new Set(this.#project.warnings);
     this.#project = project;
+    this.#watch();
     for (const warning of project.warnings)
       if (!known.has(warning)) this.#options.progress.say(warning);
   }
 
-  async #prepareAll(workloads: readonly Workload[], builds: ServiceBuilds): Promise<void> {
+  async #prepareAll(workloads: readonly Workload[], builds: ServiceBuilds, { keepsOldImages }: UpdateChoice): Promise<void> {
     builds.start(workloads);
+    for (const { name } of workloads) this.#toBuild.delete(name);
+    const errors = new Set<string>();
     try {
-      for (const workload of workloads) await this.#prepare(workload, builds);
+      for (const workload of workloads) {
+        await this.#prepare(workload, builds).catch((error: unknown) => {
+          const hasOldImage = keepsOldImages && this.#developments.has(workload.name);
+          if (!(error instanceof BuildError) || !hasOldImage) throw error;
+          // The service keeps its old image, and the other services get their new ones.
+          if (!errors.has(error.message)) this.#options.progress.say(errorLine(error));
+          errors.add(error.message);
+        });
+      }
     } finally {
       await builds.close();
     }
@@ -233,19 +248,24 @@ export class LiveProject {
     const digest = build && image?.target.digest;
     const known = this.#developments.get(name);
     const preparation = preparationOf(workload);
-    const isSame = this.#prepared.get(name) === preparation;
+    const isSame = !this.#toMountAgain.delete(name) && this.#prepared.get(name) === preparation;
     if (isSame && known?.image === digest) return;
-    this.#prepared.set(name, preparation);
-    // Running containers keep their old folder. The new folder makes the cluster replace them.
-    const folder = join(dataDir, SHARED, namespace, name, String(this.#shared++));
     const withoutRoot = !shareImage && needsNamespace() && hasManyIds();
     const context = { store, image, signal: io.signal, withoutRoot };
     if (image) await shareImage?.(image, context);
-    const staged = await stageFiles(workload, { ...context, folder });
+    const parent = join(dataDir, SHARED, namespace, name);
+    const key = stagingKey(workload, { image, withoutRoot, dataDir });
+    const kept = known ? undefined : takeUnchangedFiles(parent, key);
+    // Running containers keep their old folder. The new folder makes the cluster replace them.
+    const folder = join(parent, String(this.#shared++));
+    const staged = kept ?? (await stageFiles(workload, { ...context, folder }));
     this.#developments.set(name, { image: digest, staged });
+    this.#prepared.set(name, preparation);
+    if (kept) return;
     for (const rule of workload.watch ?? []) {
       if (rule.initialSync) this.#copy(workload, rule, initialPaths(workload, rule, dataDir));
     }
+    recordStagedFiles(folder, key, staged);
   }
 
   /** Shows the download of an image. If it fails, the node tries again and explains it. */
@@ -273,33 +293,38 @@ export class LiveProject {
     await app.setApps(this.#apps, portWishes(this.#project));
   }
 
-  async #watch(): Promise<EndWatch> {
+  #watch(sinceMs?: number): void {
     const { clock, dataDir, progress, watchesFiles } = this.#options;
-    if (!watchesFiles) return () => Promise.resolve();
-    const common = { clock, dataDir, onError: progress.say };
+    if (!watchesFiles) return;
+    const common = { clock, dataDir, sinceMs, onError: progress.say };
     const { workloads, sources } = this.#project;
-    const ends = await Promise.all([
+    const patterns = workloads.flatMap(({ build }) => (build ? ignoreFiles(build) : []));
+    const ends = [
       ...watchRules(workloads, { ...common, onChange: (change) => this.#handleChange(change) }),
-      ...watchSources(sources, {
+      ...watchSources([...new Set([...sources, ...patterns])], {
         ...common,
         onChange: () => {
           this.#needsReload = true;
           this.#next.abort();
         },
       }),
-    ]);
-    return () => Promise.all(ends.map((end) => end()));
+    ];
+    // The old watch ends last, so that no change is missed.
+    this.#endWatch?.({ flushes: true });
+    this.#endWatch = (options) => ends.forEach((end) => end(options));
   }
 
   #handleChange({ workload, rule, paths }: FileChange): void {
     const { progress } = this.#options;
     const { name } = workload;
-    const outer = paths.filter((path) => !paths.some((one) => path.startsWith(`${one}/`)));
+    const all = new Set(paths);
+    const outer = paths.filter((path) => !all.has(dirname(path)));
     const what = outer.slice(0, SHOWN_FILES).map((path) => path || basename(rule.path));
     const more = outer.length > SHOWN_FILES ? ` and ${outer.length - SHOWN_FILES} more` : "";
     const { isCopied, next } = effectOf(rule);
     if (isCopied) {
       this.#copy(workload, rule, paths);
+      this.#copiedMeanwhile?.push({ workload, rule, paths });
       const files = `${what.join(", ")}${more}`;
       progress.say(`${name}: updated ${files}`);
       void this.#recordUpdate(name, files);
@@ -311,12 +336,15 @@ export class LiveProject {
   }
 
   /** Copies files to where the service's containers share them. */
-  #copy({ name }: Workload, { path, target = "" }: WatchRule, names: readonly string[]): void {
+  #copy({ name }: Workload, rule: WatchRule, paths: readonly string[]): void {
     const { staged = [] } = this.#developments.get(name) ?? {};
-    for (const one of names) {
-      const to = stagedPath(staged, join(target, one));
-      if (to !== undefined) copyPath(join(path, one), to);
-    }
+    const { needsNewMount, errors } = syncPaths(rule, staged, paths);
+    for (const error of errors.slice(0, SHOWN_FILES)) this.#options.progress.say(`${name}: ${error}`);
+    if (!needsNewMount || this.#toMountAgain.has(name)) return;
+    // Only a new image has the new kind of file at the place of the mount.
+    this.#toBuild.add(name);
+    this.#toMountAgain.add(name);
+    this.#next.abort();
   }
 
   /** Tells `sagong why` which files are new in the pods of a service. */

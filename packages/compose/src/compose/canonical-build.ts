@@ -14,7 +14,6 @@ export const SERVICE_PREFIX = "service:";
 
 const PAIRS = ["ssh", "additional_contexts"];
 
-/** The default context is added after the merge, so that it does not replace an earlier file's context. */
 export function canonicalBuild(
   tree: SourceTree,
   path: string,

@@ -51,11 +51,6 @@ export function imageOf(
   return { image, build };
 }
 
-/** Undefined if the service has no `build`. */
-export function buildContextOf(service: Fields): string | undefined {
-  return service.fields("build").text("context");
-}
-
 function imageName({ name, service }: Service, { project }: ComposeContext): string {
   // Empty if a variable is missing, which was already reported.
   return service.text("image") || `${project.name}-${name}`.toLowerCase();
@@ -73,7 +68,7 @@ function readBuild(
   if (dockerfile !== undefined && dockerfileText !== undefined)
     throw new ImportError(`${fields.path} has dockerfile and dockerfile_inline, expected only one`);
   const build: Build = {
-    context: buildContextOf(service) ?? context.project.folder,
+    context: fields.text("context") ?? context.project.folder,
     dockerfile,
     dockerfileText,
     tags: fields.texts("tags"),
@@ -142,7 +137,8 @@ function contextsOf(
     const name = value.slice(SERVICE_PREFIX.length);
     if (users.includes(name))
       throw new ImportError(`${at} needs its own image: ${[...users, name].join(" → ")}`);
-    const tree = entryOf(context.project.services, name);
+    const { services, inactiveServices } = context.project;
+    const tree = entryOf(services, name) ?? entryOf(inactiveServices, name);
     const named = { name, service: new Fields(tree, memberPath("services", name), build.remarks) };
     if (named.service.tree("build") === undefined)
       throw unexpected(at, value, "a service with build");

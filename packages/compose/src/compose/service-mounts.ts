@@ -13,7 +13,6 @@ import type { Mount, Storage } from "../workload.js";
 import { entriesOf } from "./canonical-service.js";
 import type { ComposeContext, NamedService } from "./compose-context.js";
 import { CLAIM_SIZE, namedStorage, scratchStorage } from "./project-volumes.js";
-import { buildContextOf } from "./service-build.js";
 import { fileMounts } from "./service-files.js";
 import { isLender, lendersOf } from "./volumes-from.js";
 
@@ -118,7 +117,7 @@ function volumeMount(volume: Fields, named: Service, context: ComposeContext): M
   if (type === "bind") {
     if (context.live && !mayCreate && context.files.kindOf(source) === undefined)
       throw unexpected(volume.at("source"), source, "an existing path: create_host_path is false");
-    const built = buildContextOf(named.service);
+    const built = named.service.fields("build").text("context");
     const binding = { ...context, at: volume.path, isReadOnly, isOfProject, built };
     const found = boundStorage(source, binding);
     return found ? { ...mount, ...bindOptions, ...found } : path;

@@ -113,15 +113,20 @@ export function claimDevFolder(dataDir: string, name: string): boolean {
   return true;
 }
 
-/** Removes a project's part from a folder of `sagong dev`. Throws `ClusterError` if it is the user's. */
-export function emptyDevFolder(dataDir: string, name: string, project: string): void {
+/**
+ * Empties a project's part of a folder of `sagong dev`, except for the entries `kept`. Throws
+ * `ClusterError` if the folder is the user's.
+ */
+export function emptyDevFolder(dataDir: string, name: string, project: string, kept: readonly string[] = []): void {
   const folder = join(dataDir, name);
   if (!claimDevFolder(dataDir, name)) {
     throw new ClusterError(
       `Cannot use ${folder}: Sagong needs this name for its own files; move the folder away, or choose another --data-dir`,
     );
   }
-  removeFolder(join(folder, project));
+  const part = join(folder, project);
+  for (const entry of existsSync(part) ? readdirSync(part) : [])
+    if (!kept.includes(entry)) removeFolder(join(part, entry));
 }
 
 function hasOwnText(dataDir: string, name: string): boolean {

@@ -3,9 +3,10 @@
  * file that is copied there appears immediately in all containers of the service, including those
  * that start later.
  */
-import { copyFileSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
+import { accessSync, chmodSync, constants, copyFileSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { hasCode } from "@sagong/base";
+import { ifPresent } from "./if-present.js";
 
 export interface StagedFiles {
   /** Path in the container that is mounted. */
@@ -19,7 +20,7 @@ export function stagedPath(staged: readonly StagedFiles[], path: string): string
   for (const { target, source } of staged) {
     const below = relative(target, path);
     if (below === "") return source;
-    if (!below.startsWith("..") && !below.startsWith("/")) return join(source, below);
+    if (below !== ".." && !below.startsWith("../")) return join(source, below);
   }
   return undefined;
 }
@@ -28,17 +29,31 @@ export function stagedPath(staged: readonly StagedFiles[], path: string): string
  * Makes `to` equal to `from`, or removes it if `from` does not exist. An existing file keeps its
  * inode, because the mount of a file refers to the inode.
  */
-export function copyPath(from: string, to: string): void {
-  const found = lstatSync(from, { throwIfNoEntry: false });
+export function copyPath(from: string, to: string, { isMounted = false } = {}): void {
+  const found = ifPresent(() => lstatSync(from));
   const there = lstatSync(to, { throwIfNoEntry: false });
   const isSameKind = there && found && kindOf(there) === kindOf(found);
-  if (there && (!isSameKind || there.isSymbolicLink())) rmSync(to, { recursive: true });
+  if (there && !isMounted && (!isSameKind || there.isSymbolicLink())) rmSync(to, { recursive: true });
   try {
     if (found?.isDirectory()) mkdirSync(to, { recursive: true });
     else if (found?.isSymbolicLink()) symlinkSync(readlinkSync(from), createParentFolder(to));
-    else if (found?.isFile()) copyFileSync(from, createParentFolder(to));
+    else if (found?.isFile()) copyFile(from, createParentFolder(to), isMounted);
   } catch (error) {
-    if (!hasCode(error, "ENOENT")) throw error; // Deleted in the meantime: the next change tells.
+    // A source that has changed in the meantime is reported again.
+    if (ifPresent(() => lstatSync(from))?.ctimeMs === found?.ctimeMs) throw error;
+  }
+}
+
+function copyFile(from: string, to: string, isMounted: boolean): void {
+  try {
+    copyFileSync(from, to);
+  } catch (error) {
+    if (!["EACCES", "EPERM", "ETXTBSY"].some((code) => hasCode(error, code))) throw error;
+    // The copy is read-only, belongs to a user of the container, or is a running program.
+    accessSync(from, constants.R_OK);
+    if (isMounted) chmodSync(to, 0o600);
+    else rmSync(to);
+    copyFileSync(from, to);
   }
 }
 

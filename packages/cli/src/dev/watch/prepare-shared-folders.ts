@@ -3,7 +3,7 @@
  * the image's files, and single mounted files.
  */
 import { execFileSync } from "node:child_process";
-import { chmodSync, existsSync, mkdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { Workload } from "@sagong/compose";
 import {
@@ -15,6 +15,7 @@ import {
 } from "@sagong/node/images";
 import { removeFolder } from "@sagong/orchestrator/parts";
 import { copyPath, type StagedFiles, stagedPath } from "./copy-path.js";
+import { ifPresent } from "./if-present.js";
 
 export interface StagingContext {
   readonly store: ImageStore;
@@ -38,7 +39,7 @@ export async function stageFiles(
     const place = join(folder, String(staged.length));
     if (file !== undefined) {
       const source = join(place, basename(target));
-      copyPath(file, source);
+      copyPath(realpathSync(file), source);
       staged.push({ target, source });
       continue;
     }
@@ -113,5 +114,5 @@ export function mountedPaths(mounts: Workload["mounts"]): readonly StagedFiles[]
 }
 
 export function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
+  return ifPresent(() => statSync(path))?.isFile() ?? false;
 }

@@ -3,7 +3,8 @@
  * image.
  */
 import { relative } from "node:path";
-import { isRemoteContext, type WatchRule, type Workload } from "@sagong/compose";
+import { type Build, isRemoteContext, type WatchRule, type Workload } from "@sagong/compose";
+import { dockerfilePath } from "../../images/services/build-files.js";
 import { isFile, mountedPaths } from "./prepare-shared-folders.js";
 
 export interface ChangeEffect {
@@ -38,14 +39,26 @@ export function rulesOf(
   const files = mountedPaths(mounts)
     .filter(({ source }) => isFile(source))
     .map(({ source, target }): WatchRule => ({ ...simple, path: source, target, action: "sync" }));
-  const context = build && !isRemoteContext(build.context) ? build.context : undefined;
-  const isLive = mounted.some((path) => context !== undefined && isWithin(context, path));
-  if (watch.length > 0 || context === undefined || isLive) return [...watch, ...files];
-  // Containers see changes in mounted folders without a new image, and may write there themselves.
-  const ignore = mounted
-    .filter((path) => isWithin(path, context))
-    .map((path) => relative(context, path));
-  return [{ ...simple, ignore, action: "rebuild", path: context }, ...files];
+  if (watch.length > 0 || !build) return [...watch, ...files];
+  if (mounted.some((path) => isWithin(build.context, path))) return files;
+  const rebuilds = [...new Set(buildPaths(build))]
+    .filter((path) => !mounted.some((folder) => isWithin(path, folder)))
+    .map((path): WatchRule => {
+      // Containers see changes in mounted folders without a new image, and may write there themselves.
+      const ignore = mounted.filter((one) => isWithin(one, path)).map((one) => relative(path, one));
+      return { ...simple, ignore, action: "rebuild", path };
+    });
+  return [...rebuilds, ...files];
+}
+
+/** The files and folders of this machine that a build reads. */
+function buildPaths(build: Build): readonly string[] {
+  const dockerfile = dockerfilePath(build);
+  return [
+    ...[build.context, ...Object.values(build.contexts)].filter((one) => !isRemoteContext(one)),
+    ...(dockerfile === undefined || isWithin(dockerfile, build.context) ? [] : [dockerfile]),
+    ...Object.values(build.serviceContexts).flatMap((one) => buildPaths(one.build)),
+  ];
 }
 
 export function isWithin(path: string, folder: string): boolean {

@@ -20,16 +20,17 @@ beforeEach(() => {
   dir = realpathSync(mkdtempSync(join(tmpdir(), "sagong-watch-")));
   watches = [];
 });
-afterEach(async () => {
-  for (const end of watches) await end();
+afterEach(() => {
+  for (const end of watches) end();
   rmSync(dir, { recursive: true });
 });
 
 /** Relative paths that were reported, each once. */
-async function watched(path: string): Promise<Set<string>> {
+function watched(path: string, sinceMs?: number): Set<string> {
   const seen = new Set<string>();
-  const watch = await watchPath(join(dir, path), {
+  const watch = watchPath(join(dir, path), {
     clock: realClock(),
+    sinceMs,
     isIgnored: (name) => name.split("/").includes("node_modules"),
     onChange: (paths) => paths.forEach((one) => seen.add(one)),
     onError: (sentence) => seen.add(sentence),
@@ -40,7 +41,7 @@ async function watched(path: string): Promise<Set<string>> {
 
 it("watchPath() reports files in new folders, even after those were replaced", async () => {
   mkdirSync(join(dir, "src"));
-  const seen = await watched("src");
+  const seen = watched("src");
   mkdirSync(join(dir, "src/a/b"), { recursive: true });
   writeFileSync(join(dir, "src/a/b/one"), "1");
   await expect.poll(() => [...seen]).toContain("a/b/one");
@@ -58,7 +59,7 @@ it("watchPath() reports files in new folders, even after those were replaced", a
 
 it("watchPath() follows a single file that an editor replaces, and no other files", async () => {
   writeFileSync(join(dir, "app.conf"), "1");
-  const seen = await watched("app.conf");
+  const seen = watched("app.conf");
   for (const text of ["2", "3"]) {
     seen.clear();
     writeFileSync(join(dir, "app.conf.new"), text);
@@ -67,8 +68,30 @@ it("watchPath() follows a single file that an editor replaces, and no other file
   }
 });
 
+it("watchPath() reports a file that appears in a new folder, or that changed before the watch", async () => {
+  const seen = watched("later/compose.override.yaml");
+  mkdirSync(join(dir, "later"));
+  writeFileSync(join(dir, "later/compose.override.yaml"), "");
+  await expect.poll(() => [...seen]).toEqual([""]);
+  const earlier = watched("later", 0);
+  await expect.poll(() => [...earlier]).toEqual(["compose.override.yaml"]);
+});
+
+it("watchPath() reports an error of its listener, and goes on", async () => {
+  const errors: string[] = [];
+  const onChange = (paths: readonly string[]): void => {
+    throw new Error(`cannot use ${paths.join()}`);
+  };
+  const onError = (sentence: string): void => void errors.push(sentence);
+  watches.push(watchPath(dir, { clock: realClock(), isIgnored: () => false, onChange, onError }));
+  for (const name of ["a", "b"]) {
+    writeFileSync(join(dir, name), "");
+    await expect.poll(() => errors.at(-1)).toBe(`Cannot watch ${dir}: cannot use ${name}`);
+  }
+});
+
 it("watchPath() does not look into ignored folders", async () => {
-  const seen = await watched(".");
+  const seen = watched(".");
   mkdirSync(join(dir, "node_modules/x"), { recursive: true });
   for (let i = 0; i < 100; i++) writeFileSync(join(dir, `node_modules/x/${i}`), "");
   writeFileSync(join(dir, "last"), "");
@@ -79,7 +102,7 @@ it("watchPath() does not look into ignored folders", async () => {
 it("watchPath() reports new permissions, symbolic links, and the last of two quick writes", async () => {
   const file = join(dir, "run");
   writeFileSync(file, "");
-  const seen = await watched(".");
+  const seen = watched(".");
   for (const [name, change] of [
     ["run", () => chmodSync(file, 0o755)],
     ["run", () => writeFileSync(file, "1")],

@@ -1,59 +1,200 @@
 /**
  * Watches a file, or a folder with all its subfolders. Changes that come together are reported
  * together. Folders may appear and vanish, the watched one included.
+ *
+ * An event only tells which path to look at. Two rules ensure that no change is lost:
+ * - A folder is watched before it is listed.
+ * - An event for a folder reports everything that was or is below it.
  */
-import { relative } from "node:path";
+import { type FSWatcher, lstatSync, readdirSync, realpathSync, statSync, watch } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { type Clock, errorText, hasCode, type Timer } from "@sagong/base";
-import { watch } from "chokidar";
+import { ifPresent } from "./if-present.js";
 
 /** A save is often several changes: an editor writes a new file, then renames it. */
 const TOGETHER_MS = 15;
+/** Linux drops events when 16,384 are waiting. After this many, all files count as changed. */
+const EVENTS_MAX = 8_000;
 
 export interface WatchPathOptions {
   readonly clock: Clock;
   /** Whether a relative path, and everything below it, is of no interest. */
   readonly isIgnored: (path: string) => boolean;
-  /** Receives relative paths; "" for the watched path itself. They may no longer exist. */
+  /**
+   * Receives relative paths, folders before their content; "" for the watched path itself. They may
+   * no longer exist.
+   */
   readonly onChange: (paths: readonly string[]) => void;
   readonly onError: (sentence: string) => void;
+  /** Files that were changed after this time, but before the watch began, are reported, too. */
+  readonly sinceMs?: number | undefined;
 }
 
-export type EndWatch = () => Promise<unknown>;
+/** With `flushes`, the changes that are still waiting are reported first. */
+export type EndWatch = (options?: { readonly flushes: boolean }) => void;
 
-/** Resolves when all folders are watched. `root` must be absolute. */
-export async function watchPath(
-  root: string,
-  { clock, isIgnored, onChange, onError }: WatchPathOptions,
-): Promise<EndWatch> {
-  const changed = new Set<string>();
-  let timer: Timer | undefined;
-  const report = (): void => {
-    const paths = [...changed];
-    changed.clear();
-    timer = undefined;
-    onChange(paths);
-  };
-  const watcher = watch(root, {
-    ignoreInitial: true,
-    followSymlinks: false,
-    // This option would delay deletions, and ignore some file names.
-    atomic: false,
-    ignored: (path) => path.startsWith(`${root}/`) && isIgnored(relative(root, path)),
-  });
-  watcher.on("all", (_event, path) => {
-    changed.add(relative(root, path));
-    timer ??= clock.schedule(TOGETHER_MS, report);
-  });
-  watcher.on("error", (error) => onError(`Cannot watch ${root}: ${reasonOf(error)}`));
-  await new Promise<void>((resolve) => watcher.once("ready", resolve));
-  return () => {
-    timer?.cancel();
-    return watcher.close();
-  };
+/** `root` must be absolute. It may be a symbolic link. Links below it are not followed. */
+export function watchPath(root: string, options: WatchPathOptions): EndWatch {
+  const pathWatch = new PathWatch(root, options);
+  return ({ flushes } = { flushes: false }) => pathWatch.close(flushes);
 }
 
-function reasonOf(error: unknown): string {
-  return hasCode(error, "ENOSPC")
-    ? "the system's limit of watches is reached; raise it with sysctl fs.inotify.max_user_watches"
-    : errorText(error);
+interface Folder {
+  readonly watcher: FSWatcher;
+  readonly names: Set<string>;
+}
+
+class PathWatch {
+  readonly #root: string;
+  readonly #options: WatchPathOptions;
+  /** The watched folders, by relative path. */
+  readonly #folders = new Map<string, Folder>();
+  /** Watchers of the folders in which the root can appear or vanish. */
+  #above: readonly FSWatcher[] = [];
+  #hasRoot = false;
+  readonly #pending = new Set<string>();
+  #events = 0;
+  #timer: Timer | undefined;
+  readonly #errors = new Set<string>();
+
+  constructor(root: string, options: WatchPathOptions) {
+    this.#root = root;
+    this.#options = options;
+    const { sinceMs } = options;
+    const found = new Set<string>();
+    this.#guard(() => this.#refresh("", found));
+    if (sinceMs === undefined) return;
+    this.#guard(() => {
+      for (const path of found) {
+        const stats = ifPresent(() => lstatSync(join(root, path)));
+        if (stats && !stats.isDirectory() && stats.ctimeMs > sinceMs) this.#schedule(path);
+      }
+    });
+  }
+
+  close(flushes: boolean): void {
+    this.#timer?.cancel();
+    if (flushes) this.#report();
+    for (const watcher of [...this.#above, ...this.#forget("", new Set())]) watcher.close();
+  }
+
+  #schedule(path: string): void {
+    if (++this.#events > EVENTS_MAX) this.#pending.add("");
+    else if (path === "" || !this.#options.isIgnored(path)) this.#pending.add(path);
+    this.#timer ??= this.#options.clock.schedule(TOGETHER_MS, () => this.#report());
+  }
+
+  #report(): void {
+    const pending = [...this.#pending].toSorted();
+    this.#pending.clear();
+    this.#events = 0;
+    this.#timer = undefined;
+    const changed = new Set<string>();
+    for (const path of pending)
+      if (!changed.has(path)) this.#guard(() => this.#refresh(path, changed));
+    if (changed.size > 0) this.#guard(() => this.#options.onChange([...changed].toSorted()));
+  }
+
+  /** Looks at a path again, and adds what was or is there to `changed`. */
+  #refresh(path: string, changed: Set<string>): void {
+    // The old watchers end last, so that a folder which stays is always watched.
+    const old = [...this.#forget(path, changed), ...(path === "" ? this.#above : [])];
+    try {
+      if (path === "") this.#refreshRoot(changed);
+      else this.#refreshEntry(path, changed);
+    } finally {
+      for (const watcher of old) watcher.close();
+    }
+  }
+
+  #refreshRoot(changed: Set<string>): void {
+    const real = ifPresent(() => realpathSync(this.#root)) ?? this.#root;
+    this.#above = [...new Set([this.#root, real])].flatMap((path) => this.#watchAbove(path) ?? []);
+    const stats = ifPresent(() => statSync(this.#root));
+    if (stats || this.#hasRoot) changed.add("");
+    this.#hasRoot = stats !== undefined;
+    if (stats?.isDirectory()) this.#addFolder("", changed);
+  }
+
+  #refreshEntry(path: string, changed: Set<string>): void {
+    const names = this.#folders.get(path.includes("/") ? dirname(path) : "")?.names;
+    if (!names) return; // Reported with its folder, which is gone.
+    const stats = ifPresent(() => lstatSync(join(this.#root, path)));
+    const wasThere = names.delete(basename(path));
+    if (stats || wasThere) changed.add(path);
+    if (stats) names.add(basename(path));
+    if (stats?.isDirectory()) this.#addFolder(path, changed);
+  }
+
+  #addFolder(path: string, changed: Set<string>): void {
+    const absolute = join(this.#root, path);
+    const watcher = this.#open(absolute, (name) => this.#schedule(name ? join(path, name) : path));
+    if (!watcher) return;
+    const names = new Set<string>();
+    this.#folders.set(path, { watcher, names });
+    for (const entry of ifPresent(() => readdirSync(absolute, { withFileTypes: true })) ?? []) {
+      const below = join(path, entry.name);
+      if (this.#options.isIgnored(below)) continue;
+      names.add(entry.name);
+      changed.add(below);
+      if (entry.isDirectory()) this.#guard(() => this.#addFolder(below, changed));
+    }
+  }
+
+  /** Adds the known content of a folder to `changed`. Returns its watchers, which are still open. */
+  #forget(path: string, changed: Set<string>): readonly FSWatcher[] {
+    const folder = this.#folders.get(path);
+    if (!folder) return [];
+    this.#folders.delete(path);
+    const below = [...folder.names].map((name) => join(path, name));
+    for (const one of below) changed.add(one);
+    return [folder.watcher, ...below.flatMap((one) => this.#forget(one, changed))];
+  }
+
+  /** Watches the nearest folder above `path` that exists. */
+  #watchAbove(path: string): FSWatcher | undefined {
+    const parent = dirname(path);
+    if (parent === path) return undefined;
+    const isFolder = (): boolean => ifPresent(() => statSync(parent))?.isDirectory() ?? false;
+    if (!isFolder()) {
+      const watcher = this.#watchAbove(parent);
+      if (isFolder()) this.#schedule(""); // Created in the meantime.
+      return watcher;
+    }
+    // An event with the folder's own name means that it was removed or renamed.
+    const names = [basename(path), basename(parent), null];
+    const watcher = this.#open(parent, (name) => names.includes(name) && this.#schedule(""));
+    return watcher ?? (isFolder() ? undefined : this.#watchAbove(parent));
+  }
+
+  /** Undefined if the folder is gone, or cannot be watched. */
+  #open(folder: string, onEvent: (name: string | null) => unknown): FSWatcher | undefined {
+    try {
+      return ifPresent(() => watch(folder, (_kind, name) => void onEvent(name)))?.on(
+        "error",
+        (error) => this.#reportError(error),
+      );
+    } catch (error) {
+      this.#reportError(error);
+      return undefined;
+    }
+  }
+
+  /** No error ends the watch, or the command. */
+  #guard(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#reportError(error);
+    }
+  }
+
+  #reportError(error: unknown): void {
+    const reason = hasCode(error, "ENOSPC")
+      ? "the system's limit of watches is reached; raise it with sysctl fs.inotify.max_user_watches"
+      : errorText(error);
+    if (this.#errors.has(reason)) return;
+    this.#errors.add(reason);
+    this.#options.onError(`Cannot watch ${this.#root}: ${reason}`);
+  }
 }

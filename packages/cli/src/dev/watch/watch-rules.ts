@@ -3,7 +3,7 @@
  * matches.
  */
 import { existsSync, readdirSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join, resolve } from "node:path";
 import type { Clock } from "@sagong/base";
 import type { WatchRule, Workload } from "@sagong/compose";
 import { FilePatterns } from "../../images/file-patterns.js";
@@ -25,13 +25,15 @@ export interface WatchRulesOptions {
   readonly dataDir: string;
   readonly onChange: (change: FileChange) => void;
   readonly onError: (sentence: string) => void;
+  /** Changes after this time count, even if they were made before the watch began. */
+  readonly sinceMs?: number | undefined;
 }
 
 /** Starts a watch for each rule. */
 export function watchRules(
   workloads: readonly Workload[],
-  { clock, dataDir, onChange, onError }: WatchRulesOptions,
-): readonly Promise<EndWatch>[] {
+  { dataDir, onChange, ...common }: WatchRulesOptions,
+): readonly EndWatch[] {
   const mounted = workloads.flatMap(({ mounts }) =>
     mountedPaths(mounts).map(({ source }) => source),
   );
@@ -39,8 +41,7 @@ export function watchRules(
     rulesOf(workload, mounted).map((rule) => {
       const filter = ruleFilter(workload, rule, dataDir);
       return watchPath(rule.path, {
-        clock,
-        onError,
+        ...common,
         isIgnored: filter.isIgnored,
         onChange: (all) => {
           const paths = all.filter(filter.isWanted);
@@ -77,23 +78,18 @@ export function initialPaths(
 export function watchSources(
   paths: readonly string[],
   {
-    clock,
     dataDir,
-    onChange,
-    onError,
+    ...common
   }: Omit<WatchRulesOptions, "onChange"> & {
     readonly onChange: () => void;
   },
-): readonly Promise<EndWatch>[] {
+): readonly EndWatch[] {
   const ignored = new FilePatterns(ALWAYS_IGNORED);
   return paths
-    .filter((path) => existsSync(dirname(path)))
     .map((path) =>
-      watchPath(path, {
-        clock,
-        onError,
-        onChange,
-        isIgnored: (name) => ignored.matches(name) || join(path, name) === dataDir,
+      watchPath(resolve(path), {
+        ...common,
+        isIgnored: (name) => ignored.matches(name) || resolve(path, name) === dataDir,
       }),
     );
 }

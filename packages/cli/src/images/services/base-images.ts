@@ -11,7 +11,7 @@ export const IMAGE_CONTEXT = "docker-image://";
 
 const VARIABLE = /\$(?:(\w+)|\{(\w+)(?::([-+])([^${}]*))?\})/g;
 
-export function baseImages(build: Build, dockerfile: string | undefined): BaseImages {
+export function baseImages(build: Pick<Build, "args" | "contexts" | "serviceContexts">, dockerfile: string | undefined): BaseImages {
   const { contexts, serviceContexts } = build;
   const read = dockerfile === undefined ? [] : readReferences(dockerfile, build);
   const own = read.filter((name) => !(name in contexts) && !(name in serviceContexts));
@@ -47,7 +47,7 @@ function shortName(name: string): string {
 }
 
 /** A name keeps its `$` if the value of a variable is not known. */
-function readReferences(dockerfile: string, { args }: Build): readonly string[] {
+function readReferences(dockerfile: string, { args }: Pick<Build, "args">): readonly string[] {
   const variables = new Map<string, string>();
   const expand = (word: string): string =>
     word

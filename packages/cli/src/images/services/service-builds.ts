@@ -14,6 +14,8 @@ import { updateImage } from "./update-image.js";
 export interface ServiceBuildsOptions extends BuildContext {
   /** Whether images are built even without a change. */
   readonly isForced?: boolean | undefined;
+  /** Default: the image store of this machine. */
+  readonly storeFolder?: string | undefined;
 }
 
 /** Number of builds at a time. Steps often wait for downloads, so small machines run several, too. */
@@ -21,6 +23,8 @@ const BUILDS_MAX = Math.min(Math.max(availableParallelism(), 4), 8);
 
 /** One round of builds: each image is examined and built at most once. */
 export class ServiceBuilds {
+  /** Files that change after this time may be missing from the images. */
+  readonly startedMs: number;
   readonly #options: ServiceBuildsOptions;
   readonly #planned: readonly PlannedBuild[];
   readonly #started = new Map<PlannedBuild, Promise<NamedImage["target"]>>();
@@ -30,6 +34,7 @@ export class ServiceBuilds {
   #builderImages: Promise<readonly BuilderImage[]> | undefined;
 
   constructor(workloads: readonly Workload[], options: ServiceBuildsOptions) {
+    this.startedMs = options.clock.wallMs();
     const signal = AbortSignal.any([options.io.signal, this.#ending.signal]);
     this.#options = { ...options, io: { ...options.io, signal } };
     this.#planned = planBuilds(workloads, readDockerfile);
@@ -71,14 +76,14 @@ export class ServiceBuilds {
   }
 
   async #updateInTurn(planned: PlannedBuild): Promise<NamedImage["target"]> {
-    const { io, clock, isForced = false } = this.#options;
+    const { io, clock, isForced = false, storeFolder = defaultStoreFolder(io.env) } = this.#options;
     if (this.#running < BUILDS_MAX) this.#running++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
       io.signal.throwIfAborted();
       return await updateImage(planned, {
         ...this.#options,
-        store: await ImageStore.open(defaultStoreFolder(io.env), clock),
+        store: await ImageStore.open(storeFolder, clock),
         isForced,
         isBase: this.#planned.some((one) => findNeededBuilds(one, [planned]).length > 0),
         listBuilderImages: () => (this.#builderImages ??= this.#listBuilderImages()),

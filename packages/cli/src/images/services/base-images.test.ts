@@ -1,0 +1,39 @@
+import { expect, it } from "vitest";
+import { baseImages, hasBindMounts, isSameImage } from "./base-images.js";
+
+const BUILD = {
+  args: [{ name: "TAG", value: "22", isSecret: false }],
+  contexts: { os: "docker-image://alpine:3" },
+  serviceContexts: {},
+};
+
+it("finds the images that a Dockerfile reads, but no stages or contexts", () => {
+  const dockerfile = `ARG TAG=20
+ARG KIND
+# FROM comment
+from --platform=$BUILDPLATFORM \\
+  node:\${TAG}-\${KIND:-slim} AS Build
+FROM os
+COPY --from=build /a /a
+COPY --from=0 /a /a
+COPY --chown=1 --from=tools:1 /b /b
+RUN --mount=type=bind,from=data,target=/d ls
+FROM scratch`;
+  const names = ["node:22-slim", "tools:1", "data", "alpine:3"];
+  expect(baseImages(BUILD, dockerfile)).toEqual({ names, isComplete: true });
+});
+
+it("says if it cannot tell a base image", () => {
+  expect(baseImages(BUILD, "ARG A=a.b\nFROM ${A%.*}").isComplete).toBe(false);
+});
+
+it("compares names without the registries that builders add", () => {
+  expect(isSameImage("base", "localhost/base:latest")).toBe(true);
+  expect(isSameImage("node:22", "docker.io/library/node:22")).toBe(true);
+  expect(isSameImage("node:22", "node:20")).toBe(false);
+});
+
+it("tells mounts of files from those of caches and secrets", () => {
+  expect(hasBindMounts("RUN --mount=target=/src make")).toBe(true);
+  expect(hasBindMounts("RUN --mount=type=cache,target=/c --mount=id=a,type=secret a")).toBe(false);
+});

@@ -1,0 +1,192 @@
+import { execFileSync } from "node:child_process";
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { realClock } from "@sagong/base/real";
+import { importFiles } from "@sagong/compose";
+import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { diskFiles } from "../../import/disk-files.js";
+import { typeCommand } from "../../testing/type-command.js";
+import { imageCommand } from "../image-command.js";
+import { ServiceBuilds } from "./service-builds.js";
+
+let dir = "";
+/** Lines that the last round has printed. */
+let said: string[] = [];
+
+function write(name: string, text: string): void {
+  mkdirSync(dirname(join(dir, name)), { recursive: true });
+  writeFileSync(join(dir, name), text);
+}
+
+/** Installs a program that is called like a builder. Its builds run the script `during`. */
+function install(builder: string): void {
+  const script = `#!/bin/sh
+PATH=/usr/bin:/bin; cd ${dir}
+case $1 in
+images) cat images ;;
+build) all=$*; echo "$all" >>calls
+  while [ $# -gt 0 ]; do
+    case $1 in
+    --iidfile) echo id >"$2" ;;
+    --tag) echo "id localhost/$2:latest" >>images; sort -uo images images ;;
+    --file) cp "$2.dockerignore" patterns ;;
+    esac; shift
+  done
+  echo "STEP 1/1: FROM scratch"; . ./during ;;
+push) cp saved.tar "\${4#docker-archive:}" ;;
+save) while [ "$1" != --output ]; do shift; done; cp saved.tar "$2" ;;
+esac`;
+  rmSync(join(dir, "bin"), { recursive: true, force: true });
+  write(`bin/${builder}`, script);
+  write("bin/git", `#!/bin/sh\nPATH=${process.env["PATH"]} exec git "$@"`);
+  for (const name of [builder, "git"]) chmodSync(join(dir, "bin", name), 0o755);
+}
+
+beforeEach(async () => {
+  dir = mkdtempSync(join(tmpdir(), "sagong-builds-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  for (const name of ["during", "images", "shop/a.txt"]) write(name, "");
+  write("shop/Dockerfile", "FROM scratch");
+  const store = ["--store", join(dir, "source")];
+  const { signal } = new AbortController();
+  await typeCommand(imageCommand, ["build-from-folder", `${dir}/shop`, "a:1", ...store], signal);
+  await typeCommand(imageCommand, ["save", "a:1", "-o", `${dir}/saved.tar`, ...store], signal);
+  install("buildah");
+});
+
+/** Runs one round of builds. Resolves with the arguments of each build. */
+async function build(compose: string, { isForced = false, env = {} } = {}): Promise<string[]> {
+  write("calls", "");
+  write("shop/compose.yaml", compose);
+  said = [];
+  const paths = [join(dir, "shop/compose.yaml")];
+  const environment = { PATH: join(dir, "bin"), TMPDIR: dir, HOME: dir, ...env };
+  const { workloads } = importFiles({ paths, files: diskFiles(undefined), environment, profiles: [] });
+  let failure: unknown;
+  await typeCommand(
+    async (_args, io) => {
+      const builds = new ServiceBuilds(workloads, {
+        io,
+        clock: realClock(),
+        say: (line) => said.push(line),
+        dataDir: join(dir, "shop/.sagong"),
+        storeFolder: join(dir, "store"),
+        isForced,
+      });
+      await Promise.all(workloads.map((one) => builds.imageOf(one))).catch((e) => (failure = e));
+      await builds.close();
+      return 0;
+    },
+    [],
+    new AbortController().signal,
+    environment,
+  );
+  if (failure !== undefined) throw failure;
+  return readFileSync(join(dir, "calls"), "utf8").split("\n").slice(0, -1);
+}
+
+const WEB = "services: {web: {build: .}}";
+
+it("builds once for services with the same build, and shows the steps", async () => {
+  const calls = await build("services: {a: {build: .}, b: {build: .}, c: {build: {context: .}}}");
+  expect(calls).toEqual([expect.stringContaining("--tag shop-a --tag shop-b --tag shop-c")]);
+  expect(calls[0]).toContain("--format docker");
+  expect(said).toEqual([
+    "Building a, b, c: 1/1 FROM scratch",
+    expect.stringMatching(/^Building a, b, c … [\d.]+ s$/),
+  ]);
+});
+
+it("builds different images side by side", async () => {
+  // Each build waits for the start of the other one.
+  write("during", 'while [ "$(wc -l <calls)" -lt 2 ]; do sleep 0.02; done');
+  expect(await build("services: {a: {build: .}, b: {build: {target: b}}}")).toHaveLength(2);
+});
+
+it("builds only after a change of something that the build reads", async () => {
+  write("shop/.dockerignore", "*.log\n!keep.log\ncompose.yaml\nDockerfile\n");
+  write("shop/Dockerfile", "FROM base");
+  const steps: readonly (readonly [string, () => void, number])[] = [
+    ["first start", () => {}, 1],
+    ["no change", () => {}, 0],
+    ["same content", () => write("shop/a.txt", ""), 0],
+    ["ignored file", () => write("shop/a.log", "1"), 0],
+    ["data of the cluster", () => write("shop/.sagong/lock", "1"), 0],
+    ["exception", () => write("shop/keep.log", "1"), 1],
+    ["same size", () => write("shop/keep.log", "2"), 1],
+    ["mode", () => chmodSync(join(dir, "shop/a.txt"), 0o755), 1],
+    ["removed file", () => rmSync(join(dir, "shop/a.txt")), 1],
+    ["ignored Dockerfile", () => write("shop/Dockerfile", "FROM base\nUSER 1"), 1],
+    ["base image", () => write("images", "new localhost/base:latest\n"), 1],
+  ];
+  for (const [name, change, count] of steps) {
+    change();
+    expect({ name, count: (await build(WEB)).length }).toEqual({ name, count });
+  }
+  expect(readFileSync(join(dir, "patterns"), "utf8")).toMatch(/^\*\.log\n[^]*\n\.sagong$/);
+  expect(await build(WEB, { isForced: true })).toHaveLength(1);
+  expect(await build("services: {web: {build: {args: [A=1]}}}")).toHaveLength(1);
+});
+
+it("builds again if a file changed during the build, even if the change was undone", async () => {
+  write("during", "echo new >shop/a.txt");
+  await build(WEB);
+  write("during", "");
+  write("shop/a.txt", "");
+  expect(await build(WEB)).toHaveLength(1);
+});
+
+it("builds the image of another service first, and refuses a circle", async () => {
+  const compose = `services:
+  app: {build: {dockerfile_inline: FROM shop-web}}
+  web: {build: {additional_contexts: {base: "service:base"}}}
+  base: {build: {target: base}, profiles: [tools]}`;
+  const calls = await build(compose);
+  expect(calls.map((call) => /--tag (\S+)/.exec(call)?.[1])).toEqual(["shop-base", "shop-web", "shop-app"]);
+  expect(calls[1]).toContain("--build-context base=docker-image://shop-base");
+  expect(await build(compose)).toEqual([]);
+  write("shop/Dockerfile", "FROM shop-app");
+  await expect(build(compose)).rejects.toThrow("built from each other: app → web → ");
+});
+
+it("follows the branch of a Git repository", async () => {
+  const commit = (): void => {
+    const user = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
+    for (const words of [["-c", "init.defaultBranch=main", "init", "-q"], ["add", "."], [...user, "commit", "-qm", "Next"]])
+      execFileSync("git", words, { cwd: join(dir, "shop.git") });
+  };
+  write(".gitconfig", `[url "file://${dir}/"]\ninsteadOf = https://example.invalid/\n`);
+  write("shop.git/web/Dockerfile", "FROM scratch");
+  commit();
+  const compose = "services: {web: {build: 'https://example.invalid/shop.git#main:web'}}";
+  expect(await build(compose)).toEqual([expect.stringMatching(/\/git-0\/web$/)]);
+  expect(await build(compose)).toEqual([]);
+  write("shop.git/web/new", "");
+  commit();
+  expect(await build(compose)).toHaveLength(1);
+});
+
+it.each(["buildah", "podman", "docker"])("gives %s the settings, and hides secrets", async (name) => {
+  install(name);
+  write("shop/key", "first-line\nsecond-line\n");
+  write("during", 'echo "$NPM_TOKEN $SAGONG_BUILD_SECRET_0"; cat shop/key; exit 4');
+  const compose = `
+secrets: {a: {environment: A}, key: {file: key}}
+services:
+  web:
+    build: {args: [NPM_TOKEN, V=1], secrets: [a, key], ssh: [default], labels: [l=1], network: host,
+      extra_hosts: [db=10.0.0.1], shm_size: 1k, ulimits: {nofile: 9}, cache_from: [c:1], pull: true}`;
+  const env = { A: "from-variable", NPM_TOKEN: "from-argument" };
+  await expect(build(compose, { env })).rejects.toMatchObject({
+    exitCode: 4,
+    message: "cannot build web:\nSTEP 1/1: FROM scratch\n*** ***\n***\n***",
+  });
+  const call = readFileSync(join(dir, "calls"), "utf8");
+  expect(call).toContain(
+    `--build-arg NPM_TOKEN --build-arg V=1 --label l=1 --secret id=a,env=SAGONG_BUILD_SECRET_0 --secret id=key,src=${dir}/shop/key ` +
+      "--ssh default --network host --add-host db:10.0.0.1 --shm-size 1024 --ulimit nofile=9:9 " +
+      (name === "docker" ? "--cache-from c:1 --pull " : "--pull=always "),
+  );
+  expect(said.some((line) => line.includes("build.cache_from: is ignored"))).toBe(name !== "docker");
+});
