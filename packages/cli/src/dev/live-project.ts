@@ -220,7 +220,11 @@ export class LiveProject {
       if (!known.has(warning)) this.#options.progress.say(warning);
   }
 
-  async #prepareAll(workloads: readonly Workload[], builds: ServiceBuilds, { keepsOldImages }: UpdateChoice): Promise<void> {
+  async #prepareAll(
+    workloads: readonly Workload[],
+    builds: ServiceBuilds,
+    { keepsOldImages }: UpdateChoice,
+  ): Promise<void> {
     builds.start(workloads);
     for (const { name } of workloads) this.#toBuild.delete(name);
     const errors = new Set<string>();
@@ -339,7 +343,8 @@ export class LiveProject {
   #copy({ name }: Workload, rule: WatchRule, paths: readonly string[]): void {
     const { staged = [] } = this.#developments.get(name) ?? {};
     const { needsNewMount, errors } = syncPaths(rule, staged, paths);
-    for (const error of errors.slice(0, SHOWN_FILES)) this.#options.progress.say(`${name}: ${error}`);
+    for (const error of errors.slice(0, SHOWN_FILES))
+      this.#options.progress.say(`${name}: ${error}`);
     if (!needsNewMount || this.#toMountAgain.has(name)) return;
     // Only a new image has the new kind of file at the place of the mount.
     this.#toBuild.add(name);

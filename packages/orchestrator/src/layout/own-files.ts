@@ -117,7 +117,12 @@ export function claimDevFolder(dataDir: string, name: string): boolean {
  * Empties a project's part of a folder of `sagong dev`, except for the entries `kept`. Throws
  * `ClusterError` if the folder is the user's.
  */
-export function emptyDevFolder(dataDir: string, name: string, project: string, kept: readonly string[] = []): void {
+export function emptyDevFolder(
+  dataDir: string,
+  name: string,
+  project: string,
+  kept: readonly string[] = [],
+): void {
   const folder = join(dataDir, name);
   if (!claimDevFolder(dataDir, name)) {
     throw new ClusterError(

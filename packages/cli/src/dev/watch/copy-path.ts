@@ -3,7 +3,17 @@
  * file that is copied there appears immediately in all containers of the service, including those
  * that start later.
  */
-import { accessSync, chmodSync, constants, copyFileSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
+import {
+  accessSync,
+  chmodSync,
+  constants,
+  copyFileSync,
+  lstatSync,
+  mkdirSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { hasCode } from "@sagong/base";
 import { ifPresent } from "./if-present.js";
@@ -29,11 +39,16 @@ export function stagedPath(staged: readonly StagedFiles[], path: string): string
  * Makes `to` equal to `from`, or removes it if `from` does not exist. An existing file keeps its
  * inode, because the mount of a file refers to the inode.
  */
-export function copyPath(from: string, to: string, { isMounted = false } = {}): void {
+export function copyPath(
+  from: string,
+  to: string,
+  { isMounted = false }: { readonly isMounted?: boolean } = {},
+): void {
   const found = ifPresent(() => lstatSync(from));
   const there = lstatSync(to, { throwIfNoEntry: false });
   const isSameKind = there && found && kindOf(there) === kindOf(found);
-  if (there && !isMounted && (!isSameKind || there.isSymbolicLink())) rmSync(to, { recursive: true });
+  if (there && !isMounted && (!isSameKind || there.isSymbolicLink()))
+    rmSync(to, { recursive: true });
   try {
     if (found?.isDirectory()) mkdirSync(to, { recursive: true });
     else if (found?.isSymbolicLink()) symlinkSync(readlinkSync(from), createParentFolder(to));

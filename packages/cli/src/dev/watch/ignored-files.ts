@@ -57,7 +57,10 @@ function dockerIgnore({ build }: Workload, rule: WatchRule, dataDir: string): Ru
   const own = [dockerfilePath(build), ...ignoreFiles(build)];
   const isListed = (path: string): boolean => isWithin(path, context) && !own.includes(path);
   return {
-    isIgnored: (path) => isListed(path) && patterns.matchesAllOf(relative(context, path)) && !own.some((one) => one?.startsWith(`${path}/`)),
+    isIgnored: (path) =>
+      isListed(path) &&
+      patterns.matchesAllOf(relative(context, path)) &&
+      !own.some((one) => one?.startsWith(`${path}/`)),
     isWanted: (path) => !isListed(path) || !patterns.matches(relative(context, path)),
   };
 }

@@ -3,7 +3,14 @@
  * if their sources are the same, and if no container and no sync has changed them since.
  */
 import { createHash } from "node:crypto";
-import { lstatSync, readdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from "node:fs";
+import {
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { hasCode } from "@sagong/base";
 import type { Workload } from "@sagong/compose";
@@ -34,17 +41,26 @@ interface StagingSources {
 const RECORD = "staged.json";
 
 /** A digest of everything from which the files of a service are made. */
-export function stagingKey(workload: Workload, { image, withoutRoot, dataDir }: StagingSources): string {
+export function stagingKey(
+  workload: Workload,
+  { image, withoutRoot, dataDir }: StagingSources,
+): string {
   const copied = rulesOf(workload, [])
     .filter((rule) => rule.target !== undefined && (rule.initialSync || isFile(rule.path)))
-    .flatMap((rule) => initialPaths(workload, rule, dataDir).map((path) => join(realpathSync(rule.path), path)))
+    .flatMap((rule) =>
+      initialPaths(workload, rule, dataDir).map((path) => join(realpathSync(rule.path), path)),
+    )
     .flatMap((path) => ifPresent(() => ({ path, stats: lstatSync(path, { bigint: true }) })) ?? []);
   const { watch, mounts } = workload;
   const all = [image?.target.digest, withoutRoot, watch, mounts, digestOfStats(copied)];
   return createHash("sha256").update(JSON.stringify(all)).digest("hex");
 }
 
-export function recordStagedFiles(folder: string, key: string, staged: readonly StagedFiles[]): void {
+export function recordStagedFiles(
+  folder: string,
+  key: string,
+  staged: readonly StagedFiles[],
+): void {
   if (staged.length === 0) return;
   const record: StagingRecord = { key, folder, staged, stats: statsOf(folder) };
   const path = join(dirname(folder), RECORD);
@@ -53,12 +69,16 @@ export function recordStagedFiles(folder: string, key: string, staged: readonly 
 }
 
 /** Returns the files in the service's folder that can be used again, and deletes all others. */
-export function takeUnchangedFiles(parent: string, key: string): readonly StagedFiles[] | undefined {
+export function takeUnchangedFiles(
+  parent: string,
+  key: string,
+): readonly StagedFiles[] | undefined {
   const path = join(parent, RECORD);
   // The file is empty if the machine crashed before its content reached the disk.
   const text = ifPresent(() => readFileSync(path, "utf8")) || "{}";
   const { key: own, folder = "", stats, staged } = JSON.parse(text) as Partial<StagingRecord>; // This module has written it.
-  const isSame = own === key && dirname(folder) === parent && stats !== undefined && stats === statsOf(folder);
+  const isSame =
+    own === key && dirname(folder) === parent && stats !== undefined && stats === statsOf(folder);
   for (const name of ifPresent(() => readdirSync(parent)) ?? []) {
     const entry = join(parent, name);
     if (!isSame || (entry !== folder && entry !== path)) removeFolder(entry);

@@ -96,7 +96,7 @@ async function checkBurst(burst: Burst): Promise<void> {
         CHANGES[kind](join(root, path), join(root, other), String(at), root);
       } catch (error) {
         // The change does not fit the present files, such as a write below a file.
-        expect(error).toHaveProperty("syscall");
+        if (!(error instanceof Error && "syscall" in error)) throw error;
       }
       if (pauseMs >= 0) await (pauseMs === 0 ? nextTurn() : pause(pauseMs));
     }

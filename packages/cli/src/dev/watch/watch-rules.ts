@@ -85,11 +85,10 @@ export function watchSources(
   },
 ): readonly EndWatch[] {
   const ignored = new FilePatterns(ALWAYS_IGNORED);
-  return paths
-    .map((path) =>
-      watchPath(resolve(path), {
-        ...common,
-        isIgnored: (name) => ignored.matches(name) || resolve(path, name) === dataDir,
-      }),
-    );
+  return paths.map((path) =>
+    watchPath(resolve(path), {
+      ...common,
+      isIgnored: (name) => ignored.matches(name) || resolve(path, name) === dataDir,
+    }),
+  );
 }

@@ -11,7 +11,10 @@ export const IMAGE_CONTEXT = "docker-image://";
 
 const VARIABLE = /\$(?:(\w+)|\{(\w+)(?::([-+])([^${}]*))?\})/g;
 
-export function baseImages(build: Pick<Build, "args" | "contexts" | "serviceContexts">, dockerfile: string | undefined): BaseImages {
+export function baseImages(
+  build: Pick<Build, "args" | "contexts" | "serviceContexts">,
+  dockerfile: string | undefined,
+): BaseImages {
   const { contexts, serviceContexts } = build;
   const read = dockerfile === undefined ? [] : readReferences(dockerfile, build);
   const own = read.filter((name) => !(name in contexts) && !(name in serviceContexts));

@@ -62,7 +62,12 @@ async function build(compose: string, { isForced = false, env = {} } = {}): Prom
   said = [];
   const paths = [join(dir, "shop/compose.yaml")];
   const environment = { PATH: join(dir, "bin"), TMPDIR: dir, HOME: dir, ...env };
-  const { workloads } = importFiles({ paths, files: diskFiles(undefined), environment, profiles: [] });
+  const { workloads } = importFiles({
+    paths,
+    files: diskFiles(undefined),
+    environment,
+    profiles: [],
+  });
   let failure: unknown;
   await typeCommand(
     async (_args, io) => {
@@ -143,7 +148,11 @@ it("builds the image of another service first, and refuses a circle", async () =
   web: {build: {additional_contexts: {base: "service:base"}}}
   base: {build: {target: base}, profiles: [tools]}`;
   const calls = await build(compose);
-  expect(calls.map((call) => /--tag (\S+)/.exec(call)?.[1])).toEqual(["shop-base", "shop-web", "shop-app"]);
+  expect(calls.map((call) => /--tag (\S+)/.exec(call)?.[1])).toEqual([
+    "shop-base",
+    "shop-web",
+    "shop-app",
+  ]);
   expect(calls[1]).toContain("--build-context base=docker-image://shop-base");
   expect(await build(compose)).toEqual([]);
   write("shop/Dockerfile", "FROM shop-app");
@@ -153,7 +162,11 @@ it("builds the image of another service first, and refuses a circle", async () =
 it("follows the branch of a Git repository", async () => {
   const commit = (): void => {
     const user = ["-c", "user.name=Test", "-c", "user.email=test@example.com"];
-    for (const words of [["-c", "init.defaultBranch=main", "init", "-q"], ["add", "."], [...user, "commit", "-qm", "Next"]])
+    for (const words of [
+      ["-c", "init.defaultBranch=main", "init", "-q"],
+      ["add", "."],
+      [...user, "commit", "-qm", "Next"],
+    ])
       execFileSync("git", words, { cwd: join(dir, "shop.git") });
   };
   write(".gitconfig", `[url "file://${dir}/"]\ninsteadOf = https://example.invalid/\n`);
@@ -167,26 +180,31 @@ it("follows the branch of a Git repository", async () => {
   expect(await build(compose)).toHaveLength(1);
 });
 
-it.each(["buildah", "podman", "docker"])("gives %s the settings, and hides secrets", async (name) => {
-  install(name);
-  write("shop/key", "first-line\nsecond-line\n");
-  write("during", 'echo "$NPM_TOKEN $SAGONG_BUILD_SECRET_0"; cat shop/key; exit 4');
-  const compose = `
+it.each(["buildah", "podman", "docker"])(
+  "gives %s the settings, and hides secrets",
+  async (name) => {
+    install(name);
+    write("shop/key", "first-line\nsecond-line\n");
+    write("during", 'echo "$NPM_TOKEN $SAGONG_BUILD_SECRET_0"; cat shop/key; exit 4');
+    const compose = `
 secrets: {a: {environment: A}, key: {file: key}}
 services:
   web:
     build: {args: [NPM_TOKEN, V=1], secrets: [a, key], ssh: [default], labels: [l=1], network: host,
       extra_hosts: [db=10.0.0.1], shm_size: 1k, ulimits: {nofile: 9}, cache_from: [c:1], pull: true}`;
-  const env = { A: "from-variable", NPM_TOKEN: "from-argument" };
-  await expect(build(compose, { env })).rejects.toMatchObject({
-    exitCode: 4,
-    message: "cannot build web:\nSTEP 1/1: FROM scratch\n*** ***\n***\n***",
-  });
-  const call = readFileSync(join(dir, "calls"), "utf8");
-  expect(call).toContain(
-    `--build-arg NPM_TOKEN --build-arg V=1 --label l=1 --secret id=a,env=SAGONG_BUILD_SECRET_0 --secret id=key,src=${dir}/shop/key ` +
-      "--ssh default --network host --add-host db:10.0.0.1 --shm-size 1024 --ulimit nofile=9:9 " +
-      (name === "docker" ? "--cache-from c:1 --pull " : "--pull=always "),
-  );
-  expect(said.some((line) => line.includes("build.cache_from: is ignored"))).toBe(name !== "docker");
-});
+    const env = { A: "from-variable", NPM_TOKEN: "from-argument" };
+    await expect(build(compose, { env })).rejects.toMatchObject({
+      exitCode: 4,
+      message: "cannot build web:\nSTEP 1/1: FROM scratch\n*** ***\n***\n***",
+    });
+    const call = readFileSync(join(dir, "calls"), "utf8");
+    expect(call).toContain(
+      `--build-arg NPM_TOKEN --build-arg V=1 --label l=1 --secret id=a,env=SAGONG_BUILD_SECRET_0 --secret id=key,src=${dir}/shop/key ` +
+        "--ssh default --network host --add-host db:10.0.0.1 --shm-size 1024 --ulimit nofile=9:9 " +
+        (name === "docker" ? "--cache-from c:1 --pull " : "--pull=always "),
+    );
+    expect(said.some((line) => line.includes("build.cache_from: is ignored"))).toBe(
+      name !== "docker",
+    );
+  },
+);
