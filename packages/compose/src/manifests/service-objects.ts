@@ -22,7 +22,7 @@ export function servicesOf(workload: Workload, isStateful: boolean): readonly Ku
   return network ? composeServices(workload, network) : marathonServices(workload, isStateful);
 }
 
-/** As in Docker, names and published ports lead to the containers whether they are healthy or not. */
+/** Names and published ports lead to the containers whether they are healthy or not, as in Docker. */
 function composeServices(
   { name, ports, routes }: Workload,
   { publicName, reach, isJoined }: WorkloadNetwork,
