@@ -204,7 +204,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     writeFileSync(join(user.home, "extra.json"), JSON.stringify(EXTRA_POD));
     await sagong("apply -f extra.json");
     await sagong("create ingress api --rule='api.localhost/*=api:80'");
-    const nodePort = await sagong("get service web -o 'jsonpath={.spec.ports[0].nodePort}'");
+    const nodePort = await sagong("get service web-public -o 'jsonpath={.spec.ports[0].nodePort}'");
     for (const url of [`localhost:${nodePort}`, "api.localhost:10080/cgi-bin/starts"])
       await expect.poll(() => curl(url), PATIENT).toBe("1");
     await expect.poll(() => curl("localhost:28081/hosts"), PATIENT).toContain("extra");

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { container, imported, pod } from "../testing/imported.js";
 
+const LABEL = "sagong.dev/network-policy";
 const annotated = (annotations: object): object => ({
   spec: { template: { metadata: { annotations } } },
 });
@@ -103,7 +104,7 @@ services:
 networks: {front: , back: {internal: true}}
 `);
   const except = (...values: readonly string[]): object => ({
-    from: [{ podSelector: { matchExpressions: [{ key: "app", operator: "NotIn", values }] } }],
+    from: [{ podSelector: { matchExpressions: [{ key: LABEL, operator: "NotIn", values }] } }],
   });
 
   it("separates services that share no network, except at published ports", () => {
@@ -125,8 +126,11 @@ networks: {front: , back: {internal: true}}
 
   it("closes a service without a network in both directions", () => {
     expect(objects["NetworkPolicy/alone"]).toHaveProperty("spec", {
-      podSelector: { matchLabels: { app: "alone" } },
+      podSelector: { matchLabels: { [LABEL]: "alone" } },
       policyTypes: ["Ingress", "Egress"],
+    });
+    expect(objects["Deployment/alone"]).toMatchObject({
+      spec: { template: { metadata: { labels: { [LABEL]: "alone" } } } },
     });
     expect(objects["Service/alone"]).toBeUndefined();
   });

@@ -10,6 +10,14 @@ type PolicySpec = NonNullable<NetworkPolicy["spec"]>;
 /** Policies see the port of the DNS server, not of its Service. Sagong's own server has 10053. */
 const DNS_PORTS = [53, 10_053].flatMap((port) => [{ port, protocol: "UDP" }, { port }]);
 
+/** Policies select by a label of their own, because the pods of `sagong dev run` have no label `app`. */
+const POLICY_LABEL = "sagong.dev/network-policy";
+
+/** The labels that the workload's pods need for the policies. */
+export function policyLabels(workload: Workload): Readonly<Record<string, string>> {
+  return networkPolicyOf(workload).length > 0 ? { [POLICY_LABEL]: workload.name } : {};
+}
+
 export function networkPolicyOf(workload: Workload): readonly NetworkPolicy[] {
   const { name, network } = workload;
   if (!network) return [];
@@ -22,7 +30,7 @@ export function networkPolicyOf(workload: Workload): readonly NetworkPolicy[] {
       kind: "NetworkPolicy",
       metadata: { name },
       spec: {
-        podSelector: { matchLabels: { app: name } },
+        podSelector: { matchLabels: { [POLICY_LABEL]: name } },
         policyTypes: [...(ingress ? ["Ingress"] : []), ...(egress ? ["Egress"] : [])],
         ...(ingress?.length ? { ingress } : {}),
         ...(egress?.length ? { egress } : {}),
@@ -38,7 +46,7 @@ export function networkPolicyOf(workload: Workload): readonly NetworkPolicy[] {
 function ingressRules({ network, ports, routes }: Workload): PolicySpec["ingress"] {
   if (network?.reach === "nothing") return [];
   if (!network?.separatedFrom.length) return undefined;
-  const others = { key: "app", operator: "NotIn", values: network.separatedFrom };
+  const others = { key: POLICY_LABEL, operator: "NotIn", values: network.separatedFrom };
   const open = ports
     .filter((port) => port.servicePort === undefined)
     .filter(({ isPublic, number }) => isPublic || routes.some(({ port }) => port === number))

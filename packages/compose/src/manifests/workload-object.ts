@@ -17,6 +17,7 @@ import {
 import { ObjectNames } from "../source/object-names.js";
 import type { DataSet, Mount, Storage, Workload } from "../workload.js";
 import { claimTemplate } from "./data-objects.js";
+import { policyLabels } from "./network-policy.js";
 
 export interface WorkloadNeeds {
   /** Name of the Secret with its secret variables. */
@@ -119,7 +120,7 @@ function templateOf(workload: Workload, needs: WorkloadNeeds): PodTemplateSpec {
   const container = containerOf(workload, needs);
   return {
     metadata: {
-      labels: { app: name, ...labels },
+      labels: { app: name, ...labels, ...policyLabels(workload) },
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
     },
     spec: {

@@ -1,6 +1,13 @@
 /** The pod of `sagong dev run`. Pure. */
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { HEALTH_CHECK, NAMES, namesText, parseNames, RESTART_POLICY } from "@sagong/api/types";
+import {
+  HEALTH_CHECK,
+  NAMES,
+  namesText,
+  OFFER_NETWORK,
+  parseNames,
+  RESTART_POLICY,
+} from "@sagong/api/types";
 import { ONE_OFF_LABEL, SERVICE } from "../project-apps.js";
 
 export interface OneOff {
@@ -18,7 +25,7 @@ export interface OneOff {
 }
 
 /** Annotations that only make sense for the service's own containers. */
-const LEFT_OUT: readonly string[] = [HEALTH_CHECK, RESTART_POLICY];
+const LEFT_OUT: readonly string[] = [HEALTH_CHECK, OFFER_NETWORK, RESTART_POLICY];
 /** Leaves room for the end of a generated name. */
 const NAME_LENGTH_MAX = 50;
 
