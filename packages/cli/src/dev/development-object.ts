@@ -36,7 +36,13 @@ export function developmentObject(object: KubeObject, development: Development):
     ...(updatedFiles === undefined ? {} : { [UPDATED_FILES]: updatedFiles }),
   };
   const [container = { name: "" }, ...others] = pod.containers;
-  const mounts = staged.map(({ target }, at) => ({ name: `live-${at}`, mountPath: target }));
+  const isReadOnly = (path: string): boolean =>
+    container.volumeMounts?.some((one) => one.mountPath === path && one.readOnly) ?? false;
+  const mounts = staged.map(({ target }, at) => ({
+    name: `live-${at}`,
+    mountPath: target,
+    ...(isReadOnly(target) ? { readOnly: true } : {}),
+  }));
   const kept = (container.volumeMounts ?? []).filter(
     ({ mountPath }) => !staged.some(({ target }) => target === mountPath),
   );

@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import {
   chmodSync,
+  chownSync,
   existsSync,
   mkdirSync,
   realpathSync,
@@ -48,6 +49,8 @@ export async function stageFiles(
     if (file !== undefined) {
       const source = join(place, basename(target));
       copyPath(realpathSync(file), source);
+      const { uid, gid } = statSync(file);
+      if (process.geteuid?.() === 0) chownSync(source, uid, gid);
       staged.push({ target, source });
       continue;
     }
