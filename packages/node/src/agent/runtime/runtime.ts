@@ -293,7 +293,8 @@ export interface Mount {
   readonly image?: { readonly id: string; readonly subPath?: string | undefined } | undefined;
   /**
    * Fills an empty volume with the image's files at this path. With `once`, the volume outlives
-   * the pod and is not filled again after it was emptied. Needs `fillsVolumes`.
+   * the pod and is not filled again after it was emptied. `if-empty` only applies to a container's
+   * first attempt. Needs `fillsVolumes`.
    */
   readonly copyFromImage?: "once" | "if-empty";
 }

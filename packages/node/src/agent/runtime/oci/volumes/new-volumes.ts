@@ -81,6 +81,7 @@ export class NewVolumes {
     if (copyFromImage === undefined || !statSync(hostPath).isDirectory()) return false;
     const state = readVolumeState(hostPath, this.#nodeMark);
     if (state === "interrupted") return true;
+    if (copyFromImage === "if-empty") return state === "empty" && config.attempt === 0;
     const record = this.#records.read(hostPath);
     return record !== "filled" && (state === "empty" || isNewFor(record, config));
   }

@@ -1,0 +1,140 @@
+import { execFileSync } from "node:child_process";
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { realClock } from "@sagong/base/real";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { ContainerConfig, Mount } from "../../runtime.js";
+import { NewVolumes } from "./new-volumes.js";
+
+const canRun = process.getuid?.() === 0 || process.env["CI"] === "true";
+const FILES = ["index", "link", "sub"];
+
+describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, () => {
+  let dir: string;
+  let volumes: NewVolumes;
+
+  const write = (path: string, text = ""): void => {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+  };
+  const list = (path: string): readonly string[] => readdirSync(path).toSorted();
+  const accessOf = (path: string): string => {
+    const { uid, gid, mode } = statSync(path);
+    return `${uid}:${gid} ${(mode & 0o7777).toString(8)}`;
+  };
+  const newVolume = (): string => mkdtempSync(join(dir, "volume-"));
+  const prepare = (mount: Mount, more: Partial<ContainerConfig> = {}) => {
+    const config = { mounts: [mount], attempt: 0, ...more } as ContainerConfig;
+    const rootfs = { type: "layers", diff_ids: [] };
+    const own = { Volumes: { "/www/sub/": {}, "/www/missing": {} } };
+    const image = {
+      layers: [join(dir, "top"), join(dir, "base")],
+      config: { os: "linux", architecture: "", rootfs, config: own },
+    };
+    return volumes.prepare(config, image, join(dir, "pod"));
+  };
+  const fill = (hostPath: string, containerPath = "/www", more: Partial<ContainerConfig> = {}) =>
+    prepare({ hostPath, containerPath, readOnly: false, copyFromImage: "once" }, more);
+
+  beforeAll(() => {
+    dir = mkdtempSync(join(tmpdir(), "sagong-new-volumes-"));
+    const lifetime = { clock: realClock(), signal: new AbortController().signal };
+    volumes = new NewVolumes(join(dir, "node"), lifetime);
+    for (const name of ["index", "gone", "sub/program"]) write(join(dir, "base/www", name), "old");
+    chmodSync(join(dir, "base/www/sub/program"), 0o4755);
+    write(join(dir, "top/www/index"), "new");
+    write(join(dir, "outside/file"));
+    execFileSync("mknod", [join(dir, "top/www/gone"), "c", "0", "0"]);
+    symlinkSync("/etc", join(dir, "top/www/link"));
+    symlinkSync("/www", join(dir, "top/alias"));
+    symlinkSync(join(dir, "outside"), join(dir, "top/out"));
+    for (const name of ["db", "plain"]) mkdirSync(join(dir, "top", name));
+    for (const name of ["www", "www/index", "db"]) chownSync(join(dir, "top", name), 101, 102);
+    for (const name of ["www", "www/index", "db"]) chmodSync(join(dir, "top", name), 0o750);
+    chmodSync(join(dir, "top/plain"), 0o755);
+  });
+  afterAll(() => rmSync(dir, { recursive: true }));
+
+  it("copies the merged layers with owners and modes, for two containers at once", async () => {
+    const volume = newVolume();
+    const seen = await Promise.all([0, 1].map(() => fill(volume).then(() => list(volume))));
+    expect(seen).toEqual([FILES, FILES]);
+    expect(readFileSync(join(volume, "index"), "utf8")).toBe("new");
+    expect(readlinkSync(join(volume, "link"))).toBe("/etc");
+    const access = ["", "index", "sub/program"].map((name) => accessOf(join(volume, name)));
+    expect(access).toEqual(["101:102 750", "101:102 750", "0:0 4755"]);
+  });
+
+  it("fills a volume only once, and never one with older data", async () => {
+    const [emptied, used] = [newVolume(), newVolume()];
+    await fill(emptied);
+    for (const name of FILES) rmSync(join(emptied, name), { recursive: true });
+    write(join(used, "data"));
+    for (const volume of [emptied, used]) await fill(volume, "/www", { podCreatedAtMs: 0 });
+    expect([list(emptied), list(used)]).toEqual([[], ["data"]]);
+  });
+
+  it("fills a volume that an earlier pod of the same deployment has written to", async () => {
+    const volume = newVolume();
+    await fill(volume, "/missing");
+    write(join(volume, "index"), "mine");
+    await fill(volume, "/www", { podCreatedAtMs: Date.now() + 60_000 });
+    expect(list(volume)).toEqual(["index"]);
+    await fill(volume, "/www", { podCreatedAtMs: 0 });
+    expect(list(volume)).toEqual(FILES);
+    expect(readFileSync(join(volume, "index"), "utf8")).toBe("mine");
+  });
+
+  it("gives the owner of an empty folder, unless a container has chosen one", async () => {
+    const [fresh, owned, opened] = [newVolume(), newVolume(), newVolume()];
+    chownSync(owned, 7, 7);
+    chmodSync(opened, 0o777);
+    await Promise.all([fill(fresh, "/db"), fill(owned, "/db"), fill(opened, "/plain")]);
+    expect([fresh, owned, opened].map(accessOf)).toEqual(["101:102 750", "7:7 700", "0:0 777"]);
+  });
+
+  it("completes a copy that was interrupted", async () => {
+    const volume = newVolume();
+    write(join(volume, "moved"));
+    write(join(volume, ".sagong-copied/left"));
+    await fill(volume);
+    expect(list(volume)).toEqual(["left", "moved"]);
+  });
+
+  it("follows links only within the image, and none in the volume", async () => {
+    const [aliased, linked, planted] = [newVolume(), newVolume(), newVolume()];
+    await fill(aliased, "/alias");
+    await fill(linked, "/out");
+    expect([list(aliased), list(linked)]).toEqual([FILES, []]);
+    symlinkSync(join(dir, "outside"), join(planted, ".sagong-copied"));
+    await expect(fill(planted)).rejects.toThrow("cannot copy the image's files");
+    expect(list(join(dir, "outside"))).toEqual(["file"]);
+  });
+
+  it("drops setuid bits for a container that may not gain privileges", async () => {
+    const volume = newVolume();
+    await fill(volume, "/www", { security: { noNewPrivileges: true } });
+    expect(accessOf(join(volume, "sub/program"))).toBe("0:0 755");
+  });
+
+  it("keeps the files of the image's VOLUME visible below a mount", async () => {
+    const mount = { hostPath: newVolume(), containerPath: "/www", readOnly: false };
+    expect(await prepare(mount)).toEqual([mount]);
+    const [, added, ...rest] = await prepare(mount, { keepsImageVolumes: true });
+    expect([added?.containerPath, rest]).toEqual(["/www/sub", []]);
+    expect(list(added?.hostPath ?? "")).toEqual(["program"]);
+  });
+});
