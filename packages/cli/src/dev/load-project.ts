@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, extname, join, resolve } from "node:path";
 import { type Manifest, ObjectError, parseManifests, readManifest } from "@sagong/client/objects";
 import {
+  dnsLabel,
   COMPOSE_NAMES,
   importFiles,
   NoComposeFileError,
@@ -16,6 +17,7 @@ import { diskFiles } from "../import/disk-files.js";
 import { remarkLine } from "../import/remark-line.js";
 import { readManifests } from "../objects/manifests/read-manifests.js";
 import { CommandError, throwAll } from "../objects/session/errors.js";
+import { findProjectVolume, listProjects } from "./projects/project-records.js";
 import { runForOutput } from "../run-for-output.js";
 import type { Io } from "../terminal.js";
 
@@ -139,7 +141,15 @@ function composeProject(
     profiles,
     projectName,
     envFiles,
-    live: { volumesFolder: join(dataDir, VOLUMES), volumeName },
+    live: {
+      volumesFolder: join(dataDir, VOLUMES),
+      volumeName,
+      findVolume: (name) =>
+        // A folder with this very name may have data from before projects had separate volumes.
+        existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
+          ? undefined
+          : findProjectVolume(name, listProjects(dataDir)),
+    },
   });
   const [source = ""] = project.files;
   const parsed = files.flatMap(({ objects }) =>

@@ -14,6 +14,8 @@ export interface LiveSettings {
    * `name` is shared by all projects. Not called for external volumes. Default: `name`.
    */
   readonly volumeName?: ((name: string, isShared: boolean) => string) | undefined;
+  /** Finds the folder of another project's volume by the name that Docker gives it: `shop_data`. */
+  readonly findVolume?: ((name: string) => string | undefined) | undefined;
 }
 
 /** Data that the conversions of all services share. */

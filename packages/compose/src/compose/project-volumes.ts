@@ -33,10 +33,12 @@ export function namedStorage(source: string, context: ComposeContext): Storage {
   }
   if (kind === "tmpfs") return scratchStorage(source, { isMemory: true });
   if (context.live) {
-    const { volumesFolder, volumeName = (plain) => plain } = context.live;
+    const { volumesFolder, volumeName = (plain) => plain, findVolume } = context.live;
     const label = dnsLabel(external || name, "data");
     const isShared = volume.text("name") !== undefined;
-    const path = `${volumesFolder}/${external === undefined ? volumeName(label, isShared) : label}`;
+    const folder =
+      external === undefined ? volumeName(label, isShared) : findVolume?.(external || name);
+    const path = `${volumesFolder}/${folder ?? label}`;
     if (external !== undefined && context.files.kindOf(path) === undefined)
       remarks.lose(at, `is external, but ${path} does not exist: it is created`);
     const hostPath = { path, type: "DirectoryOrCreate" };

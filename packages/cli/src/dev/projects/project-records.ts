@@ -129,6 +129,19 @@ export function volumeFolder(
   return isPlain ? volume : `${namespace}_${volume}`;
 }
 
+/** Returns the folder of the volume that Docker would call `<project>_<volume>`. */
+export function findProjectVolume(
+  dockerName: string,
+  projects: readonly Pick<ProjectRecord, "name" | "volumes">[],
+): string | undefined {
+  for (const { name, volumes } of projects) {
+    if (!dockerName.startsWith(`${name}_`)) continue;
+    const volume = dnsLabel(dockerName.slice(name.length + 1), "data");
+    if (Object.hasOwn(volumes, volume)) return volumes[volume];
+  }
+  return undefined;
+}
+
 /** Creates a complete file in one step, which only its owner can read. Returns false if it exists. */
 export function createFile(path: string, text: string): boolean {
   const draft = `${path}.${process.pid}`;
