@@ -15,6 +15,8 @@ await runNamed("verify", {
   "compare-etcd": "random calls on etcd and on our store, with restarts and restores",
   "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
   "compare-validation": "unusual objects on kube-apiserver and on ours",
+  "import-projects":
+    "the manifests of a folder of Compose projects, with kubectl on both API servers",
   conformance: "Kubernetes' own conformance tests (Linux, root)",
   matrix: "one scenario on many kinds of machines (Linux, root)",
   "matrix-vm": "the same scenario in a virtual machine with systemd (Debian, root)",

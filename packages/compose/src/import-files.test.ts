@@ -24,7 +24,7 @@ volumes: {data: }
         apiVersion: "v1",
         kind: "Secret",
         metadata: { name: "db-secrets" },
-        stringData: { POSTGRES_PASSWORD: "p$w" },
+        data: { POSTGRES_PASSWORD: btoa("p$w") },
       },
       "StatefulSet/db": {
         apiVersion: "apps/v1",
@@ -161,7 +161,7 @@ secrets: {key: {content: s3cret}}
         ],
       }),
     );
-    expect(objects["Secret/key"]).toMatchObject({ stringData: { key: "s3cret" } });
+    expect(objects["Secret/key"]).toMatchObject({ data: { key: btoa("s3cret") } });
   });
 
   it("copies a folder recursively, and warns that later edits are not seen", () => {

@@ -7,6 +7,7 @@ import { chooseFiles } from "./compose/choose-files.js";
 import { type ComposeProject, loadProject } from "./compose/load-project.js";
 import { folderProjectName } from "./compose/project-name.js";
 import { readMarathon } from "./marathon/read-marathon.js";
+import { fitWorkload } from "./manifests/fit-workload.js";
 import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.js";
 import { ImportError } from "./source/import-error.js";
 import { type Remark, Remarks } from "./source/remarks.js";
@@ -78,12 +79,12 @@ export function importFiles(choice: ImportChoice): Imported {
     const [why] = remarks.all.filter(({ text }) => text.startsWith("not converted"));
     throw new ImportError(`${first} has no services${why ? `: ${why.path} is ${why.text}` : ""}`);
   }
-  const workloads = withAddresses(read);
+  const workloads = withAddresses(read).map((workload) => fitWorkload(workload, remarks));
   return {
     project,
     model: loaded,
     workloads,
-    files: writeManifests(workloads, remarks.all),
+    files: writeManifests(workloads, remarks),
     remarks: remarks.all,
   };
 }

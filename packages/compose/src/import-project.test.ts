@@ -89,7 +89,7 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     extra_hosts: ["db.example:10.0.0.1"]
-    sysctls: {net.core.somaxconn: 1024}
+    sysctls: {net.ipv4.tcp_fin_timeout: 1024}
     labels: {com.example.team: "the shop's", tier: front}
     deploy:
       replicas: 3
@@ -113,7 +113,7 @@ services:
             terminationGracePeriodSeconds: 90,
             nodeSelector: { disk: "ssd" },
             hostAliases: [{ ip: "10.0.0.1", hostnames: ["db.example"] }],
-            securityContext: { sysctls: [{ name: "net.core.somaxconn", value: "1024" }] },
+            securityContext: { sysctls: [{ name: "net.ipv4.tcp_fin_timeout", value: "1024" }] },
             containers: [
               {
                 resources: {

@@ -110,14 +110,21 @@ export interface PublishedPort {
 
 /** An HTTP route from outside, by host and path. */
 export interface Route {
-  readonly host: string;
+  /** Default: all hosts. */
+  readonly host?: string | undefined;
   readonly path: string;
+  /** Whether paths below `path` are excluded. */
+  readonly isExact?: boolean | undefined;
+  /** Traefik's middlewares that may restrict access to the route. */
+  readonly guards?: readonly string[] | undefined;
   /** Must be in `ports`. */
   readonly port: number;
 }
 
 /** Corresponds to `rollingUpdate` of a Deployment. */
 export interface Rollout {
+  /** Path in the source, for a warning if the workload is not a Deployment. */
+  readonly path?: string | undefined;
   readonly maxSurge?: number | string | undefined;
   readonly maxUnavailable?: number | string | undefined;
   readonly minReadySeconds?: number | undefined;

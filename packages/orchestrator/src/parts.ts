@@ -3,28 +3,28 @@ export { replaceMemberData } from "./backup/replace-member-data.js";
 export { saveBackup } from "./backup/save-backup.js";
 export type { BackupSchedule } from "./layout/backup-schedule.js";
 export {
+  findTakenPorts,
   freePortOffset,
   isPortFree,
   takenIngressPorts,
-  findTakenPorts,
 } from "./layout/check-ports.js";
 export { claimAddresses } from "./layout/claim-addresses.js";
 export { claimDataDir } from "./layout/claim-data-dir.js";
 export {
   readMachineRecord,
+  readNodeCount,
   recordedMembers,
   recordedNetwork,
-  readNodeCount,
 } from "./layout/cluster-record.js";
 export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export {
   type ClusterProcess,
   clusterProcess,
+  findStoppingProcess,
   isInUse,
   lockDataDir,
   markReady,
   markStopping,
-  findStoppingProcess,
   waitForRelease,
 } from "./layout/data-dir-lock.js";
 export { explainDiskError } from "./layout/disk-error.js";
@@ -38,9 +38,9 @@ export { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./lay
 export { hasRun } from "./layout/lost-members.js";
 export {
   defaultAddress,
+  findUnroutedRanges,
   isAssigned,
   machineAddress,
-  findUnroutedRanges,
 } from "./layout/machine-address.js";
 export type { MachineSettings } from "./layout/machine-record.js";
 export {
@@ -63,8 +63,8 @@ export {
   emptyDevFolder,
   keepPresentFiles,
   listOwnEntries,
-  removeOwnFiles,
   listUnexpectedEntries,
+  removeOwnFiles,
 } from "./layout/own-files.js";
 export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
@@ -89,8 +89,8 @@ export { DiskWatch } from "./run/disk-watch.js";
 export { hasSpaceAlarm } from "./run/has-space-alarm.js";
 export { imageObstacle, requireImages } from "./run/node-namespaces.js";
 export { Progress } from "./run/progress.js";
+export { forwardDatagrams, type Relay } from "./run/rootless/relay.js";
+export { MACHINE_SOCKETS } from "./run/rootless/sockets.js";
 export { runProcesses } from "./run/run-processes.js";
 export type { ClusterDependencies, RunningCluster } from "./run/running-cluster.js";
 export type { StepDependencies, WaitDependencies } from "./step-dependencies.js";
-export { forwardDatagrams, type Relay } from "./run/rootless/relay.js";
-export { MACHINE_SOCKETS } from "./run/rootless/sockets.js";

@@ -1,10 +1,10 @@
 /** Discovery documents. */
 export {
-  toAggregatedDiscovery,
   apiGroupDocument,
   groupList,
   legacyVersions,
   resourceList,
+  toAggregatedDiscovery,
 } from "./discovery.js";
 export {
   type ApiPriorities,

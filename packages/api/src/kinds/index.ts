@@ -76,8 +76,8 @@ export {
 export { allowsExternalBackends } from "./networking/external-backends.js";
 export {
   EXPRESSION_SYNTAX,
-  type ForeignSettings,
   findForeignSettings,
+  type ForeignSettings,
 } from "./networking/foreign-annotations.js";
 export {
   CONTROLLER_NAME,

@@ -2,6 +2,7 @@
 export { bytesText, canonicalQuantity } from "./canonical-quantity.js";
 export { type CronTimes, cronTimes, zonedTimeText } from "./cron-times.js";
 export { ageOf, humanDuration } from "./duration.js";
+export { configKeyErrors, variableNameErrors } from "./formats.js";
 export { generateName, safeEncode, sliceSuffix } from "./generate-name.js";
 export { type IpFamily, ipFamilyOf, isLoopback, specialIpError } from "./ip-address.js";
 export {

@@ -2,8 +2,8 @@
 export {
   fieldTerms,
   parseFieldSelector,
-  type SelectableField,
   requiredValueOf,
+  type SelectableField,
 } from "./field-selector.js";
 export type { Labels } from "./label-requirement.js";
 export {

@@ -81,6 +81,7 @@ export {
   readyText,
 } from "./pod-state.js";
 export { podTotals, type ResourceList } from "./pod-totals.js";
+export { RECREATE, RECREATED_KINDS } from "./recreate-annotation.js";
 export { isExtended } from "./resource-name.js";
 export { amountOf } from "./resource-requirements.js";
 export {
@@ -108,6 +109,7 @@ export {
   serviceStateText,
 } from "./service-state.js";
 export { classNameOf } from "./storage-class-name.js";
+export { SAFE_SYSCTLS } from "./sysctl.js";
 export { checkSpread } from "./topology-spread.js";
 export {
   type FileUpdate,

@@ -1,5 +1,5 @@
 /** Field errors, and checks that all kinds share. */
-export { combineChecks, type Check, checkEach, checkFields } from "./checks.js";
+export { type Check, checkEach, checkFields, combineChecks } from "./checks.js";
 export { FieldErrors } from "./field-errors.js";
 export { withDefaults } from "./type-definition.js";
 export { validateAnnotations } from "./validate-annotations.js";

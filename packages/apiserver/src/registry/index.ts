@@ -1,4 +1,4 @@
-/** The registry and its clients, for programs that run an API in their own process. */
+/** The verbs, for programs that run an API in their own process. */
 export { AuthorizedClient } from "./authorized-client.js";
 export { InProcessClient } from "./in-process-client.js";
 export { Registry } from "./registry.js";

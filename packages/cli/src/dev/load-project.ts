@@ -4,6 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, extname, join, resolve } from "node:path";
+import { processorName } from "@sagong/base/real";
 import { type Manifest, ObjectError, parseManifests, readManifest } from "@sagong/client/objects";
 import {
   dnsLabel,
@@ -149,6 +150,7 @@ function composeProject(
         existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
           ? undefined
           : findProjectVolume(name, listProjects(dataDir)),
+      architecture: processorName(process.arch),
     },
   });
   const [source = ""] = project.files;

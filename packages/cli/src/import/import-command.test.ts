@@ -20,7 +20,7 @@ function createProject(files: Readonly<Record<string, string | Uint8Array>>): {
 }
 
 const COMPOSE =
-  "services:\n  web:\n    image: nginx:1\n    environment:\n      A: ü\n      B: 010\n";
+  "services:\n  web:\n    image: nginx:1\n    environment:\n      A: ü\n    restart: always\n";
 
 describe("sagong import", () => {
   it("produces the output that its documentation shows", async () => {
@@ -61,14 +61,21 @@ describe("sagong import", () => {
     expect((await type("latin.yaml")).err).toBe(
       `error: cannot read ${dir}/latin.yaml: line 5 is not UTF-8: save the file as UTF-8\n`,
     );
-    expect((await type("two.yaml")).err).toBe(
-      `error: ${dir}/two.yaml holds 2 documents, expected one\n`,
-    );
+    expect((await type("two.yaml")).err).toBe(`error: ${dir}/two.yaml has no services\n`);
     expect((await type("none.yaml")).err).toMatch(/^error: cannot read .*none\.yaml: ENOENT/);
     expect(await type("")).toMatchObject({
       code: 1,
       err: expect.stringContaining("has no compose file"),
     });
+  });
+
+  it("prints nothing that the API would refuse", async () => {
+    const { type } = createProject({
+      "compose.yaml": `${COMPOSE}    command: ${"a".repeat(300_000)}`,
+    });
+    const { code, out, err } = await type("");
+    expect({ code, out }).toEqual({ code: 1, out: "" });
+    expect(err).toContain('error: Kubernetes would refuse the result: Deployment.apps "web"');
   });
 
   it("accepts a folder as docker compose does, and writes a file for each service", async () => {
@@ -84,14 +91,14 @@ describe("sagong import", () => {
     });
     expect(readdirSync(out)).toEqual(["db.yaml", "web.yaml"]);
     expect(readFileSync(join(out, "web.yaml"), "utf8")).toMatch(
-      /^# services\.web\.ulimits: .*\napiVersion: apps\/v1\n[\s\S]* image: nginx:2\n/,
+      /\n# services\.web\.ulimits: .*\napiVersion: apps\/v1\n[\s\S]* image: nginx:2\n/,
     );
     expect(await type("", "--strict")).toMatchObject({ code: 1, out: "" });
   });
 
   it("builds images with --build, and writes no manifests if one fails", async () => {
     const { dir, type } = createProject({
-      "compose.yaml": "name: shop\nservices: {web: {build: .}, db: {image: redis:7}}",
+      "compose.yaml": "name: shop\nservices: {web: {build: ., restart: always}}",
       Dockerfile: "FROM scratch",
     });
     const hint = /^Note: services\.web\.build: .*\nNote: --build builds these images now\n$/;

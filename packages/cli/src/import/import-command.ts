@@ -2,13 +2,14 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readStream } from "@sagong/base/real";
-import { formatReadableYaml } from "@sagong/client/objects";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
 import { addOptions, collectWhole, switchOption } from "../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { buildAll } from "./build-all.js";
 import { diskFiles, STDIN } from "./disk-files.js";
+import { findRefusals } from "./find-refusals.js";
+import { forRepeatedApply, manifestText } from "./manifest-text.js";
 import { remarkLine } from "./remark-line.js";
 
 interface ImportFlags {
@@ -72,10 +73,14 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
     if (flags.strict && losses > 0) {
       throw new ImportError(`${losses} settings have no counterpart in Kubernetes (--strict)`);
     }
+    const printed = forRepeatedApply(files);
+    const [refusal] = await findRefusals(printed.flatMap(({ objects }) => objects));
+    if (refusal !== undefined)
+      throw new ImportError(`Kubernetes would refuse the result: ${refusal}`);
     const built = flags.build ? await buildAll(workloads, io) : EXIT_OK;
     if (built !== EXIT_OK) return built;
-    if (flags.output === undefined) io.out(files.map(fileText).filter(Boolean).join("---\n"));
-    else writeFolder(flags.output, files, io);
+    if (flags.output === undefined) io.out(printed.map(manifestText).filter(Boolean).join("---\n"));
+    else writeFolder(flags.output, printed, io);
     return EXIT_OK;
   } catch (error) {
     if (!(error instanceof ImportError)) throw error;
@@ -94,20 +99,12 @@ function readAll({ stdin }: Io): Promise<Uint8Array> {
   );
 }
 
-/** The objects as YAML documents. A comment above the first one lists what could not be converted. */
-function fileText({ objects, remarks }: ManifestFile): string {
-  const lost = remarks.filter(({ isLoss }) => isLoss).map(({ path, text }) => `${path}: ${text}`);
-  return objects
-    .map((object, at) => formatReadableYaml(object, at === 0 ? lost.join("\n") : ""))
-    .join("---\n");
-}
-
 function writeFolder(folder: string, files: readonly ManifestFile[], io: Io): void {
   mkdirSync(folder, { recursive: true });
   for (const file of files) {
     if (file.objects.length === 0) continue;
     const path = join(folder, `${file.name}.yaml`);
-    writeFileSync(path, fileText(file));
+    writeFileSync(path, manifestText(file));
     io.out(`${path}\n`);
   }
 }

@@ -3,7 +3,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import type { Schema } from "@sagong/api/schema";
 import {
   type Applied,
-  applyManifest,
+  applyOrRecreate,
   applyOnServer,
   applyTogether,
   type ApplyTogetherOptions,
@@ -159,5 +159,5 @@ function applyOne(
   const options = writeOptions(flags);
   return serverSide
     ? applyOnServer(session, target, { ...options, forceConflicts })
-    : applyManifest(session, target, { ...options, schema });
+    : applyOrRecreate(session, target, { ...options, schema });
 }

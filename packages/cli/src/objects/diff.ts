@@ -4,7 +4,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import type { Schema } from "@sagong/api/schema";
 import {
   type Applied,
-  applyManifest,
+  applyOrRecreate,
   applyOnServer,
   keyIn,
   type ManifestTarget,
@@ -104,5 +104,5 @@ function dryApply(
   const options = { dryRun: "server", fieldValidation: "Strict", fieldManager } as const;
   return serverSide
     ? applyOnServer(session, target, { ...options, forceConflicts })
-    : applyManifest(session, target, { ...options, schema });
+    : applyOrRecreate(session, target, { ...options, schema });
 }

@@ -4,7 +4,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import {
-  applyManifest,
+  applyOrRecreate,
   keyIn,
   type ManifestTarget,
   manifestTarget,
@@ -130,11 +130,11 @@ async function planOne(
   } as const;
   let object: KubeObject;
   try {
-    ({ object } = await applyManifest(session, target, { ...options, dryRun: "server" }));
+    ({ object } = await applyOrRecreate(session, target, { ...options, dryRun: "server" }));
   } catch (error) {
     // The server's dry run fails if the namespace is created by the same manifests.
     if (!isNamespaceNew || !isApiError(error, "NotFound")) throw error;
-    ({ object } = await applyManifest(session, target, { ...options, dryRun: "client" }));
+    ({ object } = await applyOrRecreate(session, target, { ...options, dryRun: "client" }));
   }
   const changes = live ? changedFields(live, object) : [];
   return {

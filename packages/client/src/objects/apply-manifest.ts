@@ -4,7 +4,7 @@ import { mergePatch, strategicMergePatch } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import type { WriteCall } from "./api-calls.js";
 import { keyIn } from "./discovery.js";
-import { LAST_APPLIED, lastApplied, withLastApplied } from "./last-applied.js";
+import { LAST_APPLIED, lastApplied, withLastApplied, withSecretData } from "./last-applied.js";
 import type { ManifestTarget } from "./manifest-target.js";
 import { ObjectError, withContext } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";
@@ -26,7 +26,7 @@ export interface ServerSideOptions extends Omit<ApplyOptions, "schema"> {
 }
 
 export interface Applied {
-  readonly outcome: "created" | "configured" | "unchanged" | "serverside-applied";
+  readonly outcome: "created" | "configured" | "recreated" | "unchanged" | "serverside-applied";
   /** The current object, or with a dry run the predicted one. */
   readonly object: KubeObject;
 }
@@ -134,7 +134,7 @@ async function change(
     );
   }
   const modified = withLastApplied(object);
-  const versions = { original: lastApplied(current), modified, current };
+  const versions = { original: withSecretData(lastApplied(current), object), modified, current };
   const typeName = options.schema.typeNameOf(resource);
   const { schema } = options;
   const patch = threeWayPatch(versions, typeName === undefined ? undefined : { schema, typeName });

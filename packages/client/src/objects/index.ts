@@ -7,11 +7,11 @@ export { decodeManifest } from "./decode-manifest.js";
 export { defaultContainer } from "./default-container.js";
 export {
   discover,
+  formatKind,
+  formatObjectName,
   keyIn,
   ResourceMap,
   type ServerResource,
-  formatKind,
-  formatObjectName,
 } from "./discovery.js";
 export { type ClientSize, execInPod, type PodCommand } from "./exec-in-pod.js";
 export { followObject, followObjects } from "./follow-object.js";
@@ -22,7 +22,7 @@ export { findLogSources, type LogChoice, type LogSource } from "./log-sources.js
 export { type ManifestTarget, manifestTarget } from "./manifest-target.js";
 export { ObjectError, UnknownTypeError, withContext } from "./object-error.js";
 export { objectEvents } from "./object-events.js";
-export { authorText, deletionsOf, historyOf, describeChanges } from "./object-history.js";
+export { authorText, deletionsOf, describeChanges, historyOf } from "./object-history.js";
 export type { ObjectDeletion, ObjectHistory, ToldChange } from "./object-history-types.js";
 export { objectPods, podSelector } from "./object-pods.js";
 export type { ObjectSession } from "./object-session.js";
@@ -30,8 +30,9 @@ export { type Manifest, parseManifests, readManifest } from "./parse-manifests.j
 export { momentOf, openPastSession } from "./past-session.js";
 export { type Edit, patchEdited } from "./patch-edited.js";
 export { podPort } from "./pod-port.js";
-export { documentValue, readDocuments } from "./read-documents.js";
+export { readDocuments } from "./read-documents.js";
 export { readinessOf } from "./readiness.js";
+export { applyOrRecreate } from "./recreate-object.js";
 export {
   daemonSetStatus,
   deploymentStatus,
@@ -43,4 +44,4 @@ export { restoreJob } from "./undo/restore-job.js";
 export { undoContents } from "./undo/undo-contents.js";
 export { planUndo, undo, type Undoing } from "./undo/undo-object.js";
 export { type AwaitedObject, waitUntilReady } from "./wait-until-ready.js";
-export { withoutManagedFields, formatReadableYaml, yamlText } from "./yaml-text.js";
+export { formatReadableYaml, withoutManagedFields, yamlText } from "./yaml-text.js";

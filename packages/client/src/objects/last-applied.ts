@@ -24,3 +24,15 @@ export function lastApplied(object: KubeObject): unknown {
     `cannot read the last applied configuration of ${object.metadata.name ?? ""}: annotation ${LAST_APPLIED} is not a JSON object`,
   );
 }
+
+/**
+ * Renames `stringData` to `data` in the last applied manifest of a Secret, if the new manifest has
+ * moved from the one to the other. The patch then removes the keys that the manifest has dropped.
+ */
+export function withSecretData(applied: unknown, manifest: KubeObject): unknown {
+  const isSecret = manifest.apiVersion === "v1" && manifest.kind === "Secret";
+  const hasOnlyData = "data" in manifest && !("stringData" in manifest);
+  if (!isSecret || !hasOnlyData || !isRecord(applied) || "data" in applied) return applied;
+  const { stringData: data, ...rest } = applied;
+  return { ...rest, data };
+}

@@ -92,3 +92,11 @@ it("formatReadableYaml() keeps values and comments within their lines", () => {
   const escaped = String.raw`a\u2028kind: Other\rb\u0085`;
   expect(formatReadableYaml({ a: text }, text)).toBe(`# ${escaped}\na: "${escaped}"\n`);
 });
+
+// kubectl refused each of these texts without quotes, or read it as a map or a number.
+it.each([":9001", "a?b", "0X1F", "-0o7", "1_e3"])(
+  "formatReadableYaml() quotes %s in a list",
+  (text) => {
+    expect(formatReadableYaml(["a", text], "")).toBe(`[a, "${text}"]\n`);
+  },
+);

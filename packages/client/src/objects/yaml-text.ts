@@ -16,8 +16,14 @@ export function yamlText(value: unknown): string {
 export function formatReadableYaml(value: unknown, comment: string): string {
   const document = documentOf(value);
   visit(document, {
+    // Within brackets, Kubernetes' reader takes `:` and `?` in a plain text for parts of a map.
     Seq: (_key, node) => {
-      node.flow = node.items.every(isScalar) && isShort(node.items.map((item) => item.value));
+      const scalars = node.items.filter(isScalar);
+      node.flow =
+        scalars.length === node.items.length && isShort(scalars.map(({ value }) => value));
+      for (const item of node.flow ? scalars : [])
+        if (typeof item.value === "string" && /[:?]/.test(item.value))
+          item.type = Scalar.QUOTE_DOUBLE;
     },
   });
   if (comment !== "" && document.contents) {
@@ -60,10 +66,14 @@ function documentOf(value: unknown): Document {
 /** Maximum length of a number, boolean or time in YAML. */
 const MAX_MISREAD = 40;
 
+/** Numbers as Go parses them. Kubernetes' reader removes all underscores before. */
+const GO_NUMBER =
+  /^[-+]?(?:0x[\da-f]+|0o[0-7]+|0b[-+]?[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
+
 /** Whether YAML 1.1, which Kubernetes' tools use, would read the plain text as another type: yes, 010, 1:30. */
 function isMisread(text: string): boolean {
-  // `<<` is a merge key. Readers other than Kubernetes parse YAML 1.2 octals as numbers.
-  if (text === "" || text === "<<" || /^0o[0-7]+$/.test(text)) return true;
+  if (text === "" || text === "<<") return true; // `<<` is a merge key.
+  if (/^[-+.\d]/.test(text) && GO_NUMBER.test(text.replaceAll("_", ""))) return true;
   if (text.length > MAX_MISREAD || !/^[-+.~\d=<eEnNyYtTfFoO]/.test(text)) return false;
   try {
     const read: unknown = parse(text, { version: "1.1", logLevel: "silent" });

@@ -16,7 +16,7 @@ export function chooseServices({
     .map((name) => ({ name, service: all.fields(name) }))
     .filter(({ service }) => {
       if (service.tree("provider") === undefined) return true;
-      remarks.lose(service.path, "not converted: its provider is a program outside Compose");
+      remarks.lose(service.at("provider"), "not converted: it is a program outside Compose");
       return false;
     });
 }

@@ -16,6 +16,8 @@ export interface LiveSettings {
   readonly volumeName?: ((name: string, isShared: boolean) => string) | undefined;
   /** Finds the folder of another project's volume by the name that Docker gives it: `shop_data`. */
   readonly findVolume?: ((name: string) => string | undefined) | undefined;
+  /** Processor of this machine, with Kubernetes' name. */
+  readonly architecture?: string | undefined;
 }
 
 /** Data that the conversions of all services share. */

@@ -1,6 +1,5 @@
 /** Converts a compose project to workloads. Pure except for the files that it reads. */
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
-import { splitLabels } from "../source/split-labels.js";
 import type { Workload } from "../workload.js";
 import { checkReferences } from "./check-references.js";
 import { checkValues } from "./check-values.js";
@@ -12,6 +11,7 @@ import { healthOf } from "./healthcheck.js";
 import type { ComposeInput, ComposeProject } from "./load-project.js";
 import { imageOf } from "./service-build.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
+import { labelsOf } from "./service-labels.js";
 import { lifeOf } from "./service-life.js";
 import { mountAnnotations, mountsOf } from "./service-mounts.js";
 import { workloadNetworks } from "./service-names.js";
@@ -20,7 +20,7 @@ import { routesOf } from "./service-routes.js";
 import { containerSettings, podSettings, some } from "./service-settings.js";
 import { userAnnotations } from "./service-user.js";
 import { variablesOf } from "./service-variables.js";
-import { UNSUPPORTED_FIELDS } from "./unsupported-fields.js";
+import { loseUnsupported } from "./unsupported-fields.js";
 
 export interface ComposeChoice extends ComposeInput {
   readonly live?: LiveSettings | undefined;
@@ -59,16 +59,10 @@ function readService(named: NamedService, context: ComposeContext): Workload {
   const deploy = service.fields("deploy");
   const ports = portsOf(service);
   const { variables, variableSets } = variablesOf(service, context);
-  const given = textPairs({ ...service.pairs("labels"), ...service.pairs("annotations") });
-  const routes = routesOf({ ...given, ...textPairs(deploy.pairs("labels")) }, variables, ports);
-  const kept = Object.entries(given).filter(([key]) => !key.startsWith("traefik."));
+  const { health, readinessProbe } = healthOf(named);
   const { image, build } = imageOf(named, context);
   const mounts = mountsOf(named, context);
-  const { labels, annotations } = splitLabels(Object.fromEntries(kept), {
-    path: service.at("labels"),
-    remarks: context.remarks,
-  });
-  const { health, readinessProbe } = healthOf(named);
+  const { labels, annotations } = labelsOf(service);
   const workload: Workload = {
     name: label,
     sourceName: named.name,
@@ -81,7 +75,7 @@ function readService(named: NamedService, context: ComposeContext): Workload {
       ...some("resources", resourcesOf(service)),
       ...some("readinessProbe", readinessProbe),
     },
-    pod: { ...podSettings(service), ...placementOf(service, label) },
+    pod: { ...podSettings(service), ...placementOf(service, label, context.live) },
     variables,
     variableSets,
     ports,
@@ -93,26 +87,12 @@ function readService(named: NamedService, context: ComposeContext): Workload {
       ...mountAnnotations(mounts, context),
     },
     rollout: rolloutOf(deploy),
-    routes,
+    routes: routesOf(service, { variables, ports }, context),
     health,
     waitsFor: awaitedWorkloads(service, named.labels),
     build,
     ...(context.live ? { watch: watchRulesOf(service) } : {}),
   };
-  deploy.pass("endpoint_mode");
-  deploy.loseRest();
-  service.pass("attach", "container_name", "stop_signal", "networks", "links", "profiles");
-  if (service.text("stop_signal") !== undefined) {
-    context.remarks.lose(service.at("stop_signal"), "is set by the image (STOPSIGNAL)");
-  }
-  if (/^(?:|json-file|local)$/.test(service.fields("logging").text("driver") ?? ""))
-    service.pass("logging");
-  service.loseRest(UNSUPPORTED_FIELDS);
+  loseUnsupported(service, context);
   return workload;
-}
-
-function textPairs(
-  pairs: Readonly<Record<string, string | null>>,
-): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(pairs).map(([key, value]) => [key, value ?? ""]));
 }

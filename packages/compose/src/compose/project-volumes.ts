@@ -9,6 +9,7 @@ import type { ComposeContext } from "./compose-context.js";
 
 /** Default size of a claim, because compose files contain no sizes. */
 export const CLAIM_SIZE = "1Gi";
+export const VOLUME_LABELS = "are ignored: the volume gets no labels";
 
 export function namedStorage(source: string, context: ComposeContext): Storage {
   const { project, remarks, claims } = context;
@@ -21,17 +22,28 @@ export function namedStorage(source: string, context: ComposeContext): Storage {
     (key) => options.text(key) || undefined,
   );
   const driver = volume.text("driver") ?? "local";
-  volume.pass("labels");
-  volume.loseRest();
+  volume.loseRest({ labels: VOLUME_LABELS });
   if (device !== undefined && /(?:^|,)r?bind\b/.test(how)) {
     return { kind: "direct", name: dnsLabel(name), volume: { hostPath: { path: device } } };
   }
   if (device !== undefined && kind.startsWith("nfs")) {
     const server = /(?:^|,)addr=([^,]+)/.exec(how)?.[1] ?? device.split(":", 1)[0] ?? "";
     const path = device.replace(/^[^:/]*:/, "");
+    if (how.split(",").some((option) => !/^(?:|rw|addr=.*)$/.test(option)))
+      remarks.lose(options.at("o"), "only gives the server: the node chooses the other options");
     return { kind: "direct", name: dnsLabel(name), volume: { nfs: { server, path } } };
   }
-  if (kind === "tmpfs") return scratchStorage(source, { isMemory: true });
+  if (kind === "tmpfs") {
+    remarks.lose(options.path, "give each pod its own tmpfs with default options");
+    return scratchStorage(source, { isMemory: true });
+  }
+  if (options.keys.length > 0)
+    remarks.lose(options.path, "are ignored, except for bind, nfs and tmpfs");
+  if (driver !== "local")
+    remarks.lose(
+      volume.at("driver"),
+      `${driver} is a driver of Docker: the default storage is used`,
+    );
   if (context.live) {
     const { volumesFolder, volumeName = (plain) => plain, findVolume } = context.live;
     const label = dnsLabel(external || name, "data");
@@ -44,17 +56,11 @@ export function namedStorage(source: string, context: ComposeContext): Storage {
     const hostPath = { path, type: "DirectoryOrCreate" };
     return { kind: "direct", name: dnsLabel(name), volume: { hostPath } };
   }
-  if (driver !== "local") {
-    remarks.lose(
-      volume.at("driver"),
-      `${driver} is a driver of Docker: the claim uses the default storage class`,
-    );
-  }
   const isExternal = external !== undefined;
   const claim = claims.take(dnsLabel(external || source, "data"), at);
   if (isExternal) remarks.note(at, `the PersistentVolumeClaim ${claim} must exist in the cluster`);
   else if (name !== source)
-    remarks.note(volume.at("name"), `the claim is named after ${source}, in its namespace`);
+    remarks.lose(volume.at("name"), `the claim is named after ${source}, in its namespace`);
   return { kind: "claim", name: claim, size: CLAIM_SIZE, isExternal };
 }
 
@@ -64,8 +70,11 @@ export function namedStorage(source: string, context: ComposeContext): Storage {
  */
 export function externalName(fields: Fields): string | undefined {
   const own = fields.text("name") ?? "";
-  if (isSourceMap(fields.tree("external"))) return fields.fields("external").text("name") ?? own;
-  return fields.flag("external") ? own : undefined;
+  if (!isSourceMap(fields.tree("external"))) return fields.flag("external") ? own : undefined;
+  const external = fields.fields("external");
+  const name = external.text("name") ?? own;
+  external.loseRest();
+  return name;
 }
 
 export function scratchStorage(

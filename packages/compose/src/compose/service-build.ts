@@ -199,6 +199,7 @@ function ulimitsOf(ulimits: Fields): readonly string[] {
     const [soft, hard] = isSourceMap(tree)
       ? [ulimits.fields(name).number("soft"), ulimits.fields(name).number("hard")]
       : [ulimits.number(name), ulimits.number(name)];
+    if (isSourceMap(tree)) ulimits.fields(name).loseRest();
     if (soft === undefined || hard === undefined)
       throw unexpected(ulimits.at(name), tree, "a number, or soft and hard");
     return `${name}=${soft}:${hard}`;

@@ -1,32 +1,54 @@
 /** Converts `deploy`, and the older fields for the same settings: replicas, resources, placement and updates. */
 import type { Container } from "@sagong/api/gen/core-v1";
+import { milliOf, qualifiedNameErrors } from "@sagong/api/meta";
 import { type Fields, unexpected } from "../source/fields.js";
 import { NodeRules } from "../source/node-rules.js";
 import { cpuQuantity, sizeQuantity } from "../source/quantities.js";
+import { isLabelValue } from "../source/split-labels.js";
 import type { PodSettings, Rollout } from "../workload.js";
+import type { LiveSettings } from "./compose-context.js";
 import { durationSeconds } from "./healthcheck.js";
+import { platformLabels } from "./service-platform.js";
 
 type Quantities = Readonly<Record<string, string>>;
+
+/** Docker's default of `cpu_period`, in microseconds. */
+const CPU_PERIOD = 100_000;
 
 export function resourcesOf(service: Fields): Container["resources"] {
   const resources = service.fields("deploy").fields("resources");
   const [limits, reservations] = [resources.fields("limits"), resources.fields("reservations")];
   const all = {
     limits: {
+      ...quantities({ cpu: cpuQuota(service) }),
       ...quantities({ cpu: cpus(service, "cpus"), memory: size(service, "mem_limit") }),
       ...quantities({ cpu: cpus(limits, "cpus"), memory: size(limits, "memory") }),
-      ...gpus(service.fields("deploy"), reservations),
+      ...gpus(service, reservations),
     },
     requests: {
       ...quantities({ memory: size(service, "mem_reservation") }),
       ...quantities({ cpu: cpus(reservations, "cpus"), memory: size(reservations, "memory") }),
     },
   };
+  for (const [name, amount] of Object.entries(all.requests)) {
+    const limit = all.limits[name];
+    if (limit === undefined || milliOf(amount) <= milliOf(limit)) continue;
+    all.requests[name] = limit;
+    service.remarks.lose(
+      service.path,
+      `reserves ${amount} ${name}: only its limit ${limit} is used`,
+    );
+  }
   limits.loseRest({ pids: "is limited by the node" });
-  reservations.loseRest();
+  reservations.loseRest({ generic_resources: "has no equivalent: use a device plug-in" });
   resources.loseRest();
   const said = Object.entries(all).filter(([, amounts]) => Object.keys(amounts).length > 0);
   return said.length === 0 ? undefined : Object.fromEntries(said);
+}
+
+function cpuQuota(service: Fields): string | undefined {
+  const quota = service.number("cpu_quota") ?? 0;
+  return quota > 0 ? cpuQuantity(quota / (service.integer("cpu_period") || CPU_PERIOD)) : undefined;
 }
 
 function quantities(given: Readonly<Record<string, string | undefined>>): Quantities {
@@ -39,31 +61,46 @@ function quantities(given: Readonly<Record<string, string | undefined>>): Quanti
 
 function cpus(fields: Fields, key: string): string | undefined {
   const value = fields.number(key);
-  return value === undefined || value === 0 ? undefined : cpuQuantity(value);
+  return value === undefined || value <= 0 ? undefined : cpuQuantity(value);
 }
 
 function size(fields: Fields, key: string): string | undefined {
   const text = fields.text(key);
-  if (text === undefined || text === "0") return undefined;
+  if (text === undefined || /^(?:|0[a-z]*|-1)$/i.test(text)) return undefined;
   const quantity = sizeQuantity(text);
   if (quantity !== undefined) return quantity;
   throw unexpected(fields.at(key), text, "a size such as 512m or 2g");
 }
 
 /** The resource name is that of NVIDIA's device plug-in. */
-function gpus(deploy: Fields, reservations: Fields): Quantities {
-  const devices = reservations.each("devices");
-  let count = 0;
-  for (const device of devices) {
-    const isGpu = device.texts("capabilities").includes("gpu");
-    const ids = device.texts("device_ids").length;
-    const said = device.text("count");
-    device.pass("driver", "options");
-    device.loseRest();
-    if (isGpu) count += said === undefined || said === "all" ? Math.max(1, ids) : Number(said);
-    else deploy.remarks.lose(device.path, "is not a GPU: use a device plug-in");
-  }
+function gpus(service: Fields, reservations: Fields): Quantities {
+  const { remarks } = service;
+  const isAll = service.tree("gpus") === "all";
+  if (isAll) remarks.lose(service.at("gpus"), ALL_GPUS);
+  const devices = reservations.each("devices").filter((device) => {
+    if (device.texts("capabilities").includes("gpu")) return true;
+    remarks.lose(device.path, "is not a GPU: use a device plug-in");
+    return false;
+  });
+  const counts = [...devices, ...(isAll ? [] : service.each("gpus"))].map(gpuCount);
+  const count = counts.reduce((sum, one) => sum + one, isAll ? 1 : 0);
   return count > 0 ? { "nvidia.com/gpu": String(count) } : {};
+}
+
+const ALL_GPUS = "gets one GPU, because a pod cannot ask for all: set a count";
+
+function gpuCount(device: Fields): number {
+  const lose = (key: string, why: string): void => device.remarks.lose(device.at(key), why);
+  const ids = device.texts("device_ids").length;
+  const isAll = /^(?:|all|-1)$/.test(device.text("count") ?? "");
+  if (ids > 0) lose("device_ids", "only give the number of GPUs: the device plug-in chooses them");
+  else if (isAll) lose("count", ALL_GPUS);
+  if (!/^(?:|nvidia)$/.test(device.text("driver") ?? ""))
+    lose("driver", "is ignored: the pod asks for nvidia.com/gpu");
+  if (device.texts("capabilities").some((name) => name !== "gpu"))
+    lose("capabilities", "are ignored, except gpu: set NVIDIA_DRIVER_CAPABILITIES");
+  device.loseRest({ options: "are set by the device plug-in" });
+  return isAll ? Math.max(1, ids) : (device.integer("count") ?? 0);
 }
 
 export function rolloutOf(deploy: Fields): Rollout | undefined {
@@ -77,13 +114,14 @@ export function rolloutOf(deploy: Fields): Rollout | undefined {
   if (failure !== "pause") {
     deploy.remarks.lose(update.at("failure_action"), "is not automatic: use kubectl rollout undo");
   }
-  update.pass("monitor", "max_failure_ratio");
-  update.loseRest();
+  const manual = "has no equivalent: a failed update is not undone automatically";
+  update.loseRest({ monitor: manual, max_failure_ratio: manual });
   const minReadySeconds =
     delay === undefined || /^0\w*$/.test(delay)
       ? undefined
       : durationSeconds(delay, update.at("delay"));
   return {
+    path: update.path,
     ...(isStartFirst
       ? { maxSurge: many, maxUnavailable: 0 }
       : { maxSurge: 0, maxUnavailable: many }),
@@ -96,13 +134,18 @@ const NODE_FIELDS: Readonly<Record<string, string>> = {
   "node.platform.os": "kubernetes.io/os",
   "node.platform.arch": "kubernetes.io/arch",
 };
+const isLabelName = (name: string): boolean => qualifiedNameErrors(name).length === 0;
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
-export function placementOf(service: Fields, app: string): PodSettings {
+export function placementOf(
+  service: Fields,
+  app: string,
+  live: LiveSettings | undefined,
+): PodSettings {
   const placement = service.fields("deploy").fields("placement");
   const rules = new NodeRules(app);
-  const [, system, machine] = /^(\w+)(?:\/(\w+))?/.exec(service.text("platform") ?? "") ?? [];
-  if (system !== undefined && machine !== undefined) rules.equals("kubernetes.io/arch", machine);
+  for (const [label, value] of Object.entries(platformLabels(service, live)))
+    rules.equals(label, value);
   for (const [index, text] of placement.texts("constraints").entries()) {
     const path = `${placement.at("constraints")}[${index}]`;
     const [, field = "", operator = "", value = ""] =
@@ -111,14 +154,15 @@ export function placementOf(service: Fields, app: string): PodSettings {
     if (field === "node.role") {
       if ((value === "manager") === (operator === "==")) rules.exists(CONTROL_PLANE);
       else rules.isAbsent(CONTROL_PLANE);
-    } else if (label === undefined) {
+    } else if (label === undefined || !isLabelName(label) || !isLabelValue(value)) {
       placement.remarks.lose(path, `${text} has no equivalent: label the nodes`);
     } else if (operator === "==") rules.equals(label, value);
     else rules.isNot(label, [value]);
   }
   for (const preference of placement.each("preferences")) {
     const label = /^node\.labels\.(.+)$/.exec(preference.text("spread") ?? "")?.[1];
-    if (label !== undefined) rules.spread(label);
+    if (label !== undefined && isLabelName(label)) rules.spread(label);
+    else placement.remarks.lose(preference.at("spread"), "is ignored: expected node.labels.NAME");
     preference.loseRest();
   }
   const most = placement.integer("max_replicas_per_node") ?? 0;

@@ -19,6 +19,13 @@ const COMPOSE_MODE = 0o444;
 const KUBERNETES_MODE = 0o644;
 const PERMISSIONS = 0o777;
 const READABLE_BY_ALL = 0o004;
+const FOR_SWARM = "is for Docker Swarm: the content is used as it is";
+const UNSUPPORTED_FIELDS: Readonly<Record<string, string>> = {
+  driver: FOR_SWARM,
+  driver_opts: FOR_SWARM,
+  labels: "are ignored: the object gets no labels",
+  template_driver: FOR_SWARM,
+};
 
 export function fileMounts(service: Fields, context: ComposeContext): readonly Mount[] {
   return (["configs", "secrets"] as const).flatMap((part) =>
@@ -46,6 +53,14 @@ function fileMount(reference: Fields, part: Part, context: ComposeContext): Moun
       reference.path,
       `belongs to ${uid}:${gid} on Sagong, and to root on other clusters`,
     );
+  }
+  if (file !== undefined && !set.entries && files.kindOf(file) !== undefined) {
+    const storage = {
+      kind: "direct",
+      name: set.name,
+      volume: { hostPath: { path: file } },
+    } as const;
+    return { path, isReadOnly: true, storage };
   }
   const subPath = Object.keys(set.entries ?? {})[0] ?? dataKey(source);
   return { path, isReadOnly: true, subPath, storage: { kind: "data", set, ...access } };
@@ -97,7 +112,7 @@ function projectData(
   source: string,
   data: Fields,
   part: Part,
-  { project, files, remarks, ...names }: ComposeContext,
+  { project, files, remarks, live, ...names }: ComposeContext,
 ): DataSet {
   const at = data.path;
   const external = externalName(data);
@@ -109,13 +124,17 @@ function projectData(
   const variable = data.text("environment");
   const content =
     data.text("content") ?? (variable === undefined ? undefined : project.variables[variable]);
-  data.pass("labels", "driver", "template_driver");
-  data.loseRest();
+  data.loseRest(UNSUPPORTED_FIELDS);
   if (content !== undefined) return { name, isSecret, entries: { [dataKey(source)]: content } };
-  const read = file === undefined ? undefined : readDataFiles(file, files);
+  const kind = file === undefined ? undefined : files.kindOf(file);
+  const read =
+    file === undefined || kind !== "file" ? undefined : readDataFiles(file, files, { isSecret });
   const [bytes] = Object.values(read?.entries ?? {});
   if (bytes) return { name, isSecret, entries: { [dataKey(source)]: bytes } };
-  if (external !== undefined) remarks.note(at, `must exist in the cluster: ${command}`);
+  if (kind !== undefined) {
+    const why = `${file} does not fit into an object, so pods use it from this machine: other nodes need it at the same path`;
+    if (!live) remarks.lose(at, why);
+  } else if (external !== undefined) remarks.note(at, `must exist in the cluster: ${command}`);
   else {
     const why =
       variable === undefined ? `${file ?? "it"} does not exist` : `${variable} is not set`;

@@ -9,10 +9,11 @@ import { IMAGE_VOLUMES } from "@sagong/api/types";
 import { dataKey, dataSetOf, readDataFiles } from "../source/data-files.js";
 import { type Fields, unexpected } from "../source/fields.js";
 import { dnsLabel } from "../source/object-names.js";
+import { sizeQuantity } from "../source/quantities.js";
 import type { Mount, Storage } from "../workload.js";
 import { entriesOf } from "./canonical-service.js";
 import type { ComposeContext, NamedService } from "./compose-context.js";
-import { CLAIM_SIZE, namedStorage, scratchStorage } from "./project-volumes.js";
+import { CLAIM_SIZE, namedStorage, scratchStorage, VOLUME_LABELS } from "./project-volumes.js";
 import { fileMounts } from "./service-files.js";
 import { isLender, lendersOf } from "./volumes-from.js";
 
@@ -22,7 +23,7 @@ export function mountsOf(named: Service, context: ComposeContext): readonly Moun
   const { service } = named;
   const mounts = [
     ...volumeMounts(named, context, []),
-    ...service.texts("tmpfs").map((text) => tmpfsMount(text)),
+    ...service.texts("tmpfs").map((text) => tmpfsMount(text, service)),
     ...memoryMount(service),
   ];
   if (mounts.some(({ copiesImage }) => copiesImage)) {
@@ -97,9 +98,10 @@ function volumeMount(volume: Fields, named: Service, context: ComposeContext): M
   const isOfProject = volume.flag("in_project") ?? false;
   const bindOptions = readBindOptions(bind, named.service);
   const mayCreate = bind.flag("create_host_path") ?? true;
+  // Docker ignores `consistency` on Linux.
   volume.pass("consistency");
-  options.pass("labels");
-  for (const fields of [volume, options, volume.fields("image")]) fields.loseRest();
+  options.loseRest({ labels: VOLUME_LABELS });
+  for (const fields of [volume, volume.fields("image")]) fields.loseRest();
   volume.fields("tmpfs").loseRest({ mode: "is always 0777" });
   bind.loseRest({ recursive: "is always enabled", selinux: "changes no labels of files" });
   if (subPath !== undefined && /^\/|(?:^|\/)\.\.(?:$|\/)/.test(subPath))
@@ -142,15 +144,30 @@ function readBindOptions(bind: Fields, service: Fields): Pick<Mount, "propagatio
 }
 
 /** Parses `/run` or `/run:size=64m,mode=755`. */
-function tmpfsMount(text: string): Mount {
-  const [path = "", options = ""] = text.split(":", 2);
-  const size = /(?:^|,)size=([^,]+)/.exec(options)?.[1];
-  return { path, isReadOnly: false, storage: scratchStorage(path, { isMemory: true, size }) };
+function tmpfsMount(text: string, service: Fields): Mount {
+  const [path = "", list = ""] = text.split(":", 2);
+  const options = list.split(",");
+  const sizeOf = (option: string): string | undefined =>
+    option.startsWith("size=") ? sizeQuantity(option.slice("size=".length)) : undefined;
+  const ignored = options.filter((one) => !sizeOf(one) && !TMPFS_OPTION.test(one));
+  if (ignored.length > 0) {
+    const why = `${ignored.join(",")} is ignored: every user can write and run files in ${path}`;
+    service.remarks.lose(service.at("tmpfs"), why);
+  }
+  const size = options.map(sizeOf).findLast(Boolean)?.replace(/i$/, "");
+  const storage = scratchStorage(path, { isMemory: true, size });
+  return { path, isReadOnly: options.includes("ro"), storage };
 }
 
+/** Options that hold for a tmpfs of a pod, apart from its size. */
+const TMPFS_OPTION = /^(?:|ro|rw|exec|suid|dev|mode=0?1?777)$/;
+
 function memoryMount(service: Fields): readonly Mount[] {
-  const size = service.text("shm_size");
-  if (size === undefined) return [];
+  const size = service.text("shm_size") ?? "";
+  // Zero means Docker's default, which is also that of a pod.
+  if (/^(?:|0[a-z]*)$/i.test(size)) return [];
+  if (sizeQuantity(size) === undefined)
+    throw unexpected(service.at("shm_size"), size, "a size such as 512m or 2g");
   const path = "/dev/shm";
   return [{ path, isReadOnly: false, storage: scratchStorage(path, { isMemory: true, size }) }];
 }

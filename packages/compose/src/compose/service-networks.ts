@@ -1,5 +1,6 @@
 /** Finds the networks of a project's services, and the services that cannot reach each other. Pure. */
 import { isPeerName, PEER_NAME_FORM } from "@sagong/api/types";
+import { crc32c, encodeUtf8 } from "@sagong/base";
 import { Fields, unexpected } from "../source/fields.js";
 import type { ComposeContext } from "./compose-context.js";
 import type { Service } from "./shared-network.js";
@@ -19,6 +20,7 @@ const NO_FIXED_ADDRESSES = "is chosen by the cluster: use the name of the servic
 const NETWORK_FIELDS: Readonly<Record<string, string>> = {
   driver_opts: "has no equivalent: all pods are in the cluster's network",
   enable_ipv6: "has no effect: the names of services lead to IPv4 addresses",
+  labels: "are ignored: a network is not an object of the cluster",
   ipam: "has no effect: the cluster chooses the addresses",
 };
 const MEMBERSHIP_FIELDS: Readonly<Record<string, string>> = {
@@ -70,7 +72,9 @@ function readNetwork(key: string, { project, remarks, live }: ComposeContext): N
   const isOldForm = typeof network.tree("external") === "object";
   const isExternal = isOldForm || network.flag("external") === true;
   const given = isOldForm ? network.fields("external").text("name") : undefined;
-  const name = network.text("name") || given || (isExternal ? key : `${project.name}_${key}`);
+  const name = shortName(
+    network.text("name") || given || (isExternal ? key : `${project.name}_${key}`),
+  );
   if (!isPeerName(name)) throw unexpected(network.at("name"), name, PEER_NAME_FORM);
   if (isExternal) {
     const text = "connects only services in the same namespace: other names do not resolve";
@@ -86,7 +90,18 @@ function readNetwork(key: string, { project, remarks, live }: ComposeContext): N
   if (network.flag("enable_ipv4") === false)
     remarks.lose(network.at("enable_ipv4"), "has no effect: pods have IPv4 addresses");
   const isInternal = network.flag("internal") === true;
-  network.pass("attachable", "labels");
+  // Every pod can join a network.
+  network.pass("attachable");
+  if (isOldForm) network.fields("external").loseRest();
   network.loseRest(NETWORK_FIELDS);
   return { name, isInternal };
+}
+
+/** Length of a name that is kept before its checksum. Both together fit into a DNS label. */
+const KEPT_LENGTH = 54;
+
+/** Docker accepts longer names of networks than our DNS does. */
+function shortName(name: string): string {
+  if (isPeerName(name)) return name;
+  return `${name.slice(0, KEPT_LENGTH)}-${crc32c(encodeUtf8(name)).toString(16)}`;
 }

@@ -38,9 +38,12 @@ function publishedPorts(port: Fields): readonly WorkloadPort[] {
   const host = port.text("host_ip") ?? "";
   if (host !== "" && host !== "localhost" && !parseIp(host))
     throw unexpected(port.at("host_ip"), host, "an IP address of this machine");
-  port.pass("mode", "app_protocol");
+  if (!LOOPBACK.test(host) && !/^(?:|0\.0\.0\.0|::)$/.test(host))
+    port.remarks.lose(port.at("host_ip"), "is ignored: the port is not limited to this address");
+  // The modes differ only in Docker Swarm.
+  port.pass("mode");
   const name = port.text("name");
-  port.loseRest();
+  port.loseRest({ app_protocol: "is ignored: set appProtocol in the Service" });
   const onMachine = {
     ...(published === undefined ? {} : { number: published }),
     isLoopback: LOOPBACK.test(host),

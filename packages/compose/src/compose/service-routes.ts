@@ -1,40 +1,61 @@
 /** Finds HTTP routes from outside in the settings for common reverse proxies. */
-import type { Route, Variable, WorkloadPort } from "../workload.js";
+import { Fields, memberPath } from "../source/fields.js";
+import type { Route, Workload } from "../workload.js";
+import type { ComposeContext } from "./compose-context.js";
+import { isRouteHost, isRoutePath, parseRoutePort } from "./route-parts.js";
+import { textPairs } from "./service-labels.js";
+import { traefikRoutes } from "./traefik-routes.js";
 
 const HTTP = 80;
 
+type Reachable = Pick<Workload, "variables" | "ports">;
+
 export function routesOf(
-  labels: Readonly<Record<string, string>>,
-  variables: readonly Variable[],
-  ports: readonly WorkloadPort[],
+  service: Fields,
+  workload: Reachable,
+  { project, remarks }: ComposeContext,
 ): readonly Route[] {
-  const valueOf = (name: string): string | undefined =>
-    variables.find((variable) => variable.name === name)?.value;
-  const usual = ports[0]?.number ?? HTTP;
-  // Variables of nginx-proxy.
-  const hosts = (valueOf("VIRTUAL_HOST") ?? "").split(",").map((host) => host.trim());
-  const port = Number(valueOf("VIRTUAL_PORT") ?? usual);
-  return [
-    ...hosts.filter(isHost).map((host) => ({ host, path: valueOf("VIRTUAL_PATH") ?? "/", port })),
-    ...traefikRoutes(labels, usual),
+  const services = new Fields(project.services, "services", remarks);
+  const projectLabels = services.keys.flatMap((name) => {
+    const other = services.fields(name);
+    return [other, other.fields("deploy")].flatMap((owner) => owner.fields("labels").keys);
+  });
+  const numbers = workload.ports.flatMap((port) => (port.protocol === "TCP" ? [port.number] : []));
+  const defaultPort = (): number => {
+    if (numbers.length > 0) return Math.min(...numbers);
+    remarks.lose(service.path, `names no port, so its Ingress uses ${HTTP}: set expose`);
+    return HTTP;
+  };
+  const routes = [
+    ...nginxProxyRoutes(service, workload),
+    ...[service, service.fields("deploy")].flatMap((owner) =>
+      traefikRoutes(textPairs(owner, "labels"), {
+        path: owner.at("labels"),
+        remarks,
+        projectLabels,
+        defaultPort,
+      }),
+    ),
   ];
+  // There are often two routers with the same rule, for HTTP and HTTPS. A protected one wins.
+  const ranked = routes.toSorted((a, b) => (a.guards?.length ?? 0) - (b.guards?.length ?? 0));
+  const idOf = ({ host = "", path, isExact = false }: Route): string => `${host}${path} ${isExact}`;
+  return [...new Map(ranked.map((route) => [idOf(route), route])).values()];
 }
 
-/** Parses rules such as ``Host(`a`) && PathPrefix(`/b`)``. */
-function traefikRoutes(labels: Readonly<Record<string, string>>, usual: number): readonly Route[] {
-  const entries = Object.entries(labels);
-  const port = entries.find(([name]) => /^traefik\.http\.services\..+\.server\.port$/.test(name));
-  const found = entries
-    .filter(([name]) => /^traefik\.http\.routers\.[^.]+\.rule$/.test(name))
-    .flatMap(([, rule]) => {
-      const path = /PathPrefix\(\s*[`'"]([^`'"]+)/.exec(rule)?.[1] ?? "/";
-      const hosts = [...rule.matchAll(/\bHost\(([^)]*)\)/g)].flatMap(([, names = ""]) =>
-        [...names.matchAll(/[`'"]([^`'"]+)[`'"]/g)].map(([, host = ""]) => host),
-      );
-      return hosts.filter(isHost).map((host) => ({ host, path, port: Number(port?.[1] ?? usual) }));
-    });
-  // There are often two routers with the same rule, for HTTP and HTTPS.
-  return [...new Map(found.map((route) => [`${route.host}${route.path}`, route])).values()];
+/** Reads the variables of nginx-proxy. The container keeps them. */
+function nginxProxyRoutes(service: Fields, { variables, ports }: Reachable): readonly Route[] {
+  const valueOf = (name: string): string | undefined =>
+    variables.find((variable) => variable.name === name)?.value || undefined;
+  const hosts = (valueOf("VIRTUAL_HOST")?.split(",") ?? []).map((one) => one.trim().toLowerCase());
+  const path = valueOf("VIRTUAL_PATH") ?? "/";
+  const port = parseRoutePort(valueOf("VIRTUAL_PORT") ?? String(ports[0]?.number ?? HTTP));
+  return hosts.flatMap((host) => {
+    if (isRouteHost(host) && isRoutePath(path) && port !== undefined) return [{ host, path, port }];
+    service.remarks.lose(
+      memberPath(service.at("environment"), "VIRTUAL_HOST"),
+      `${host} gets no Ingress: expected a host name, a plain VIRTUAL_PATH and a number in VIRTUAL_PORT`,
+    );
+    return [];
+  });
 }
-
-const isHost = (text: string): boolean => /^(?:\*\.)?[a-z0-9][a-z0-9.-]*$/.test(text);

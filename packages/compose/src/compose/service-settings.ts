@@ -1,10 +1,13 @@
 /** Converts the settings of a service that have a direct equivalent in containers and pods. */
-import type { Fields } from "../source/fields.js";
+import { type Fields, unexpected } from "../source/fields.js";
 import type { ContainerSettings, PodSettings } from "../workload.js";
 import { hookCommand } from "./hook-command.js";
 import { durationSeconds } from "./healthcheck.js";
+import { dnsOf } from "./service-dns.js";
+import { namespacesOf, runtimeClassOf, sysctlsOf } from "./service-kernel.js";
 import { namesSettings } from "./service-names.js";
 import { groupIdsOf, userIdsOf } from "./service-user.js";
+import { stopSignalOf } from "./stop-signal.js";
 
 type SecurityContext = NonNullable<ContainerSettings["securityContext"]>;
 
@@ -20,6 +23,8 @@ export function containerSettings(service: Fields): ContainerSettings {
   const { command, args } = programOf(service);
   const policy =
     service.text("pull_policy") ?? (service.tree("build") === undefined ? "" : "build");
+  if (policy !== "" && !Object.hasOwn(PULL_POLICIES, policy))
+    service.remarks.lose(service.at("pull_policy"), `${policy} is ignored: use always or missing`);
   const security = securityOf(service);
   return {
     ...some("imagePullPolicy", PULL_POLICIES[policy]),
@@ -64,27 +69,36 @@ function lifecycleOf(service: Fields): ContainerSettings["lifecycle"] {
     for (const other of others)
       service.remarks.lose(other.path, "is an additional one: a container can have only one");
     if (!hook) return [];
-    return [[name, { exec: { command: hookCommand(hook) } }]];
+    const command = hookCommand(hook);
+    if (command.length === 0)
+      throw unexpected(hook.at("command"), hook.tree("command"), "a command");
+    return [[name, { exec: { command } }]];
   });
-  return found.length > 0 ? Object.fromEntries(found) : undefined;
+  const lifecycle = { ...Object.fromEntries(found), ...some("stopSignal", stopSignalOf(service)) };
+  return Object.keys(lifecycle).length > 0 ? lifecycle : undefined;
 }
+
+const NO_NEW_PRIVILEGES = /^no-new-privileges(?! false)/;
+const SECURITY_OPTION = /^(?:no-new-privileges|seccomp unconfined|apparmor unconfined)/;
 
 function securityOf(service: Fields): SecurityContext {
   const [add, drop] = [service.texts("cap_add"), service.texts("cap_drop")].map((names) =>
     names.map((name) => name.toUpperCase().replace(/^CAP_/, "")),
   );
-  const options = service.texts("security_opt").map((option) => option.replace(/[:=]/, " "));
-  const known = options.filter((option) =>
-    /^(?:no-new-privileges|seccomp unconfined|apparmor unconfined)/.test(option),
-  );
-  if (known.length < options.length) {
-    service.remarks.lose(service.at("security_opt"), "has a profile from a file on this machine");
-  }
+  const isPrivileged = service.flag("privileged") ?? false;
+  const known = service.texts("security_opt").flatMap((text) => {
+    const option = text.replace(/[:=]/, " ");
+    const isRefused = isPrivileged && NO_NEW_PRIVILEGES.test(option);
+    if (SECURITY_OPTION.test(option) && !isRefused) return [option];
+    const why = isRefused ? "a privileged container cannot have it" : "set it in securityContext";
+    service.remarks.lose(service.at("security_opt"), `${text} is ignored: ${why}`);
+    return [];
+  });
   return {
     ...userIdsOf(service),
-    ...(service.flag("privileged") ? { privileged: true } : {}),
+    ...(isPrivileged ? { privileged: true } : {}),
     ...(service.flag("read_only") ? { readOnlyRootFilesystem: true } : {}),
-    ...(known.some((option) => /^no-new-privileges(?! false)/.test(option))
+    ...(known.some((option) => NO_NEW_PRIVILEGES.test(option))
       ? { allowPrivilegeEscalation: false }
       : {}),
     ...(known.includes("seccomp unconfined") ? { seccompProfile: { type: "Unconfined" } } : {}),
@@ -98,17 +112,13 @@ function securityOf(service: Fields): SecurityContext {
 export function podSettings(service: Fields): PodSettings {
   const grace = service.text("stop_grace_period");
   const groups = groupIdsOf(service);
-  const sysctls = Object.entries(service.pairs("sysctls")).map(([name, value]) => ({
-    name,
-    value: value ?? "",
-  }));
+  const sysctls = sysctlsOf(service);
   return {
     ...namesSettings(service),
-    ...(service.text("pid") === "host" ? { hostPID: true } : {}),
-    ...(service.text("ipc") === "host" ? { hostIPC: true } : {}),
-    // The pause process then has pid 1 and reaps orphaned processes.
-    ...(service.flag("init") ? { shareProcessNamespace: true } : {}),
-    ...some("runtimeClassName", service.text("runtime")),
+    ...namespacesOf(service),
+    ...some("runtimeClassName", runtimeClassOf(service)),
+    // Kubernetes accepts a stop signal only in a pod that names its system.
+    ...(stopSignalOf(service) === undefined ? {} : { os: { name: "linux" } }),
     ...some(
       "terminationGracePeriodSeconds",
       grace === undefined ? undefined : durationSeconds(grace, service.at("stop_grace_period")),
@@ -122,23 +132,6 @@ export function podSettings(service: Fields): PodSettings {
           },
         }
       : {}),
-  };
-}
-
-function dnsOf(service: Fields): PodSettings {
-  const [nameservers, searches] = [service.texts("dns"), service.texts("dns_search")];
-  const options = service.texts("dns_opt").map((option) => {
-    const [name = "", value] = option.split(":", 2);
-    return value === undefined ? { name } : { name, value };
-  });
-  if (nameservers.length + searches.length + options.length === 0) return {};
-  return {
-    // Added to the cluster's own DNS, which resolves the other services.
-    dnsConfig: {
-      ...(nameservers.length > 0 ? { nameservers } : {}),
-      ...(searches.length > 0 ? { searches } : {}),
-      ...(options.length > 0 ? { options } : {}),
-    },
   };
 }
 

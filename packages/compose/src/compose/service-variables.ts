@@ -40,7 +40,7 @@ export function variablesOf(
   const variables = [...single].map(([name, value]) => ({
     name,
     value,
-    isSecret: DATA_KEY.test(name) && isSecretValue(name, value),
+    isSecret: isSecretValue(name, value),
   }));
   return { variables, variableSets };
 }

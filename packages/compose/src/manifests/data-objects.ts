@@ -1,25 +1,29 @@
 import { encodeBase64 } from "@sagong/api/codec";
 import type { ConfigMap, PersistentVolumeClaim, Secret } from "@sagong/api/gen/core-v1";
-import { decodeUtf8, encodeUtf8, equalBytes } from "@sagong/base";
+import { encodeUtf8 } from "@sagong/base";
+import { textOf } from "../source/data-files.js";
 import type { DataSet, Storage } from "../workload.js";
 
-/** Creates a ConfigMap or a Secret. Binary data is stored as base64. */
+/**
+ * Creates a ConfigMap or a Secret. A Secret does not use `stringData`, because `apply` never removes
+ * a key that was written through that field.
+ */
 export function dataObject({ name, isSecret, entries = {} }: DataSet): ConfigMap | Secret {
-  const [texts, others]: [Record<string, string>, Record<string, string>] = [{}, {}];
+  const texts: [string, string][] = [];
+  const encoded: [string, string][] = [];
   for (const [key, entry] of Object.entries(entries)) {
-    const text = typeof entry === "string" ? entry : decodeUtf8(entry);
-    const isText =
-      typeof entry === "string" || (equalBytes(encodeUtf8(text), entry) && !text.includes("\0"));
-    if (isText) texts[key] = text;
-    else others[key] = encodeBase64(entry);
+    const bytes = typeof entry === "string" ? encodeUtf8(entry) : entry;
+    const text = isSecret ? undefined : textOf(bytes);
+    if (text === undefined) encoded.push([key, encodeBase64(bytes)]);
+    else texts.push([key, text]);
   }
-  const [textField, otherField] = isSecret ? ["stringData", "data"] : ["data", "binaryData"];
+  const encodedField = isSecret ? "data" : "binaryData";
   return {
     apiVersion: "v1",
     kind: isSecret ? "Secret" : "ConfigMap",
     metadata: { name },
-    ...(Object.keys(texts).length > 0 ? { [textField as string]: texts } : {}),
-    ...(Object.keys(others).length > 0 ? { [otherField as string]: others } : {}),
+    ...(texts.length > 0 ? { data: Object.fromEntries(texts) } : {}),
+    ...(encoded.length > 0 ? { [encodedField]: Object.fromEntries(encoded) } : {}),
   };
 }
 

@@ -1,10 +1,9 @@
 /**
- * Creates the objects through which a workload is reached: Services for clients inside and outside
- * of the cluster, and an Ingress for its hosts. Pure.
+ * Creates the Services through which clients inside and outside of the cluster reach a workload.
+ * Pure.
  */
 import type { KubeObject } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
-import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import type { Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
 
@@ -107,32 +106,4 @@ function servicePorts(ports: readonly WorkloadPort[]): ServicePorts {
 function portName(name: string | undefined, port: number, protocol: string): string {
   const usual = `${protocol.toLowerCase()}-${port}`;
   return name === undefined ? usual : dnsLabel(name, usual);
-}
-
-export function ingressOf({ name, routes, ports }: Workload): readonly Ingress[] {
-  if (routes.length === 0) return [];
-  const servicePort = (number: number): number =>
-    ports.find((port) => port.number === number)?.servicePort ?? number;
-  const hosts = [...new Set(routes.map(({ host }) => host))];
-  return [
-    {
-      apiVersion: "networking.k8s.io/v1",
-      kind: "Ingress",
-      metadata: { name },
-      spec: {
-        rules: hosts.map((host) => ({
-          host,
-          http: {
-            paths: routes
-              .filter((route) => route.host === host)
-              .map(({ path, port }) => ({
-                path,
-                pathType: "Prefix",
-                backend: { service: { name, port: { number: servicePort(port) } } },
-              })),
-          },
-        })),
-      },
-    },
-  ];
 }

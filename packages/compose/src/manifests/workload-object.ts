@@ -17,6 +17,7 @@ import {
 import { ObjectNames } from "../source/object-names.js";
 import type { DataSet, Mount, Storage, Workload } from "../workload.js";
 import { claimTemplate } from "./data-objects.js";
+import { secretKeyOf } from "./fit-workload.js";
 import { policyLabels } from "./network-policy.js";
 
 export interface WorkloadNeeds {
@@ -31,7 +32,7 @@ export function workloadObject(
   needs: WorkloadNeeds,
 ): Deployment | StatefulSet | DaemonSet | Job {
   const { name, runs, replicas = 1, rollout = {} } = workload;
-  const { minReadySeconds, ...steps } = rollout;
+  const { minReadySeconds, path: _path, ...steps } = rollout;
   const metadata = { name };
   const template = templateOf(workload, needs);
   if (runs === "once") {
@@ -182,7 +183,10 @@ function containerOf(workload: Workload, { secretName }: WorkloadNeeds): Contain
   const literal = (text: string): string => withoutReferences(text, known);
   const env = variables.map(({ isSecret, value, ...variable }): EnvVar => {
     if (isSecret) {
-      return { ...variable, valueFrom: { secretKeyRef: { name: secretName, key: variable.name } } };
+      return {
+        ...variable,
+        valueFrom: { secretKeyRef: { name: secretName, key: secretKeyOf(variable.name) } },
+      };
     }
     return value === undefined ? variable : { name: variable.name, value: literal(value) };
   });

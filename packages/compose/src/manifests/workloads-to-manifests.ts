@@ -4,11 +4,13 @@
  */
 import type { KubeObject } from "@sagong/api";
 import { ObjectNames } from "../source/object-names.js";
-import type { Remark } from "../source/remarks.js";
+import type { Remark, Remarks } from "../source/remarks.js";
 import type { DataSet, Storage, Workload } from "../workload.js";
 import { claimObject, dataObject } from "./data-objects.js";
+import { secretKeyOf } from "./fit-workload.js";
+import { ingressesOf } from "./ingress-objects.js";
 import { networkPolicyOf } from "./network-policy.js";
-import { ingressOf, servicesOf } from "./service-objects.js";
+import { servicesOf } from "./service-objects.js";
 import { workloadObject } from "./workload-object.js";
 
 /** Related objects, which may be written to a separate file. */
@@ -16,7 +18,7 @@ export interface ManifestFile {
   /** File name without an extension. */
   readonly name: string;
   readonly objects: readonly KubeObject[];
-  /** Parts of the source that could not be converted. */
+  /** Notes and warnings about these objects. */
   readonly remarks: readonly Remark[];
 }
 
@@ -24,7 +26,7 @@ type Claim = Extract<Storage, { readonly kind: "claim" }>;
 
 export function writeManifests(
   workloads: readonly Workload[],
-  remarks: readonly Remark[],
+  remarks: Remarks,
 ): readonly ManifestFile[] {
   const users = usersOf(workloads);
   const secretNames = new ObjectNames();
@@ -40,10 +42,12 @@ export function writeManifests(
     for (const set of dataSetsOf(workload)) {
       if (set.entries) keep(dataId(set), dataObject(set));
     }
-    const secretName = secretNames.take(`${workload.name}-secrets`.slice(0, 63), workload.path);
+    const secretName = secretNames.take(`${workload.name}-secrets`, workload.path);
     const secrets = workload.variables.filter(({ isSecret }) => isSecret);
     if (secrets.length > 0) {
-      const entries = Object.fromEntries(secrets.map(({ name, value = "" }) => [name, value]));
+      const entries = Object.fromEntries(
+        secrets.map(({ name, value = "" }) => [secretKeyOf(name), value]),
+      );
       keep(
         `variables of ${workload.path}`,
         dataObject({ name: secretName, isSecret: true, entries }),
@@ -62,20 +66,22 @@ export function writeManifests(
       const isWide = isShared(claimId(claim)) || !isAlone || workload.runs === "on-every-node";
       keep(claimId(claim), claimObject(claim, isWide));
     }
+    const object = workloadObject(workload, { secretName, ownClaims });
+    loseUnusedScaling(workload, object, remarks);
     const services = servicesOf(workload, ownClaims.length > 0);
     return {
       name: workload.name,
       objects: [
         ...own.values(),
-        workloadObject(workload, { secretName, ownClaims }),
+        object,
         ...services,
         ...networkPolicyOf(workload),
-        ...ingressOf(workload),
+        ...ingressesOf(workload),
       ],
-      remarks: remarks.filter(({ path }) => isAbout(path, workload.path)),
+      remarks: remarks.all.filter(({ path }) => isAbout(path, workload.path)),
     };
   });
-  const rest = remarks.filter(({ path }) => !workloads.some((one) => isAbout(path, one.path)));
+  const rest = remarks.all.filter(({ path }) => !workloads.some((one) => isAbout(path, one.path)));
   const [first, ...others] = files;
   if (shared.size === 0 && first) {
     return [{ ...first, remarks: [...rest, ...first.remarks] }, ...others];
@@ -84,6 +90,18 @@ export function writeManifests(
     ? "shared-objects"
     : "shared";
   return [{ name, objects: [...shared.values()], remarks: rest }, ...files];
+}
+
+/** Names the replicas and the order of updates if the object's kind has no field for them. */
+function loseUnusedScaling(
+  { path, rollout, replicas = 1 }: Workload,
+  { kind }: KubeObject,
+  remarks: Remarks,
+): void {
+  if (rollout?.path !== undefined && kind !== "Deployment")
+    remarks.lose(rollout.path, `applies only to a Deployment, and this is a ${kind}`);
+  if (replicas !== 1 && (kind === "Job" || kind === "DaemonSet"))
+    remarks.lose(path, `has ${replicas} replicas, which a ${kind} ignores`);
 }
 
 const isAbout = (path: string, owner: string): boolean =>

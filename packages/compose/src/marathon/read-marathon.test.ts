@@ -12,7 +12,7 @@ function imported(source: unknown): {
   const remarks = new Remarks();
   const tree = parseSourceDocuments(JSON.stringify(source), "app.json")[0]?.tree ?? null;
   const workloads = withAddresses(readMarathon(tree, remarks));
-  const files = writeManifests(workloads, remarks.all);
+  const files = writeManifests(workloads, remarks);
   return {
     objects: Object.fromEntries(
       files.flatMap(({ objects }) =>

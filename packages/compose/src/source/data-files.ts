@@ -1,10 +1,15 @@
 /** Reads files of the project as entries of a ConfigMap or a Secret. */
+import { decodeUtf8, encodeUtf8, equalBytes } from "@sagong/base";
 import { dnsLabel, type ObjectNames } from "./object-names.js";
 import type { SourceFiles } from "./source-files.js";
 import type { DataSet } from "../workload.js";
 
-/** Maximum total size. Kubernetes refuses a ConfigMap with more than 1 MiB. */
-const MAX_DATA_BYTES = 1_000_000;
+/**
+ * Maximum size of all entries as JSON. `apply` copies the object into an annotation, and annotations
+ * may have 256 KiB.
+ */
+const MAX_DATA_BYTES = 260_000;
+const MAX_KEY = 253;
 const MAX_ENTRIES = 200;
 
 const MAX_DEPTH = 10;
@@ -18,14 +23,22 @@ export interface DataFiles {
 /** Converts a file name to a valid key. */
 export function dataKey(path: string): string {
   const name = path.split(/[\\/]/).findLast((part) => part !== "") ?? "";
-  return name.replaceAll(/[^-._a-zA-Z0-9]/g, "-").replace(/^\.\.?$|^$/, "file");
+  return name
+    .replaceAll(/[^-._a-zA-Z0-9]/g, "-")
+    .slice(-MAX_KEY)
+    .replace(/^\.\.?$|^$/, "file")
+    .replace(/^\.\./, "--");
 }
 
 /**
  * Reads a file, or a folder with all its content. Undefined if the content is too large for an
  * object, or if the path is neither a file nor a folder.
  */
-export function readDataFiles(path: string, files: SourceFiles): DataFiles | undefined {
+export function readDataFiles(
+  path: string,
+  files: SourceFiles,
+  { isSecret = false }: { readonly isSecret?: boolean } = {},
+): DataFiles | undefined {
   const kind = files.kindOf(path);
   if (kind !== "file" && kind !== "folder") return undefined;
   const names = kind === "file" ? [""] : namesBelow(path, files, 0);
@@ -35,13 +48,27 @@ export function readDataFiles(path: string, files: SourceFiles): DataFiles | und
   let size = 0;
   for (const name of names) {
     const bytes = files.bytes(name === "" ? path : files.resolve(path, name));
-    size += bytes?.length ?? 0;
     const key = name === "" ? dataKey(path) : keyOf(name);
+    size += bytes ? jsonSize(key, bytes, isSecret) : 0;
     if (!bytes || size > MAX_DATA_BYTES || Object.hasOwn(entries, key)) return undefined;
     entries[key] = bytes;
     if (name !== "" && key !== name) paths[key] = name;
   }
   return { entries, paths };
+}
+
+/** Returns the content of a text file. Undefined for other files. */
+export function textOf(bytes: Uint8Array): string | undefined {
+  const text = decodeUtf8(bytes);
+  return equalBytes(encodeUtf8(text), bytes) && !text.includes("\0") ? text : undefined;
+}
+
+/** Size of an entry as kubectl writes it, which escapes the characters of HTML. */
+function jsonSize(key: string, bytes: Uint8Array, isSecret: boolean): number {
+  const text = isSecret ? undefined : textOf(bytes);
+  const value = text ?? "x".repeat(Math.ceil(bytes.length / 3) * 4);
+  const json = JSON.stringify({ [key]: value });
+  return encodeUtf8(json.replaceAll(/[<>&\u2028\u2029]/g, String.raw`\u0000`)).length;
 }
 
 /** Converts `conf.d/site.conf` to `conf.d_site.conf`. */
@@ -56,7 +83,8 @@ function namesBelow(folder: string, files: SourceFiles, depth: number): string[]
   for (const name of files.namesIn(folder)) {
     const path = files.resolve(folder, name);
     const kind = files.kindOf(path);
-    if (kind !== "file" && kind !== "folder") return undefined;
+    // A volume reserves the names that begin with two dots.
+    if ((kind !== "file" && kind !== "folder") || name.startsWith("..")) return undefined;
     const below = kind === "file" ? [""] : namesBelow(path, files, depth + 1);
     if (!below) return undefined;
     found.push(...below.map((one) => (one === "" ? name : `${name}/${one}`)));

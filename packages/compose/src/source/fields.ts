@@ -125,7 +125,7 @@ export class Fields {
     return new Fields(tree, this.path === "" ? place : `${this.path}.${place}`, this.remarks);
   }
 
-  /** Marks fields as read because they need no equivalent in Kubernetes. */
+  /** Marks fields as read. Only for fields whose meaning is kept without them. */
   pass(...keys: readonly string[]): void {
     for (const key of keys) this.#read.add(key);
   }
@@ -135,16 +135,13 @@ export class Fields {
     for (const key of this.keys) {
       const tree = this.#map[key];
       if (this.#read.has(key) || key.startsWith("x-") || isNothing(tree)) continue;
-      this.remarks.lose(
-        this.at(key),
-        entryReason(reasons, key) ?? this.#unknownFieldMessage(key, reasons),
-      );
+      const reason = entryReason(reasons, key);
+      const known = [...this.#read, ...Object.keys(reasons)];
+      const suggestion = reason === undefined ? didYouMean(key, known) : "";
+      // A switch that is off needs no equivalent, unless its name is misspelled.
+      if (tree === "false" && suggestion === "") continue;
+      this.remarks.lose(this.at(key), reason ?? `is unknown${suggestion}`);
     }
-  }
-
-  #unknownFieldMessage(key: string, reasons: Readonly<Record<string, string>>): string {
-    const known = [...this.#read, ...Object.keys(reasons)];
-    return `is unknown${didYouMean(key, known)}`;
   }
 
   #scalar(key: string, expected: string): string | undefined {
@@ -169,7 +166,7 @@ export function memberPath(path: string, key: string): string {
 }
 
 function isNothing(tree: SourceTree | undefined): boolean {
-  if (tree === undefined || tree === null || tree === "" || tree === "false") return true;
+  if (tree === undefined || tree === null || tree === "") return true;
   return typeof tree === "object" && Object.keys(tree).length === 0;
 }
 

@@ -25,7 +25,7 @@ export class ObjectNames {
   take(wanted: string, identity: string): string {
     for (let turn = 1; ; turn++) {
       const ending = turn === 1 ? "" : `-${turn}`;
-      const name = `${wanted.slice(0, MAX_LABEL - ending.length)}${ending}`;
+      const name = `${wanted.slice(0, MAX_LABEL - ending.length).replace(/-+$/, "")}${ending}`;
       const owner = this.#identities.get(name) ?? identity;
       if (owner !== identity) continue;
       this.#identities.set(name, identity);

@@ -1,8 +1,7 @@
+import { qualifiedNameErrors } from "@sagong/api/meta";
 import type { Workload } from "../workload.js";
 import type { Remarks } from "./remarks.js";
 
-const KEY =
-  /^(?:[a-z0-9](?:[-a-z0-9.]{0,251}[a-z0-9])?\/)?[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const VALUE = /^(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/;
 
 /** Separates labels that are valid in Kubernetes from others, which become annotations. */
@@ -13,9 +12,13 @@ export function splitLabels(
   const [labels, annotations]: [Record<string, string>, Record<string, string>] = [{}, {}];
   for (const [key, value] of Object.entries(given)) {
     // The label `app` is reserved: workloads select their pods by it.
-    if (!KEY.test(key) || key === "app")
+    if (qualifiedNameErrors(key).length > 0 || key === "app")
       remarks.lose(path, `${key} is not a valid name for a label`);
-    else (VALUE.test(value) ? labels : annotations)[key] = value;
+    else (isLabelValue(value) ? labels : annotations)[key] = value;
   }
   return { labels, annotations };
+}
+
+export function isLabelValue(text: string): boolean {
+  return VALUE.test(text);
 }

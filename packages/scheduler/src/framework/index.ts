@@ -1,5 +1,5 @@
 /** The cache of the cluster, and the plugin interface. Pure. */
-export { type Amounts, amountsOf, addAmounts } from "./amounts.js";
+export { addAmounts, type Amounts, amountsOf } from "./amounts.js";
 export { ClusterCache } from "./cluster-cache.js";
 export type { ClusterView, DeviceView, StorageView } from "./cluster-view.js";
 export { portsConflict } from "./host-ports.js";

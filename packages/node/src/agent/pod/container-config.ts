@@ -79,6 +79,7 @@ export async function containerConfig(
     user: containerUser(place.pod, container),
     stdin: container.stdin ? (container.stdinOnce ? "once" : "open") : undefined,
     tty: container.tty ?? false,
+    stopSignal: container.lifecycle?.stopSignal,
     logPath: `${container.name}/${attempt}.log`,
     annotations: {
       [BACKOFF_ANNOTATION]: String(nextBackoffMs(before)),

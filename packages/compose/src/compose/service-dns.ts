@@ -1,0 +1,40 @@
+/** Converts `dns`, `dns_search` and `dns_opt`. They add to the cluster's DNS, which resolves the services. Pure. */
+import { dnsSubdomainError, ipText, parseIp } from "@sagong/api/meta";
+import { type Fields, unexpected } from "../source/fields.js";
+import type { PodSettings } from "../workload.js";
+
+/** Kubernetes refuses longer lists. */
+const MAX_SERVERS = 3;
+const MAX_SEARCHES = 32;
+
+export function dnsOf(service: Fields): PodSettings {
+  const nameservers = entriesUpTo(service, "dns", MAX_SERVERS).map((text) => {
+    const address = parseIp(text);
+    if (address) return ipText(address);
+    throw unexpected(service.at("dns"), text, "an IP address");
+  });
+  if (nameservers.length > 0)
+    service.remarks.lose(service.at("dns"), "is only asked if the cluster's DNS does not answer");
+  // A single dot means that there is no search domain.
+  const searches = entriesUpTo(service, "dns_search", MAX_SEARCHES)
+    .map((text) => text.toLowerCase().replace(/\.$/, ""))
+    .filter((domain) => domain !== "");
+  const wrong = searches.find((domain) => dnsSubdomainError(domain) !== undefined);
+  if (wrong !== undefined) throw unexpected(service.at("dns_search"), wrong, "a domain name");
+  const options = entriesUpTo(service, "dns_opt", Infinity).map((option) => {
+    const [name = "", value] = option.split(":", 2);
+    if (name === "") throw unexpected(service.at("dns_opt"), option, "an option such as ndots:2");
+    return value === undefined ? { name } : { name, value };
+  });
+  const lists = Object.entries({ nameservers, searches, options });
+  const used = lists.filter(([, list]) => list.length > 0);
+  return used.length === 0 ? {} : { dnsConfig: Object.fromEntries(used) };
+}
+
+/** Skips empty entries, which come from variables that are not set. */
+function entriesUpTo(service: Fields, key: string, max: number): readonly string[] {
+  const entries = [...new Set(service.texts(key))].filter((text) => text !== "");
+  if (entries.length > max)
+    service.remarks.lose(service.at(key), `has more than ${max} entries: the others are ignored`);
+  return entries.slice(0, max);
+}

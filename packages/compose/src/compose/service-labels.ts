@@ -1,0 +1,28 @@
+/** Converts `labels` and `annotations` of a service to those of its pods. Pure. */
+import { qualifiedNameErrors } from "@sagong/api/meta";
+import type { Fields } from "../source/fields.js";
+import { splitLabels } from "../source/split-labels.js";
+import type { Workload } from "../workload.js";
+import { isTraefikLabel } from "./traefik-routes.js";
+
+/** Labels for Traefik are left out, because they become routes. */
+export function labelsOf(service: Fields): Pick<Workload, "labels" | "annotations"> {
+  const { remarks } = service;
+  const deploy = service.fields("deploy");
+  const own = Object.entries(textPairs(service, "labels")).filter(([key]) => !isTraefikLabel(key));
+  const split = splitLabels(Object.fromEntries(own), { path: service.at("labels"), remarks });
+  const annotations = Object.entries(textPairs(service, "annotations")).filter(([key]) => {
+    if (qualifiedNameErrors(key).length === 0) return true;
+    remarks.lose(service.at("annotations"), `${key} is not a valid name for an annotation`);
+    return false;
+  });
+  if (!Object.keys(textPairs(deploy, "labels")).every(isTraefikLabel))
+    remarks.lose(deploy.at("labels"), "are for Docker Swarm: use the labels of the service");
+  return { ...split, annotations: { ...split.annotations, ...Object.fromEntries(annotations) } };
+}
+
+/** Reads a map of texts. A name without a value gets an empty one. */
+export function textPairs(fields: Fields, key: string): Readonly<Record<string, string>> {
+  const pairs = Object.entries(fields.pairs(key));
+  return Object.fromEntries(pairs.map(([name, value]) => [name, value ?? ""]));
+}

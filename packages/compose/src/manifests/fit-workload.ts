@@ -1,0 +1,35 @@
+/** Changes the variables and mounts of a workload that Docker accepts and Kubernetes refuses. Pure. */
+import { configKeyErrors, variableNameErrors } from "@sagong/api/meta";
+import type { Remarks } from "../source/remarks.js";
+import type { Mount, Workload } from "../workload.js";
+
+export function fitWorkload(workload: Workload, remarks: Remarks): Workload {
+  const variables = workload.variables.filter(({ name }) => {
+    if (name !== "" && variableNameErrors(name).length === 0) return true;
+    const why = `the variable ${JSON.stringify(name)} is left out: names must be printable ASCII`;
+    remarks.lose(workload.path, why);
+    return false;
+  });
+  return {
+    ...workload,
+    variables,
+    mounts: distinctMounts(workload, remarks),
+  };
+}
+
+const MAX_KEY = 253;
+
+/** Returns the key of a variable in a Secret. A key allows fewer characters than a name. */
+export function secretKeyOf(name: string): string {
+  if (configKeyErrors(name).length === 0) return name;
+  const escaped = name.replaceAll(/\W/g, (character) => `.${character.charCodeAt(0)}.`);
+  return escaped.slice(0, MAX_KEY);
+}
+
+function distinctMounts({ mounts, path }: Workload, remarks: Remarks): readonly Mount[] {
+  return mounts.filter((mount, at) => {
+    if (mounts.findIndex((other) => other.path === mount.path) === at) return true;
+    remarks.lose(path, `${mount.path} is mounted twice: only the first mount is used`);
+    return false;
+  });
+}

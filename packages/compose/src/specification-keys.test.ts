@@ -1,0 +1,142 @@
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { type ImportChoice, importFiles } from "./import-files.js";
+import { ImportError } from "./source/import-error.js";
+import type { Remark } from "./source/remarks.js";
+import { memoryFiles } from "./testing/imported.js";
+import { SPECIFICATION_KEYS } from "./testing/specification-keys.js";
+
+type Values = Readonly<Record<string, unknown>>;
+
+interface Group {
+  readonly at: string;
+  readonly with?: Values;
+  readonly keys: Values;
+}
+
+const GROUPS: readonly Group[] = parse(SPECIFICATION_KEYS, { merge: true });
+
+/** Keys that change nothing, because their meaning is kept without them. */
+const KEPT_ANYWAY: Readonly<Record<string, string>> = {
+  version: "Compose ignores it, too",
+  "networks.n.attachable": "every pod can join a network",
+  "web.deploy.restart_policy.delay": "only Docker Swarm uses it, and a note says so",
+  "web.deploy.restart_policy.window": "only Docker Swarm uses it, and a note says so",
+  "web.ports.0.mode": "the modes differ only in Docker Swarm",
+  "web.volumes.0.consistency": "Docker ignores it on Linux",
+};
+
+const FILES = {
+  "a.txt": "a",
+  "b.txt": "b",
+  "a.env": 'A="b"',
+  Dockerfile: "FROM a",
+  "other.yaml": "services: {other: {image: 'a${A:-}'}}",
+  "sub/.env": "A=c",
+  "sub/Dockerfile": "FROM a",
+  "sub/other.yaml": "services: {third: {image: a}}",
+  "sub/base.yaml": "services: {db: {image: a, user: '3'}}",
+};
+const BASE: Values = {
+  "web.image": "a",
+  "services.db": { image: "a", user: "1" },
+  "networks.n": {},
+  "volumes.data": {},
+  "secrets.s.file": "a.txt",
+  "configs.c.file": "a.txt",
+};
+
+describe.each([
+  [
+    "sagong import",
+    undefined,
+    {
+      "web.attach": "an import follows no logs",
+      "web.volumes.0.bind.create_host_path": "a manifest creates no path",
+    },
+  ],
+  ["sagong dev", { volumesFolder: "/volumes" }, {}],
+])("%s", (_command, live, keptHere) => {
+  it("carries out each key of the Compose specification, or names it in a warning", () => {
+    const silent = GROUPS.flatMap((group) => {
+      const before = convert(group, {}, live);
+      return Object.entries(group.keys).flatMap(([key, value]) => {
+        const path = pathOf(group, key);
+        const after = convert(group, { [path]: value }, live);
+        const warnings = after.losses.filter((loss) => isAbout(loss, path));
+        if (warnings.some(({ text }) => text.startsWith("is unknown"))) return `${path} is unknown`;
+        return warnings.length > 0 || after.result !== before.result ? [] : path;
+      });
+    });
+    expect(silent.toSorted()).toEqual(Object.keys({ ...KEPT_ANYWAY, ...keptHere }).toSorted());
+  });
+
+  it("suggests the right key for a misspelled one in each map", () => {
+    const unnoticed = GROUPS.flatMap((group) => {
+      const [[key, value] = ["", ""]] = Object.entries(group.keys).slice(-1);
+      const path = pathOf(group, `${key}${key.at(-1)}`);
+      const warnings = convert(group, { [path]: value }, live).losses.filter((loss) =>
+        isAbout(loss, path),
+      );
+      // A warning about the whole map is enough.
+      const isNoticed = warnings.some(
+        (loss) => loss.text.includes(`did you mean ${key}?`) || dotted(loss.path) !== path,
+      );
+      return isNoticed ? [] : path;
+    });
+    expect(unnoticed).toEqual([]);
+  });
+});
+
+const pathOf = ({ at }: Group, key: string): string => (at === "" ? key : `${at}.${key}`);
+
+/** Converts `services.web.ports[0]` to `web.ports.0`. */
+function dotted(path: string): string {
+  return path.replace(/^services\.web\b/, "web").replaceAll(/\["?(.*?)"?\]/g, ".$1");
+}
+
+/** Whether the warning names the key, a key in it, or a map around it other than the service. */
+function isAbout(loss: Remark, path: string): boolean {
+  const named = dotted(loss.path);
+  return `${named}.`.startsWith(`${path}.`) || (named !== "web" && path.startsWith(`${named}.`));
+}
+
+function convert(
+  group: Group,
+  values: Values,
+  live: ImportChoice["live"],
+): { readonly result: string; readonly losses: readonly Remark[] } {
+  let project: unknown = {};
+  for (const [path, value] of [BASE, group.with ?? {}, values].flatMap(Object.entries))
+    project = withValue(project, path.replace(/^web\b/, "services.web").split("."), value);
+  try {
+    const {
+      project: loaded,
+      files,
+      workloads,
+      remarks,
+    } = importFiles({
+      paths: ["compose.yaml"],
+      files: memoryFiles({ ...FILES, "compose.yaml": JSON.stringify(project) }),
+      environment: { SET: "set" },
+      profiles: [],
+      ...(live ? { live } : {}),
+    });
+    // The commands carry out builds, watch rules and published ports themselves.
+    const actions = workloads.map(({ build, watch, ports }) => [build, watch, live && ports]);
+    const result = JSON.stringify([loaded, files.map(({ objects }) => objects), actions]);
+    return { result, losses: remarks.filter(({ isLoss }) => isLoss) };
+  } catch (error) {
+    // These values are meant to be refused: a required file or folder is missing.
+    if (!(error instanceof ImportError) || !error.message.includes("missing")) throw error;
+    return { result: error.message, losses: [] };
+  }
+}
+
+/** Returns a copy of the tree with the value at the path. A number in the path is a list's only index. */
+function withValue(tree: unknown, [key, ...rest]: readonly string[], value: unknown): unknown {
+  if (key === undefined) return value;
+  const map = (tree ?? {}) as Values; // Paths lead only through maps and lists.
+  const inner = withValue(map[key], rest, value);
+  return key === "0" ? [inner] : { ...map, [key]: inner };
+}
