@@ -85,7 +85,11 @@ export async function containerConfig(
       [BACKOFF_ANNOTATION]: String(nextBackoffMs(before)),
       ...(sinceMs === undefined ? {} : { [CRASHING_SINCE_ANNOTATION]: String(sinceMs) }),
       ...resourceAnnotations(place.pod, container),
-      ...dockerRestartAnnotations(container, before, place),
+      ...dockerRestartAnnotations(
+        container,
+        { previous: before, isBack: attempt > 0 && !previous },
+        place,
+      ),
       ...healthAnnotations(place.pod, container, image),
     },
   };

@@ -16,16 +16,21 @@ const podWith = (policy: string, status: PodStatus = {}): Pod => ({
   status,
 });
 
-function endedRun(pod: Pod, exitCode: number, previous?: ContainerState): ContainerState {
-  const annotations = dockerRestartAnnotations(container, previous, { pod, node });
+function endedRun(
+  pod: Pod,
+  exitCode: number,
+  previous?: ContainerState,
+  isBack = false,
+): ContainerState {
+  const annotations = dockerRestartAnnotations(container, { previous, isBack }, { pod, node });
   const run = { id: "id", name: "c", attempt: 0, phase: "exited", startedAtMs: 1, finishedAtMs: 2 };
   return { ...run, exitCode, annotations } as ContainerState;
 }
 
-/** The first runs of a container that always ends with the same code, at most 12. */
-function runsOf(pod: Pod, exitCode: number): readonly ContainerState[] {
-  const runs = [endedRun(pod, exitCode)];
-  while (runs.length < 12) {
+/** The first runs of a container that always ends with the same code, at most 20. */
+function runsOf(pod: Pod, exitCode: number, isBack = false): readonly ContainerState[] {
+  const runs = [endedRun(pod, exitCode, undefined, isBack)];
+  while (runs.length < 20) {
     const observation = observePod(pod, { containers: runs.slice(-1), nowMs: 100_000 });
     const [action] = planPod(observation).actions;
     if (action?.kind !== "start-container") break;
@@ -40,8 +45,8 @@ describe("Docker's restart policies", () => {
     ["no", 1, 1, "exited with code 1"],
     ["on-failure", 0, 1, "exited with code 0"],
     ["on-failure:2", 1, 3, "exited with code 1"],
-    ["on-failure", 1, 12, "restarting after exit code 1"],
-    ["always", 0, 12, "restarting after exit code 0"],
+    ["on-failure", 1, 20, "restarting after exit code 1"],
+    ["always", 0, 20, "restarting after exit code 0"],
   ])("%s with exit code %i gives %i runs, and the state %s", (policy, code, count, text) => {
     const pod = podWith(policy);
     const runs = runsOf(pod, code);
@@ -66,6 +71,14 @@ describe("Docker's restart policies", () => {
     expect(runs.slice(-1).map((run) => dockerDelayMs({ ...run, finishedAtMs: 10_001 }))).toEqual([
       100,
     ]);
+  });
+
+  it("retries a container that fails soon after it came back with its node", () => {
+    const pod = podWith("no");
+    expect(runsOf(pod, 1, true)).toHaveLength(13);
+    expect(runsOf(pod, 0, true)).toHaveLength(1);
+    const late = { ...endedRun(pod, 1, undefined, true), finishedAtMs: 60_001 };
+    expect(planPod(observePod(pod, { containers: [late], nowMs: 100_000 })).actions).toEqual([]);
   });
 
   it("names an invalid policy", () => {

@@ -15,12 +15,21 @@ import { BACKOFF_ANNOTATION } from "./restart-backoff.js";
 
 /** Number of restarts since the container was last started for another reason than its own end. */
 const RETRIES_ANNOTATION = "sagong.dev/retries";
+/** Number of restarts after a failure that the container gets in addition to those of its policy. */
+const SPARE_ANNOTATION = "sagong.dev/spare-retries";
 /** The boot of the machine in which the container was created. */
 const BOOT_ANNOTATION = "sagong.dev/boot-id";
 
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = 60_000;
 const RESET_AFTER_MS = 10_000;
+/**
+ * Spare retries of a container that ended with its node. All pods of a node come back at once, so a
+ * program may fail until its database is up. The delays add up to almost four minutes.
+ */
+const SPARE_RETRIES = 12;
+/** A run of this length shows that the container is back, and ends its spare retries. */
+const RECOVERED_AFTER_MS = 60_000;
 /** Exit codes after SIGKILL and SIGTERM. Runtimes also report the first if they have lost the code. */
 const SIGNAL_CODES: readonly (number | undefined)[] = [137, 143];
 
@@ -42,24 +51,24 @@ export function restartsByDocker(
   { when, retries = Infinity }: RestartPolicy,
   ended: ContainerState,
 ): boolean {
+  if (ended.exitCode !== 0 && spareRetriesOf(ended) > 0) return true;
   if (when !== "on-failure") return when === "always";
   return ended.exitCode !== 0 && retriesOf(ended) < retries;
 }
 
 /** The delay starts at 100 ms and doubles up to a minute. Ten seconds of running reset it. */
-export function dockerDelayMs({
-  startedAtMs,
-  finishedAtMs = 0,
-  annotations,
-}: ContainerState): number {
-  if (finishedAtMs - (startedAtMs ?? finishedAtMs) >= RESET_AFTER_MS) return DELAY_MS_MIN;
-  return Number(annotations[BACKOFF_ANNOTATION]) || DELAY_MS_MIN;
+export function dockerDelayMs(ended: ContainerState): number {
+  if (runMsOf(ended) >= RESET_AFTER_MS) return DELAY_MS_MIN;
+  return Number(ended.annotations[BACKOFF_ANNOTATION]) || DELAY_MS_MIN;
 }
 
-/** Annotations for the attempt after `previous`. Throws `RuntimeError` if the pod's policy is invalid. */
+/**
+ * Annotations for the attempt after `previous`. `isBack`: the last attempt did not end by itself.
+ * Throws `RuntimeError` if the pod's policy is invalid.
+ */
 export function dockerRestartAnnotations(
   container: Container,
-  previous: ContainerState | undefined,
+  { previous, isBack }: { readonly previous: ContainerState | undefined; readonly isBack: boolean },
   { pod, node }: { readonly pod: Pod; readonly node: NodeContext },
 ): Readonly<Record<string, string>> {
   const text = pod.metadata.annotations?.[RESTART_POLICY];
@@ -69,9 +78,11 @@ export function dockerRestartAnnotations(
   }
   if (!dockerPolicyOf(pod, container)) return {};
   const delayMs = previous ? Math.min(2 * dockerDelayMs(previous), DELAY_MS_MAX) : DELAY_MS_MIN;
+  const spare = previous ? spareRetriesOf(previous) : 0;
   return {
+    [SPARE_ANNOTATION]: String(isBack ? SPARE_RETRIES : Math.max(0, spare - 1)),
     [BACKOFF_ANNOTATION]: String(delayMs),
-    [RETRIES_ANNOTATION]: String(previous ? retriesOf(previous) + 1 : 0),
+    [RETRIES_ANNOTATION]: String(previous && spare === 0 ? retriesOf(previous) + 1 : 0),
     [BOOT_ANNOTATION]: node.bootId ?? "",
   };
 }
@@ -111,4 +122,12 @@ export function findInterrupted(
 
 function retriesOf({ annotations }: ContainerState): number {
   return Number(annotations[RETRIES_ANNOTATION] ?? 0);
+}
+
+function spareRetriesOf(ended: ContainerState): number {
+  return runMsOf(ended) < RECOVERED_AFTER_MS ? Number(ended.annotations[SPARE_ANNOTATION] ?? 0) : 0;
+}
+
+function runMsOf({ startedAtMs, finishedAtMs = 0 }: ContainerState): number {
+  return finishedAtMs - (startedAtMs ?? finishedAtMs);
 }
