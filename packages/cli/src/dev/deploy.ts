@@ -32,6 +32,8 @@ import { templateOf, withTemplateAnnotations } from "./pod-template.js";
 import { type App, appOf, OWN_LABEL, REVISION, SERVICE, WORKLOADS } from "./project-apps.js";
 
 const REVISION_LENGTH = 16;
+/** Number of lists at a time. Each needs a connection, whose handshake costs more than the list. */
+const LISTS_MAX = 2;
 
 /** Kinds that other kinds need before they can be created. */
 const FIRST = ["Namespace", "CustomResourceDefinition"];
@@ -56,6 +58,8 @@ export interface DeployOptions {
   readonly services: ReadonlyMap<string, string>;
   /** Whether the containers of a service run again if they have ended, like with `docker compose up`. */
   readonly runsAgain: (service: string) => boolean;
+  /** Whether the cluster may have own objects that the manifests do not contain. */
+  readonly hasLeftovers: boolean;
 }
 
 /** Applies all manifests, and deletes own objects that they no longer contain. */
@@ -83,7 +87,7 @@ export async function deploy(
       apps.push(appOf(target.resource, object));
     else others.push(object);
   }
-  await removeOwn(current, options.project, targets);
+  if (options.hasLeftovers) await removeOwn(current, options.project, targets);
   return apps;
 }
 
@@ -237,8 +241,8 @@ export async function removeOwn(
     const isDeletable = resource.verbs.includes("delete");
     return isDeletable && !DATA.includes(name) && !DERIVED.includes(name);
   });
-  await Promise.all(
-    listed.map(async (resource) => {
+  const removeRest = async (): Promise<void> => {
+    for (let resource = listed.shift(); resource; resource = listed.shift()) {
       const { items } = await calls.list(resource, { labelSelector: `${OWN_LABEL}=${project}` });
       for (const { metadata } of items) {
         const { name = "", namespace = "", ownerReferences = [] } = metadata;
@@ -247,6 +251,7 @@ export async function removeOwn(
         const key = keyIn(namespace, { resource, name });
         await ifFound(calls.delete(resource, key, { propagationPolicy: "Background" }));
       }
-    }),
-  );
+    }
+  };
+  await Promise.all(Array.from({ length: LISTS_MAX }, removeRest));
 }

@@ -8,7 +8,11 @@ import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { Manifest } from "@sagong/client/objects";
 import { Progress } from "@sagong/orchestrator/parts";
 import type { CommandContext } from "../command-context.js";
-import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
+import {
+  type PodCheckWatch,
+  watchPodCheck,
+  watchPodCheckTwice,
+} from "../doctor/watch-pod-check.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
 import type { Session } from "../objects/session/session.js";
 import type { Io } from "../terminal.js";
@@ -90,6 +94,8 @@ export class ProjectHost {
   #kept: readonly string[] = [];
   /** Services whose ended containers start again with the next deployment. Undefined: all. */
   #toRerun: readonly string[] | undefined = [];
+  /** The project's objects in the cluster. Undefined if they are not known. */
+  #deployed: readonly string[] | undefined;
   #chosen: ChosenServices | undefined;
   #template: PodTemplateSpec | undefined;
 
@@ -97,6 +103,7 @@ export class ProjectHost {
     const { io, clock, session, dataDir, cluster, mode, shown } = options;
     this.#options = options;
     this.#record = options.record;
+    this.#deployed = options.record.runs === undefined ? [] : undefined;
     const err = (text: string): void => {
       io.err(text);
       for (const { print } of this.#callers) print(text);
@@ -109,7 +116,10 @@ export class ProjectHost {
       shown,
       log: mode === "background" ? undefined : log,
     });
-    this.#podCheck = watchPodCheck({ dataDir, isFresh: !cluster.isOwn }, { io, clock, say });
+    this.#podCheck =
+      cluster.isOwn || mode === "test"
+        ? watchPodCheck({ dataDir, isFresh: !cluster.isOwn }, { io, clock, say })
+        : watchPodCheckTwice({ dataDir }, { io, clock, say });
     const liveEnd = new Promise<void>((resolve) => (this.#onLiveEnd = resolve));
     this.ended = Promise.race([this.#app.follow(), liveEnd]);
   }
@@ -264,15 +274,22 @@ export class ProjectHost {
     this.#toRerun = [];
     this.#app.forgetReports(toRerun);
     const isIdle = oneOff !== undefined && !running.includes(oneOff);
-    return deploy(
-      session,
-      manifests.filter((one) => !isIdle || one !== single),
-      {
-        project: this.#record.label,
-        services,
-        runsAgain: (service) => toRerun?.includes(service) ?? true,
-      },
+    const wanted = manifests.filter((one) => !isIdle || one !== single);
+    const ids = new Set(
+      wanted.map(
+        ({ kind, object: { metadata } }) => `${kind}/${metadata.namespace}/${metadata.name}`,
+      ),
     );
+    const hasLeftovers = this.#deployed?.some((id) => !ids.has(id)) ?? true;
+    this.#deployed = undefined;
+    const apps = await deploy(session, wanted, {
+      project: this.#record.label,
+      services,
+      runsAgain: (service) => toRerun?.includes(service) ?? true,
+      hasLeftovers,
+    });
+    this.#deployed = [...ids];
+    return apps;
   }
 
   #save(changes: Partial<ProjectRecord>): void {

@@ -37,6 +37,8 @@ const WITHOUT_IMAGE = ["ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", 
 
 const MOMENT_MIN_MS = 200;
 const MOMENT_MAX_MS = 1_000;
+/** Length of the moment, as a share of the wait so far. */
+const MOMENT_SHARE = 0.25;
 /** `startedAt` has a resolution of one second. */
 const SETTLED_MS = MOMENT_MAX_MS + 1_000;
 
@@ -63,7 +65,10 @@ export function settledPods(clock: Clock): Observation["hasSettled"] {
     const [{ restartCount = 0, state = {} } = {}] = status?.containerStatuses ?? [];
     if (clock.wallMs() - Date.parse(state.running?.startedAt ?? "") >= SETTLED_MS) return true;
     const [run, nowMs] = [`${metadata.uid} ${restartCount}`, clock.monotonicMs()];
-    const momentMs = Math.min(Math.max(nowMs - sinceMs, MOMENT_MIN_MS), MOMENT_MAX_MS);
+    const momentMs = Math.min(
+      Math.max((nowMs - sinceMs) * MOMENT_SHARE, MOMENT_MIN_MS),
+      MOMENT_MAX_MS,
+    );
     const atMs = settledAtMs.get(run) ?? nowMs + momentMs;
     settledAtMs.set(run, atMs);
     return nowMs >= atMs;

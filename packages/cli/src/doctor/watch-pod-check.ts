@@ -35,6 +35,8 @@ export interface PodCheckWatch {
 const POLL_MS = 1_000;
 /** Number of requests that may fail in a row, for example because a component restarts. */
 const ERRORS_MAX = 10;
+/** Delay of a second check. Most apps have started by then. */
+const FRESH_CHECK_MS = 5_000;
 
 export function watchPodCheck(options: PodCheckOptions, context: PodCheckContext): PodCheckWatch {
   const closing = new AbortController();
@@ -51,6 +53,34 @@ export function watchPodCheck(options: PodCheckOptions, context: PodCheckContext
     return ended;
   };
   return { reported: Promise.race([first, ended]), ended, close };
+}
+
+/**
+ * Uses the node's last result, so that a start need not wait. A fresh check follows a little later,
+ * because the firewall may have changed since.
+ */
+export function watchPodCheckTwice(
+  options: PodCheckOptions,
+  context: PodCheckContext,
+): PodCheckWatch {
+  const first = watchPodCheck({ ...options, isFresh: false }, context);
+  const closing = new AbortController();
+  const signal = AbortSignal.any([closing.signal, context.io.signal]);
+  const second = Promise.all([first.ended, delay(context.clock, FRESH_CHECK_MS, signal)]).then(
+    () =>
+      signal.aborted
+        ? undefined
+        : watchPodCheck(
+            { ...options, isFresh: true },
+            { ...context, io: { ...context.io, signal } },
+          ).ended,
+    () => {}, // Closed before the second check.
+  );
+  const close = async (): Promise<void> => {
+    closing.abort(new Error("closed"));
+    await Promise.all([first.close(), second]);
+  };
+  return { ...first, close };
 }
 
 async function follow(
