@@ -1,9 +1,9 @@
 // @ts-check
 /** `npm run verify -- compare-compose`: compares our model of Compose projects with `docker-compose config`. */
 import { randomInt } from "node:crypto";
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { readCommandLine, refuse } from "../lib/command-line.mjs";
-import { prepare } from "../lib/prepare.mjs";
+import { prepare, root } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- compare-compose [--projects N] [--seed N] [--verbose] [FOLDER …]
 
@@ -27,20 +27,21 @@ const { flags, words } = readCommandLine(
 );
 const wrong = words.find((path) => !statSync(path, { throwIfNoEntry: false })?.isDirectory());
 if (wrong !== undefined) refuse(`${wrong} is not a folder`);
+const program = `${root}.tools/docker-compose`;
+if (!existsSync(program)) refuse("there is no docker-compose: `npm run tools` installs it");
 prepare();
 // Imported after the build, which creates these modules.
-const { findTool } = await import("../../test/dist/support/tools.js");
-const { compareFolder, compareSeed, VERDICTS } =
+const { compareFiles, compareFolder, VERDICTS } =
   await import("../../test/dist/compose-config/compare-project.js");
+const { generateProject } = await import("../../test/dist/compose-config/generate-project.js");
 
-const program = findTool("docker-compose") ?? refuse("`npm run tools` installs docker-compose");
 const firstSeed = flags.seed ?? randomInt(2 ** 31);
 const projects =
   words.length > 0
     ? words.map((name) => ({ name, compare: () => compareFolder(program, name) }))
     : Array.from({ length: flags.projects }, (_, index) => ({
         name: `seed ${firstSeed + index}`,
-        compare: () => compareSeed(program, firstSeed + index),
+        compare: () => compareFiles(program, generateProject(firstSeed + index)),
       }));
 /** @type {string[]} */
 const verdicts = [];

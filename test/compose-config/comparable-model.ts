@@ -99,7 +99,7 @@ function comparableService(service: Json): Json {
     entrypoint: service["entrypoint"] ? JSON.stringify(service["entrypoint"]) : null,
     extra_hosts: hostsOf(service["extra_hosts"]),
     gpus: service["gpus"] === "all" ? [{ count: "all" }] : service["gpus"],
-    labels: mapValues(objectOf(service["labels"]), (value) => value ?? ""),
+    label_file: null,
     networks: mapValues(isInDefault ? { default: null } : networks, present),
     pull_policy: service["pull_policy"] === "if_not_present" ? "missing" : service["pull_policy"],
     scale: `${Number(deploy["replicas"] ?? service["scale"] ?? 1)} replicas`,
@@ -108,10 +108,16 @@ function comparableService(service: Json): Json {
 
 function comparableEntry(key: string, given: Json): Json {
   const entry: Json = { ...given, at: null, in_project: null };
-  const { source, type, host_ip: host } = entry;
+  const { source, type, published, host_ip: host } = entry;
   if (key === "secrets") return { target: `/run/secrets/${String(source)}`, ...entry };
   if (key === "ports")
-    return { mode: "ingress", protocol: "tcp", ...entry, host_ip: host === "0.0.0.0" ? "" : host };
+    return {
+      mode: "ingress",
+      protocol: "tcp",
+      ...entry,
+      published: published === "0" ? "" : published,
+      host_ip: host === "0.0.0.0" ? "" : host,
+    };
   if (key !== "volumes" || type !== "bind") return entry;
   const bind = { create_host_path: true, ...objectOf(entry["bind"]) };
   return { ...entry, source: posix.resolve(String(source)), bind };
@@ -158,7 +164,8 @@ function addFields(flat: Map<string, string>, path: string, value: unknown): voi
   if (value === null || value === undefined) return;
   if (FREE_TEXT.test(path) && typeof value === "object") {
     for (const [name, text] of Object.entries(pairsOf(value)))
-      if (name !== "" && (text ?? null) !== null) flat.set(`${path}.${name}`, textOf(text));
+      if (name !== "" && (text ?? emptyIn(path)) !== undefined)
+        flat.set(`${path}.${name}`, textOf(text ?? ""));
   } else if (UNIQUE_TEXTS.test(path) && (Array.isArray(value) || typeof value === "string")) {
     const texts = [...new Set(listOf(value).map(String))];
     if (texts.length > 0) flat.set(path, JSON.stringify(texts));
@@ -170,6 +177,11 @@ function addFields(flat: Map<string, string>, path: string, value: unknown): voi
     // Compose omits most fields with these values.
     if (!["", "false", "0"].includes(text)) flat.set(path, text);
   }
+}
+
+/** A label without a value is empty. A variable without a value is not set. */
+function emptyIn(path: string): string | undefined {
+  return /\.(?:args|environment)$/.test(path) ? undefined : "";
 }
 
 function comparableScalar(path: string, text: string): string {

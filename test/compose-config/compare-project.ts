@@ -6,7 +6,7 @@ import { dirname, join, resolve } from "node:path";
 import { diskFiles } from "@sagong/cli/disk-files";
 import { type Imported, ImportError, importFiles } from "@sagong/compose";
 import { type FlatModel, ourFlatModel, theirFlatModel } from "./comparable-model.js";
-import { generateProject, type Invocation } from "./generate-project.js";
+import type { GeneratedProject, Invocation } from "./generate-project.js";
 
 export const VERDICTS = {
   same: "have the same model",
@@ -33,26 +33,42 @@ const EXPLAINED_FIELDS: readonly (readonly [RegExp, string])[] = [
 
 /** Errors of Compose, and the warning that names the same cause. */
 const EXPLAINED_ERRORS: readonly (readonly [RegExp, RegExp])[] = [
-  [/additional propert/i, /is unknown|first version|Compose refuses/],
+  [/additional propert/i, /is unknown|first version|has a name that Compose refuses/],
   [/(?:env|label) file .* not found/, /does not exist: its/],
   [/neither an image nor a build/, /neither image nor build/],
   [/depends on undefined service/, /is not converted, so nothing waits|a service that runs/],
   [/must be a|must be an|must be null/, /is empty, which Compose|because it expects a text/],
   [/distinct values|mutual|must be unique|already mounted|conflicting/, /which Compose refuses$/m],
+  [/must be a array/, /is a text instead of a list/],
+  [/items at \d+ and \d+ are equal/, /twice, which Compose refuses/],
+  [/depends_on\.\S+ (?:missing property|must be a mapping)/, /has no condition, which/],
+  [/type value must be one of/, /is a volume of type/],
+  [/invalid IP address/, /is a name instead of an address/],
+  [/container_name .* does not match/, /has only one character/],
+  [/Source must not be empty|one of file\S+ must be set/, /: is missing, /],
   [/invalid command line string/, /outside of quotes/],
   [/trailing space/, /ends with a space/],
   [/project name/, /the project is named/],
   [/line \d+: (?:unexpected char|unterminated|key cannot)/, /: line \d+: has /],
-  [/error while interpolating|invalid|failed to cast/, /which is not set/],
+  [/failed to cast/, /which is not set/],
 ];
 
 /** Our errors for projects that `docker-compose config` prints, but `docker-compose up` refuses. */
-const REFUSED_LATER = /expected an absolute path in the container|has no services/;
+const REFUSED_LATER =
+  /expected an absolute path in the container|expected a name or an id|has no services/;
+
+export const PLAIN_INVOCATION: Invocation = {
+  cwd: ".",
+  files: [],
+  envFiles: [],
+  profiles: [],
+  environment: {},
+};
 
 export async function compareFolder(
   program: string,
   folder: string,
-  invocation: Invocation = { cwd: ".", files: [], envFiles: [], profiles: [], environment: {} },
+  invocation: Invocation = PLAIN_INVOCATION,
 ): Promise<Comparison> {
   const cwd = realpathSync(resolve(folder, invocation.cwd));
   const environment = { HOME: homedir(), PWD: cwd, ...invocation.environment };
@@ -76,9 +92,11 @@ export async function compareFolder(
   return compareModels(ourFlatModel(ours), theirFlatModel(theirs.text), remarks);
 }
 
-/** Writes the project of a seed to a temporary folder, which is kept if there is a difference. */
-export async function compareSeed(program: string, seed: number): Promise<Comparison> {
-  const { files, invocation } = generateProject(seed);
+/** Writes a project to a temporary folder, which is kept if there is a difference. */
+export async function compareFiles(
+  program: string,
+  { files, invocation }: GeneratedProject,
+): Promise<Comparison> {
   const folder = mkdtempSync(join(tmpdir(), "sagong-compose-"));
   for (const [name, text] of files) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -111,12 +129,13 @@ function compareModels(ours: FlatModel, theirs: FlatModel, remarks: string): Com
 }
 
 function importOrError({ cwd, files, envFiles, ...rest }: Invocation): Imported | ImportError {
+  const disk = diskFiles(undefined);
   try {
     return importFiles({
       ...rest,
       paths: files.length > 0 ? files.map((path) => resolve(cwd, path)) : [cwd],
       envFiles: envFiles.map((path) => resolve(cwd, path)),
-      files: diskFiles(undefined),
+      files: { ...disk, resolve: (folder, path) => disk.resolve(resolve(cwd, folder), path) },
     });
   } catch (error) {
     if (error instanceof ImportError) return error;

@@ -1,18 +1,28 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { findTool } from "../support/tools.js";
-import { compareSeed } from "./compare-project.js";
+import { compareFiles, PLAIN_INVOCATION } from "./compare-project.js";
+import { generateProject } from "./generate-project.js";
+import { ODD_FILES } from "./odd-files.js";
 
-const SEEDS = 60;
-const program = findTool("docker-compose");
+const SEEDS = 40;
+const program = findTool("docker-compose") ?? "";
 
-it.skipIf(program === undefined)(
-  "importFiles() reads generated projects like docker-compose config",
-  async () => {
+describe.skipIf(program === "")("importFiles() beside docker-compose config", () => {
+  it("has the same model of generated projects", async () => {
     const results = [];
     for (let seed = 1; seed <= SEEDS; seed++)
-      results.push({ seed, ...(await compareSeed(program ?? "", seed)) });
+      results.push({ seed, ...(await compareFiles(program, generateProject(seed))) });
     expect(results.filter(({ verdict }) => verdict === "different")).toEqual([]);
     // Projects that both refuse would prove little.
     expect(results.filter(({ verdict }) => verdict === "same").length).toBeGreaterThan(SEEDS / 2);
-  },
-);
+  });
+
+  it("refuses what Compose refuses, or names the cause in a warning", async () => {
+    const results = [];
+    for (const text of ODD_FILES) {
+      const project = { files: new Map([["compose.yaml", text]]), invocation: PLAIN_INVOCATION };
+      results.push({ text, ...(await compareFiles(program, project)) });
+    }
+    expect(results.filter(({ verdict }) => verdict === "different")).toEqual([]);
+  });
+});

@@ -1,6 +1,9 @@
 /**
  * Generates a Compose project from a seed: several files and documents, overrides, includes,
  * extended services, anchors, env files, and a way to choose among them. Most projects are valid. Pure.
+ *
+ * At most two services in a chain of `extends` set the same field. If a third one repeats a value of
+ * the first, Compose 5.5 drops it, against the specification.
  */
 import { Dice } from "../fuzz/dice.js";
 import { serviceFields } from "./generate-service.js";
@@ -25,6 +28,7 @@ export interface GeneratedProject {
 const MAIN_NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 /** A service depends only on earlier ones, so that there is no cycle. */
 const SERVICES = ["db", "my_api", "Web.1"];
+const ROOTS = ["root", "{service: root}", "{file: ../part/roots.yaml, service: root}"];
 const DEFINITIONS = [
   "volumes: {data: , cache: {labels: [a=b]}}",
   "networks: {front: , back: {internal: true}}",
@@ -60,23 +64,27 @@ export function generateProject(seed: number): GeneratedProject {
   for (const name of dice.list(0, 2, () => dice.pick(MAIN_NAMES)))
     write(name.replace(".y", ".override.y"), overrideFile(dice));
   write("lib/prod.yaml", overrideFile(dice));
-  const extended = dice.pick([
-    "root",
-    "{service: root}",
-    "{file: ../part/roots.yaml, service: root}",
-  ]);
-  write("lib/base.yaml", [
-    "services:",
-    ...service(dice, "root"),
-    ...service(dice, "base", [`extends: ${extended}`]),
-  ]);
-  write("part/roots.yaml", ["services:", ...service(dice, "root")]);
+  const base = service(dice, "base", [`extends: ${dice.pick(ROOTS)}`]);
+  const keys = new Set(base.map(keyOf));
+  const rootService = (): readonly string[] => [
+    "  root:",
+    "    working_dir: /root",
+    ...service(dice, "root")
+      .slice(1)
+      .filter((line) => !keys.has(keyOf(line))),
+  ];
+  write("lib/base.yaml", ["services:", ...rootService(), ...base]);
+  write("part/roots.yaml", ["services:", ...rootService()]);
   write("part/compose.yaml", ["services:", ...service(dice, "part", ["image: part:${N:-1}"])]);
   write("part/more.yaml", ["services:", ...service(dice, "part")]);
   if (dice.oneIn(2)) write("part/.env", envLines(dice));
   const { settings, invocation } = chooseInvocation(dice, main);
   if (settings.length > 0 || dice.oneIn(2)) write(".env", [...envLines(dice), ...settings]);
   return { files, invocation: { ...invocation, cwd: `${root}/${invocation.cwd}` } };
+}
+
+function keyOf(line: string): string {
+  return line.slice(0, line.indexOf(":"));
 }
 
 function envFile(dice: Dice, name: string): readonly string[] {
@@ -113,17 +121,15 @@ function mainFile(dice: Dice): readonly string[] {
     "include: [{path: [part/compose.yaml, part/more.yaml], env_file: two.env}]",
     "include: [{path: part/compose.yaml, project_directory: lib}]",
   );
-  const services = SERVICES.flatMap((name, index) =>
-    service(dice, name, [
+  const extendsDb = dice.oneIn(3);
+  const services = SERVICES.flatMap((name) => {
+    const base = extendsDb ? "db" : "{file: lib/base.yaml, service: base}";
+    return service(dice, name, [
       `image: ${dice.pick(["app", "'app:${N:-1.0}'"])}`,
       ...sometimes(4, "<<: *first", "<<: [*second, *first]"),
-      ...sometimes(
-        3,
-        "extends: {file: lib/base.yaml, service: base}",
-        ...(index > 0 ? ["extends: db"] : []),
-      ),
-    ]),
-  );
+      ...(base === name ? [] : sometimes(2, `extends: ${base}`)),
+    ]);
+  });
   return [
     ...sometimes(5, "version: '3.8'", "name: Named.App", "name: ${N:-from-default}", "---"),
     ...include,

@@ -10,9 +10,10 @@ export function serviceFields(dice: Dice, others: readonly string[]): readonly s
   const keys = new Set(dice.list(0, 7, () => dice.pick(KEYS)));
   return [...keys].map((key) => {
     if (dice.oneIn(14)) return `${key}: !reset ${dice.pick(["null", "[]", "{}"])}`;
-    if (dice.oneIn(400)) return dice.pick([`${key}:`, `${key}z: 1`]);
     const value = FIELDS[key]?.(dice, others) ?? "";
-    return `${key}: ${/^[[{"']/.test(value) && dice.oneIn(10) ? "!override " : ""}${value}`;
+    // Compose ignores tags inside a value with `!override`.
+    const isOverride = /^[[{"']/.test(value) && !value.includes("!") && dice.oneIn(10);
+    return `${key}: ${isOverride ? "!override " : ""}${value}`;
   });
 }
 
@@ -42,6 +43,11 @@ const either =
   (...makers: readonly FieldMaker[]): FieldMaker =>
   (dice, others) =>
     dice.pick(makers)(dice, others);
+
+/** A list with one item of some of the groups. The items of a group have the same target. */
+function mountsOf(...groups: readonly (readonly string[])[]): FieldMaker {
+  return (dice) => list(some(dice, groups).map((group) => dice.pick(group)));
+}
 
 function pairs(dice: Dice): string {
   const names = some(dice, NAMES);
@@ -94,10 +100,9 @@ const FIELDS: Readonly<Record<string, FieldMaker>> = {
   build,
   cap_add: listOf("NET_ADMIN", "SYS_TIME", "CHOWN"),
   command,
-  configs: listOf(
-    "conf",
-    "{source: conf, target: /etc/c}",
-    "{source: text, target: /etc/c, mode: 0440}",
+  configs: mountsOf(
+    ["conf"],
+    ["{source: conf, target: /etc/c}", "{source: text, target: /etc/c, mode: 0440}"],
   ),
   depends_on: dependencies,
   deploy: mapOf(
@@ -109,7 +114,7 @@ const FIELDS: Readonly<Record<string, FieldMaker>> = {
     "resources: {limits: {memory: 1.5g}, reservations: {cpus: 0.25}}",
     "restart_policy: {condition: on-failure, max_attempts: 3}",
   ),
-  devices: listOf("/dev/a", "/dev/b:/dev/a:r", "/dev/c:/dev/d"),
+  devices: mountsOf(["/dev/a", "/dev/b:/dev/a:r"], ["/dev/c:/dev/d"]),
   dns: either(oneOf("10.0.0.1", "''"), listOf("10.0.0.1", "10.0.0.2", "'${N:-}'")),
   dns_search: either(oneOf("a.example"), listOf("a.example", "b.example")),
   entrypoint: command,
@@ -173,11 +178,9 @@ const FIELDS: Readonly<Record<string, FieldMaker>> = {
   profiles: listOf("''", "dev", "test"),
   read_only: oneOf("true", "false", "True", "'${N:-true}'", "yes"),
   restart: oneOf("no", "'no'", "always", "on-failure:3", "unless-stopped"),
-  secrets: listOf(
-    "token",
-    "{source: key, target: /run/secrets/token}",
-    "{source: key, target: k, uid: '7', mode: 0o400}",
-    "{source: token, target: k, mode: 288}",
+  secrets: mountsOf(
+    ["token", "{source: key, target: /run/secrets/token}"],
+    ["{source: key, target: k, uid: '7', mode: 0o400}", "{source: token, target: k, mode: 288}"],
   ),
   security_opt: listOf("'no-new-privileges:true'", "seccomp=unconfined"),
   shm_size: oneOf("64m", "1gb", "1048576"),
@@ -185,18 +188,18 @@ const FIELDS: Readonly<Record<string, FieldMaker>> = {
   tmpfs: either(oneOf("/run"), listOf("/run", "/tmp:size=1m")),
   ulimits: mapOf("nofile: 1024", "nofile: {soft: 1, hard: 2}", "nproc: 9"),
   user: oneOf("'1000'", "1000:1000", "app"),
-  volumes: listOf(
-    "data:/data",
-    "data:/data/:ro",
-    "'cache:/data:nocopy'",
-    "./src:/app",
-    "'../up:/app:ro,z'",
-    "~/home:/home",
-    "/etc/hosts:/etc/h:ro",
-    "/anonymous",
-    "{type: bind, source: rel, target: /app, bind: {create_host_path: false}}",
-    "{type: volume, source: cache, target: /cache, volume: {subpath: s}}",
-    "{type: tmpfs, target: /cache, tmpfs: {size: 1m}}",
+  volumes: mountsOf(
+    ["data:/data", "data:/data/:ro", "'cache:/data:nocopy'"],
+    [
+      "./src:/app",
+      "'../up:/app:ro,z'",
+      "{type: bind, source: rel, target: /app, bind: {create_host_path: false}}",
+    ],
+    ["~/home:/home", "/etc/hosts:/home:ro", "/home"],
+    [
+      "{type: volume, source: cache, target: /cache, volume: {subpath: s}}",
+      "{type: tmpfs, target: /cache, tmpfs: {size: 1m}}",
+    ],
   ),
   volumes_from: (dice, others) => list(some(dice, others).map((name) => `'${name}:ro'`)),
 };

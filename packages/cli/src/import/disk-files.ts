@@ -1,4 +1,5 @@
 /** Reads the files that an imported file refers to, from this machine's disk. */
+import { isUtf8 } from "node:buffer";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
@@ -24,9 +25,9 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
       throw new ImportError(`cannot read ${path}: ${errorText(error)}`);
     }
   };
-  const text = (path: string): string => {
+  const decode = (bytes: Uint8Array, path: string): string => {
     try {
-      return decodeManifest(read(path), path);
+      return decodeManifest(bytes, path);
     } catch (error) {
       throw error instanceof ObjectError ? new ImportError(error.message) : error;
     }
@@ -35,8 +36,8 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
     resolve: (folder, path) =>
       /^~(?:$|[\\/])/.test(path) ? join(homedir(), path.slice(1)) : resolve(folder, path),
     folderOf: (path) => resolve(path === STDIN ? "." : dirname(path)),
-    text,
-    documents: (path) => parseSourceDocuments(text(path), path),
+    text: (path) => decode(withReadableComments(read(path)), path),
+    documents: (path) => parseSourceDocuments(decode(read(path), path), path),
     kindOf: (path) => {
       const found = statSync(path, { throwIfNoEntry: false });
       if (!found) return undefined;
@@ -46,6 +47,14 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
     namesIn: (folder) => readdirSync(folder).toSorted(),
     bytes: (path) => (statSync(path).size > MAX_DATA_BYTES ? undefined : readFileSync(path)),
   };
+}
+
+/** Compose accepts env files whose comment lines have another encoding, such as Windows-1252. */
+function withReadableComments(bytes: Uint8Array): Uint8Array {
+  if (isUtf8(bytes) || bytes.includes(0)) return bytes;
+  const text = Buffer.from(bytes).toString("latin1");
+  const replaced = text.replaceAll(/^[ \t]*#.*/gm, (line) => line.replaceAll(/[^\t -~]/g, "?"));
+  return Buffer.from(replaced, "latin1");
 }
 
 /** Name of standard input, on the command line and in messages. */

@@ -17,6 +17,7 @@ interface ImportFlags {
   readonly strict: boolean;
   readonly build: boolean;
   readonly envFile?: readonly string[];
+  readonly projectName?: string;
   readonly profile?: readonly string[];
 }
 
@@ -31,6 +32,7 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
       "compose files, which are merged; a folder with a compose file; Marathon apps as JSON; -: standard input",
     )
     .option("-o, --output <folder>", "write one file per service to this folder")
+    .option("-p, --project-name <name>", "name of the project (default: as in Compose)")
     .option(
       "--env-file <file>",
       "file with variables, instead of .env; may be repeated",
@@ -63,6 +65,7 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
       files: diskFiles(stdin),
       environment: io.env,
       envFiles: flags.envFile,
+      projectName: flags.projectName,
       profiles: flags.profile ?? [],
     });
     const hasBuilds = remarks.some(({ isBuild }) => isBuild);

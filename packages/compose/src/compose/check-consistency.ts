@@ -1,11 +1,12 @@
 /**
- * Finds fields that contradict each other. Compose refuses such a project. Here it runs with a
- * warning, unless it could never start. Pure.
+ * Finds fields that contradict each other, and spellings that the specification forbids. Compose
+ * refuses such a project. Here it runs with a warning, unless it could never start. Pure.
  */
 import { Fields, unexpected } from "../source/fields.js";
 import { sizeQuantity } from "../source/quantities.js";
 import type { Remarks } from "../source/remarks.js";
 import { asMap, type SourceMap } from "../source/source-tree.js";
+import { entriesOf } from "./canonical-service.js";
 
 interface Parts {
   readonly services: SourceMap;
@@ -13,6 +14,8 @@ interface Parts {
   readonly configs: SourceMap;
   readonly secrets: SourceMap;
 }
+
+const DATA_SOURCES = ["file", "environment", "content", "external", "driver"];
 
 export function checkConsistency(project: Parts, remarks: Remarks): void {
   const each = (part: keyof Parts): readonly (readonly [string, Fields])[] => {
@@ -23,6 +26,7 @@ export function checkConsistency(project: Parts, remarks: Remarks): void {
   for (const service of services.values()) {
     checkService(service);
     checkLimits(service);
+    checkSpellings(service);
   }
   for (const [, volume] of each("volumes")) {
     const other = ["driver", "driver_opts", "labels"].find((key) => volume.keys.includes(key));
@@ -32,6 +36,8 @@ export function checkConsistency(project: Parts, remarks: Remarks): void {
   for (const [, data] of [...each("configs"), ...each("secrets")]) {
     if (data.tree("file") !== undefined && (data.tree("environment") ?? data.tree("content")))
       refuse(data, "file", "is set together with environment or content");
+    if (!DATA_SOURCES.some((key) => data.keys.includes(key)))
+      refuse(data, "file", "is missing, and nothing else gives a content");
   }
   checkCycles(services);
 }
@@ -57,6 +63,42 @@ function checkService(service: Fields): void {
     const [target] = text.split(":", 1);
     if (targets.has(target)) refuse(service, "tmpfs", `mounts ${target} a second time`);
     targets.add(target);
+  }
+}
+
+/** Fields for which Compose accepts no single text. */
+const LISTS = ["cap_add", "cap_drop", "expose", "links", "profiles"];
+/** Lists in which Compose also refuses a repeated item. */
+const UNIQUE_LISTS = [
+  "device_cgroup_rules",
+  "external_links",
+  "group_add",
+  "security_opt",
+  "volumes_from",
+];
+
+function checkSpellings(service: Fields): void {
+  for (const key of [...LISTS, ...UNIQUE_LISTS]) {
+    if (typeof service.tree(key) === "string") refuse(service, key, "is a text instead of a list");
+  }
+  for (const key of UNIQUE_LISTS) {
+    const repeated = service.texts(key).find((text, at, all) => all.indexOf(text) !== at);
+    if (repeated !== undefined) refuse(service, key, `has ${repeated} twice`);
+  }
+  if (service.text("container_name")?.length === 1)
+    refuse(service, "container_name", "has only one character");
+  const needed = service.fields("depends_on");
+  for (const name of needed.keys) {
+    if (needed.fields(name).text("condition") === undefined)
+      refuse(needed, name, "has no condition");
+  }
+  for (const port of entriesOf(service, "ports")) {
+    if (port.text("host_ip") === "localhost")
+      refuse(port, "host_ip", "is a name instead of an address");
+  }
+  for (const volume of entriesOf(service, "volumes")) {
+    if (volume.text("type") === "bind" && volume.text("source") === undefined)
+      refuse(volume, "source", "is missing");
   }
 }
 

@@ -48,19 +48,28 @@ export function chooseFiles(choice: FileChoice): ChosenFiles {
   const { files, environment } = choice;
   const [first = "."] = choice.paths;
   const start = isFolder(first, files) ? files.resolve(first, ".") : files.folderOf(first);
+  const current = isFolder(first, files) ? start : files.resolve(".", ".");
   const given = choice.envFiles?.length
     ? choice.envFiles
-    : listIn(environment["COMPOSE_ENV_FILES"], ",").map((path) => files.resolve(start, path));
-  const isDefault =
-    given.length === 0 && !/^(?:1|t|true)$/i.test(environment["COMPOSE_DISABLE_ENV_FILE"] ?? "");
-  const shell = { ...environment, PWD: environment["PWD"] ?? start };
-  const known = withEnvFiles(shell, isDefault ? defaultEnvFile(start, files) : given, choice);
+    : listIn(environment["COMPOSE_ENV_FILES"], ",").map((path) => files.resolve(current, path));
+  const usesDefault = (variables: Variables): boolean =>
+    given.length === 0 && !/^(?:1|t|true)$/i.test(variables["COMPOSE_DISABLE_ENV_FILE"] ?? "");
+  const shell = { ...environment, PWD: environment["PWD"] ?? current };
+  const read = withEnvFiles(
+    shell,
+    usesDefault(shell) ? defaultEnvFile(start, files) : given,
+    choice,
+  );
+  // A `.env` that disables itself still configures Compose.
+  const settings = Object.entries(read).filter(([name]) => name.startsWith("COMPOSE_"));
+  const known =
+    given.length > 0 || usesDefault(read) ? read : { ...Object.fromEntries(settings), ...shell };
   const paths = choice.paths.flatMap((path) =>
     isFolder(path, files) ? filesForFolder(path, known, choice) : [path],
   );
   const folder = files.folderOf(paths[0] ?? "");
   // The `.env` that names the files has priority over the one beside them.
-  const beside = isDefault && folder !== start ? defaultEnvFile(folder, files) : [];
+  const beside = usesDefault(known) && folder !== start ? defaultEnvFile(folder, files) : [];
   return { paths, folder, variables: withEnvFiles(known, beside, choice) };
 }
 

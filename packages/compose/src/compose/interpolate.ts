@@ -76,7 +76,7 @@ export function interpolate(text: string, variables: Variables, context: Context
 }
 
 const MAX_DEPTH = 20;
-/** What follows a dollar sign: a second one, a name, or a brace with a name and an operator. */
+/** The text after a dollar sign: a second one, a name, or a brace with a name and an operator. */
 const VARIABLE = /\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)?(:?[-+?]|\})?/y;
 
 class Interpolation {

@@ -145,7 +145,7 @@ describe("files that Compose refuses", () => {
       "cpus: 1, deploy: {resources: {limits: {cpus: 2}}}",
       "is 1 while deploy.resources.limits.cpus is 2",
     ],
-    ["volumes_from: [db]", "services.web.volumes_from: names db"],
+    ["pid: 'service:db'", "services.web.pid: names db"],
   ])("warns of %s", (fields, warning) => {
     expect(imported(web(fields)).losses).toContainEqual(expect.stringContaining(warning));
   });

@@ -29,10 +29,13 @@ export function readUnquotedValues(document: SourceDocument, remarks: Remarks): 
   const changes = new Map<string, string>();
   for (const path of document.unquoted) {
     const text = valueAt(document.tree, path);
-    if (path[0] !== "services" || typeof text !== "string" || !isTyped(text)) continue;
+    const isVersion = path.length === 1 && path[0] === "version";
+    if (!(path[0] === "services" || isVersion) || typeof text !== "string" || !isTyped(text))
+      continue;
     const field = path.slice(2).join(".");
     const warn = (why: string): void => remarks.lose(pathText(path), `${why}: put it in quotes`);
-    if (ONLY_TEXT.test(field)) warn(`is ${text}, which Compose refuses because it expects a text`);
+    if (isVersion || ONLY_TEXT.test(field))
+      warn(`is ${text}, which Compose refuses because it expects a text`);
     else if (BOOLEAN.test(text)) changes.set(JSON.stringify(path), text.toLowerCase());
     else if (FILE_MODE.test(field) && /^[1-9]\d*$/.test(text))
       changes.set(JSON.stringify(path), `0${Number(text).toString(8)}`);

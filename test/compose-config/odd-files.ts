@@ -1,0 +1,81 @@
+/** Small files with one mistake or one unusual spelling each. The generator writes mostly valid files. */
+
+/** Fields of a service. */
+const FIELDS = [
+  "imagee: y",
+  "environment: ",
+  "environment: A=1",
+  "environment: ['A =1']",
+  "environment: {A: [1]}",
+  "environment: [{A: 1}]",
+  "user: 1000",
+  "command: [sleep, 1]",
+  "command: 'echo (a)'",
+  'command: "echo \'a"',
+  "command: '${A'",
+  "command: '${1}'",
+  "cap_add: NET_ADMIN",
+  "security_opt: [a, a]",
+  "privileged: maybe",
+  "ports: 80",
+  "ports: ['0:80', '81/UDP', ':82']",
+  "ports: ['80:81-82']",
+  "ports: ['localhost:80:80']",
+  "ports: ['80/http']",
+  "ports: [{published: 80}]",
+  "ports: ['20000-21500:20000-21500']",
+  "volumes: ['./a:/b:ro:z']",
+  "volumes: [{source: a, target: /a}]",
+  "volumes: [{type: bind, target: /a}]",
+  "volumes: [{type: disk, source: a, target: /a}]",
+  "tmpfs: /a, volumes: [/a]",
+  "env_file: missing.env",
+  "label_file: missing.txt",
+  "extra_hosts: [db]",
+  "depends_on: [a]",
+  "depends_on: [off]",
+  "depends_on: {b: {}}",
+  "depends_on: {b: }",
+  "links: [off]",
+  "network_mode: 'service:none'",
+  "network_mode: host, networks: [default]",
+  "extends: none",
+  "extends: {file: compose.yaml}",
+  "healthcheck: {test: [curl, x]}",
+  "healthcheck: {test: x, interval: 5}",
+  "healthcheck: {test: x, interval: soon}",
+  "mem_limit: much",
+  "mem_limit: 1g, deploy: {resources: {limits: {cpus: 1}}}",
+  "scale: -1",
+  "scale: 2, deploy: {replicas: 3}",
+  "scale: 2, container_name: one",
+  "container_name: a",
+  "deploy: {restart_policy: {condition: unless-stopped}}",
+  "deploy: {resources: {limit: {cpus: 1}}}",
+  "logging: {drivers: a}",
+  "pull_policy: sometimes",
+];
+
+/** Lines at the top level. */
+const PARTS = [
+  "service: {c: {image: x}}",
+  "version: 3",
+  "name: '!'",
+  "volumes: [data]",
+  "volumes: {data: {external: true, driver: nfs}}",
+  "---\nservices: {a: {volumes: ['data:/data']}}\nvolumes: {data: {drivers: nfs}}",
+  "networks: {default: {drivers: bridge}}",
+  "secrets: {key: {}}",
+  "secrets: {key: {file: a, environment: B}}",
+  "configs: {'a b': {content: c}}",
+  "include: other.yaml",
+  "include: [missing.yaml]",
+];
+
+const services = (fields: string): string =>
+  `services: {a: {image: x, ${fields}}, b: {image: x}, off: {image: x, profiles: [p]}}\n`;
+
+export const ODD_FILES: readonly string[] = [
+  ...FIELDS.map(services),
+  ...PARTS.map((part) => `${services("")}${part}\n`),
+];
