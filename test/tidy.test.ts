@@ -93,7 +93,7 @@ const EXEMPTIONS: readonly {
     files: {
       "cli/src/escaped-output.ts": "defines the exemptions",
       "cli/src/dev/app-log.ts": "colours of services, and of their logs",
-      "cli/src/dev/run-program.ts": "the user's own test command",
+      "cli/src/dev/run-test.ts": "the user's own test command",
       "cli/src/images/load-and-save.ts": "an archive",
       "cli/src/images/pull-display.ts": "progress bars",
       "cli/src/images/run-builder.ts": "colours of a build",

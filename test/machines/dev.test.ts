@@ -153,7 +153,7 @@ services:
       expect(said).toContain("worker | bye\n");
     });
     await until("the reason is printed", LIMIT_MS, async () => {
-      expect(said).toMatch(/^deployment\/broken .*[\s\S]*\| no database/m);
+      expect(said).toMatch(/^broken .*exit code 3[\s\S]*\| no database/m);
     });
     write("compose.yaml", "services: [web]\n");
     await until("the error is printed", LIMIT_MS, async () => {

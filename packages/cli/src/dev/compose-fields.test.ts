@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withComposeFields } from "./compose-fields.js";
+import { withComposeFields, withServiceNames } from "./compose-fields.js";
 
 it.each([
   ["[spec.containers[0].command]", "[services.db.command]"],
@@ -17,4 +17,19 @@ it("withComposeFields() distinguishes a service's entrypoint from its command", 
   expect(withComposeFields(text, { name: "db", hasEntrypoint: true })).toBe(
     "in services.db.entrypoint or services.db.command",
   );
+});
+
+it.each([
+  ["pod/my-api-6c9d5-x has ended", "my_api has ended"],
+  ["  job/migrate has failed, and pod/other waits", "  migrate has failed, and pod/other waits"],
+  ["  sagong logs my-api-6c9d5-x -c my-api --previous", "  sagong dev logs my_api"],
+  ["  sagong undo deployment/my-api", "  sagong undo deployment/my-api"],
+  ["  | cannot reach job/migrate", "  | cannot reach job/migrate"],
+])("withServiceNames(%j) speaks of services", (text, expected) => {
+  const services = new Map([
+    ["my-api", "my_api"],
+    ["my-api-6c9d5-x", "my_api"],
+    ["migrate", "migrate"],
+  ]);
+  expect(withServiceNames(text, services)).toBe(expected);
 });

@@ -82,7 +82,9 @@ export async function deploy(
       apps.push(await applyService(current, asService(target, service, others), options));
       continue;
     }
-    const object = await applyOwn(current, target, options);
+    const isReplaced = (existing: KubeObject): boolean =>
+      options.runsAgain(target.name) && hasEnded(target, existing);
+    const object = await applyOwn(current, target, { ...options, isReplaced });
     if (WORKLOADS.includes(qualifiedResource(target.resource)))
       apps.push(appOf(target.resource, object));
     else others.push(object);
@@ -131,27 +133,32 @@ async function applyService(
 ): Promise<App> {
   const { calls } = session;
   const { resource, name, namespace, object } = target;
-  const { service, hasPod } = appOf(resource, object);
+  const { service, isCurrent } = appOf(resource, object);
   const runsAgain = options.runsAgain(service);
-  const listed = runsAgain
-    ? await calls.list(PODS, { namespace, labelSelector: `app=${name}` })
-    : undefined;
-  const pods = (listed?.items ?? []) as readonly Pod[]; // The resource determines the type.
-  const ended = pods.filter((pod) => hasPod(pod) && serviceState(pod, []).kind === "exited");
-  const applied = await applyOwn(session, target, { ...options, runsAgain: () => runsAgain });
-  // Other controllers than that of Jobs replace a deleted pod.
-  for (const { metadata } of resource.resource === "jobs" ? [] : ended)
+  const selection = { namespace, labelSelector: `app=${name}` };
+  const { items = [] } = runsAgain ? await calls.list(PODS, selection) : {};
+  const pods = items as readonly Pod[]; // The resource determines the type.
+  const ended = pods.filter((pod) => isCurrent(pod) && serviceState(pod, []).kind === "exited");
+  const isJob = resource.resource === "jobs";
+  // The status of a Job follows that of its pod only after a moment.
+  const isReplaced = (existing: KubeObject): boolean =>
+    runsAgain && isJob && (ended.length > 0 || hasEnded(target, existing));
+  const app = appOf(resource, await applyOwn(session, target, { ...options, isReplaced }));
+  // The controllers of the other kinds replace a deleted pod.
+  for (const { metadata } of isJob ? [] : ended)
     await ifFound(calls.delete(PODS, { namespace, name: metadata.name ?? "" }, {}));
-  const app = appOf(resource, applied);
-  const isReplaced = (pod: Pod): boolean =>
-    resource.resource !== "jobs" && ended.some(({ metadata }) => metadata.uid === pod.metadata.uid);
-  return { ...app, isCurrent: (pod) => app.isCurrent(pod) && !isReplaced(pod) };
+  const replaced = new Set(ended.map(({ metadata }) => metadata.uid));
+  return { ...app, isCurrent: (pod) => app.isCurrent(pod) && !replaced.has(pod.metadata.uid) };
 }
 
+/** `isReplaced` tells whether an existing own object is deleted first. */
 async function applyOwn(
   session: Session,
   target: ManifestTarget,
-  { project, runsAgain }: DeployOptions,
+  {
+    project,
+    isReplaced,
+  }: { readonly project: string; readonly isReplaced?: (existing: KubeObject) => boolean },
 ): Promise<KubeObject> {
   const { calls } = session;
   const { resource, name, namespace = "", object } = target;
@@ -172,8 +179,7 @@ async function applyOwn(
     ...target,
     object: { ...object, metadata: { ...metadata, ...(labels ? { labels } : {}) } },
   };
-  if (existing && isOwn && hasEnded(target, existing) && runsAgain(name))
-    return recreate(session, marked);
+  if (existing && isOwn && isReplaced?.(existing)) return recreate(session, marked);
   try {
     return await apply(session, marked);
   } catch (error) {

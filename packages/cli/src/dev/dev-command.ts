@@ -9,7 +9,7 @@ const VERBS: ReadonlyMap<
   { readonly about: string; readonly load: () => Promise<Command> }
 > = new Map(
   Object.entries({
-    up: { about: "the same, for all services or for some", load: async () => upVerb },
+    up: { about: "run the app, or some of its services", load: async () => upVerb },
     ps: {
       about: "list the services and their state",
       load: async () => (await import("./verbs/ps.js")).psVerb,

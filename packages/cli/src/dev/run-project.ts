@@ -1,32 +1,21 @@
 /** Runs `sagong dev`, from starting the cluster to stopping it. */
 import { existsSync, readdirSync } from "node:fs";
-import { errorText } from "@sagong/base";
 import { removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
-import { aborted } from "../aborted.js";
 import type { CommandContext } from "../command-context.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
 import { CommandError } from "../objects/session/errors.js";
-import type { Session } from "../objects/session/session.js";
 import { EXIT_FAILURE, EXIT_OK } from "../terminal.js";
 import { rewriteCommandHints } from "../typed-commands.js";
 import { loadServices } from "./chosen-services.js";
-import type { DevCluster } from "./dev-cluster.js";
 import { removeClusterInContainer } from "./dev-in-container.js";
 import { type DevProject, loadProject, withAbsolutePaths } from "./load-project.js";
-import {
-  type HostOptions,
-  type PortsRequest,
-  ProjectHost,
-  type UpAnswer,
-  type UpRequest,
-} from "./project-host.js";
+import type { UpAnswer, UpRequest } from "./project-host.js";
 import {
   askProjectProcess,
   endProjectProcess,
   findProjectProcess,
   type ProjectPlace,
   type ProjectProcess,
-  serveProject,
 } from "./projects/project-process.js";
 import {
   claimProject,
@@ -35,27 +24,17 @@ import {
   listProjects,
   readProject,
 } from "./projects/project-records.js";
-import { withProjectSession, writeProjectKubeconfig } from "./projects/project-session.js";
-import {
-  clusterOpener,
-  type ClusterOptions,
-  isLastInCluster,
-  leaveCluster,
-} from "./projects/shared-cluster.js";
+import { writeProjectKubeconfig } from "./projects/project-session.js";
+import { clusterOpener, type ClusterOptions, leaveCluster } from "./projects/shared-cluster.js";
 import { startInBackground } from "./projects/start-in-background.js";
-import { removeApp } from "./remove-app.js";
-import { runInShell } from "./run-program.js";
+import type { ForegroundOptions } from "./run-host.js";
+import { runTest } from "./run-test.js";
 
-export interface DevOptions extends ClusterOptions {
-  readonly request: UpRequest;
+export interface DevOptions extends ClusterOptions, ForegroundOptions {
   /** Whether all data of the cluster is deleted first. */
   readonly reset?: boolean | undefined;
   /** Whether images are built even without a change. */
   readonly build?: boolean | undefined;
-  /** Services whose logs are shown. Default: all. */
-  readonly shown?: readonly string[] | undefined;
-  /** Command to run once when the app is ready. */
-  readonly test?: string | undefined;
 }
 
 /** A project that runs in another process. */
@@ -87,6 +66,8 @@ export async function runProject(options: DevOptions, context: CommandContext): 
     const place = { dataDir, namespace: claimProject(dataDir, project).namespace };
     try {
       await endProjectProcess(place, { ...context, signal: context.io.signal });
+      // Imported late: a command that only sends a request needs none of these modules.
+      const { runInForeground } = await import("./run-host.js");
       return await runInForeground({ cluster, place, early }, options, context);
     } finally {
       await leaveCluster(cluster, place, context);
@@ -141,83 +122,6 @@ export async function startDetached(
   } finally {
     await early.close();
   }
-}
-
-/** The process of `-d`: serves requests until it is stopped. The containers keep running then. */
-export async function serveInBackground(
-  place: ProjectPlace,
-  context: CommandContext,
-): Promise<void> {
-  const { io } = context;
-  const open = await clusterOpener({ ...place, isDetached: true }, { workloads: [] }, context);
-  const options = { ...context, cluster: await open(), mode: "background", shown: [] } as const;
-  await withHost(place, options, (host) => Promise.race([host.ended, aborted(io.signal)]));
-}
-
-async function runInForeground(
-  {
-    cluster,
-    place,
-    early,
-  }: { readonly cluster: DevCluster; readonly place: ProjectPlace; readonly early: ServiceBuilds },
-  { request, test, shown = [] }: DevOptions,
-  context: CommandContext,
-): Promise<number> {
-  const { io, progress } = context;
-  const mode = test === undefined ? "foreground" : "test";
-  const run = async (host: ProjectHost): Promise<number> => {
-    if (test !== undefined)
-      return runTest(test, { place, answer: await host.up(request, io.signal) }, context);
-    await host.start(request);
-    await host.ended;
-    return EXIT_OK;
-  };
-  return withHost(place, { ...context, cluster, mode, shown, early }, async (host, session) => {
-    try {
-      return await Promise.race([run(host), host.ended.then(() => EXIT_OK)]);
-    } finally {
-      await host.close();
-      if (io.signal.aborted) io.err("\n"); // The terminal has printed ^C.
-      // If the cluster goes on, the containers must end first.
-      await removeApp(session, place, { waits: !isLastInCluster(place) }).catch((error: unknown) =>
-        progress.say(`Cannot remove the app: ${errorText(error)}`),
-      );
-    }
-  });
-}
-
-function withHost<T>(
-  place: ProjectPlace,
-  options: Omit<HostOptions, "session" | "dataDir" | "record">,
-  work: (host: ProjectHost, session: Session) => Promise<T>,
-): Promise<T> {
-  const { dataDir, namespace } = place;
-  return withProjectSession(place, options.io, async (session) => {
-    const record = readProject(dataDir, namespace);
-    const host = new ProjectHost({ ...options, session, dataDir, record });
-    host.ended.catch(() => {}); // `work` reports an early end. Later, the session's end causes it.
-    let endServing: (() => void) | undefined;
-    try {
-      endServing = await serveProject(place, {
-        isBackground: options.mode === "background",
-        handle: (request, caller) => host.handle(request as UpRequest | PortsRequest, caller), // Only this user's commands have the token.
-      });
-      return await work(host, session);
-    } finally {
-      await host.close();
-      endServing?.();
-    }
-  });
-}
-
-async function runTest(
-  test: string,
-  { place, answer }: Detached,
-  { io, progress }: CommandContext,
-): Promise<number> {
-  if (!answer.isReady) return EXIT_FAILURE;
-  if (answer.shortfall !== undefined) progress.say(answer.shortfall);
-  return runInShell(test, { ...io, env: { ...io.env, KUBECONFIG: writeProjectKubeconfig(place) } });
 }
 
 function reportDetached({ place, answer }: Detached, { io, progress }: CommandContext): void {

@@ -1,13 +1,14 @@
 /** The flags that choose a project, and the frame of all verbs. */
 import { resolve } from "node:path";
 import type { Command as Program } from "commander";
-import { clusterFolderOption } from "../../cluster-folder.js";
+import { CLUSTER_FOLDER, clusterFolderOption } from "../../cluster-folder.js";
 import { type CommandContext, commandContext } from "../../command-context.js";
 import { parseArguments } from "../../command-line.js";
 import { CommandError, errorLine, ExitCodeError } from "../../objects/session/errors.js";
 import { collectWhole } from "../../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, type Io } from "../../terminal.js";
 import type { ProjectChoice } from "../load-project.js";
+import { defaultDataDir } from "./find-app.js";
 
 export interface ProjectFlags {
   readonly dataDir: string;
@@ -49,7 +50,8 @@ export function projectChoice(flags: ProjectFlags, paths: readonly string[] = []
   const { file: files, projectName, envFile: envFiles, profile: profiles = [] } = flags;
   if (files && paths.length > 0)
     throw new CommandError(`expected either --file or paths, found both: ${paths.join(" ")}`);
-  const dataDir = resolve(flags.dataDir);
+  const isDefault = flags.dataDir === CLUSTER_FOLDER && !files && paths.length === 0;
+  const dataDir = isDefault ? defaultDataDir(".") : resolve(flags.dataDir);
   return {
     paths: files ?? paths,
     isCompose: files !== undefined,

@@ -1,12 +1,6 @@
 /** Finds the verb in the arguments of `sagong dev`. */
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import { extname, join } from "node:path";
 import type { Option } from "commander";
-
-/** Files by which a folder describes an app, except plain manifests. */
-const PROJECT_FILE =
-  /^(?:(?:docker-)?compose\.ya?ml|kustomization\.ya?ml|Kustomization|Chart\.yaml)$/;
-const MANIFESTS = [".yaml", ".yml", ".json"];
+import { hasApp } from "./find-app.js";
 
 /**
  * Undefined if the first word is no verb, or is a path with something to run. Flags may precede the
@@ -31,18 +25,4 @@ export function splitVerb(
     flags.push(option.required ? `${option.long}=${value ?? rest.shift() ?? ""}` : word);
   }
   return undefined;
-}
-
-function hasApp(path: string): boolean {
-  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return isManifest(path);
-  return readdirSync(path).some(
-    (name) =>
-      PROJECT_FILE.test(name) ||
-      (MANIFESTS.includes(extname(name)) && isManifest(join(path, name))),
-  );
-}
-
-function isManifest(path: string): boolean {
-  const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
-  return isFile && /\bapiVersion"?\s*:/.test(readFileSync(path, "utf8"));
 }

@@ -88,9 +88,9 @@ export function upCommand(
       const flags = program.opts<Flags>();
       const choice = projectChoice(flags, words === "paths" ? program.args : []);
       const { dataDir } = choice;
-      // Imported late: the other verbs need only a small part of these modules.
-      const { runProject, serveInBackground } = await import("../run-project.js");
+      // Both are imported late, because the other verbs need only a small part of their modules.
       if (flags.serve !== undefined) {
+        const { serveInBackground } = await import("../run-host.js");
         await serveInBackground({ dataDir, namespace: flags.serve }, context);
         return EXIT_OK;
       }
@@ -104,7 +104,7 @@ export function upCommand(
         isStrict: flags.wait || flags.test !== undefined,
       };
       const options = { ...flags, dataDir, request, shown: flags.logs, isDetached: isDetached() };
-      return runProject(options, context);
+      return (await import("../run-project.js")).runProject(options, context);
     },
     // In the foreground, Ctrl-C is the normal end.
     () => (isDetached() ? EXIT_INTERRUPTED : EXIT_OK),

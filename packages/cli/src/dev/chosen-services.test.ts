@@ -1,0 +1,55 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { WAIT_FOR } from "@sagong/api/types";
+import { afterAll, expect, it } from "vitest";
+import type { Io } from "../terminal.js";
+import { loadServices, type ServiceChoice } from "./chosen-services.js";
+import { loadProject } from "./load-project.js";
+import { templateOf } from "./pod-template.js";
+
+const dir = mkdtempSync(join(tmpdir(), "sagong-services-"));
+writeFileSync(
+  join(dir, "compose.yaml"),
+  `services:
+  web: { image: a, depends_on: [my_api] }
+  my_api: { image: a, depends_on: [db] }
+  db: { image: a }
+  tool: { image: a, profiles: [tools], depends_on: [db] }
+`,
+);
+afterAll(() => rmSync(dir, { recursive: true }));
+
+function choose(choice: Partial<ServiceChoice>, kept: readonly string[] = []) {
+  return loadServices({ services: [], deps: true, ...choice, kept }, (all) =>
+    loadProject({ paths: [dir], profiles: all ? ["*"] : [], dataDir: dir }, { env: {} } as Io),
+  );
+}
+
+it.each([
+  [{}, [], ["db", "my_api", "web"], ["db", "my-api", "web"]],
+  [{ services: ["my_api"] }, [], ["db", "my_api"], ["db", "my-api"]],
+  [{ services: ["tool"] }, [], ["db", "tool"], ["db", "tool"]],
+  [{ services: ["db"] }, ["tool", "removed"], ["db"], ["db", "tool"]],
+  [{ oneOff: "tool" }, [], ["db"], ["db", "tool"]],
+  [{ oneOff: "web", deps: false }, [], [], ["web"]],
+])("%j beside %j starts %j, with dependencies first", async (choice, kept, started, workloads) => {
+  const chosen = await choose(choice, kept);
+  expect(chosen.started).toEqual(started);
+  const objects = chosen.project.manifests.map(({ object }) => object);
+  expect(objects.filter(templateOf).map(({ metadata }) => metadata.name)).toEqual(workloads);
+  expect(objects.filter(({ kind }) => kind === "Service")).toHaveLength(workloads.length);
+});
+
+it("does not let a service wait for dependencies that do not start", async () => {
+  const { project } = await choose({ services: ["web"], deps: false });
+  const [template] = project.manifests.flatMap(({ object }) => templateOf(object) ?? []);
+  expect(template?.metadata?.labels).toMatchObject({ app: "web" });
+  expect(template?.metadata?.annotations).not.toHaveProperty([WAIT_FOR]);
+});
+
+it("names the services if one is unknown", async () => {
+  await expect(choose({ services: ["api"] })).rejects.toThrow(
+    /^no service "api": expected one of .*my_api/,
+  );
+});

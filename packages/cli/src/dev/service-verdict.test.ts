@@ -1,0 +1,83 @@
+import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
+import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/types";
+import { expect, it } from "vitest";
+import { type Observation, type Patience, serviceVerdict } from "./service-verdict.js";
+
+function podOf(app: string, status: Partial<ContainerStatus>, isUnhealthy = false): Pod {
+  const health = {
+    type: HEALTH_CONDITION,
+    status: "False",
+    reason: "Unhealthy",
+    message: "a\nrefused\n",
+  };
+  const container = {
+    name: app,
+    image: "app:1",
+    imageID: "",
+    ready: false,
+    restartCount: 0,
+    ...status,
+  };
+  return {
+    metadata: { name: app, labels: { app }, annotations: { [RESTART_POLICY]: "no" } },
+    spec: { containers: [{ name: app }] },
+    status: {
+      phase: "Running",
+      containerStatuses: [container],
+      conditions: isUnhealthy ? [health] : [],
+    },
+  };
+}
+const running = podOf("db", { state: { running: {} } });
+const unhealthy = podOf("db", { state: { running: {} } }, true);
+const exited = (exitCode: number): Pod => podOf("db", { state: { terminated: { exitCode } } });
+const crashing = podOf("db", {
+  state: { waiting: { reason: "CrashLoopBackOff" } },
+  lastState: { terminated: { exitCode: 2 } },
+  restartCount: 5,
+});
+const waiting = (condition: string): Pod => ({
+  metadata: { name: "api", annotations: { [WAIT_FOR]: `db=${condition}` } },
+  spec: { containers: [], schedulingGates: [{ name: WAIT_FOR }] },
+});
+
+function judge(pod: Pod, more: Partial<Observation & Patience> = {}): string | undefined {
+  const seen = { pods: [pod], all: [pod], replicas: 1, isJob: false, hasSettled: () => true };
+  const verdict = serviceVerdict({ ...seen, ...more }, { isStrict: false, waitedMs: 0, ...more });
+  return verdict && `${verdict.isFailure ? "FAILS: " : ""}${verdict.text}`;
+}
+
+it("waits until all replicas have stayed up, and until a Job has ended", () => {
+  expect(judge(running)).toBe("is ready");
+  expect(judge(running, { hasSettled: () => false })).toBeUndefined();
+  expect(judge(running, { replicas: 2 })).toBeUndefined();
+  expect(judge(running, { isJob: true })).toBeUndefined();
+});
+
+it("takes only an exit code other than 0 for a failure", () => {
+  expect(judge(exited(0))).toBe("is done");
+  expect(judge(exited(3))).toBe("FAILS: exited with code 3");
+});
+
+it("fails at once if a dependency cannot meet its condition", () => {
+  expect(judge(waiting("ready"), { all: [running] })).toBeUndefined();
+  expect(judge(waiting("ready"), { all: [unhealthy] })).toBe(
+    "FAILS: is not started: db is unhealthy",
+  );
+  expect(judge(waiting("complete"), { all: [exited(1)] })).toBe(
+    "FAILS: is not started: db exited with code 1",
+  );
+});
+
+it("fails for an unhealthy service itself only if it is strict", () => {
+  expect(judge(unhealthy)).toBe("is unhealthy: refused");
+  expect(judge(unhealthy, { isStrict: true })).toBe("FAILS: is unhealthy: refused");
+});
+
+it("gives a restarting service time, and a missing image none", () => {
+  expect(judge(crashing)).toBeUndefined();
+  expect(judge(crashing, { waitedMs: 30_000 })).toBe("FAILS: keeps restarting after exit code 2");
+  expect(judge(crashing, { waitedMs: 30_000, isStrict: true })).toBeUndefined();
+  const withoutImage = podOf("db", { state: { waiting: { reason: "ImagePullBackOff" } } });
+  expect(judge(withoutImage)).toBe("FAILS: cannot start without its image app:1");
+});
