@@ -37,11 +37,11 @@ export function withComposeFields(text: string, service: ComposeService): string
 
 const OBJECT = String.raw`(?:pod|deployment|statefulset|daemonset|job)/([-.a-z0-9]*[a-z0-9])`;
 const LOGS_COMMAND = new RegExp(
-  String.raw`sagong logs (?:${OBJECT}|([-.a-z0-9]*[a-z0-9]))(?: (?:-[cn] [-\w]+|-p\b|--previous))*`,
+  String.raw`(?:sagong|kubectl) logs (?:${OBJECT}|([-.a-z0-9]*[a-z0-9]))(?: (?:-[cn] [-\w]+|-p\b|--previous))*`,
   "g",
 );
 /** Other commands, such as `sagong why pod/web-1`, need the name of the object. */
-const MENTION = new RegExp(String.raw`(?<!sagong .*)\b${OBJECT}`, "g");
+const MENTION = new RegExp(String.raw`(?<!(?:sagong|kubectl) .*)\b${OBJECT}`, "g");
 
 /** `services` has the service of each workload and pod, by name. Quoted log lines stay as they are. */
 export function withServiceNames(text: string, services: ReadonlyMap<string, string>): string {
