@@ -22,7 +22,10 @@ it("withComposeFields() distinguishes a service's entrypoint from its command", 
 it.each([
   ["pod/my-api-6c9d5-x has ended", "my_api has ended"],
   ["  job/migrate has failed, and pod/other waits", "  migrate has failed, and pod/other waits"],
-  ["  kubectl logs pod/my-api-6c9d5-x -n shop -c my-api --previous, for more", "  sagong dev logs my_api, for more"],
+  [
+    "  kubectl logs pod/my-api-6c9d5-x -n shop -c my-api --previous, for more",
+    "  sagong dev logs my_api, for more",
+  ],
   ["  sagong undo deployment/my-api", "  sagong undo deployment/my-api"],
   ["  | cannot reach job/migrate", "  | cannot reach job/migrate"],
 ])("withServiceNames(%j) speaks of services", (text, expected) => {

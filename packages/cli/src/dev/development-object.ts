@@ -6,8 +6,10 @@ import { UPDATED_FILES } from "@sagong/api/types";
 import type { StagedFiles } from "./watch/copy-path.js";
 
 export interface Development {
-  /** Digest of the image that was built for the workload. Pods of an older image are replaced. */
+  /** Digest of the workload's image on this machine. Pods of an older image are replaced. */
   readonly image?: string | undefined;
+  /** Whether the project builds the image itself. */
+  readonly isBuilt: boolean;
   /** Changes with every restart that was asked for. */
   readonly restartedAt?: string | undefined;
   /** Value of the annotation with the files that were copied before the restart. */
@@ -28,7 +30,7 @@ export function developmentObject(object: KubeObject, development: Development):
   const { spec } = object as { spec?: { template?: PodTemplateSpec } }; // Only workloads have a template.
   if (!spec?.template) return object;
   const { metadata = {}, spec: pod = { containers: [] } } = spec.template;
-  const { image, restartedAt, updatedFiles, staged } = development;
+  const { image, isBuilt, restartedAt, updatedFiles, staged } = development;
   const annotations = {
     ...metadata.annotations,
     ...(image === undefined ? {} : { [IMAGE]: image }),
@@ -55,10 +57,15 @@ export function developmentObject(object: KubeObject, development: Development):
   const template: PodTemplateSpec = {
     metadata: { ...metadata, ...(Object.keys(annotations).length > 0 ? { annotations } : {}) },
     spec: {
-      terminationGracePeriodSeconds: image === undefined ? STOP_SECONDS : OWN_STOP_SECONDS,
+      terminationGracePeriodSeconds: isBuilt ? OWN_STOP_SECONDS : STOP_SECONDS,
       ...pod,
       containers: [
-        { ...container, ...(volumeMounts.length > 0 ? { volumeMounts } : {}) },
+        // Like Compose, use the image of this machine. Kubernetes would pull the tag `latest` again.
+        {
+          imagePullPolicy: "IfNotPresent",
+          ...container,
+          ...(volumeMounts.length > 0 ? { volumeMounts } : {}),
+        },
         ...others,
       ],
       ...(volumes.length > 0 ? { volumes } : {}),

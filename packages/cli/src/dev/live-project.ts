@@ -249,7 +249,7 @@ export class LiveProject {
     const { name, build } = workload;
     const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
     const image = await (build ? builds.imageOf(workload) : this.#pull(workload, store));
-    const digest = build && image?.target.digest;
+    const digest = image?.target.digest;
     const known = this.#developments.get(name);
     const preparation = preparationOf(workload);
     const isSame = !this.#toMountAgain.delete(name) && this.#prepared.get(name) === preparation;
@@ -263,7 +263,7 @@ export class LiveProject {
     // Running containers keep their old folder. The new folder makes the cluster replace them.
     const folder = join(parent, String(this.#shared++));
     const staged = kept ?? (await stageFiles(workload, { ...context, folder }));
-    this.#developments.set(name, { image: digest, staged });
+    this.#developments.set(name, { image: digest, isBuilt: build !== undefined, staged });
     this.#prepared.set(name, preparation);
     if (kept) return;
     for (const rule of workload.watch ?? []) {
