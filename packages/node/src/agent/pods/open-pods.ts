@@ -8,7 +8,7 @@ import type { AgentParts } from "../open-parts.js";
 import type { NodeContext } from "../pod/node-context.js";
 import { NO_PRESSURE } from "../pressure/node-pressure.js";
 import type { DriverResources } from "./driver-resources.js";
-import { readStoppedContainers } from "../shutdown/stopped-containers.js";
+import { readStoppedContainers } from "./stopped-containers.js";
 import { HostProcessGate } from "./host-process-gate.js";
 import { NodePods } from "./node-pods.js";
 import { podReferences } from "./pod-references.js";

@@ -3,7 +3,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, type Logger } from "@sagong/base";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { shutdownWaves } from "./shutdown-waves.js";
-import { saveStoppedContainers } from "./stopped-containers.js";
+import { saveStoppedContainers } from "../pods/stopped-containers.js";
 
 export interface ShutdownOptions {
   /** Total time for all containers. */
