@@ -15,6 +15,8 @@ describe("sagong completion", () => {
     ["sagong kv lease timetolive --keys", "--keys"],
     ["sagong kv get --pre", "--prefix"],
     ["sagong store --initial-cluster-", "--initial-cluster-state --initial-cluster-token"],
+    ["sagong dev r", "restart run"],
+    ["sagong dev logs r", ""],
     ["sagong get kv", ""],
   ])("bash completes %s", async (line, candidates) => {
     const { out: script } = await run("bash");

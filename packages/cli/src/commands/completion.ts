@@ -2,6 +2,7 @@
 import { storeFlagNames } from "@sagong/kv";
 import { type CompletionWords, wordsOfProgram } from "../completion/completion-words.js";
 import { completionScript, SHELLS } from "../completion/shell-scripts.js";
+import { DEV_VERBS } from "../dev/dev-verbs.js";
 import { kvProgram } from "../kv/kv-command.js";
 import { type Command, EXIT_OK, EXIT_USAGE, type Io } from "../terminal.js";
 
@@ -27,15 +28,21 @@ function complete(commands: readonly string[], args: readonly string[], io: Io):
 }
 
 function wordsOf(commands: readonly string[], io: Io): readonly CompletionWords[] {
-  const others = commands.filter((name) => !["kv", "store", "completion"].includes(name));
+  const others = commands.filter((name) => !["kv", "store", "completion", "dev"].includes(name));
+  const verbs = [...DEV_VERBS.keys()];
   return [
     { path: "sagong", commands, flags: ["--help"] },
     ...wordsOfProgram(kvProgram([], io), "sagong kv"),
     { path: "sagong completion", commands: SHELLS, flags: ["--help"] },
+    { path: "sagong dev", commands: verbs, flags: ["--help"] },
     { path: "sagong store", commands: [], flags: [...storeFlagNames(), "--version", "--help"] },
     // These commands are listed so that words after them are not taken for commands. Their own
     // flags are not completed.
-    ...others.map((name) => ({ path: `sagong ${name}`, commands: [], flags: ["--help"] })),
+    ...[...others, ...verbs.map((verb) => `dev ${verb}`)].map((name) => ({
+      path: `sagong ${name}`,
+      commands: [],
+      flags: ["--help"],
+    })),
   ];
 }
 

@@ -51,7 +51,7 @@ export function checkService(name: string, services: readonly string[]): void {
   throw new CommandError(`no service "${name}": expected one of ${services.join(", ")}`);
 }
 
-/** As in Compose, naming a service overrides its profiles. `active` has no such service. */
+/** Naming a service overrides its profiles, as in Compose. `active` has only the services of the given profiles. */
 async function loadWithServices(
   named: readonly string[],
   kept: readonly string[],

@@ -26,6 +26,7 @@ it.each([
     "  kubectl logs pod/my-api-6c9d5-x -n shop -c my-api --previous, for more",
     "  sagong dev logs my_api, for more",
   ],
+  ["kubectl exec pod/my-api-6c9d5-x -c my-api -- sh -c ls", "sagong dev exec my_api sh -c ls"],
   ["  sagong undo deployment/my-api", "  sagong undo deployment/my-api"],
   ["  | cannot reach job/migrate", "  | cannot reach job/migrate"],
 ])("withServiceNames(%j) speaks of services", (text, expected) => {

@@ -36,8 +36,9 @@ export function withComposeFields(text: string, service: ComposeService): string
 }
 
 const OBJECT = String.raw`(?:pod|deployment|statefulset|daemonset|job)/([-.a-z0-9]*[a-z0-9])`;
-const LOGS_COMMAND = new RegExp(
-  String.raw`(?:sagong|kubectl) logs (?:${OBJECT}|([-.a-z0-9]*[a-z0-9]))(?: (?:-[cn] [-\w]+|-p\b|--previous))*`,
+/** Commands that `sagong dev` has, too. */
+const COMMAND = new RegExp(
+  String.raw`kubectl (logs|exec) ${OBJECT}(?: (?:-[cn] [-\w]+|--previous|--(?= )))*`,
   "g",
 );
 /** Other commands, such as `sagong why pod/web-1`, need the name of the object. */
@@ -47,9 +48,9 @@ const MENTION = new RegExp(String.raw`(?<!(?:sagong|kubectl) .*)\b${OBJECT}`, "g
 export function withServiceNames(text: string, services: ReadonlyMap<string, string>): string {
   const rename = (line: string): string =>
     line
-      .replaceAll(LOGS_COMMAND, (all: string, name?: string, pod?: string) => {
-        const service = services.get(name ?? pod ?? "");
-        return service === undefined ? all : `sagong dev logs ${service}`;
+      .replaceAll(COMMAND, (all: string, verb: string, name: string) => {
+        const service = services.get(name);
+        return service === undefined ? all : `sagong dev ${verb} ${service}`;
       })
       .replaceAll(MENTION, (all: string, name: string) => services.get(name) ?? all);
   return text

@@ -251,7 +251,7 @@ export async function removeOwn(
     for (let resource = listed.shift(); resource; resource = listed.shift()) {
       const { items } = await calls.list(resource, { labelSelector: `${OWN_LABEL}=${project}` });
       for (const { metadata } of items) {
-        const { name = "", namespace = "", ownerReferences = [] } = metadata;
+        const { name, namespace = "", ownerReferences = [] } = metadata;
         const id = idOf({ resource, name, namespace, source: "", place: "" });
         if (wanted.has(id) || ownerReferences.length > 0) continue;
         const key = keyIn(namespace, { resource, name });

@@ -62,8 +62,8 @@ export function settledPods(clock: Clock): Observation["hasSettled"] {
   const sinceMs = clock.monotonicMs();
   const settledAtMs = new Map<string, number>();
   return ({ metadata, status }) => {
-    const [{ restartCount = 0, state = {} } = {}] = status?.containerStatuses ?? [];
-    if (clock.wallMs() - Date.parse(state.running?.startedAt ?? "") >= SETTLED_MS) return true;
+    const { restartCount, state } = status?.containerStatuses?.[0] ?? {};
+    if (clock.wallMs() - Date.parse(state?.running?.startedAt ?? "") >= SETTLED_MS) return true;
     const [run, nowMs] = [`${metadata.uid} ${restartCount}`, clock.monotonicMs()];
     const momentMs = Math.min(
       Math.max((nowMs - sinceMs) * MOMENT_SHARE, MOMENT_MIN_MS),

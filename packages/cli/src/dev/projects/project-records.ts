@@ -36,7 +36,7 @@ export interface ProjectRecord {
   readonly label: string;
   /** The folder of each named volume, relative to the folder of all volumes. */
   readonly volumes: Readonly<Record<string, string>>;
-  /** How the project was started. Undefined if it has no objects in the cluster. */
+  /** The way the project was started. Undefined if it has no objects in the cluster. */
   readonly runs?: "foreground" | "background" | undefined;
   readonly isCompose?: boolean | undefined;
   /** The services that were started. */

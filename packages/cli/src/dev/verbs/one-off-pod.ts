@@ -29,7 +29,7 @@ const LEFT_OUT: readonly string[] = [HEALTH_CHECK, OFFER_NETWORK, RESTART_POLICY
 /** Leaves room for the end of a generated name. */
 const NAME_LENGTH_MAX = 50;
 
-/** As in Compose, the container is not restarted, publishes no ports, and is not reached by the service's name. */
+/** The container is not restarted, publishes no ports, and is not reached by the service's name. */
 export function oneOffPod({ metadata = {}, spec }: PodTemplateSpec, oneOff: OneOff): Pod {
   const { app: _app, ...labels } = metadata.labels ?? {};
   const kept = Object.entries(metadata.annotations ?? {}).filter(

@@ -30,7 +30,7 @@ export async function findRecord(
   const folder = projectFolder(choice);
   const isHere = (one: ProjectRecord): boolean => resolve(dataDir, one.folder) === folder;
   if (projectName !== undefined) {
-    // As in Compose, the name is enough, in any folder.
+    // The name is enough in any folder, as in Compose.
     const named = all.filter(({ name }) => name === projectName);
     return named.find(isHere) ?? onlyOne(named);
   }

@@ -32,6 +32,17 @@ interface Flags extends ContainerFlags, ProjectFlags {
   readonly serve?: string;
 }
 
+export function upVerb(args: readonly string[], io: Io): Promise<number> {
+  const program = upProgram("sagong dev up", io)
+    .description(
+      "Run the app like sagong dev. Names choose services, together with their dependencies.",
+    )
+    .argument("[services...]", "default: all services of the active profiles")
+    .option("--no-deps", "do not start the dependencies of the services")
+    .addHelpText("after", "\nExamples:\n  sagong dev up -d\n  sagong dev up -d db cache");
+  return upCommand(program, { args, words: "services" }, io);
+}
+
 export function upProgram(name: string, io: Io): Program {
   const program = createProgram(name, io)
     .option(

@@ -1,0 +1,38 @@
+/** The verbs of `sagong dev`. They are loaded on demand. */
+import type { Command } from "../terminal.js";
+
+export const DEV_VERBS: ReadonlyMap<
+  string,
+  { readonly about: string; readonly load: () => Promise<Command> }
+> = new Map(
+  Object.entries({
+    up: {
+      about: "run the app, or some of its services",
+      load: async () => (await import("./verbs/up.js")).upVerb,
+    },
+    ps: {
+      about: "list the services and their state",
+      load: async () => (await import("./verbs/ps.js")).psVerb,
+    },
+    logs: {
+      about: "show the logs of services",
+      load: async () => (await import("./verbs/logs.js")).logsVerb,
+    },
+    exec: {
+      about: "run a command in the container of a service",
+      load: async () => (await import("./verbs/exec.js")).execVerb,
+    },
+    run: {
+      about: "run a command in a new container with a service's settings",
+      load: async () => (await import("./verbs/run.js")).runVerb,
+    },
+    restart: {
+      about: "restart services",
+      load: async () => (await import("./verbs/restart.js")).restartVerb,
+    },
+    down: {
+      about: "stop the app and remove its containers",
+      load: async () => (await import("./verbs/down.js")).downVerb,
+    },
+  }),
+);
