@@ -3,7 +3,7 @@
  * the files that it reads.
  */
 import { ImportError } from "../source/import-error.js";
-import type { Remarks } from "../source/remarks.js";
+import { Remarks } from "../source/remarks.js";
 import type { SourceFiles } from "../source/source-files.js";
 import { parseDotenv } from "./dotenv.js";
 import type { Variables } from "./interpolate.js";
@@ -55,15 +55,13 @@ export function chooseFiles(choice: FileChoice): ChosenFiles {
   const usesDefault = (variables: Variables): boolean =>
     given.length === 0 && !/^(?:1|t|true)$/i.test(variables["COMPOSE_DISABLE_ENV_FILE"] ?? "");
   const shell = { ...environment, PWD: environment["PWD"] ?? current };
-  const read = withEnvFiles(
-    shell,
-    usesDefault(shell) ? defaultEnvFile(start, files) : given,
-    choice,
-  );
-  // A `.env` that disables itself still configures Compose.
+  const envFilesFor = (variables: Variables): readonly string[] =>
+    usesDefault(variables) ? defaultEnvFile(start, files) : given;
+  // Compose first takes its own variables from the env files, and then reads the files again.
+  const read = withEnvFiles(shell, envFilesFor(shell), { files, remarks: new Remarks() });
   const settings = Object.entries(read).filter(([name]) => name.startsWith("COMPOSE_"));
-  const known =
-    given.length > 0 || usesDefault(read) ? read : { ...Object.fromEntries(settings), ...shell };
+  const configured = { ...Object.fromEntries(settings), ...shell };
+  const known = withEnvFiles(configured, envFilesFor(configured), choice);
   const paths = choice.paths.flatMap((path) =>
     isFolder(path, files) ? filesForFolder(path, known, choice) : [path],
   );

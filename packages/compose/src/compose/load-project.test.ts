@@ -51,6 +51,11 @@ describe("the choice of files", () => {
     expect(load(texts, { environment, projectName: "flag" }).project.name).toBe("flag");
   });
 
+  it("lets .env refer to a variable of Compose that it sets later", () => {
+    const texts = { "compose.yaml": web("hostname: $A"), ".env": "A=$COMPOSE_X\nCOMPOSE_X=x" };
+    expect(load(texts).model?.services["web"]).toMatchObject({ hostname: "x" });
+  });
+
   it("enables the empty profile only if no other is enabled", () => {
     const texts = { "compose.yaml": "services: {a: {image: x}, b: {image: x, profiles: ['', p]}}" };
     expect(load(texts).workloads).toHaveLength(2);
