@@ -7,7 +7,12 @@ import {
   accessSync,
   chmodSync,
   constants,
-  copyFileSync,
+  closeSync,
+  fchmodSync,
+  fstatSync,
+  openSync,
+  readSync,
+  writeFileSync,
   lstatSync,
   mkdirSync,
   readlinkSync,
@@ -17,6 +22,8 @@ import {
 import { dirname, join, relative } from "node:path";
 import { hasCode } from "@sagong/base";
 import { ifPresent } from "./if-present.js";
+
+const PART_BYTES = 64 * 1024;
 
 export interface StagedFiles {
   /** Path in the container that is mounted. */
@@ -61,14 +68,33 @@ export function copyPath(
 
 function copyFile(from: string, to: string, isMounted: boolean): void {
   try {
-    copyFileSync(from, to);
+    copyContent(from, to);
   } catch (error) {
     if (!["EACCES", "EPERM", "ETXTBSY"].some((code) => hasCode(error, code))) throw error;
     // The copy is read-only, belongs to a user of the container, or is a running program.
     accessSync(from, constants.R_OK);
     if (isMounted) chmodSync(to, 0o600);
     else rmSync(to);
-    copyFileSync(from, to);
+    copyContent(from, to);
+  }
+}
+
+/** Reads to the end of the file. `copyFileSync()` never returns if the file shrinks meanwhile. */
+function copyContent(from: string, to: string): void {
+  const source = openSync(from, "r");
+  try {
+    const { mode } = fstatSync(source);
+    const copy = openSync(to, "w", mode);
+    try {
+      fchmodSync(copy, mode);
+      const part = Buffer.allocUnsafe(PART_BYTES);
+      for (let size = readSync(source, part); size > 0; size = readSync(source, part))
+        writeFileSync(copy, part.subarray(0, size));
+    } finally {
+      closeSync(copy);
+    }
+  } finally {
+    closeSync(source);
   }
 }
 

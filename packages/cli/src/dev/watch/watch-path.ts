@@ -39,6 +39,10 @@ export function watchPath(root: string, options: WatchPathOptions): EndWatch {
   return ({ flushes } = { flushes: false }) => pathWatch.close(flushes);
 }
 
+function parentOf(path: string): string {
+  return path.includes("/") ? dirname(path) : "";
+}
+
 interface Folder {
   readonly watcher: FSWatcher;
   readonly names: Set<string>;
@@ -53,6 +57,8 @@ class PathWatch {
   #above: readonly FSWatcher[] = [];
   #hasRoot = false;
   readonly #pending = new Set<string>();
+  /** Missing paths of the last report. The listener may have found them there for a moment. */
+  #missing: readonly string[] = [];
   #events = 0;
   #timer: Timer | undefined;
   readonly #errors = new Set<string>();
@@ -86,12 +92,21 @@ class PathWatch {
 
   #report(): void {
     const pending = [...this.#pending].toSorted();
+    const events = new Set(pending);
     this.#pending.clear();
     this.#events = 0;
     this.#timer = undefined;
     const changed = new Set<string>();
     for (const path of pending)
       if (!changed.has(path)) this.#guard(() => this.#refresh(path, changed));
+    const hasEvent = (path: string): boolean =>
+      events.has(path) || (path !== "" && hasEvent(parentOf(path)));
+    const missing = [...changed].filter(
+      (path) => path !== "" && !this.#folders.get(parentOf(path))?.names.has(basename(path)),
+    );
+    const again = this.#missing.filter((path) => !changed.has(path) && hasEvent(path));
+    for (const path of again) changed.add(path);
+    this.#missing = [...missing, ...again];
     if (changed.size > 0) this.#guard(() => this.#options.onChange([...changed].toSorted()));
   }
 
@@ -117,7 +132,7 @@ class PathWatch {
   }
 
   #refreshEntry(path: string, changed: Set<string>): void {
-    const names = this.#folders.get(path.includes("/") ? dirname(path) : "")?.names;
+    const names = this.#folders.get(parentOf(path))?.names;
     if (!names) return; // Reported with its folder, which is gone.
     const stats = ifPresent(() => lstatSync(join(this.#root, path)));
     const wasThere = names.delete(basename(path));
