@@ -9,7 +9,7 @@ export interface SeenRequest {
   body: string;
 }
 
-export interface Seen {
+export interface ServerObservation {
   readonly requests: ReadonlyMap<number, SeenRequest>;
   /** The error code of the GOAWAY frame, if nghttp2 has sent one. */
   readonly errorCode: number | undefined;
@@ -43,7 +43,7 @@ export function frame(
   return Buffer.concat([head, payload]);
 }
 
-export async function readWithNghttp2(bytes: Buffer): Promise<Seen> {
+export async function readWithNghttp2(bytes: Buffer): Promise<ServerObservation> {
   const requests = new Map<number, SeenRequest>();
   const output: Buffer[] = [];
   const socket = new Duplex({

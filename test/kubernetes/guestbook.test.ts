@@ -94,14 +94,14 @@ describe.skipIf(!hasAll)("a guestbook", () => {
   });
 });
 
-interface Heard {
+interface CollectedAnswers {
   /** Number of responses by content. */
   readonly answers: ReadonlyMap<string, number>;
   readonly faults: readonly string[];
 }
 
 /** Sends one request after another, each over a new connection. */
-async function askSteadily(place: string, signal: AbortSignal): Promise<Heard> {
+async function askSteadily(place: string, signal: AbortSignal): Promise<CollectedAnswers> {
   const answers = new Map<string, number>();
   const faults: string[] = [];
   while (!signal.aborted) {

@@ -96,14 +96,14 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
   });
 });
 
-interface Labeled {
+interface WithLabels {
   readonly labels: Readonly<Record<string, string>>;
 }
 interface Targets {
-  readonly activeTargets: readonly (Labeled & { readonly health: string })[];
+  readonly activeTargets: readonly (WithLabels & { readonly health: string })[];
 }
 interface Alerts {
-  readonly alerts: readonly Labeled[];
+  readonly alerts: readonly WithLabels[];
 }
 interface Result {
   readonly result: readonly unknown[];

@@ -26,7 +26,7 @@ describe.skipIf(!hasTools)("pages for operators", () => {
       for (const step of await readPages(pages)) {
         // Retries the command, as a user would do while a member is starting.
         await until(step.code, step.shown === undefined ? 0 : STEP_LIMIT_MS, async () => {
-          expect(await shell.follow(step)).toBe(step.shown);
+          expect(await shell.runStep(step)).toBe(step.shown);
         });
       }
     },

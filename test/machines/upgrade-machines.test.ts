@@ -45,7 +45,7 @@ const OBJECTS = {
   ],
 };
 
-interface Seen {
+interface ClientResults {
   readonly done: number;
   readonly failures: readonly string[];
   readonly repeated: number;
@@ -139,7 +139,10 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
       console.log(upgraded.stdout);
       expect(upgraded).toMatchObject({ code: 0, stderr: "" });
       for (const result of results) {
-        const { lost, seen } = JSON.parse(result) as { lost: unknown; seen: Record<string, Seen> };
+        const { lost, seen } = JSON.parse(result) as {
+          lost: unknown;
+          seen: Record<string, ClientResults>;
+        };
         expect(lost).toEqual([]);
         for (const [client, { done, failures, repeated, longestGapMs }] of Object.entries(seen)) {
           console.log(

@@ -14,7 +14,7 @@ import { loadedBytes } from "./support/loaded-bytes.js";
 import { LocalCluster } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { installRunners, runExample, RUNNERS } from "./support/runner-examples.js";
-import { Stranger } from "./support/stranger.js";
+import { FreshInstall } from "./support/stranger.js";
 import { findTool, run } from "../support/tools.js";
 import { until } from "../support/until.js";
 
@@ -27,7 +27,7 @@ const PACKED_BYTES_MAX = 2_500_000;
 /** Packing compiles and bundles, while other tests run. */
 const PACK_LIMIT_MS = 300_000;
 
-interface Packed {
+interface PackResult {
   readonly filename: string;
   readonly size: number;
   readonly unpackedSize: number;
@@ -35,14 +35,14 @@ interface Packed {
 }
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-package-"));
-let packed: Packed;
+let packed: PackResult;
 
 beforeAll(async () => {
   const args = ["pack", "--json", "--pack-destination", folder];
   const options = { cwd: root, timeoutMs: PACK_LIMIT_MS };
   const { code, stdout, stderr } = await run("npm", args, options);
   if (code !== 0) throw new Error(`npm pack failed:\n${stderr}`);
-  [packed] = JSON.parse(stdout) as [Packed]; // npm documents this format.
+  [packed] = JSON.parse(stdout) as [PackResult]; // npm documents this format.
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -94,7 +94,7 @@ describe("npm pack", () => {
 
 describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
   it("from a tarball: runs a deployment, and its types pass a strict compiler", async () => {
-    const user = new Stranger();
+    const user = new FreshInstall();
     try {
       await user.install(join(folder, packed.filename));
       await runDeployment(user);
@@ -105,7 +105,7 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
   });
 
   it("from a tarball: every test runner starts clusters, and leaves nothing behind", async () => {
-    const user = new Stranger();
+    const user = new FreshInstall();
     try {
       await user.install(join(folder, packed.filename));
       await installRunners(user);
@@ -122,7 +122,7 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
     // npm would pack and copy the whole history.
     const words = ["clone", "--quiet", "--bare", "--depth=1", `file://${root}`, clone];
     expect((await run("git", words)).code).toBe(0);
-    const user = new Stranger();
+    const user = new FreshInstall();
     try {
       await user.install(`git+file://${clone}`);
       await runDeployment(user);
@@ -170,7 +170,7 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
   });
 });
 
-async function runDeployment(user: Stranger): Promise<void> {
+async function runDeployment(user: FreshInstall): Promise<void> {
   const cluster = new LocalCluster(
     PORT_OFFSET,
     ["--single", "--container-runtime=process"],
@@ -205,7 +205,7 @@ async function runDeployment(user: Stranger): Promise<void> {
  * Compiles every entry with both ways of module resolution. Also compiles for an older target
  * without Node's types, which would add declarations that the target lacks.
  */
-async function compile(user: Stranger): Promise<void> {
+async function compile(user: FreshInstall): Promise<void> {
   const source = ["sagong", "sagong/client", "sagong/operator", "sagong/testing"]
     .map((entry, i) => `export * as entry${i} from "${entry}";\n`)
     .join("");

@@ -165,7 +165,7 @@ describe.skipIf(programs.length === 0)("etcdctl (skipped: needs etcd and etcdctl
         const version = await fetch(`http://${original.endpoint}/version`);
         const minor = Number(/"etcdserver":"3\.(\d+)/.exec(await version.text())?.[1]);
         const typists = [member.endpoint, original.endpoint].map(
-          (endpoint, i) => new Typist(etcd, endpoint, join(dir, `snapshot-${i}`)),
+          (endpoint, i) => new CommandRunner(etcd, endpoint, join(dir, `snapshot-${i}`)),
         );
         const differences: unknown[] = [];
         for (const format of formats) {
@@ -189,7 +189,7 @@ describe.skipIf(programs.length === 0)("etcdctl (skipped: needs etcd and etcdctl
 });
 
 /** Runs commands against one store. */
-class Typist {
+class CommandRunner {
   readonly #etcdctl: string;
   readonly #etcdutl: string;
   readonly #endpoint: string;

@@ -47,7 +47,7 @@ async function etcdctl(endpoint: string, ...words: readonly string[]): Promise<s
   return stdout;
 }
 
-interface Listed {
+interface ListedMember {
   readonly id: string;
   readonly status: string;
   readonly name: string;
@@ -55,7 +55,7 @@ interface Listed {
   readonly isLearner: boolean;
 }
 
-async function list(endpoint: string): Promise<readonly Listed[]> {
+async function list(endpoint: string): Promise<readonly ListedMember[]> {
   const lines = (await etcdctl(endpoint, "member", "list")).trim().split("\n");
   return lines.map((line) => {
     const [id = "", status = "", name = "", peerUrl = "", , isLearner] = line.split(", ");

@@ -3,10 +3,10 @@
  * everything derived from the catalogue (discovery, OpenAPI, object caches) listens for changes.
  */
 import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
-import type { KindDefinition, PassingDefinition } from "./kinds/kind-definition.js";
+import type { KindDefinition, UnstoredDefinition } from "./kinds/kind-definition.js";
 import { apiVersionOf } from "./resource.js";
 
-export type ServedDefinition = KindDefinition | PassingDefinition;
+export type ServedDefinition = KindDefinition | UnstoredDefinition;
 
 /** Identifies one resource of one version. */
 export interface ResourceIdentity {

@@ -75,7 +75,7 @@ export interface ServerFixture {
   /** Sends a request for a watch, whose events are read line by line. */
   open(request: SentRequest): Promise<Lines>;
   /** Sends a request whose response is read in parts. */
-  begin(request: SentRequest): Promise<Begun>;
+  begin(request: SentRequest): Promise<StreamingResponse>;
   /** Rejects if the server has logged an error, because no request of a client may cause one. */
   close(): Promise<void>;
 }
@@ -176,7 +176,7 @@ export async function openServer(
   };
 }
 
-export interface Begun {
+export interface StreamingResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: AsyncIterable<Buffer>;
@@ -211,11 +211,11 @@ export class Transport {
     return lines(await this.begin(request));
   }
 
-  begin(request: SentRequest): Promise<Begun> {
+  begin(request: SentRequest): Promise<StreamingResponse> {
     return request.http === 2 ? this.#beginHttp2(request) : this.#beginHttp1(request);
   }
 
-  async #beginHttp1({ as = "admin", ...request }: SentRequest): Promise<Begun> {
+  async #beginHttp1({ as = "admin", ...request }: SentRequest): Promise<StreamingResponse> {
     const agent =
       this.#agents.get(as) ?? new Agent({ keepAlive: true, ca: this.#ca, ...this.#pairs[as] });
     this.#agents.set(as, agent);
@@ -238,7 +238,7 @@ export class Transport {
     };
   }
 
-  async #beginHttp2({ as = "admin", ...request }: SentRequest): Promise<Begun> {
+  async #beginHttp2({ as = "admin", ...request }: SentRequest): Promise<StreamingResponse> {
     const session =
       this.#sessions.get(as) ??
       connect(`https://127.0.0.1:${this.#port}`, { ca: this.#ca, ...this.#pairs[as] });
@@ -282,19 +282,19 @@ function prepareRequest({
   return { method, path, headers: { ...type, "content-length": length, ...headers }, body: bytes };
 }
 
-async function bytesOf({ body }: Pick<Begun, "body">): Promise<Buffer> {
+async function bytesOf({ body }: Pick<StreamingResponse, "body">): Promise<Buffer> {
   const chunks: Buffer[] = [];
   for await (const chunk of body) chunks.push(chunk);
   return Buffer.concat(chunks);
 }
 
-async function collectAnswer({ status, headers, body }: Begun): Promise<Answer> {
+async function collectAnswer({ status, headers, body }: StreamingResponse): Promise<Answer> {
   const bytes = await bytesOf({ body });
   const text = bytes.toString("utf8");
   return { status, headers, bytes, text, json: () => JSON.parse(text) as Tree }; // Tests expect objects.
 }
 
-async function lines(begun: Begun): Promise<Lines> {
+async function lines(begun: StreamingResponse): Promise<Lines> {
   async function* parseLines(): AsyncGenerator<Tree> {
     let pending = "";
     for await (const chunk of begun.body) {

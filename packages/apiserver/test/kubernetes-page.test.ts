@@ -49,13 +49,13 @@ function hasNoController(kind: ServedDefinition): boolean {
   return "unattended" in kind && Boolean(kind.unattended) && typeof kind.unattended !== "object";
 }
 
-interface Place {
+interface ResourceReference {
   readonly group: string;
   readonly resource: string;
   readonly subresource?: string | undefined;
 }
 
-function pathOf({ group, resource, subresource }: Place): string {
+function pathOf({ group, resource, subresource }: ResourceReference): string {
   const whole = subresource === undefined ? resource : `${resource}/${subresource}`;
   return group === "" ? whole : `${whole}.${group}`;
 }

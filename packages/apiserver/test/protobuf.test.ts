@@ -4,7 +4,13 @@ import { decodeProtobuf } from "@sagong/api/codec";
 import { Reader } from "@sagong/rpc/message";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { type Answer, type Begun, openServer, type ServerFixture, type Tree } from "./fixture.js";
+import {
+  type Answer,
+  type StreamingResponse,
+  openServer,
+  type ServerFixture,
+  type Tree,
+} from "./fixture.js";
 import { CONFIG_MAPS, configMap, pod, PODS } from "./objects.js";
 
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
@@ -158,7 +164,7 @@ interface FramedEvent {
 }
 
 /** Reads meta/v1 WatchEvents: each has a type, and an object in a RawExtension. */
-async function* frames({ body }: Begun): AsyncGenerator<FramedEvent> {
+async function* frames({ body }: StreamingResponse): AsyncGenerator<FramedEvent> {
   let pending = Buffer.alloc(0);
   for await (const chunk of body) {
     pending = Buffer.concat([pending, chunk]);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { MinHeap } from "./min-heap.js";
 
-it("MinHeap returns the items that it retains in order", () => {
+it("MinHeap pops the remaining items in ascending order after retain()", () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 50 }), { maxLength: 80 }), (items) => {
       const heap = new MinHeap<number>((a, b) => a < b);

@@ -4,12 +4,12 @@
  */
 import { escapeKeepingColours, escapeText } from "@sagong/base";
 
-type Treatment = "escaped" | "coloured" | "exact";
+type EscapeMode = "escaped" | "coloured" | "exact";
 
 /** Lets text pass with less escaping. */
 export interface Exemption {
-  readonly terminal: Treatment;
-  readonly pipe: Treatment;
+  readonly terminal: EscapeMode;
+  readonly pipe: EscapeMode;
 }
 
 /** All exemptions. `test/tidy.test.ts` lists the files that may use them, each with a reason. */
@@ -36,7 +36,7 @@ export interface EscapedOutput {
 
 export function escapedOutput({ write, isTerminal }: OutputStream): EscapedOutput {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-  const treatmentOf = (exemption: Exemption | undefined): Treatment =>
+  const treatmentOf = (exemption: Exemption | undefined): EscapeMode =>
     exemption?.[isTerminal ? "terminal" : "pipe"] ?? "escaped";
   const text: EscapedOutput["text"] = (chunk, exemption) => {
     const treatment = treatmentOf(exemption);

@@ -238,7 +238,7 @@ describe.skipIf(!isInstalled && !inCi)(
     afterAll(() => Promise.all(stores.map((store) => store.close())));
 
     it("rejects the same arguments with the same errors", async () => {
-      const typist = new Typist(stores[0]?.endpoint ?? "");
+      const typist = new CommandComparer(stores[0]?.endpoint ?? "");
       expect(await typist.differences({ reads: REFUSED })).toEqual([]);
     });
 
@@ -247,7 +247,7 @@ describe.skipIf(!isInstalled && !inCi)(
       async (_, rows) => {
         const found = await Promise.all(
           stores.map(async ({ endpoint }) => {
-            const typist = new Typist(endpoint);
+            const typist = new CommandComparer(endpoint);
             const differences: Pair[] = [];
             for (const row of rows) differences.push(...(await typist.differences(row)));
             return differences;
@@ -259,10 +259,10 @@ describe.skipIf(!isInstalled && !inCi)(
   },
 );
 
-type Shown = Outcome & { readonly line: string };
-type Pair = readonly [ours: Shown, theirs: Shown];
+type CommandOutcome = Outcome & { readonly line: string };
+type Pair = readonly [ours: CommandOutcome, theirs: CommandOutcome];
 
-class Typist {
+class CommandComparer {
   readonly #environment: Readonly<Record<string, string>>;
   #ports = 0;
 
@@ -325,7 +325,7 @@ class Typist {
     });
   }
 
-  async #parse(line: string): Promise<Typed> {
+  async #parse(line: string): Promise<CommandInput> {
     const [words = "", input = ""] = line.split(" << ");
     let members = "";
     if (/\{(?:learner|voter)\}/.test(words)) ({ out: members } = await this.#sagong("member list"));
@@ -345,7 +345,7 @@ class Typist {
   }
 }
 
-interface Typed {
+interface CommandInput {
   readonly args: readonly string[];
   readonly input: string;
 }

@@ -20,7 +20,7 @@ import { startScheduler } from "@sagong/scheduler";
 import { escapedOutput } from "../src/escaped-output.js";
 import type { Command, Io } from "../src/terminal.js";
 
-export interface Said {
+export interface CommandResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
@@ -45,7 +45,11 @@ export interface ObjectsCluster {
    * Runs a command: `run(getCommand, "pods -o name")`. Words are separated by spaces, and do not
    * include the command's name.
    */
-  run(command: Command, words: string | readonly string[], options?: RunOptions): Promise<Said>;
+  run(
+    command: Command,
+    words: string | readonly string[],
+    options?: RunOptions,
+  ): Promise<CommandResult>;
   close(): Promise<void>;
 }
 
@@ -55,7 +59,7 @@ export interface CommandsInNamespace {
     command: Command,
     words: string | readonly string[],
     options?: RunOptions,
-  ) => Promise<Said>;
+  ) => Promise<CommandResult>;
 }
 
 /** Returns a function that creates a new namespace at each call, and runs commands in it. */
@@ -173,7 +177,7 @@ async function run(
   command: Command,
   words: string | readonly string[],
   options: RunOptions & { readonly kubeconfig: string },
-): Promise<Said> {
+): Promise<CommandResult> {
   let out = "";
   let err = "";
   const write = (text: string | Uint8Array): void => {

@@ -21,7 +21,7 @@ import {
   namespacesOf,
   type ObjectsCluster,
   openObjectsCluster,
-  type Said,
+  type CommandResult,
 } from "./objects-cluster.js";
 
 /** Long timeout, because these tests start and stop processes on a possibly busy machine. */
@@ -56,9 +56,9 @@ spec:
 describe("sagong apply", () => {
   it("creates an object, then patches it against the last applied configuration", async () => {
     const { run, namespace } = await inNamespace();
-    const apply = (text: string, flags = ""): Promise<Said> =>
+    const apply = (text: string, flags = ""): Promise<CommandResult> =>
       run(applyCommand, `-f - ${flags}`, { stdin: text });
-    const successWith = (out: string): Said => ({ code: 0, out, err: "" });
+    const successWith = (out: string): CommandResult => ({ code: 0, out, err: "" });
     const first = map("a", { k: "1", gone: "x" }, { labels: { l: "1" } });
     expect(await apply(first, "--dry-run=server")).toEqual(
       successWith("configmap/a created (server dry run)\n"),
@@ -159,7 +159,7 @@ describe("sagong get", () => {
 
   it("impersonates another user, with that user's permissions", async () => {
     const { run, namespace } = await inNamespace();
-    const ask = (flags: string): Promise<Said> => run(getCommand, `configmaps ${flags}`);
+    const ask = (flags: string): Promise<CommandResult> => run(getCommand, `configmaps ${flags}`);
     const refusal = `cannot list resource "configmaps" in API group "" in the namespace "${namespace}"`;
     expect((await ask("--as=ådal")).err).toContain(`User "ådal" ${refusal}`);
     const deleted = await run(deleteCommand, "configmap a --as=ådal");

@@ -11,7 +11,7 @@ import { type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
 import { NOT_RUN, type Run, RUNS } from "./planted/command-runs.js";
 import { callInputs, signIn, STREAM_INPUTS } from "./planted/console-runs.js";
 import { EVIL, MARKER, PIN, plantHostileText } from "./planted/plant.js";
-import { helpOfAllCommands, type Printed, runCommand } from "./planted/run-command.js";
+import { helpOfAllCommands, type CommandOutput, runCommand } from "./planted/run-command.js";
 
 let cluster: ObjectsCluster;
 let past: string;
@@ -56,7 +56,7 @@ function formatsOf({ line }: Run): readonly string[] {
     .map((name) => `--output=${name}${TEMPLATES[name] ?? ""}`);
 }
 
-function run({ line, stdin, follows }: Run, ...flags: readonly string[]): Promise<Printed> {
+function run({ line, stdin, follows }: Run, ...flags: readonly string[]): Promise<CommandOutput> {
   const values: Readonly<Record<string, string>> = {
     DIR: cluster.dir,
     EVIL,
@@ -78,7 +78,11 @@ function run({ line, stdin, follows }: Run, ...flags: readonly string[]): Promis
 }
 
 /** The lines of the output that break a rule. */
-function faultsOf(one: Run, format: string, { terminal, pipe, out }: Printed): readonly string[] {
+function faultsOf(
+  one: Run,
+  format: string,
+  { terminal, pipe, out }: CommandOutput,
+): readonly string[] {
   const isData = /jsonpath|protobuf/.test(format) || (one.isData && format === "");
   const isRevealed = one.reveals && /json|yaml|columns/.test(format);
   const lines = (text: string, rule: RegExp) => text.split("\n").filter((line) => rule.test(line));

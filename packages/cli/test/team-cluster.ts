@@ -12,11 +12,11 @@ import { startConsole } from "@sagong/console";
 import { expect, vi } from "vitest";
 import { applyCommand } from "../src/objects/apply.js";
 import type { Command } from "../src/terminal.js";
-import type { ObjectsCluster, Said } from "./objects-cluster.js";
+import type { ObjectsCluster, CommandResult } from "./objects-cluster.js";
 
 export interface Member {
   /** `objects` are the standard input. */
-  run(command: Command, words: string, ...objects: readonly object[]): Promise<Said>;
+  run(command: Command, words: string, ...objects: readonly object[]): Promise<CommandResult>;
   /** The answer as JSON, or the status code and message of the refusal. */
   ask(path: string, body?: object): Promise<string>;
   /** The status code and body of a console call. */

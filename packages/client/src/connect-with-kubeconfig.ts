@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { controllerUser } from "@sagong/api/access";
 import type { Clock, MetricsRegistry } from "@sagong/base";
 import { measureClient } from "./client-metrics.js";
-import { currentCertificate, type ShownPair } from "./current-certificate.js";
+import { currentCertificate, type ServingKeyPair } from "./current-certificate.js";
 import { createGrpcObjectClient } from "./grpc/grpc-object-client.js";
 import type { ObjectClient } from "./object-client.js";
 import { type Kubeconfig, loadKubeconfig } from "./rest/kubeconfig.js";
@@ -23,7 +23,7 @@ export interface ConnectedClient {
    * Returns the current certificate and CA from the file, which is rewritten before they expire.
    * Undefined if the file has no certificate.
    */
-  readonly currentCertificate: (() => ShownPair) | undefined;
+  readonly currentCertificate: (() => ServingKeyPair) | undefined;
 }
 
 export interface ConnectOptions {

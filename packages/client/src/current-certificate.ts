@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import type { Kubeconfig } from "./rest/kubeconfig.js";
 
-export interface ShownPair {
+export interface ServingKeyPair {
   /** CA that signed the other side's certificate, in PEM format. Undefined: the system's CAs. */
   readonly ca?: string | undefined;
   readonly cert: string;
@@ -15,9 +15,9 @@ export interface ShownPair {
  */
 export function currentCertificate(
   path: string,
-  first: ShownPair,
+  first: ServingKeyPair,
   load: () => Pick<Kubeconfig, "caData" | "certData" | "keyData">,
-): () => ShownPair {
+): () => ServingKeyPair {
   const stampOf = (): number | undefined => statSync(path, { throwIfNoEntry: false })?.mtimeMs;
   let seen = stampOf();
   let pair = first;

@@ -1,6 +1,6 @@
 /** The client interface to any API server. */
 export { type ConnectedClient, connectWithKubeconfig } from "./connect-with-kubeconfig.js";
-export { currentCertificate, type ShownPair } from "./current-certificate.js";
+export { currentCertificate, type ServingKeyPair } from "./current-certificate.js";
 export type {
   CreateOptions,
   DeleteOptions,

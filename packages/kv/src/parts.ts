@@ -25,7 +25,7 @@ export { LevelBackend } from "./backend/level-backend.js";
 export { findExistingCluster } from "./cluster/find-existing-cluster.js";
 export { type ClusterIdentity, identify, idText, type MemberIdentity } from "./cluster/identity.js";
 // The member around its state
-export type { MemberSurroundings } from "./member/surroundings.js";
+export type { MemberDependencies } from "./member/surroundings.js";
 export { type RunningMember, startMember } from "./member/member.js";
 export type { MemberParts } from "./member/open-parts.js";
 // Metrics

@@ -3,7 +3,7 @@
  * or a temporary folder with ports and pod addresses that the system chooses.
  */
 import { resolve } from "node:path";
-import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/node/runtime";
+import { HOST_PROCESS_POLICIES, type RequestedRuntime } from "@sagong/node/runtime";
 import type { Controller } from "@sagong/operator";
 import { type OptionNames, unknownOption } from "./known-options.js";
 import { claimDataDir } from "./layout/claim-data-dir.js";
@@ -107,7 +107,7 @@ async function permanentLocation(
     hostProcesses,
   }: ClusterSettings,
 ): Promise<ClusterLocation> {
-  const containerRuntime: WantedRuntime =
+  const containerRuntime: RequestedRuntime =
     containers === "images"
       ? { kind: "oci", hostProcesses }
       : { kind: "auto", prefersProcesses: true };

@@ -11,7 +11,7 @@ import {
   ApiCalls,
   applyManifest,
   applyTogether,
-  type AwaitedObject,
+  type WaitTarget,
   discover,
   findLogSources,
   historyOf,
@@ -220,7 +220,7 @@ export class ClusterObjects {
   async #find(
     text: string,
     { namespace = "default" }: PlaceOptions,
-  ): Promise<readonly [ObjectSession, AwaitedObject]> {
+  ): Promise<readonly [ObjectSession, WaitTarget]> {
     const parts = text.split("/");
     const [type = "", name = ""] = parts.slice(-2);
     const [place = namespace] = parts.slice(0, -2);

@@ -34,7 +34,11 @@ import type { OpenConsole } from "./open-console.js";
 import { type InProcessRun, runSingle } from "./run/run-in-process.js";
 import { parentLookup, ParentWatch } from "./testing/parent-watch.js";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
-import { reportTimeMs, type Telling, warnBeforeTimeout } from "./testing/warn-before-timeout.js";
+import {
+  reportTimeMs,
+  type WarningSchedule,
+  warnBeforeTimeout,
+} from "./testing/warn-before-timeout.js";
 
 /** A running cluster, with the operations that programs and tests need. */
 export interface Cluster {
@@ -118,7 +122,7 @@ class OpenCluster implements Cluster {
   readonly #running: InProcessRun;
   /** Only for test clusters: stops the cluster if the process that started ours ends. */
   readonly #parent: ParentWatch | undefined;
-  readonly #start: Omit<Telling, "timeoutMs" | "look" | "say">;
+  readonly #start: Omit<WarningSchedule, "timeoutMs" | "look" | "say">;
   #reminder: StopReminder | undefined;
   /** Both clients are created on first use, because many tests need only one or none. */
   #store: StoreClient | undefined;
@@ -130,7 +134,7 @@ class OpenCluster implements Cluster {
   constructor(
     location: ClusterLocation,
     running: InProcessRun,
-    start: Omit<Telling, "timeoutMs" | "look" | "say">,
+    start: Omit<WarningSchedule, "timeoutMs" | "look" | "say">,
   ) {
     this.#location = location;
     this.#start = start;

@@ -56,7 +56,7 @@ describe.each([
   });
 });
 
-it("a lease that a renewal has reported as expired does not return with the next leader", async () => {
+it("an expired lease stays expired after a leader change, once a renewal has reported the expiry", async () => {
   const { world, leader, follower, done } = await startElectedCluster();
   await done(grant(leader, 2));
   await world.runUntil(world.nowMs + 2_001);

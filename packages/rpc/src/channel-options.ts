@@ -24,11 +24,11 @@ export interface ChannelOptions {
   /** Largest accepted response. Default: unlimited, because servers are trusted here. */
   readonly maxResponseBytes?: number;
   /** Default: `DEFAULT_PATIENCE`. */
-  readonly patience?: Patience | undefined;
+  readonly patience?: ChannelTimeouts | undefined;
 }
 
 /** Timeouts for a server that does not respond. */
-export interface Patience {
+export interface ChannelTimeouts {
   /** From the first packet to the server's SETTINGS. */
   readonly connectMs: number;
   /** Silence, while calls are open, after which the server is pinged. */
@@ -38,7 +38,7 @@ export interface Patience {
 }
 
 /** `connectMs` is gRPC's MIN_CONNECT_TIMEOUT. */
-export const DEFAULT_PATIENCE: Patience = {
+export const DEFAULT_PATIENCE: ChannelTimeouts = {
   connectMs: 20_000,
   silenceMs: 10_000,
   answerMs: 5_000,

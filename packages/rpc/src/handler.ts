@@ -20,7 +20,7 @@ export interface ServerCall {
   /** The subject of the verified client certificate, if TLS requested one. */
   readonly peerIdentity?: PeerIdentity | undefined;
   /**
-   * Marks the client as trusted: the limits for unknown clients (`StrangerLimits`) no longer apply
+   * Marks the client as trusted: the limits for unknown clients (`UnauthenticatedLimits`) no longer apply
    * to its connection.
    */
   admit?(): void;

@@ -19,7 +19,7 @@ export type {
   RefusedClient,
   RpcServer,
   ServerTls,
-  StrangerLimits,
+  UnauthenticatedLimits,
   TlsMaterial,
   TlsPair,
   Traffic,
@@ -40,12 +40,12 @@ export { HealthCheckRequest, HealthService, ServingStatus } from "./gen/health.j
 export { DEFAULT_TRANSPORT, type Transport, TRANSPORTS } from "./transport.js";
 export { createServer } from "./create-server.js";
 export { ConnectionListener } from "./listener/connection-listener.js";
-export { peerIdentityOf, type ShownCertificate, subjectOf } from "./listener/peer-identity.js";
+export { peerIdentityOf, type PeerCertificateInfo, subjectOf } from "./listener/peer-identity.js";
 export { CONNECTION_HEADERS } from "./http/connection-headers.js";
 export { httpDate } from "./http/http-date.js";
 export { createHttpServer } from "./create-http-server.js";
 export type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.js";
-export type { ChannelOptions, Patience } from "./channel-options.js";
+export type { ChannelOptions, ChannelTimeouts } from "./channel-options.js";
 export { createChannel } from "./create-channel.js";
 export { createMemoryChannel, type LocalChannel } from "./memory/memory-channel.js";
 export { createSwitchedChannel } from "./memory/switched-channel.js";

@@ -74,7 +74,7 @@ export interface RpcServerOptions {
    * Limits for unknown clients. If the maximum number of connections is reached, a new connection
    * replaces the oldest one of an unknown client. Default: all clients are trusted.
    */
-  readonly strangers?: StrangerLimits | undefined;
+  readonly strangers?: UnauthenticatedLimits | undefined;
   /** Maximum number of open calls per connection. Default: 20,000. */
   readonly streamsMax?: number | undefined;
   /** Default: gRPC's values, 2 h and 20 s. */
@@ -91,7 +91,7 @@ export interface RpcServerOptions {
  * Limits for clients that no handler has admitted yet (`ServerCall.admit`). Only our own HTTP/2
  * supports them: grpc-js has the same limits for all clients.
  */
-export interface StrangerLimits {
+export interface UnauthenticatedLimits {
   /** Maximum size of one request message. */
   readonly requestBytesMax: number;
   /** Maximum bytes of incomplete requests from all unknown clients together. */

@@ -51,15 +51,15 @@ type Selector = LabelSelector | undefined;
 const SELECTORS: ReadonlyMap<string, (selector: unknown) => Selector> = new Map([
   ["apps/replicasets", (selector) => selector as Selector], // The schema guarantees this type.
   ["apps/statefulsets", (selector) => selector as Selector], // The schema guarantees this type.
-  ["/replicationcontrollers", (selector) => ({ matchLabels: selector as Equal })], // A map of labels.
+  ["/replicationcontrollers", (selector) => ({ matchLabels: selector as EqualitySelector })], // A map of labels.
 ]);
-type Equal = Readonly<Record<string, string>>;
+type EqualitySelector = Readonly<Record<string, string>>;
 
 interface PodController extends KubeObject {
   readonly spec?: { readonly selector?: unknown };
 }
 
-interface Followed {
+interface FollowedResource {
   readonly resource: Resource;
   readonly informer: Informer<PodController>;
   readonly read: (selector: unknown) => Selector;
@@ -70,7 +70,7 @@ export class ClusterInformers {
   readonly nodes: Informer<Node>;
   readonly #namespaces: Informer<Namespace>;
   readonly #services: Informer<Service>;
-  readonly #controllers: readonly Followed[];
+  readonly #controllers: readonly FollowedResource[];
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #volumes: Informer<PersistentVolume>;
   readonly #classes: Informer<StorageClass>;
@@ -103,7 +103,7 @@ export class ClusterInformers {
     this.#attachments = context.informer(VOLUME_ATTACHMENTS);
     this.#budgets = context.informer(POD_DISRUPTION_BUDGETS);
     this.devices = new AllocatedDevices(context, served);
-    this.#controllers = served.flatMap((resource: Resource<PodController>): Followed[] => {
+    this.#controllers = served.flatMap((resource: Resource<PodController>): FollowedResource[] => {
       const read = SELECTORS.get(`${resource.group}/${resource.resource}`);
       return read ? [{ resource, informer: context.informer(resource), read }] : [];
     });

@@ -19,7 +19,7 @@ import { WorkQueue } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 
 /** Reasons of the condition in the API (core/v1, PodReason…). */
-export type Unscheduled = "Unschedulable" | "SchedulingGated" | "SchedulerError";
+export type UnscheduledReason = "Unschedulable" | "SchedulingGated" | "SchedulerError";
 
 export interface PodConditionWriterDependencies {
   readonly client: ObjectClient;
@@ -32,12 +32,12 @@ export interface PodConditionWriterDependencies {
 
 /** Changes of the status. Missing fields stay unchanged. */
 export interface WaitingStatus {
-  readonly condition?: { readonly reason: Unscheduled; readonly message: string };
+  readonly condition?: { readonly reason: UnscheduledReason; readonly message: string };
   /** Name of the nominated node. Empty: removes the nomination. */
   readonly nominatedNodeName?: string;
 }
 
-interface Wanted extends WaitingStatus {
+interface PendingStatus extends WaitingStatus {
   readonly uid: string | undefined;
   /** Earliest time of the write. */
   readonly fromMs: number;
@@ -51,7 +51,7 @@ const BINDING_MS = 1_000;
 export class PodConditionWriter {
   readonly #dependencies: PodConditionWriterDependencies;
   /** Pending changes by `namespace/name`. At most one per pod of the scheduler. */
-  readonly #pending = new Map<string, Wanted>();
+  readonly #pending = new Map<string, PendingStatus>();
   readonly #queue: WorkQueue;
   readonly #closing = new AbortController();
 
@@ -106,7 +106,7 @@ export class PodConditionWriter {
 }
 
 /** The patch for the status. Undefined if nothing needs to be written. */
-function changesOf(pod: Pod, wanted: Wanted, clock: Clock): object | undefined {
+function changesOf(pod: Pod, wanted: PendingStatus, clock: Clock): object | undefined {
   if (pod.spec?.nodeName) return undefined;
   const condition = wanted.condition && conditionOf(pod, wanted.condition, clock);
   const { nominatedNodeName } = wanted;

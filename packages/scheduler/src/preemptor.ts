@@ -14,7 +14,7 @@ import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.js";
 import type { PreemptionPlan } from "./framework/preemption/plan-preemption.js";
 import type { PodConditionWriter } from "./pod-condition-writer.js";
 import type { SchedulingQueue } from "./queue/scheduling-queue.js";
-import type { Refuser } from "./queue/unschedulable-pods.js";
+import type { RefusingPlugin } from "./queue/unschedulable-pods.js";
 
 export interface PreemptorDependencies extends EvictorDependencies {
   readonly logger: Logger;
@@ -24,8 +24,8 @@ export interface PreemptorDependencies extends EvictorDependencies {
   readonly informers: { readonly pods: Informer<Pod> };
 }
 
-export interface NoNode {
-  readonly refusedBy: readonly Refuser[];
+export interface SchedulingFailure {
+  readonly refusedBy: readonly RefusingPlugin[];
   readonly preemption: PreemptionPlan | undefined;
 }
 
@@ -90,7 +90,7 @@ export class Preemptor {
   }
 
   /** Returns the pod to the queue, and starts the evictions if the plan contains any. */
-  handleUnschedulable(pod: PodInfo, { preemption, refusedBy }: NoNode): void {
+  handleUnschedulable(pod: PodInfo, { preemption, refusedBy }: SchedulingFailure): void {
     const { cache, queue, conditions } = this.#dependencies;
     if (preemption?.kind === "not-helpful") {
       cache.nominations.delete(pod.key);

@@ -34,12 +34,12 @@ import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.js";
 import { dynamicResources, usesClaims } from "./plugins/dynamic-resources/dynamic-resources.js";
 import {
   PodConditionWriter,
-  type Unscheduled,
+  type UnscheduledReason,
   type WaitingStatus,
 } from "./pod-condition-writer.js";
 import { Preemptor } from "./preemptor.js";
 import { hasGates, SchedulingQueue } from "./queue/scheduling-queue.js";
-import type { Refuser } from "./queue/unschedulable-pods.js";
+import type { RefusingPlugin } from "./queue/unschedulable-pods.js";
 import { ResourceClaimReserver } from "./resource-claim-reserver.js";
 import {
   type AttemptResult,
@@ -86,7 +86,7 @@ export interface SchedulerDependencies {
 const TURN_MS = 10;
 /** Maximum length of Event.note. Longer messages are truncated. */
 const MAX_NOTE_LENGTH = 1_024;
-const VOLUMES_BEING_BOUND: Refuser = { name: "binding", helpedBy: ["storage-changed"] };
+const VOLUMES_BEING_BOUND: RefusingPlugin = { name: "binding", helpedBy: ["storage-changed"] };
 /**
  * Removes the nomination. The pod has used its reserved room and now needs another node.
  * kube-scheduler does the same.
@@ -367,7 +367,7 @@ export class Scheduler {
     }
   }
 
-  #reportFailure(pod: Pod, reason: Unscheduled, message: string): void {
+  #reportFailure(pod: Pod, reason: UnscheduledReason, message: string): void {
     const note = truncate(message, MAX_NOTE_LENGTH);
     this.#recordEvent(pod, { type: "Warning", reason: "FailedScheduling", message: note });
     this.#recordFailure(pod, reason, message);
@@ -381,7 +381,7 @@ export class Scheduler {
     return this.#dependencies.profiles.get(spec?.schedulerName || DEFAULT_SCHEDULER_NAME);
   }
 
-  #recordFailure(pod: Pod, reason: Unscheduled, message: string): void {
+  #recordFailure(pod: Pod, reason: UnscheduledReason, message: string): void {
     this.#updateStatus(pod, { condition: { reason, message } });
   }
 

@@ -33,7 +33,7 @@ export async function churn(bench, { mode, seconds }) {
   const stop = new AbortController();
   /** @type {string[]} */
   const faults = [];
-  const held = await Promise.all(Array.from({ length: HELD }, () => Talk.open(ip)));
+  const held = await Promise.all(Array.from({ length: HELD }, () => EchoConnection.open(ip)));
   let connections = 0;
   /** Start time of the last connection to each endpoint. @type {Map<string, number>} */
   const lastBeginMs = new Map();
@@ -91,7 +91,7 @@ export async function churn(bench, { mode, seconds }) {
 }
 
 /** A long-lived connection. */
-class Talk {
+class EchoConnection {
   #socket;
 
   /** @param {import("node:net").Socket} socket */
@@ -104,7 +104,7 @@ class Talk {
   static async open(host) {
     const socket = connect({ host, port: 80, noDelay: true });
     await once(socket, "data");
-    return new Talk(socket);
+    return new EchoConnection(socket);
   }
 
   /** @param {string} words */

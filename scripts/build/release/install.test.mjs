@@ -1,5 +1,8 @@
 // @ts-check
-/** install.sh with small archives, whose "Node" is the shell. test/package/package.test.ts has the real one. */
+/**
+ * Tests install.sh with small archives in which the shell stands in for Node.
+ * test/package/package.test.ts tests the real archive.
+ */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import {

@@ -19,7 +19,7 @@ import type { Dice } from "../dice.js";
 import { mutate, overwrite } from "../mutate.js";
 import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
 
-interface Written {
+interface WrittenBlock {
   readonly block: VersionBlock;
   readonly versions: readonly Version[];
   readonly reference: Buffer;
@@ -29,7 +29,7 @@ export const target: Target = {
   makeCase(dice) {
     const arena = new BlockArena();
     let [main, offset] = [dice.pick([2, 2 ** 32 - 3, 2 ** 40]), 0];
-    const blocks = dice.list(1, 3, (): Written => {
+    const blocks = dice.list(1, 3, (): WrittenBlock => {
       const all = dice.list(1, 8, () => version(dice, (main += 1 + dice.size(5))));
       const open = openBlockFor(arena, all[0] as Version, 0); // The list is not empty.
       const versions = all.filter((one) => {
@@ -59,7 +59,10 @@ export const target: Target = {
 };
 
 /** Returns whether all versions could be read. */
-function readBlock(files: BlockFiles, { block: { first }, versions, reference }: Written): boolean {
+function readBlock(
+  files: BlockFiles,
+  { block: { first }, versions, reference }: WrittenBlock,
+): boolean {
   const place = referenceIn(blockKey(first.main, first.sub), reference);
   const bytes = place && unlessRefused(BackendError, () => files.readSync(place));
   const block = bytes && unlessRefused(DamagedDatabaseError, () => VersionBlock.read(bytes, first));

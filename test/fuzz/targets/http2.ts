@@ -59,12 +59,12 @@ async function check(frames: Buffer, dice: Dice, isServer: boolean): Promise<boo
   return ours.errorCode === undefined;
 }
 
-interface Read {
+interface ReadResult {
   readonly complete: ReadonlyMap<number, SeenRequest>;
   readonly errorCode: number | undefined;
 }
 
-function read(chunks: readonly Buffer[], isServer: boolean): Read {
+function read(chunks: readonly Buffer[], isServer: boolean): ReadResult {
   const connection = new (isServer ? ServerConnection : ClientConnection)(DEFAULT_LIMITS, {
     clock,
   });

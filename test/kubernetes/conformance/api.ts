@@ -17,7 +17,7 @@ export const WAIT_MS = 60_000;
 
 export type Method = "DELETE" | "GET" | "HEAD" | "OPTIONS" | "PATCH" | "POST" | "PUT";
 
-export interface Question {
+export interface ApiRequest {
   readonly method?: Method;
   /** An object is sent as JSON, a text as it is. */
   readonly body?: object | string;
@@ -71,7 +71,7 @@ export class Api {
   }
 
   /** The whole answer, whatever its code. */
-  async ask(path: string, question: Question = {}): Promise<Answer> {
+  async ask(path: string, question: ApiRequest = {}): Promise<Answer> {
     const response = await this.#send(path, question);
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk);
@@ -160,7 +160,7 @@ export class Api {
     this.#agent.destroy();
   }
 
-  async #object<T>(path: string, question: Question): Promise<T> {
+  async #object<T>(path: string, question: ApiRequest): Promise<T> {
     const answer = await this.ask(path, question);
     if (answer.code >= 300) throw new Refusal(`${question.method ?? "GET"} ${path}`, answer);
     return JSON.parse(answer.text) as T; // The caller knows the type.
@@ -168,7 +168,7 @@ export class Api {
 
   async #send(
     path: string,
-    { method = "GET", body, headers = {} }: Question,
+    { method = "GET", body, headers = {} }: ApiRequest,
   ): Promise<IncomingMessage> {
     const sent = typeof body === "object" ? JSON.stringify(body) : body;
     const call = request(new URL(path, this.#server), {

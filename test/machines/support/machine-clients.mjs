@@ -18,7 +18,7 @@ import { promisify } from "node:util";
 import { connectCluster, connectStore } from "@sagong/orchestrator/client";
 
 /**
- * @typedef {object} Seen
+ * @typedef {object} ClientResults
  * @property {number} done requests with a good answer
  * @property {readonly string[]} failures
  * @property {number} repeated requests that were sent twice
@@ -72,7 +72,7 @@ console.log(JSON.stringify({ lost, seen }, (key, value) => (key === "names" ? un
 
 /**
  * @param {keyof typeof PAUSE_MS} client @param {(name: string) => Promise<unknown>} send
- * @returns {Promise<Seen & { readonly names: readonly string[] }>}
+ * @returns {Promise<ClientResults & { readonly names: readonly string[] }>}
  */
 async function repeat(client, send) {
   /** @type {string[]} */

@@ -53,8 +53,8 @@ export class PageShell {
     });
   }
 
-  /** Resolves with `shown` if the output matches the page, and otherwise with the real output. */
-  async follow({ code, shown }: PageStep): Promise<string | undefined> {
+  /** Runs the step. Resolves with `shown` if the output matches the page, else with the real output. */
+  async runStep({ code, shown }: PageStep): Promise<string | undefined> {
     const { screen, exitCode } = await this.#type(code);
     const isAsShown = shown === undefined ? exitCode === 0 : isAsExpected(screen, shown.trimEnd());
     return isAsShown ? shown : screen;

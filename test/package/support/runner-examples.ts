@@ -2,7 +2,7 @@
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { repositoryRoot } from "../../support/repository-root.js";
-import type { Stranger } from "./stranger.js";
+import type { FreshInstall } from "./stranger.js";
 
 /** Installed from the registry, because nothing else here needs it. */
 const JEST = "jest@30.5.2";
@@ -40,7 +40,7 @@ export const RUNNERS: readonly Runner[] = [
   },
 ];
 
-export async function installRunners(user: Stranger): Promise<void> {
+export async function installRunners(user: FreshInstall): Promise<void> {
   await user.install(JEST);
   const modules = join(user.project, "node_modules");
   const vitest = join(repositoryRoot(), "node_modules/vitest");
@@ -50,7 +50,7 @@ export async function installRunners(user: Stranger): Promise<void> {
 
 /** Runs an example and returns the output of the test runner. */
 export async function runExample(
-  user: Stranger,
+  user: FreshInstall,
   { module, file, command }: Runner,
 ): Promise<string> {
   const page = readFileSync(join(repositoryRoot(), "docs/develop/testing.md"), "utf8");

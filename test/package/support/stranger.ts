@@ -11,7 +11,7 @@ import { type Outcome, run } from "../../support/tools.js";
 /** An installation from a git URL builds the package, while other tests run. */
 const INSTALL_LIMIT_MS = 400_000;
 
-export class Stranger {
+export class FreshInstall {
   readonly #folder: string = realpathSync(mkdtempSync(join(tmpdir(), "sagong-stranger-")));
   readonly project: string = join(this.#folder, "project");
   readonly #env = {

@@ -18,7 +18,7 @@ import type { Channel } from "@sagong/rpc";
 import { until } from "../../support/until.js";
 import type { ChaosCluster } from "./cluster.js";
 
-type Unsettled = NonNullable<LeaseBounds["unsettled"]>;
+type UnsettledPeriods = NonNullable<LeaseBounds["unsettled"]>;
 
 /** The longest election timeout with which faults start members (faults/version-faults.ts). */
 const ELECTION_MS_MAX = 2_000;
@@ -27,7 +27,7 @@ const CALL_TIMEOUT_MS = 10_000;
 /** Used as key and as range end, it selects all keys (etcd's API). */
 const ALL_KEYS = "\0";
 
-export interface FinalLook {
+export interface FinalCheck {
   readonly states: readonly FinalState[];
   readonly violations: readonly Violation[];
 }
@@ -36,7 +36,7 @@ export interface FinalLook {
  * Reads the state of all members. Nobody writes any more, and every member has all revisions or
  * will soon have them.
  */
-export async function lookAtMembers(cluster: ChaosCluster, revision: number): Promise<FinalLook> {
+export async function lookAtMembers(cluster: ChaosCluster, revision: number): Promise<FinalCheck> {
   const looks = await Promise.all(
     cluster.members.map(async (member) => {
       const channel = cluster.channel(member);
@@ -68,7 +68,7 @@ export function judge(
   {
     finalStates,
     unsettled,
-  }: { readonly finalStates: readonly FinalState[]; readonly unsettled: Unsettled },
+  }: { readonly finalStates: readonly FinalState[]; readonly unsettled: UnsettledPeriods },
 ): readonly Violation[] {
   return checkHistory(history, {
     ...(finalStates.length > 0 && { finalStates }),

@@ -75,7 +75,7 @@ export interface ChaosMemberOptions {
 }
 
 /** A process from its start until its end was judged. */
-interface Running {
+interface RunningProcess {
   readonly process: StoreProcess;
   readonly launchedMs: number;
   /** Signals that were sent to end the process. */
@@ -97,7 +97,7 @@ export class ChaosMember {
   readonly #options: ChaosMemberOptions;
   readonly #log: WriteStream;
   readonly #disk: string;
-  #running: Running | undefined;
+  #running: RunningProcess | undefined;
   #output = "";
   #troubles: Trouble[] = [];
   #isPaused = false;
@@ -158,7 +158,7 @@ export class ChaosMember {
         running.isReady ||= process.output.includes(READY);
       },
     });
-    const running: Running = {
+    const running: RunningProcess = {
       process,
       launchedMs: performance.now(),
       asked: new Set(),
@@ -322,11 +322,11 @@ export class ChaosMember {
   }
 
   /** Resolves after `#judgeEnd`, which was the first to wait for the exit. */
-  async #judged({ process }: Running): Promise<void> {
+  async #judged({ process }: RunningProcess): Promise<void> {
     await process.exited;
   }
 
-  #judgeEnd(running: Running, how: number | string): void {
+  #judgeEnd(running: RunningProcess, how: number | string): void {
     const { process, launchedMs, asked, isOverdue } = running;
     this.#running = undefined;
     this.#isPaused = false;

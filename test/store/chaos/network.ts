@@ -22,8 +22,8 @@ const PEER_PORT = 2380;
 const LOSS_STEPS = 1000;
 
 /** One end of a link: the name of a member, or all clients. */
-export type Place = string;
-export const CLIENTS: Place = "clients";
+export type LinkEnd = string;
+export const CLIENTS: LinkEnd = "clients";
 
 export class ChaosNetwork {
   readonly #names: readonly string[];
@@ -86,18 +86,18 @@ export class ChaosNetwork {
   }
 
   /** Drops all packets in the given directions only. */
-  cut(links: readonly (readonly [from: Place, to: Place])[]): void {
+  cut(links: readonly (readonly [from: LinkEnd, to: LinkEnd])[]): void {
     for (const [from, to] of links) this.#cuts.add(link(from, to));
     this.#apply();
   }
 
   /** Drops a share of the packets. TCP sends them again. */
-  lose(links: readonly (readonly [from: Place, to: Place])[], share: number): void {
+  lose(links: readonly (readonly [from: LinkEnd, to: LinkEnd])[], share: number): void {
     for (const [from, to] of links) this.#losses.set(link(from, to), share);
     this.#apply();
   }
 
-  restoreLinks(links: readonly (readonly [from: Place, to: Place])[]): void {
+  restoreLinks(links: readonly (readonly [from: LinkEnd, to: LinkEnd])[]): void {
     for (const [from, to] of links) {
       this.#cuts.delete(link(from, to));
       this.#losses.delete(link(from, to));
@@ -162,7 +162,7 @@ export class ChaosNetwork {
     ].join("\n");
   }
 
-  #addressesOf(place: Place): readonly string[] {
+  #addressesOf(place: LinkEnd): readonly string[] {
     if (place === CLIENTS) return [CLIENTS_ADDRESS];
     return [this.#address(place), this.proxyAddress(place), this.callerAddress(place)];
   }
@@ -178,7 +178,7 @@ export class ChaosNetwork {
   }
 }
 
-function link(from: Place, to: Place): string {
+function link(from: LinkEnd, to: LinkEnd): string {
   return `${from} > ${to}`;
 }
 

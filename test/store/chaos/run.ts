@@ -15,7 +15,7 @@ import { chaosTraffic, probeMembers } from "./chaos-traffic.js";
 import { judge, lookAtMembers } from "./checks.js";
 import { ChaosCluster } from "./cluster.js";
 import { Deck } from "./faults/deck.js";
-import { type ChaosFault, faultName, type Scene } from "./faults/fault.js";
+import { type ChaosFault, faultName, type FaultContext } from "./faults/fault.js";
 import { interruptibleWait } from "./interruptible-wait.js";
 import { measureOutage } from "./measure-outage.js";
 import type { ChaosMember } from "./member.js";
@@ -177,7 +177,7 @@ class ChaosRun {
 
   async #strikeAndHeal(
     struck: readonly ChaosFault[],
-    scene: Scene,
+    scene: FaultContext,
     traffic: Traffic,
   ): Promise<void> {
     const { progress } = this.#options;
@@ -204,7 +204,7 @@ class ChaosRun {
     return this.#log.violations.length === 0;
   }
 
-  async #strike(fault: ChaosFault, scene: Scene): Promise<void> {
+  async #strike(fault: ChaosFault, scene: FaultContext): Promise<void> {
     const name = faultName(fault);
     this.#faultsByKind[name] = (this.#faultsByKind[name] ?? 0) + 1;
     this.#striking = name;
@@ -292,7 +292,7 @@ class ChaosRun {
     }
   }
 
-  #scene(clients: Traffic): Scene {
+  #scene(clients: Traffic): FaultContext {
     const random = seededRandom(this.#options.seed + 1);
     return {
       cluster: this.#cluster,

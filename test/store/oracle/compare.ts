@@ -51,7 +51,7 @@ export interface Comparison {
   readonly totals: Totals;
 }
 
-type Found = NonNullable<Outcome["difference"]>;
+type FoundDifference = NonNullable<Outcome["difference"]>;
 
 /**
  * Each pair runs one program at a time. The first pair runs all programs with a rebuild, because a
@@ -101,7 +101,11 @@ export async function compareServers(pairs: readonly Pair[], choice: Choice): Pr
 }
 
 /** Leaves out ever smaller runs of steps as long as a difference remains. */
-async function shorten(pair: Pair, found: Found, limitMs: number): Promise<Found> {
+async function shorten(
+  pair: Pair,
+  found: FoundDifference,
+  limitMs: number,
+): Promise<FoundDifference> {
   const endMs = performance.now() + limitMs;
   let shortest = found;
   for (

@@ -16,7 +16,7 @@ export interface ReadableState {
   readonly revision: number;
   readonly compactRevision: number;
   /** All pairs at each revision. */
-  readonly pairsAt: Readonly<Record<number, readonly Named<KeyValue>[]>>;
+  readonly pairsAt: Readonly<Record<number, readonly WithNames<KeyValue>[]>>;
   /** The hash at each revision after the compacted one. */
   readonly hashAt: Readonly<Record<number, number>>;
   /** The events of a watch of all keys from the compacted revision, with previous pairs. */
@@ -33,12 +33,12 @@ export interface ReadableLease {
 }
 
 /** A message after `Names.fromServer`, which turns bytes into text. */
-type Named<Message> = {
+type WithNames<Message> = {
   readonly [Field in keyof Message]: Message[Field] extends Uint8Array ? string : Message[Field];
 };
 type NamedEvent = Pick<Event, "type"> & {
-  readonly kv: Named<KeyValue>;
-  readonly prevKv: Named<KeyValue> | undefined;
+  readonly kv: WithNames<KeyValue>;
+  readonly prevKv: WithNames<KeyValue> | undefined;
 };
 
 export interface Extent {
@@ -72,7 +72,7 @@ export async function readState(server: OracleServer, extent: Extent): Promise<R
   const [pairsAt, hashAt, events, leases, auth] = await Promise.all([
     atEach(revisions, async (revision) => {
       const { kvs } = await server.askAsRoot(KvService.methods.range, { ...EVERYTHING, revision });
-      return names.fromServer(kvs) as readonly Named<KeyValue>[];
+      return names.fromServer(kvs) as readonly WithNames<KeyValue>[];
     }),
     atEach(
       revisions.filter(

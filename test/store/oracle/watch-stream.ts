@@ -28,7 +28,7 @@ export interface Writes {
   readonly deleted: number;
 }
 
-export interface Told {
+export interface WatchOutput {
   readonly watchId: number;
   readonly events: readonly Event[];
   /** The response that canceled the watch. */
@@ -109,7 +109,7 @@ export class WatchStream {
   }
 
   /** Events since the last call. Watches without events are included. */
-  takeEvents(): readonly Told[] {
+  takeEvents(): readonly WatchOutput[] {
     return [...this.#watches].map(([watchId, watch]) => {
       const { end } = watch;
       const events = watch.events.splice(0);

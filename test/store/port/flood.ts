@@ -4,7 +4,7 @@
  */
 import { connect, type Socket } from "node:net";
 
-export type Beginning =
+export type ConnectionStart =
   | "idle"
   | "half a preface"
   | "half a TLS hello"
@@ -12,7 +12,7 @@ export type Beginning =
   | "a body without end";
 
 /** Bytes that a connection sends before it becomes silent. */
-export const BEGINNINGS: Readonly<Record<Beginning, string | Buffer>> = {
+export const BEGINNINGS: Readonly<Record<ConnectionStart, string | Buffer>> = {
   idle: "",
   "half a preface": "PRI * HT",
   "half a TLS hello": Buffer.of(0x16, 3, 1, 1, 0, 1),
@@ -40,7 +40,7 @@ export class Flood {
     return this.#sockets.size;
   }
 
-  async open(count: number, beginning: Beginning): Promise<void> {
+  async open(count: number, beginning: ConnectionStart): Promise<void> {
     for (let left = count; left > 0; left -= BATCH) {
       const batch = Array.from({ length: Math.min(left, BATCH) }, () => this.#begin(beginning));
       await Promise.all(batch);
@@ -51,7 +51,7 @@ export class Flood {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  async #begin(beginning: Beginning): Promise<void> {
+  async #begin(beginning: ConnectionStart): Promise<void> {
     const socket = connect({ port: this.#port, host: "127.0.0.1" });
     this.#sockets.add(socket);
     socket.on("error", () => socket.destroy()); // The server may close the connection at any time.

@@ -17,9 +17,9 @@ const REQUEST = Buffer.concat([
 ]);
 
 /** Returns the frames of a given turn. */
-type Flooding = (turn: number) => Buffer;
+type FrameSource = (turn: number) => Buffer;
 
-export const FRAME_FLOODS: Readonly<Record<string, Flooding>> = {
+export const FRAME_FLOODS: Readonly<Record<string, FrameSource>> = {
   "rapid reset (CVE-2023-44487)": (turn) => {
     const stream = 2 * turn + 1;
     const reset = frame(TYPE.rstStream, { stream, payload: Buffer.of(0, 0, 0, 8) });
@@ -42,7 +42,7 @@ export const FRAME_FLOODS: Readonly<Record<string, Flooding>> = {
  */
 export async function floodWithFrames(
   endpoint: string,
-  flooding: Flooding,
+  flooding: FrameSource,
   most: number,
 ): Promise<number> {
   const socket = connect({ port: Number(endpoint.split(":").at(-1)), host: "127.0.0.1" });

@@ -12,7 +12,7 @@ import { createChannel } from "@sagong/rpc";
 import { storeCluster, type StoreProcess } from "../../support/store-process.js";
 import { askBadly, askBadlyInJson } from "./ask-badly.js";
 import { describePort } from "./described-methods.js";
-import { type Beginning, BEGINNINGS, Flood } from "./flood.js";
+import { type ConnectionStart, BEGINNINGS, Flood } from "./flood.js";
 import { floodWithFrames, FRAME_FLOODS } from "./frame-floods.js";
 
 const HELP = `npm run verify -- stress-port [flags]
@@ -65,17 +65,17 @@ async function main(): Promise<number> {
   }
 }
 
-interface Wanted {
+interface LoadSizes {
   readonly idle: number;
   readonly halfOpen: number;
   readonly frames: number;
   readonly seeds: number;
 }
 
-async function stress(member: StoreProcess, wanted: Wanted): Promise<number> {
+async function stress(member: StoreProcess, wanted: LoadSizes): Promise<number> {
   const { endpoint } = member;
   await report("at first", member);
-  const kinds = Object.keys(BEGINNINGS) as Beginning[]; // The keys are of this type.
+  const kinds = Object.keys(BEGINNINGS) as ConnectionStart[]; // The keys are of this type.
   for (const kind of kinds) {
     const flood = new Flood(endpoint);
     await flood.open(kind === "idle" ? wanted.idle : wanted.halfOpen, kind);

@@ -33,7 +33,7 @@ export class UnionAuthorizer implements Authorizer {
    * Asks the authorizers from index `start` on. If none decides, the result contains the reasons of
    * all of them.
    */
-  #decideFrom(start: number, told: string, question: Question): Decision | Promise<Decision> {
+  #decideFrom(start: number, told: string, question: AccessRequest): Decision | Promise<Decision> {
     let reasons = told;
     for (let i = start; i < this.#authorizers.length; i++) {
       const decision = this.#authorizers[i]?.decide(question.user, question.asked) ?? UNDECIDED;
@@ -63,7 +63,7 @@ export class UnionAuthorizer implements Authorizer {
   }
 }
 
-interface Question {
+interface AccessRequest {
   readonly user: User;
   readonly asked: AccessAttributes;
 }

@@ -3,7 +3,7 @@
  * their cost limit (k8s.io/apiserver, plugin/cel/compile.go and apis/cel/config.go).
  */
 import { createTypeProvider } from "./declared-types.js";
-import { type Compiled, compileExpression, kubernetesEnvironment } from "./expression.js";
+import { type CompiledExpression, compileExpression, kubernetesEnvironment } from "./expression.js";
 import { type Environment, extend, type TypeProvider } from "./language/environment.js";
 import { type CelType, DYN, structType } from "./language/types.js";
 import { ACCESS_CHECKS, AUTHORIZER_TYPE, RESOURCE_CHECK_TYPE } from "./libraries/access-checks.js";
@@ -94,7 +94,7 @@ export interface NamedExpression {
 export interface ComposedEnvironment {
   /** Provides the object types, and other types that expressions can create. */
   readonly environment: Environment;
-  readonly variables: ReadonlyMap<string, Compiled>;
+  readonly variables: ReadonlyMap<string, CompiledExpression>;
 }
 
 /** Compiles the variables in order. Each can use the ones before it. */
@@ -102,7 +102,7 @@ export function compileVariables(
   base: Environment,
   expressions: readonly NamedExpression[],
 ): ComposedEnvironment {
-  const variables = new Map<string, Compiled>();
+  const variables = new Map<string, CompiledExpression>();
   const fields = new Map<string, CelType>();
   const types = combineProviders(base.types, {
     ...base.types,
@@ -126,7 +126,7 @@ export function compileForWrite(
   text: string,
   types: readonly string[],
   environment: Environment,
-): Compiled {
+): CompiledExpression {
   return compileExpression(text, types, { environment, maxCost: MAX_EXPRESSION_COST });
 }
 

@@ -2,7 +2,7 @@
 import type { Device, DeviceAttribute } from "../gen/resource-v1.js";
 import { DeclaredObject, createTypeProvider } from "./declared-types.js";
 import {
-  type Compiled,
+  type CompiledExpression,
   compileCondition,
   kubernetesEnvironment,
   type Rules,
@@ -65,9 +65,9 @@ class Domains extends MapValue {
 }
 
 let rules: Rules | undefined;
-const compiled = new Map<string, Compiled>();
+const compiled = new Map<string, CompiledExpression>();
 
-export function compileDeviceSelector(text: string): Compiled {
+export function compileDeviceSelector(text: string): CompiledExpression {
   const known = compiled.get(text);
   if (known) return known;
   rules ??= {

@@ -11,7 +11,7 @@ import { CelError, type Value } from "./language/values.js";
 
 export { kubernetesEnvironment } from "./kubernetes-environment.js";
 
-export type Compiled =
+export type CompiledExpression =
   | {
       /** Evaluates the expression. Throws `EvaluationError` or `CostExceeded`. */
       readonly evaluate: (variables: Inputs) => Value;
@@ -39,12 +39,16 @@ class EvaluationError extends Error {
 }
 
 /** Compiles an expression that must return a bool. */
-export function compileCondition(text: string, rules: Rules): Compiled {
+export function compileCondition(text: string, rules: Rules): CompiledExpression {
   return compileExpression(text, ["bool"], rules);
 }
 
 /** Compiles an expression that must return one of `types` (CEL names). `dyn` allows every type. */
-export function compileExpression(text: string, types: readonly string[], rules: Rules): Compiled {
+export function compileExpression(
+  text: string,
+  types: readonly string[],
+  rules: Rules,
+): CompiledExpression {
   const { environment, maxCost, maxEstimate, largestValue } = rules;
   const compiled = compile(text, environment);
   if ("error" in compiled) return { error: `compilation failed: ${compiled.error}` };

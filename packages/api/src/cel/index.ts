@@ -5,7 +5,12 @@ export {
   MAX_EXPRESSION_COST,
   writeEnvironment,
 } from "./admission-expressions.js";
-export { compileCondition, type Compiled, compileExpression, type Rules } from "./expression.js";
+export {
+  compileCondition,
+  type CompiledExpression,
+  compileExpression,
+  type Rules,
+} from "./expression.js";
 export { jsonOf, jsonValue } from "./json-values.js";
 export { schemaTypes } from "./kind-types.js";
 export { kubernetesEnvironment } from "./kubernetes-environment.js";

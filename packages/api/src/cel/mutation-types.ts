@@ -19,11 +19,11 @@ export const MUTATION_TYPES: TypeProvider = {
     if (type !== PATCH) return undefined;
     return TEXTS.includes(field) ? STRING : field === "value" ? DYN : undefined;
   },
-  create: (type, fields) => new MadeObject(type, fields),
+  create: (type, fields) => new ConstructedObject(type, fields),
   constant: () => undefined,
 };
 
-class MadeObject extends ObjectValue {
+class ConstructedObject extends ObjectValue {
   readonly type: CelType;
   readonly fields: ReadonlyMap<string, Value>;
 
@@ -64,7 +64,7 @@ export function toCheckedJson(value: Value, place?: string): unknown {
     return Object.fromEntries(
       [...value.keys()].map((key) => [String(jsonOf(key)), toCheckedJson(value.get(key) ?? null)]),
     );
-  if (!(value instanceof MadeObject)) return jsonOf(value);
+  if (!(value instanceof ConstructedObject)) return jsonOf(value);
   const { name } = value.type;
   if (place !== undefined && name !== place)
     throw new Error(

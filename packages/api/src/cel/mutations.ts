@@ -2,7 +2,7 @@
  * Expressions of mutating policies: the available variables and the required result type
  * (k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch).
  */
-import type { Compiled } from "./expression.js";
+import type { CompiledExpression } from "./expression.js";
 import { type Environment, extend } from "./language/environment.js";
 import { JSON_PATCHES } from "./libraries/json-patches.js";
 import { MUTATION_TYPES } from "./mutation-types.js";
@@ -21,7 +21,7 @@ export interface Mutation {
 
 export interface CompiledMutation {
   readonly text: string;
-  readonly compiled: Compiled;
+  readonly compiled: CompiledExpression;
   readonly isPatch: boolean;
 }
 

@@ -51,7 +51,7 @@ export function checkFields(
   return { value: walker.type(typeName, value, { path: "", owner: "", done }), strictErrors };
 }
 
-interface Place {
+interface FieldContext {
   readonly path: string;
   /** The Go struct that contains the field, for messages. */
   readonly owner: string;
@@ -83,7 +83,7 @@ class Walker {
     this.#wholeFloats = wholeFloats;
   }
 
-  type(name: string, value: unknown, place: Place): unknown {
+  type(name: string, value: unknown, place: FieldContext): unknown {
     const facts = this.#schema.typeOf(name);
     if (!facts) return this.#scalar(name, value, place);
     if (!facts.fields) return this.#checkOpaque({ ...facts, name: shortName(name) }, value, place);
@@ -111,7 +111,7 @@ class Walker {
     return result;
   }
 
-  #ref(type: TypeRef, value: unknown, place: Place): unknown {
+  #ref(type: TypeRef, value: unknown, place: FieldContext): unknown {
     if (value === place.done && !this.#wholeFloats.has(place.path)) return value;
     if (typeof type === "string") return this.type(type, value, place);
     if (isListType(type)) {
@@ -128,7 +128,7 @@ class Walker {
     return this.#map(type["*"], value, place);
   }
 
-  #map(type: TypeRef, value: Tree, place: Place): Tree {
+  #map(type: TypeRef, value: Tree, place: FieldContext): Tree {
     const result: Record<string, unknown> = {};
     const add = (key: string, item: unknown): void => {
       const path = `${place.path}.${key}`;
@@ -144,11 +144,11 @@ class Walker {
   }
 
   /** Null items keep their place in a list or map with the type's zero value, as in Go. Null fields are omitted. */
-  #item(type: TypeRef, value: unknown, place: Place): unknown {
+  #item(type: TypeRef, value: unknown, place: FieldContext): unknown {
     return value === null ? zeroValue(this.#schema, type) : this.#ref(type, value, place);
   }
 
-  #scalar(name: string, value: unknown, place: Place): unknown {
+  #scalar(name: string, value: unknown, place: FieldContext): unknown {
     if (name === typeof value) return value; // Most values are strings and bools.
     const [kind, format] = name.split(":");
     switch (kind) {
@@ -177,7 +177,7 @@ class Walker {
   }
 
   /** Refuses an integer that is written as a float, for example `1.0`. */
-  #refuseFloat(wanted: string, place: Place): void {
+  #refuseFloat(wanted: string, place: FieldContext): void {
     const text = this.#wholeFloats.size === 0 ? undefined : this.#wholeFloats.get(place.path);
     if (text !== undefined) throw refusal(`number ${text}`, wanted, place);
   }
@@ -186,7 +186,7 @@ class Walker {
   #checkOpaque(
     facts: TypeFacts & { readonly name: string },
     value: unknown,
-    place: Place,
+    place: FieldContext,
   ): unknown {
     if (facts.name === "JSONSchemaPropsOrBool" && !isRecord(value) && typeof value !== "boolean")
       throw new FieldTypeError(`boolean or JSON schema expected in ${place.path}`);
@@ -215,7 +215,7 @@ class Walker {
   }
 }
 
-function checkQuantity(text: string, { path }: Place): void {
+function checkQuantity(text: string, { path }: FieldContext): void {
   if (parseQuantity(text) !== undefined) return;
   throw new FieldTypeError(
     text.length > MAX_QUANTITY_CHARACTERS
@@ -228,7 +228,7 @@ function isInt32(value: unknown): boolean {
   return typeof value === "number" && value === (value | 0);
 }
 
-function mismatch(value: unknown, wanted: string, place: Place): Error {
+function mismatch(value: unknown, wanted: string, place: FieldContext): Error {
   const got = Array.isArray(value) ? "array" : value === null ? "null" : typeof value;
   const kind = got === "boolean" ? "bool" : got === "bigint" ? "number" : got;
   // Like Go, omits a number that was sent for a string field. The number may be a password.
@@ -236,7 +236,7 @@ function mismatch(value: unknown, wanted: string, place: Place): Error {
   return refusal(isQuoted ? `number ${String(value)}` : kind, wanted, place);
 }
 
-function refusal(shown: string, wanted: string, { path, owner }: Place): Error {
+function refusal(shown: string, wanted: string, { path, owner }: FieldContext): Error {
   const field = path === "" ? owner : `${owner}.${path}`;
   return new FieldTypeError(
     `json: cannot unmarshal ${shown} into Go struct field ${field} of type ${wanted}`,

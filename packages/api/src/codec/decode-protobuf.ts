@@ -14,7 +14,7 @@ import { checkJsonBytes } from "./check-size.js";
 import {
   ALTERNATIVES,
   type AlternativeLayout,
-  type LaidField,
+  type LayoutField,
   layoutOf,
   type MessageLayout,
   shortName,
@@ -165,7 +165,7 @@ class Decoder {
     this.#checkMessageEnd(end);
   }
 
-  #field(tree: Tree, { name, facts }: LaidField, tag: number): void {
+  #field(tree: Tree, { name, facts }: LayoutField, tag: number): void {
     const { type } = facts;
     if (typeof type === "string") {
       const value = this.#value(type, tag);

@@ -2,13 +2,13 @@
 import { addToGroup } from "@sagong/base";
 import type { FieldFacts, Schema } from "../schema/schema.js";
 
-export interface LaidField {
+export interface LayoutField {
   readonly name: string;
   readonly facts: FieldFacts;
 }
 
 export interface MessageLayout {
-  readonly byNumber: ReadonlyMap<number, LaidField>;
+  readonly byNumber: ReadonlyMap<number, LayoutField>;
   /** Numbers of the message's own fields, by JSON name. */
   readonly numbers: ReadonlyMap<string, number>;
   /** Nested messages whose fields are inlined into this object in JSON, by field number. */
@@ -39,15 +39,15 @@ export function layoutOf(schema: Schema, typeName: string): MessageLayout | unde
   return layout;
 }
 
-interface PlacedField extends LaidField {
+interface FieldWithPath extends LayoutField {
   readonly path: readonly number[];
 }
 
-function buildLayout(fields: readonly PlacedField[]): MessageLayout {
-  const byNumber = new Map<number, LaidField>();
+function buildLayout(fields: readonly FieldWithPath[]): MessageLayout {
+  const byNumber = new Map<number, LayoutField>();
   const numbers = new Map<string, number>();
   const dissolvedIn = new Map<string, number>();
-  const inner = new Map<number, PlacedField[]>();
+  const inner = new Map<number, FieldWithPath[]>();
   for (const { name, facts, path } of fields) {
     const [number = 0, ...rest] = path;
     if (rest.length === 0) {

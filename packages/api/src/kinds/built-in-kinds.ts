@@ -58,7 +58,7 @@ import { REFERENCE_GRANT } from "./gateway/reference-grant.js";
 import { RUNTIME_CLASS } from "./node/runtime-class.js";
 import { POD_DISRUPTION_BUDGET } from "./policy/pod-disruption-budget.js";
 import { PRIORITY_CLASS } from "./scheduling/priority-class.js";
-import type { KindDefinition, PassingDefinition } from "./kind-definition.js";
+import type { KindDefinition, UnstoredDefinition } from "./kind-definition.js";
 import { inVersion } from "./additional-version.js";
 import { FLOW_SCHEMA } from "./flowcontrol/flow-schema.js";
 import { PRIORITY_LEVEL_CONFIGURATION } from "./flowcontrol/priority-level-configuration.js";
@@ -83,7 +83,7 @@ import { STORAGE_CLASS } from "./storage/storage-class.js";
 import { VOLUME_ATTACHMENT } from "./storage/volume-attachment.js";
 import { VOLUME_ATTRIBUTES_CLASS } from "./storage/volume-attributes-class.js";
 
-export const BUILT_IN_KINDS: readonly (KindDefinition | PassingDefinition)[] = [
+export const BUILT_IN_KINDS: readonly (KindDefinition | UnstoredDefinition)[] = [
   BINDING_OF_POD,
   COMPONENT_STATUS,
   CONFIG_MAP,

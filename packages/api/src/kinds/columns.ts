@@ -56,7 +56,7 @@ export function firstOf(items: readonly string[], none: string): string {
   return items.length > MAX_SHOWN ? `${shown} + ${items.length - MAX_SHOWN} more...` : shown;
 }
 
-interface Templated extends KubeObject {
+interface WithPodTemplate extends KubeObject {
   readonly spec?:
     | {
         readonly selector?: LabelSelector | undefined;
@@ -77,7 +77,7 @@ interface Template {
 }
 
 /** Columns of controllers: the containers and images of their pods, and the selector. */
-export const TEMPLATE_COLUMNS: readonly Column<Templated>[] = [
+export const TEMPLATE_COLUMNS: readonly Column<WithPodTemplate>[] = [
   wideColumn("Containers", ({ spec }) =>
     listText((spec?.template?.spec?.containers ?? []).map(({ name }) => name)),
   ),

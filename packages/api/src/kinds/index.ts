@@ -94,7 +94,7 @@ export {
   type ExpectedKind,
   inspectObject,
   type ObjectSource,
-  type ReadObject,
+  type DecodedObject,
   readObject,
   type ReadOptions,
 } from "./read-object.js";
@@ -102,7 +102,7 @@ export { RESOURCE_CLAIM } from "./resource/resource-claim.js";
 export { SYSTEM_PRIORITY_CLASSES } from "./scheduling/system-priorities.js";
 export { defaultClassOf } from "./storage/storage-class.js";
 export { storedType } from "./stored-type.js";
-export { clientOwnedStrategy, type WithParts } from "./strategies.js";
+export { clientOwnedStrategy, type WithSpecAndStatus } from "./strategies.js";
 export { scaleOfPods, statusSubresource } from "./subresources.js";
 export { partialMetadata, rowOf, tableOf, type TableOptions } from "./table.js";
 export { validateCreate, validateStatus, validateUpdate } from "./validate-kind.js";

@@ -122,9 +122,9 @@ export interface ActionDefinition<T extends KubeObject = KubeObject> extends Ser
 }
 
 /** Kinds that can be created but are never stored. */
-export type PassingDefinition = ActionDefinition | ReviewDefinition;
+export type UnstoredDefinition = ActionDefinition | ReviewDefinition;
 
-export function isReview(kind: KindDefinition | PassingDefinition): kind is PassingDefinition {
+export function isReview(kind: KindDefinition | UnstoredDefinition): kind is UnstoredDefinition {
   return "review" in kind || "actsOn" in kind;
 }
 

@@ -20,7 +20,7 @@ export interface ExpectedKind {
   readonly custom?: CustomForm;
 }
 
-export interface ReadObject {
+export interface DecodedObject {
   readonly object: KubeObject;
   /** Texts for `Warning` headers: unknown and duplicate fields under fieldValidation=Warn. */
   readonly warnings: readonly string[];
@@ -46,7 +46,7 @@ export interface ObjectSource {
 }
 
 /** Reads the object. Throws `ApiError` if it is invalid. */
-export function readObject(source: ObjectSource, options: ReadOptions): ReadObject {
+export function readObject(source: ObjectSource, options: ReadOptions): DecodedObject {
   const { expected, fieldValidation } = options;
   if (source.isTyped) {
     const typeName = options.schema.typeNameOf(expected);

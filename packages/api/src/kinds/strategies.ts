@@ -6,7 +6,7 @@ import type { KubeObject } from "../resource.js";
 import { podWarnings } from "../types/pod-warnings.js";
 import type { Rules, Strategy } from "./kind-definition.js";
 
-export interface WithParts extends KubeObject {
+export interface WithSpecAndStatus extends KubeObject {
   readonly spec?: unknown;
   readonly status?: unknown;
 }
@@ -34,7 +34,7 @@ export function clientOwnedStrategy<S extends KubeObject>(): Strategy<S> {
  * For objects with spec and status: a write to one does not change the other. `fresh` is the status
  * of a new object.
  */
-export function specAndStatus<S extends WithParts>(fresh: S["status"] = {}): Strategy<S> {
+export function specAndStatus<S extends WithSpecAndStatus>(fresh: S["status"] = {}): Strategy<S> {
   return {
     ...clientOwnedStrategy<S>(),
     prepareCreate: (object) => ({ ...object, status: fresh }),
@@ -56,18 +56,20 @@ export function withMetadataOf<S extends KubeObject>(now: S, { metadata }: KubeO
  * Strategy for objects whose spec a controller implements. The generation lets the controller
  * report which spec it has processed.
  */
-export function workloadStrategy<S extends WithParts>(fresh: S["status"] = {}): Strategy<S> {
+export function workloadStrategy<S extends WithSpecAndStatus>(
+  fresh: S["status"] = {},
+): Strategy<S> {
   return { ...specAndStatus<S>(fresh), generationOf: ({ spec }) => spec };
 }
 
-interface Templated extends KubeObject {
+interface WithPodTemplate extends KubeObject {
   readonly spec?: { readonly template?: PodTemplateSpec | undefined } | undefined;
 }
 
 /** Warnings about a controller's pod template. Repeated only if the template changes. */
 export function templateWarnings(
-  now: Templated,
-  before: Templated | undefined,
+  now: WithPodTemplate,
+  before: WithPodTemplate | undefined,
   at = "spec.template.",
 ): string[] {
   const template = now.spec?.template;
@@ -79,7 +81,10 @@ export function templateWarnings(
  * Warnings for controllers that create pods: about the name when the object is created, and about
  * each new template.
  */
-export function workloadWarnings(now: Templated, before: Templated | undefined): string[] {
+export function workloadWarnings(
+  now: WithPodTemplate,
+  before: WithPodTemplate | undefined,
+): string[] {
   return [...(before ? [] : podNameWarnings(now)), ...templateWarnings(now, before)];
 }
 

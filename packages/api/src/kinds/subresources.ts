@@ -6,13 +6,13 @@ import type { KubeObject, Resource } from "../resource.js";
 import { selectorText } from "../selectors/label-selector.js";
 import { AGE, integerColumn, NAME } from "./columns.js";
 import type { Column, PartAccess, Subresource } from "./kind-definition.js";
-import type { WithParts } from "./strategies.js";
+import type { WithSpecAndStatus } from "./strategies.js";
 
 /**
  * The status subresource. Also writes labels and annotations, because controllers mark objects when
  * they report.
  */
-export function statusSubresource<S extends WithParts>({
+export function statusSubresource<S extends WithSpecAndStatus>({
   group,
   version,
   kind,
@@ -27,7 +27,7 @@ export function statusSubresource<S extends WithParts>({
       type: "part",
       read: (object) => object,
       write: (before, given) => {
-        const { metadata, status: now } = given as WithParts; // Decoded as the same kind.
+        const { metadata, status: now } = given as WithSpecAndStatus; // Decoded as the same kind.
         return { ...before, metadata, status: now };
       },
       rules: "status",
@@ -52,14 +52,14 @@ interface Scalable extends KubeObject {
   readonly status?: { readonly replicas?: number | undefined } | undefined;
 }
 
-interface Selecting extends Scalable {
+interface WithSelector extends Scalable {
   readonly spec?:
     | { readonly replicas?: number | undefined; readonly selector?: LabelSelector | undefined }
     | undefined;
 }
 
 /** The number of replicas. Lets clients scale an object without knowing its kind. */
-export function scaleSubresource<S extends Selecting>(): Subresource<S> {
+export function scaleSubresource<S extends WithSelector>(): Subresource<S> {
   return scaleOfPods(({ spec }) => (spec?.selector ? selectorText(spec.selector) : ""));
 }
 

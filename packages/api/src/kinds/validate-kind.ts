@@ -12,14 +12,14 @@ import { checkTypes } from "../types/built-in-types.js";
 import { FieldErrors } from "../validation/field-errors.js";
 import { validateMeta, validateMetaUpdate } from "../validation/validate-meta.js";
 
-interface Validated {
+interface ValidationInput {
   readonly kind: KindDefinition;
   readonly schema: Schema;
   /** The object in its stored form. */
   readonly object: KubeObject;
 }
 
-export function validateCreate(validated: Validated): readonly StatusCause[] {
+export function validateCreate(validated: ValidationInput): readonly StatusCause[] {
   const { kind, object } = validated;
   const errors = new FieldErrors();
   validateAlways(validated, errors);
@@ -28,7 +28,7 @@ export function validateCreate(validated: Validated): readonly StatusCause[] {
 }
 
 export function validateUpdate(
-  validated: Validated & {
+  validated: ValidationInput & {
     readonly before: KubeObject;
     /** Default: the rules of the kind. */
     readonly rules?: Pick<Rules<KubeObject>, "update">;
@@ -43,7 +43,7 @@ export function validateUpdate(
 }
 
 export function validateStatus(
-  validated: Validated & {
+  validated: ValidationInput & {
     readonly before: KubeObject;
     /** Default: the rules of the kind. */
     readonly rules?: Pick<Rules<KubeObject>, "status">;
@@ -58,9 +58,9 @@ export function validateStatus(
 
 /** The errors that the object did not have before. */
 function newErrors(
-  now: Validated,
+  now: ValidationInput,
   before: KubeObject,
-  validate: (validated: Validated, errors: FieldErrors) => void,
+  validate: (validated: ValidationInput, errors: FieldErrors) => void,
 ): readonly StatusCause[] {
   const errors = new FieldErrors();
   validate(now, errors);
@@ -72,7 +72,7 @@ function newErrors(
   return errors.causes.filter((cause) => !texts.has(textOf(cause)));
 }
 
-function validateAlways(validated: Validated, errors: FieldErrors): void {
+function validateAlways(validated: ValidationInput, errors: FieldErrors): void {
   const { kind, schema, object } = validated;
   validateMetadata(validated, errors);
   kind.rules.always(object, errors);
@@ -80,7 +80,7 @@ function validateAlways(validated: Validated, errors: FieldErrors): void {
   if (typeName !== undefined) checkTypes({ schema, typeName, object }, errors);
 }
 
-function validateMetadata({ kind, object }: Validated, errors: FieldErrors): void {
+function validateMetadata({ kind, object }: ValidationInput, errors: FieldErrors): void {
   const { namespaced, rules } = kind;
   const { nameForm, anyFinalizer } = rules;
   validateMeta(object.metadata, errors, { namespaced, nameForm, anyFinalizer });

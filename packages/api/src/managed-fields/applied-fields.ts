@@ -5,7 +5,7 @@ import { runAtOnce, StepCounter, type Steps } from "../steps.js";
 import {
   difference,
   type FieldSet,
-  type GrowingSet,
+  type MutableFieldSet,
   inOrder,
   isEmptySet,
   ITSELF,
@@ -28,7 +28,7 @@ export function* appliedFieldsInSteps(shape: FieldShape, object: object): Steps<
 /** The `metadata` struct itself. Every object has it, so it has no owner. */
 export const METADATA: FieldSet = { "f:metadata": LEAF };
 
-interface Place {
+interface FieldContext {
   /** Whether the applier owns the value itself, in addition to the fields below it. */
   readonly isOwned: boolean;
   readonly counter: StepCounter;
@@ -42,11 +42,11 @@ interface Place {
 function* fieldsBelow(
   given: FieldShape,
   value: unknown,
-  { isOwned, counter }: Place,
+  { isOwned, counter }: FieldContext,
 ): Steps<FieldSet | undefined> {
   const shape = shapeOfValue(given, value);
   const owned = { isOwned: true, counter };
-  let fields: GrowingSet | undefined;
+  let fields: MutableFieldSet | undefined;
   const add = (step: string, below: FieldSet = LEAF): void => {
     (fields ??= isOwned ? { [ITSELF]: LEAF } : {})[step] = below;
   };

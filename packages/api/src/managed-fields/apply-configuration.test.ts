@@ -5,7 +5,7 @@ import { equalTrees } from "../codec/json-tree.js";
 import { loadSchema } from "../load-schema.js";
 import type { KubeObject } from "../resource.js";
 import { appliedFields } from "./applied-fields.js";
-import { applyConfiguration, type Applied } from "./apply-configuration.js";
+import { applyConfiguration, type ApplyResult } from "./apply-configuration.js";
 import { type FieldSet, intersection, isEmptySet, pathsOf, union } from "./field-set.js";
 import { FieldShapes } from "./field-shape.js";
 import { InitialFields } from "./initial-fields.js";
@@ -31,7 +31,7 @@ interface State {
 }
 const NOTHING: State = { object: { metadata: {} }, entries: [] };
 
-function apply(state: State, manager: string, config: KubeObject): Promise<Applied> {
+function apply(state: State, manager: string, config: KubeObject): Promise<ApplyResult> {
   const { object, entries } = state;
   return applyConfiguration({
     version: VERSION,

@@ -16,7 +16,7 @@ import { updateOwners, withoutChanged } from "./update-owners.js";
 import { pruneApplied } from "./prune-applied.js";
 import { removeFields } from "./remove-fields.js";
 
-export interface Application {
+export interface ApplyInput {
   /** The version of the configuration. */
   readonly version: ObjectApiVersion;
   readonly findVersion: FindVersion;
@@ -33,7 +33,7 @@ export interface Application {
   readonly pause?: Pause;
 }
 
-export interface Applied {
+export interface ApplyResult {
   readonly object: KubeObject;
   readonly entries: readonly ManagedEntry[];
   /**
@@ -47,7 +47,7 @@ export interface Applied {
  * Merges the configuration. Rejects if the object cannot be converted to a version in which another
  * manager has written.
  */
-export async function applyConfiguration(application: Application): Promise<Applied> {
+export async function applyConfiguration(application: ApplyInput): Promise<ApplyResult> {
   const { version, findVersion, live, config, applier, nowText, pause = NO_PAUSE } = application;
   const before = await knownEntries(application);
   const last = before.find((entry) => isSameManager(entry, applier));
@@ -80,7 +80,7 @@ export async function applyConfiguration(application: Application): Promise<Appl
 }
 
 /** The entries of the object. If it has none, all its fields belong to one manager, `before-first-apply`. */
-async function knownEntries(application: Application): Promise<readonly ManagedEntry[]> {
+async function knownEntries(application: ApplyInput): Promise<readonly ManagedEntry[]> {
   const { version, findVersion, live, entries, nowText, pause = NO_PAUSE } = application;
   if (entries.length > 0) return entries;
   const { apiVersion } = version;

@@ -7,7 +7,7 @@ import { ApiError } from "../api-status.js";
 import { MAX_LISTED_ERRORS } from "../limits.js";
 import { type FieldSet, intersection, pathsOf, union } from "./field-set.js";
 import type { FieldManager, ManagedEntry } from "./managers.js";
-import { type ChangesIn, NO_CHANGES } from "./object-api-version.js";
+import { type ChangesByVersion, NO_CHANGES } from "./object-api-version.js";
 import { pathText } from "./path-element.js";
 
 export interface FieldConflict {
@@ -21,7 +21,7 @@ export interface FieldConflict {
  */
 export function findConflicts(
   others: readonly ManagedEntry[],
-  changesIn: ChangesIn,
+  changesIn: ChangesByVersion,
   unset: FieldSet,
 ): readonly FieldConflict[] {
   const byVersion = new Map<string, FieldSet>();

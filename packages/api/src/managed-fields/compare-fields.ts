@@ -5,7 +5,7 @@
 import { compareText, isRecord } from "@sagong/base";
 import { equalTrees, fieldOf, isScalar, type Tree } from "../codec/json-tree.js";
 import { runAtOnce, StepCounter, type Steps } from "../steps.js";
-import { type FieldSet, type GrowingSet, inOrder, ITSELF, LEAF } from "./field-set.js";
+import { type FieldSet, type MutableFieldSet, inOrder, ITSELF, LEAF } from "./field-set.js";
 import { type FieldShape, shapeOfValue, type StructShape, WHOLE } from "./field-shape.js";
 import { isSameItem, type ItemList, itemsByStep, itemStep } from "./list-items.js";
 import { fieldStep } from "./path-element.js";
@@ -39,8 +39,8 @@ interface Difference {
 }
 
 class Differences implements Difference {
-  written: GrowingSet | undefined;
-  removed: GrowingSet | undefined;
+  written: MutableFieldSet | undefined;
+  removed: MutableFieldSet | undefined;
 
   add(step: string, difference: Difference | undefined): void {
     if (!difference) return;
@@ -154,7 +154,7 @@ class Comparison {
   /** The field itself and everything below it. */
   *#everyField(given: FieldShape, value: unknown): Steps<FieldSet> {
     const shape = shapeOfValue(given, value);
-    let all: GrowingSet | undefined;
+    let all: MutableFieldSet | undefined;
     const add = (step: string, below: FieldSet): void => {
       (all ??= { [ITSELF]: LEAF })[step] = below;
     };

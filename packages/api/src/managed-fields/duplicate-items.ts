@@ -12,14 +12,14 @@ export function duplicateItems(shape: FieldShape, config: unknown): readonly str
   return errors;
 }
 
-interface Place {
+interface FieldContext {
   readonly steps: readonly string[];
   readonly errors: string[];
 }
 
-function collectErrors(given: FieldShape, value: unknown, place: Place): void {
+function collectErrors(given: FieldShape, value: unknown, place: FieldContext): void {
   const shape = shapeOfValue(given, value);
-  const below = (step: string): Place => ({ ...place, steps: [...place.steps, step] });
+  const below = (step: string): FieldContext => ({ ...place, steps: [...place.steps, step] });
   if (shape.type === "struct" && isRecord(value)) {
     for (const { name, step, shape: inner } of shape.fields)
       if (value[name] !== undefined) collectErrors(inner, value[name], below(step));
@@ -32,7 +32,7 @@ function collectErrors(given: FieldShape, value: unknown, place: Place): void {
   }
 }
 
-function collectItemErrors(list: ItemList, items: readonly unknown[], place: Place): void {
+function collectItemErrors(list: ItemList, items: readonly unknown[], place: FieldContext): void {
   const { steps, errors } = place;
   const seen = new Set<string>();
   for (const [i, item] of items.entries()) {

@@ -17,7 +17,7 @@ export interface FieldSet {
 }
 
 /** A set under construction. */
-export type GrowingSet = Record<string, FieldSet>;
+export type MutableFieldSet = Record<string, FieldSet>;
 
 /** A field in the set without fields below it. As a whole set: the empty set. */
 export const LEAF: FieldSet = Object.freeze({});
@@ -50,7 +50,7 @@ export function hasItself(below: FieldSet): boolean {
 export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b || isEmptySet(b)) return a;
   if (isEmptySet(a)) return b;
-  let merged: GrowingSet | undefined;
+  let merged: MutableFieldSet | undefined;
   for (const step of Object.keys(b)) {
     const own = a[step];
     const other = b[step] ?? LEAF;
@@ -82,7 +82,7 @@ function unionBelow(a: FieldSet, b: FieldSet): FieldSet {
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   if (a === LEAF || isEmptySet(b)) return a;
   const steps = Object.keys(a);
-  let left: GrowingSet | undefined;
+  let left: MutableFieldSet | undefined;
   for (const [at, step] of steps.entries()) {
     const own = a[step] ?? LEAF;
     const other = b[step];
@@ -114,7 +114,7 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
 /** Undefined if the sets have no common fields. With `isMember`, the result starts with ".". */
 function commonFields(a: FieldSet, b: FieldSet, isMember: boolean): FieldSet | undefined {
   if (a === LEAF || b === LEAF) return undefined;
-  let both: GrowingSet | undefined;
+  let both: MutableFieldSet | undefined;
   for (const step of Object.keys(a)) {
     const own = a[step] ?? LEAF;
     const other = b[step];
@@ -127,8 +127,8 @@ function commonFields(a: FieldSet, b: FieldSet, isMember: boolean): FieldSet | u
 }
 
 /** A new set with these steps of the set, in their order. */
-function withSteps(set: FieldSet, steps: readonly string[]): GrowingSet {
-  const some: GrowingSet = {};
+function withSteps(set: FieldSet, steps: readonly string[]): MutableFieldSet {
+  const some: MutableFieldSet = {};
   for (const step of steps) some[step] = set[step] ?? LEAF;
   return some;
 }
@@ -163,7 +163,7 @@ export function hasPath(set: FieldSet, path: readonly string[]): boolean {
 }
 
 /** The set with its steps in Kubernetes' order. */
-export function inOrder(set: GrowingSet): FieldSet {
+export function inOrder(set: MutableFieldSet): FieldSet {
   const steps = Object.keys(set);
   const ordered = sortSteps(steps);
   return ordered === steps ? set : withSteps(set, ordered);

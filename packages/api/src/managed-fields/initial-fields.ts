@@ -12,7 +12,7 @@ import { isSameItem } from "./list-items.js";
 /** Maximum number of sets in the cache: enough for objects of several templates that are created alternately. */
 const MAX_REMEMBERED = 8;
 
-interface Remembered {
+interface CachedFields {
   readonly object: object;
   readonly changes: FieldChanges;
 }
@@ -20,7 +20,7 @@ interface Remembered {
 export class InitialFields {
   readonly #shape: StructShape;
   /** Sorted by last use, the latest first. */
-  #remembered: readonly Remembered[] = [];
+  #remembered: readonly CachedFields[] = [];
 
   constructor(shape: StructShape) {
     this.#shape = shape;

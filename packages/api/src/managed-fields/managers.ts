@@ -7,7 +7,7 @@ import { equalTrees } from "../codec/json-tree.js";
 import type { ManagedFieldsEntry } from "../gen/meta-v1.js";
 import {
   type FieldSet,
-  type GrowingSet,
+  type MutableFieldSet,
   inOrder,
   isEmptySet,
   ITSELF,
@@ -134,7 +134,7 @@ const MAX_DEPTH = 200;
 
 function readSet(value: unknown, depth = 0): FieldSet | undefined {
   if (!isRecord(value) || depth > MAX_DEPTH) return undefined;
-  const set: GrowingSet = {};
+  const set: MutableFieldSet = {};
   for (const [given, below] of Object.entries(value)) {
     const step = given === ITSELF ? given : readStep(given);
     const fields = readSet(below, depth + 1);

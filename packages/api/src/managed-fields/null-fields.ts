@@ -4,7 +4,7 @@
  * have added to it.
  */
 import { isRecord } from "@sagong/base";
-import { type FieldSet, type GrowingSet, inOrder, isEmptySet, LEAF } from "./field-set.js";
+import { type FieldSet, type MutableFieldSet, inOrder, isEmptySet, LEAF } from "./field-set.js";
 import { type FieldShape, shapeOfValue } from "./field-shape.js";
 import { itemsByStep } from "./list-items.js";
 import { fieldStep } from "./path-element.js";
@@ -29,7 +29,7 @@ function nullsBelow(
 ): FieldSet {
   if (typeof value !== "object") return LEAF;
   const shape = shapeOfValue(given, value);
-  const nulls: GrowingSet = {};
+  const nulls: MutableFieldSet = {};
   const add = (step: string, inner: FieldShape, item: unknown): void => {
     const below = nullsBelow(inner, item, counts);
     if (!isEmptySet(below)) nulls[step] = below;

@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { loadSchema } from "../load-schema.js";
 import type { KubeObject } from "../resource.js";
-import { applyConfiguration, type Applied } from "./apply-configuration.js";
+import { applyConfiguration, type ApplyResult } from "./apply-configuration.js";
 import { FieldShapes } from "./field-shape.js";
 import { InitialFields } from "./initial-fields.js";
 import type { ObjectApiVersion } from "./object-api-version.js";
@@ -52,11 +52,11 @@ interface Application {
 
 async function applyAs(
   { manager, in: apiVersion, spec }: Application,
-  { object, entries }: Pick<Applied, "entries" | "object"> = {
+  { object, entries }: Pick<ApplyResult, "entries" | "object"> = {
     object: { metadata: {} },
     entries: [],
   },
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const version = versions.get(apiVersion);
   if (!version) throw new Error(`there is no version ${apiVersion}`);
   return applyConfiguration({
@@ -72,7 +72,7 @@ async function applyAs(
 
 describe("applyConfiguration() converts between API versions", () => {
   /** The object in v1, as the registry would read it. */
-  const shared = async (): Promise<Applied> => {
+  const shared = async (): Promise<ApplyResult> => {
     const first = await applyAs({ manager: "one", in: "v2", spec: { replicas: 1 } });
     const object = convertCounted(first.object as Counted, "v1");
     const both = await applyAs(

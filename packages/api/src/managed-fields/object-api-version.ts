@@ -54,7 +54,7 @@ export async function convertObject(object: KubeObject, versions: Versions): Pro
 }
 
 /** The changes of a write, as fields of an API version. Undefined if the version no longer exists. */
-export type ChangesIn = (apiVersion: string) => FieldChanges | undefined;
+export type ChangesByVersion = (apiVersion: string) => FieldChanges | undefined;
 
 export interface WrittenObject {
   readonly version: ObjectApiVersion;
@@ -63,7 +63,7 @@ export interface WrittenObject {
   readonly after: KubeObject;
 }
 
-export interface Comparing {
+export interface CompareOptions {
   readonly findVersion: FindVersion;
   /** The versions in which managers own fields. */
   readonly apiVersions: readonly string[];
@@ -81,8 +81,8 @@ export const NO_CHANGES: FieldChanges = { written: LEAF, removed: LEAF };
  */
 export async function changesOf(
   { version, before, after }: WrittenObject,
-  { findVersion, apiVersions, unconverted, pause = NO_PAUSE }: Comparing,
-): Promise<ChangesIn> {
+  { findVersion, apiVersions, unconverted, pause = NO_PAUSE }: CompareOptions,
+): Promise<ChangesByVersion> {
   const own = await runInTurns(compareVersion({ version, before, after }), pause);
   const isSame = isEmptySet(own.written) && isEmptySet(own.removed);
   const changesFor = async (to: ObjectApiVersion): Promise<FieldChanges> => {

@@ -10,7 +10,7 @@ import { appliedFieldsInSteps, METADATA } from "./applied-fields.js";
 import {
   difference,
   type FieldSet,
-  type GrowingSet,
+  type MutableFieldSet,
   hasItself,
   intersection,
   isEmptySet,
@@ -28,7 +28,7 @@ import {
 } from "./object-api-version.js";
 import { removeFields } from "./remove-fields.js";
 
-export interface Pruning {
+export interface PruneOptions {
   readonly version: ObjectApiVersion;
   readonly findVersion: FindVersion;
   /** The applier's previous entry. */
@@ -44,7 +44,7 @@ export interface Pruning {
  */
 export async function pruneApplied(
   merged: KubeObject,
-  { version, findVersion, last, entries, pause }: Pruning,
+  { version, findVersion, last, entries, pause }: PruneOptions,
 ): Promise<KubeObject> {
   const lastVersion = findVersion(last.apiVersion);
   if (!lastVersion) return merged;
@@ -79,7 +79,7 @@ export async function pruneApplied(
     : convertObject(removeFields(whole, object, gone), { from: lastVersion, to: version });
 }
 
-interface Pruned {
+interface PruneResult {
   readonly object: KubeObject;
   /** The object after the removal. */
   readonly left: KubeObject;
@@ -89,7 +89,7 @@ interface Pruned {
 
 /** Returns `left` with the removed fields restored if a manager still owns them. */
 async function withOwned(
-  { object, left, owned }: Pruned,
+  { object, left, owned }: PruneResult,
   { from, to }: { readonly from: ObjectApiVersion; readonly to: ObjectApiVersion },
   pause: Pause,
 ): Promise<KubeObject> {
@@ -137,7 +137,7 @@ function withStructs(whole: StructShape, set: FieldSet): FieldSet {
 
 function structsOf(given: FieldShape, set: FieldSet): FieldSet {
   if (set === LEAF) return set;
-  const result: GrowingSet = {};
+  const result: MutableFieldSet = {};
   for (const step of Object.keys(set)) {
     const below = set[step] ?? LEAF;
     const field = given.type === "struct" ? given.byName.get(step.slice(2)) : undefined;

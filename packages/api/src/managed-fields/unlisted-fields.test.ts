@@ -5,7 +5,7 @@ import type { KubeObject } from "../resource.js";
 import { Schema } from "../schema/schema.js";
 import { compileCustomSchema } from "../structural/custom-schema.js";
 import type { JSONSchemaProps } from "../structural/json-schema-props.js";
-import { type Applied, applyConfiguration } from "./apply-configuration.js";
+import { type ApplyResult, applyConfiguration } from "./apply-configuration.js";
 import { compareFields } from "./compare-fields.js";
 import { FieldShapes } from "./field-shape.js";
 import { InitialFields } from "./initial-fields.js";
@@ -67,7 +67,7 @@ function apply(version: ObjectApiVersion, state: State, by: string, spec: unknow
     entries: state.entries,
     applier: { manager: by, operation: "Apply", apiVersion: version.apiVersion },
     nowText: "2026-01-01T00:00:00Z",
-  }) satisfies Promise<Applied>;
+  }) satisfies Promise<ApplyResult>;
 }
 
 describe.each(SCHEMAS)("applyConfiguration() if %s may have any fields", (_name, schema) => {

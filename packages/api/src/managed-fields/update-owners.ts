@@ -4,11 +4,11 @@
  */
 import { difference, type FieldSet, isEmptySet, union } from "./field-set.js";
 import { type FieldManager, isSameManager, type ManagedEntry } from "./managers.js";
-import type { ChangesIn } from "./object-api-version.js";
+import type { ChangesByVersion } from "./object-api-version.js";
 
 export interface Write {
   readonly writer: FieldManager;
-  readonly changesIn: ChangesIn;
+  readonly changesIn: ChangesByVersion;
   /** The current time in the format of metav1.Time. */
   readonly nowText: string;
 }
@@ -35,7 +35,7 @@ export function updateOwners(
 /** Removes the fields that another manager wrote or deleted. Entries without remaining fields are removed too. */
 export function withoutChanged(
   entries: readonly ManagedEntry[],
-  changesIn: ChangesIn,
+  changesIn: ChangesByVersion,
 ): readonly ManagedEntry[] {
   return entries.flatMap((entry) => {
     const changes = changesIn(entry.apiVersion);

@@ -24,14 +24,14 @@ function partsOf(version: string): readonly number[] | undefined {
   return match ? [STAGES.indexOf(match[2]), Number(match[1]), Number(match[3] ?? 0)] : undefined;
 }
 
-interface Versioned {
+interface GroupVersionResource {
   readonly group: string;
   readonly version: string;
   readonly resource: string;
 }
 
 /** Each resource once, in its preferred version. */
-export function preferredVersions<T extends Versioned>(resources: readonly T[]): T[] {
+export function preferredVersions<T extends GroupVersionResource>(resources: readonly T[]): T[] {
   const best = new Map<string, T>();
   for (const resource of resources) {
     const key = `${resource.group}/${resource.resource}`;

@@ -31,7 +31,7 @@ export interface QuotaUpdate<T extends KubeObject = KubeObject> {
   readonly subresource: string | undefined;
 }
 
-type Counted = Pick<Resource, "group" | "resource">;
+type GroupResource = Pick<Resource, "group" | "resource">;
 
 /** Kinds that are not stored like others, or only temporarily. */
 const UNCOUNTED = ["events", "events.events.k8s.io", "bindings", "componentstatuses"];
@@ -47,14 +47,14 @@ const COUNTERS: Readonly<Record<string, QuotaCounter>> = {
 };
 
 /** The counter of a kind. Undefined if quotas do not apply to it. */
-export function counterOf(kind: Counted): QuotaCounter | undefined {
+export function counterOf(kind: GroupResource): QuotaCounter | undefined {
   const resource = qualifiedResource(kind);
   if (UNCOUNTED.includes(resource)) return undefined;
   return COUNTERS[resource] ?? objectCounter(resource);
 }
 
 /** Whether an update can increase the object's usage. Most kinds only count objects. */
-export function mayGrow(kind: Counted, update: QuotaUpdate): boolean {
+export function mayGrow(kind: GroupResource, update: QuotaUpdate): boolean {
   return COUNTERS[qualifiedResource(kind)]?.mayGrow?.(update) ?? false;
 }
 

@@ -6,14 +6,14 @@ import { scopesOf } from "./scopes.js";
 import type { KubeObject } from "../resource.js";
 
 /** The objects of one kind in the quota's namespace. */
-export interface Counted {
+export interface CountedObjects {
   readonly counter: QuotaCounter;
   readonly objects: readonly KubeObject[];
 }
 
 export function quotaStatus(
   { spec, status }: ResourceQuota,
-  counted: readonly Counted[],
+  counted: readonly CountedObjects[],
   nowMs: number,
 ): ResourceQuotaStatus {
   const hard = spec?.hard ?? {};

@@ -92,7 +92,7 @@ interface Match {
   readonly before: unknown;
 }
 
-interface Place {
+interface FieldContext {
   readonly path: string;
   /** Undefined if the previous value cannot be determined. */
   readonly match: Match | undefined;
@@ -111,7 +111,7 @@ class Evaluation {
     this.#errors = errors;
   }
 
-  *check(value: unknown, root: RuleNode, place: Place): Steps {
+  *check(value: unknown, root: RuleNode, place: FieldContext): Steps {
     try {
       yield* this.#value(value, root, place);
     } catch (error) {
@@ -119,7 +119,7 @@ class Evaluation {
     }
   }
 
-  *#value(value: unknown, node: RuleNode, place: Place): Steps {
+  *#value(value: unknown, node: RuleNode, place: FieldContext): Steps {
     if (value === null || value === undefined) return;
     if (node.rules.length > 0) yield* this.#rules(value, node, place);
     const { path, match } = place;
@@ -145,7 +145,7 @@ class Evaluation {
     }
   }
 
-  *#rules(value: unknown, { schema, rules }: RuleNode, place: Place): Steps {
+  *#rules(value: unknown, { schema, rules }: RuleNode, place: FieldContext): Steps {
     const { match } = place;
     const self = schemaValue(value, schema);
     const was = match?.before ?? undefined;
@@ -170,7 +170,7 @@ class Evaluation {
   #rule(
     value: unknown,
     compiled: CompiledRule,
-    { place, inputs }: { readonly place: Place; readonly inputs: Inputs },
+    { place, inputs }: { readonly place: FieldContext; readonly inputs: Inputs },
   ): void {
     const { rule, program, error } = compiled;
     const path = place.path === "" ? "<nil>" : place.path;

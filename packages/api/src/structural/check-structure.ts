@@ -61,13 +61,13 @@ export function checkStructure(
   }
 }
 
-interface Place {
+interface SchemaContext {
   readonly path: string;
   readonly level: Level;
   readonly errors: FieldErrors;
 }
 
-function checkType(props: JSONSchemaProps, { path, level, errors }: Place): void {
+function checkType(props: JSONSchemaProps, { path, level, errors }: SchemaContext): void {
   const { type = "" } = props;
   const at = `${path}.type`;
   if (props["x-kubernetes-embedded-resource"] && type !== "object") {
@@ -86,7 +86,7 @@ function checkType(props: JSONSchemaProps, { path, level, errors }: Place): void
 
 function checkMeta(
   { kind, apiVersion, metadata }: Readonly<Record<string, JSONSchemaProps>>,
-  { path, level, errors }: Place,
+  { path, level, errors }: SchemaContext,
 ): void {
   for (const [name, props] of Object.entries({ kind, apiVersion }))
     if (props && props.type !== "string")
@@ -104,7 +104,7 @@ function checkMeta(
   }
 }
 
-interface ValuePlace {
+interface ValueContext {
   /** Path of the schema that defines the type. */
   readonly path: string;
   /** Path of the restriction. */
@@ -116,7 +116,7 @@ interface ValuePlace {
 function checkValues(
   values: JSONSchemaProps,
   schema: JSONSchemaProps,
-  { path, at, errors }: ValuePlace,
+  { path, at, errors }: ValueContext,
 ): void {
   const isUnion = (list: readonly JSONSchemaProps[] | undefined): boolean =>
     equalTrees(list, INT_OR_STRING);
@@ -164,7 +164,7 @@ const FORBIDDEN: readonly (readonly [keyof JSONSchemaProps, string])[] = [
 function checkNested(
   values: JSONSchemaProps,
   schema: JSONSchemaProps | undefined,
-  { path, at, errors }: ValuePlace,
+  { path, at, errors }: ValueContext,
 ): void {
   if (!schema) return errors.required(path, `because it is defined in ${at}`);
   checkValues(values, schema, { path, at, errors });

@@ -7,9 +7,12 @@ import type { JSONSchemaProps } from "./json-schema-props.js";
  * The value before an update, or undefined if it cannot be determined. Errors that this value
  * already had are allowed.
  */
-export type Before = { readonly value: unknown } | undefined;
+export type PreviousValue = { readonly value: unknown } | undefined;
 
-export function previousItems(props: JSONSchemaProps, before: Before): (item: unknown) => Before {
+export function previousItems(
+  props: JSONSchemaProps,
+  before: PreviousValue,
+): (item: unknown) => PreviousValue {
   const { "x-kubernetes-list-type": type, "x-kubernetes-list-map-keys": keys = [] } = props;
   const list = before?.value;
   if (type !== "map" || !Array.isArray(list)) return () => undefined;

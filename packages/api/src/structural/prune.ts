@@ -19,26 +19,26 @@ const NOTHING: StructuralNode = {
   hasRules: false,
 };
 
-export interface Pruned {
+export interface PruneResult {
   readonly value: unknown;
   /** Paths of the removed fields, sorted. */
   readonly unknown: readonly string[];
 }
 
-export function prune(value: unknown, root: StructuralNode): Pruned {
+export function prune(value: unknown, root: StructuralNode): PruneResult {
   const unknown: string[] = [];
   const pruned = pruneValue(value, { ...root, isEmbedded: true }, { path: "", unknown });
   return { value: pruned, unknown: unknown.toSorted() };
 }
 
-interface Place {
+interface PruneContext {
   readonly path: string;
   readonly unknown: string[];
   /** True if an enclosing object keeps unknown fields. */
   readonly isKept?: boolean;
 }
 
-function pruneValue(value: unknown, node: StructuralNode, place: Place): unknown {
+function pruneValue(value: unknown, node: StructuralNode, place: PruneContext): unknown {
   const isKept = place.isKept || node.keepsUnknown;
   if (isRecord(value)) return pruneFields(value, node, { ...place, isKept });
   if (!Array.isArray(value)) return value;
@@ -55,7 +55,7 @@ function pruneValue(value: unknown, node: StructuralNode, place: Place): unknown
 function pruneFields(
   value: Tree,
   node: StructuralNode,
-  { path, unknown, isKept = false }: Place,
+  { path, unknown, isKept = false }: PruneContext,
 ): Tree {
   let changed: Map<string, unknown> | undefined;
   for (const [name, field] of Object.entries(value)) {

@@ -25,7 +25,7 @@ const NAMED = 4;
 /** Number of rules that are compiled before other work can run. */
 const RULES_IN_TURN = 8;
 
-interface Place {
+interface CostContext {
   readonly path: string;
   /** Maximum number of times that the value can occur in an object. Undefined if the schema sets no limit. */
   readonly times: number | undefined;
@@ -52,7 +52,7 @@ export class RuleCosts {
     this.#total(path);
   }
 
-  *#schema(schema: DeclaredSchema, place: Place): Generator<undefined, void> {
+  *#schema(schema: DeclaredSchema, place: CostContext): Generator<undefined, void> {
     if (!schema.node.hasRules) return;
     const { node, fields, items } = schema;
     const { props } = node;
@@ -80,7 +80,7 @@ export class RuleCosts {
   #rule(
     compiled: CompiledRule,
     at: string,
-    { place, minBytes }: { readonly place: Place; readonly minBytes: number },
+    { place, minBytes }: { readonly place: CostContext; readonly minBytes: number },
   ): void {
     const { rule, error, message, usesOldSelf } = compiled;
     const errors = this.#errors;

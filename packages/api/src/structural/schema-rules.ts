@@ -25,7 +25,7 @@ const REASONS = [
   "FieldValueRequired",
 ];
 
-interface Place {
+interface SchemaContext {
   readonly path: string;
   readonly errors: FieldErrors;
   readonly isRoot?: boolean;
@@ -34,7 +34,7 @@ interface Place {
   readonly isInMeta?: boolean;
 }
 
-export function checkSchemaRules(props: JSONSchemaProps, place: Place): void {
+export function checkSchemaRules(props: JSONSchemaProps, place: SchemaContext): void {
   const { path, errors } = place;
   checkKeywords(props, place);
   const { additionalProperties: additional, properties = {}, items } = props;
@@ -43,7 +43,7 @@ export function checkSchemaRules(props: JSONSchemaProps, place: Place): void {
       `${path}.additionalProperties`,
       "additionalProperties and properties are mutual exclusive",
     );
-  const below = (at: string, others: Partial<Place> = {}): Place => ({
+  const below = (at: string, others: Partial<SchemaContext> = {}): SchemaContext => ({
     ...place,
     isRoot: false,
     path: `${path}.${at}`,
@@ -77,7 +77,7 @@ export function checkSchemaRules(props: JSONSchemaProps, place: Place): void {
 
 function checkKeywords(
   props: JSONSchemaProps,
-  { path, errors, noDefaults, isInMeta }: Place,
+  { path, errors, noDefaults, isInMeta }: SchemaContext,
 ): void {
   const { type = "" } = props;
   if (type === "null") {
@@ -107,7 +107,7 @@ function checkKeywords(
     );
 }
 
-function checkMapType(props: JSONSchemaProps, { path, errors }: Place): void {
+function checkMapType(props: JSONSchemaProps, { path, errors }: SchemaContext): void {
   const { type = "", "x-kubernetes-map-type": mapType } = props;
   if (mapType === undefined) return;
   const why = "must be object if x-kubernetes-map-type is specified";
@@ -118,7 +118,7 @@ function checkMapType(props: JSONSchemaProps, { path, errors }: Place): void {
     errors.notSupported(`${path}.x-kubernetes-map-type`, mapType, types);
 }
 
-function checkListType(props: JSONSchemaProps, { path, errors }: Place): void {
+function checkListType(props: JSONSchemaProps, { path, errors }: SchemaContext): void {
   const { type = "", "x-kubernetes-list-type": listType } = props;
   const { "x-kubernetes-list-map-keys": keys = [] } = props;
   const at = `${path}.x-kubernetes-list-type`;
@@ -142,7 +142,7 @@ function checkListType(props: JSONSchemaProps, { path, errors }: Place): void {
   if (listType === "map") checkMapItems(keys, items, { path, errors });
 }
 
-function checkSetItems(items: JSONSchemaProps, { path, errors }: Place): void {
+function checkSetItems(items: JSONSchemaProps, { path, errors }: SchemaContext): void {
   const { "x-kubernetes-list-type": listType, "x-kubernetes-map-type": mapType } = items;
   const why = "must be atomic as item of a list with x-kubernetes-list-type=set";
   if (items.type === "array" && listType !== undefined && listType !== "atomic")
@@ -154,7 +154,7 @@ function checkSetItems(items: JSONSchemaProps, { path, errors }: Place): void {
 function checkMapItems(
   keys: readonly string[],
   items: JSONSchemaProps | undefined,
-  { path, errors }: Place,
+  { path, errors }: SchemaContext,
 ): void {
   const at = `${path}.x-kubernetes-list-map-keys`;
   if (keys.length === 0) errors.required(at, "must not be empty if x-kubernetes-list-type is map");
@@ -188,7 +188,11 @@ function checkMapItems(
   }
 }
 
-function checkRule(rule: ValidationRule, props: JSONSchemaProps, { path, errors }: Place): void {
+function checkRule(
+  rule: ValidationRule,
+  props: JSONSchemaProps,
+  { path, errors }: SchemaContext,
+): void {
   const { message = "", messageExpression = "", fieldPath = "", reason } = rule;
   const [text, told] = [(rule.rule ?? "").trim(), message.trim()];
   if (text === "") errors.required(`${path}.rule`, "rule is not specified");

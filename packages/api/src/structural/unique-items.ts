@@ -27,7 +27,7 @@ export function checkUniqueItems(
   }
 }
 
-interface Place {
+interface FieldContext {
   readonly path: string;
   readonly errors: FieldErrors;
 }
@@ -35,7 +35,7 @@ interface Place {
 function checkMap(
   list: readonly unknown[],
   keys: readonly string[],
-  { path, errors }: Place,
+  { path, errors }: FieldContext,
 ): void {
   const wrong = list.findIndex((item) => item !== null && !isRecord(item));
   if (wrong !== -1) {
@@ -52,7 +52,7 @@ function checkMap(
 }
 
 /** Each duplicate is reported once. */
-function checkSet(list: readonly unknown[], { path, errors }: Place): void {
+function checkSet(list: readonly unknown[], { path, errors }: FieldContext): void {
   const times = new Map<string, number>();
   for (const [i, item] of list.entries()) {
     const text = canonicalText(item);

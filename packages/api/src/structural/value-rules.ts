@@ -9,7 +9,7 @@ import { type Integer, isInteger, isNumber } from "../codec/integer.js";
 import { equalTrees, type Tree } from "../codec/json-tree.js";
 import { formatCheck } from "../meta/value-formats.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
-import { type Before, previousItems } from "./previous-items.js";
+import { type PreviousValue, previousItems } from "./previous-items.js";
 import {
   invalidValue,
   missingField,
@@ -95,7 +95,7 @@ function knownFormat(types: readonly string[], format: string): string {
 export function checkValue(
   value: unknown,
   rules: ValueRules,
-  { path, before }: { readonly path: string; readonly before: Before },
+  { path, before }: { readonly path: string; readonly before: PreviousValue },
 ): ValueResult {
   const result = checkRules(value, rules, { path, before });
   if (result.errors.length === 0 || !before || !equalTrees(value, before.value)) return result;
@@ -104,12 +104,12 @@ export function checkValue(
   return ratcheted;
 }
 
-interface Place {
+interface FieldContext {
   readonly path: string;
-  readonly before: Before;
+  readonly before: PreviousValue;
 }
 
-function checkRules(value: unknown, rules: ValueRules, place: Place): ValueResult {
+function checkRules(value: unknown, rules: ValueRules, place: FieldContext): ValueResult {
   const result = new ValueResult();
   if (rules.types.length > 0 || rules.format !== "") checkType(value, rules, { place, result });
   if (value !== null) {
@@ -127,7 +127,7 @@ function checkRules(value: unknown, rules: ValueRules, place: Place): ValueResul
 }
 
 interface Walk {
-  readonly place: Place;
+  readonly place: FieldContext;
   readonly result: ValueResult;
 }
 

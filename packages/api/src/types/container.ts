@@ -60,7 +60,7 @@ export function defaultPullPolicy(image: string): string {
 }
 
 /** The parts of a pod that the checks of its containers need. */
-export interface PodAround {
+export interface PodContext {
   readonly errors: FieldErrors;
   readonly spec: PodSpec;
   /** The valid volumes, by name. */
@@ -85,7 +85,7 @@ const AFTER_MOUNTS = checkFields<Container>({
 });
 
 /** Checks that apply to all containers: main, init and ephemeral ones. */
-export function checkContainer(container: Container, at: string, pod: PodAround): void {
+export function checkContainer(container: Container, at: string, pod: PodContext): void {
   const { errors, spec } = pod;
   BEFORE_MOUNTS(container, at, errors);
   checkMounts(container, at, pod);
@@ -111,7 +111,7 @@ const RESIZES = oneOf("NotRequired", "RestartContainer");
 function checkResizing(
   { resizePolicy = [] }: Container,
   container: string,
-  { errors, spec }: PodAround,
+  { errors, spec }: PodContext,
 ): void {
   const at = `${container}.resizePolicy`;
   const seen = new Set<string>();
@@ -131,7 +131,7 @@ const GRACE_SECONDS = 30;
 const PROBE_NAMES = ["livenessProbe", "readinessProbe", "startupProbe"] as const;
 
 /** Checks for containers that run as long as the pod: main containers and sidecars. */
-export function checkRunning(container: Container, at: string, { errors, spec }: PodAround): void {
+export function checkRunning(container: Container, at: string, { errors, spec }: PodContext): void {
   const { terminationGracePeriodSeconds: graceSeconds = GRACE_SECONDS } = spec;
   if (container.lifecycle)
     checkLifecycle(container.lifecycle, `${at}.lifecycle`, { errors, graceSeconds });
@@ -142,7 +142,7 @@ export function checkRunning(container: Container, at: string, { errors, spec }:
 }
 
 /** Lifecycle hooks and probes are not allowed for init containers, which end before they would be used. */
-export function checkEnding(container: Container, at: string, { errors }: PodAround): void {
+export function checkEnding(container: Container, at: string, { errors }: PodContext): void {
   for (const name of ["lifecycle", ...PROBE_NAMES] as const) {
     const why = "may not be set for init containers without restartPolicy=Always";
     if (container[name]) errors.forbidden(`${at}.${name}`, why);
@@ -174,7 +174,7 @@ export function mayRestartAll({ restartPolicyRules = [] }: Container): boolean {
 }
 
 /** A container's own restart policy, which overrides the pod's (KEP-5307). */
-export function checkRestarts(container: Container, at: string, { errors }: PodAround): void {
+export function checkRestarts(container: Container, at: string, { errors }: PodContext): void {
   const { restartPolicy, restartPolicyRules: rules = [] } = container;
   if (restartPolicy !== undefined) POLICIES(restartPolicy, `${at}.restartPolicy`, errors);
   else if (rules.length > 0) {

@@ -7,13 +7,13 @@ import { indexIn, isIn } from "../list-search.js";
 import { qualifiedNameErrors } from "../meta/names.js";
 import { type Check, checkEach, checkFormat } from "../validation/checks.js";
 
-interface Keyed {
+interface WithLabelKeys {
   readonly labelSelector?: LabelSelector | undefined;
   readonly matchLabelKeys?: readonly string[] | undefined;
   readonly mismatchLabelKeys?: readonly string[] | undefined;
 }
 
-export const checkLabelKeys: Check<Keyed> = (keyed, at, errors) => {
+export const checkLabelKeys: Check<WithLabelKeys> = (keyed, at, errors) => {
   const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = keyed;
   for (const name of ["matchLabelKeys", "mismatchLabelKeys"] as const) {
     const keys = keyed[name] ?? [];

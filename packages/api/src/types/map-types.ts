@@ -56,7 +56,7 @@ class Walk {
     this.#change = change;
   }
 
-  part(type: TypeRef, value: unknown, where: Where): unknown {
+  part(type: TypeRef, value: unknown, where: WalkPosition): unknown {
     if (value === where.done) return value;
     if (typeof type !== "string")
       return isListType(type)
@@ -74,7 +74,7 @@ class Walk {
     return changed ?? message;
   }
 
-  #list(type: TypeRef, value: unknown, where: Where): unknown {
+  #list(type: TypeRef, value: unknown, where: WalkPosition): unknown {
     if (!Array.isArray(value)) return value;
     const list: readonly unknown[] = value;
     let changed: unknown[] | undefined;
@@ -85,7 +85,7 @@ class Walk {
     return changed ?? list;
   }
 
-  #map(type: TypeRef, value: unknown, where: Where): unknown {
+  #map(type: TypeRef, value: unknown, where: WalkPosition): unknown {
     if (!isRecord(value)) return value;
     const map = typeof type === "string" ? this.#change(mapOf(type), value, where.at) : value;
     if (!isRecord(map)) return map;
@@ -99,13 +99,13 @@ class Walk {
   }
 }
 
-interface Where {
+interface WalkPosition {
   readonly at: TypePath | undefined;
   /** The same place in the object that has already been processed. */
   readonly done: unknown;
 }
 
-function childPlace({ at, done }: Where, step: string | number): Where {
+function childPlace({ at, done }: WalkPosition, step: string | number): WalkPosition {
   // Indexing a scalar gives undefined.
   const parts = done as Readonly<Record<string | number, unknown>> | null | undefined;
   return { at: { parent: at, step }, done: parts?.[step] };

@@ -9,12 +9,12 @@ import {
   checkEnding,
   checkRestarts,
   checkRunning,
-  type PodAround,
+  type PodContext,
 } from "./container.js";
 import { checkHostPorts } from "./container-port.js";
 
 /** Checks the containers. `at` is the path of the pod's spec. */
-export function checkContainers(at: string, pod: PodAround): void {
+export function checkContainers(at: string, pod: PodContext): void {
   const { spec, errors } = pod;
   const { initContainers = [], ephemeralContainers = [] } = spec;
   // The object is not validated yet, so required fields may be missing.
@@ -51,7 +51,7 @@ export function checkContainers(at: string, pod: PodAround): void {
   }
 }
 
-function checkInit(container: Container, at: string, pod: PodAround): void {
+function checkInit(container: Container, at: string, pod: PodContext): void {
   if (container.restartPolicy !== "Always") {
     if (container.restartPolicy !== undefined) checkRestarts(container, at, pod);
     checkResizeOfInit(container, at, pod);
@@ -68,7 +68,7 @@ function checkInit(container: Container, at: string, pod: PodAround): void {
 function checkResizeOfInit(
   { resizePolicy = [] }: Container,
   at: string,
-  { errors }: PodAround,
+  { errors }: PodContext,
 ): void {
   const why = "must not be set to 'RestartContainer' for non-sidecar initContainers";
   for (const [i, { restartPolicy }] of resizePolicy.entries())
@@ -90,7 +90,7 @@ const NOT_EPHEMERAL = [
 ] as const;
 const WHY = "cannot be set for an Ephemeral Container";
 
-function checkEphemeral(container: EphemeralContainer, at: string, { errors }: PodAround): void {
+function checkEphemeral(container: EphemeralContainer, at: string, { errors }: PodContext): void {
   for (const name of NOT_EPHEMERAL) {
     const value = container[name];
     if (value !== undefined && Object.keys(value).length > 0)

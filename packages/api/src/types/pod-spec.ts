@@ -72,7 +72,7 @@ export function checkPodSpec(
   checkFileVariables(spec, at, { errors, volumes });
 }
 
-interface Volumes {
+interface VolumeContext {
   readonly errors: FieldErrors;
   readonly podName: string | undefined;
 }
@@ -83,7 +83,7 @@ const VOLUME_NAME = checkFields<Volume>({ name: required(checkFormat(dnsLabelErr
 function checkVolumes(
   volumes: readonly Volume[],
   at: string,
-  { errors, podName }: Volumes,
+  { errors, podName }: VolumeContext,
 ): ReadonlyMap<string, Volume> {
   const known = new Map<string, Volume>();
   // Claims that are created for the pod are named after it.
@@ -127,13 +127,17 @@ const CLAIMS: Check<readonly PodResourceClaim[]> = combineChecks(
   checkDistinct<PodResourceClaim>("name"),
 );
 
-interface Around {
+interface PodSpecContext {
   readonly errors: FieldErrors;
   readonly isPod: boolean;
 }
 
 /** On the host network, container and host ports must be equal. A template may omit the host port. */
-function checkNetworkPorts({ containers }: PodSpec, at: string, { errors, isPod }: Around): void {
+function checkNetworkPorts(
+  { containers }: PodSpec,
+  at: string,
+  { errors, isPod }: PodSpecContext,
+): void {
   for (const [c, { ports = [] }] of (containers ?? []).entries()) {
     for (const [i, { containerPort, hostPort = 0 }] of ports.entries()) {
       if (hostPort === containerPort || (!isPod && hostPort === 0)) continue;

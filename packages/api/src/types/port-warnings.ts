@@ -2,7 +2,7 @@
 import type { Container, ContainerPort, PodSpec } from "../gen/core-v1.js";
 import { indexIn } from "../list-search.js";
 
-interface Declared {
+interface DeclaredPort {
   readonly at: string;
   readonly port: ContainerPort;
 }
@@ -18,8 +18,8 @@ export function portWarnings(spec: PodSpec, at: string): string[] {
 /** Each port is compared with this many earlier ones of its number, so that the time is linear. */
 const MAX_COMPARED_PORTS = 10;
 
-function allNumberWarnings(ports: readonly Declared[]): string[] {
-  const byNumber = new Map<string, Declared[]>();
+function allNumberWarnings(ports: readonly DeclaredPort[]): string[] {
+  const byNumber = new Map<string, DeclaredPort[]>();
   return ports.flatMap((one) => {
     const number = `${one.port.containerPort}/${one.port.protocol ?? "TCP"}`;
     const earlier = byNumber.get(number) ?? [];
@@ -28,7 +28,7 @@ function allNumberWarnings(ports: readonly Declared[]): string[] {
   });
 }
 
-function nameWarnings(ports: readonly Declared[]): string[] {
+function nameWarnings(ports: readonly DeclaredPort[]): string[] {
   const names = ports.map(({ port }) => port.name);
   return ports.flatMap((one) => {
     const { name } = one.port;
@@ -39,11 +39,11 @@ function nameWarnings(ports: readonly Declared[]): string[] {
   });
 }
 
-function portsOf({ ports = [] }: Container, at: string): readonly Declared[] {
+function portsOf({ ports = [] }: Container, at: string): readonly DeclaredPort[] {
   return ports.map((port, i) => ({ at: `${at}.ports[${i}]`, port }));
 }
 
-function hostWarnings({ at, port }: Declared): string[] {
+function hostWarnings({ at, port }: DeclaredPort): string[] {
   const { name = "", hostPort = 0, containerPort, protocol = "TCP", hostIP } = port;
   if (!hostIP || hostPort !== 0) return [];
   return [
@@ -51,7 +51,7 @@ function hostWarnings({ at, port }: Declared): string[] {
   ];
 }
 
-function numberWarnings({ at, port }: Declared, earlier: Declared): string[] {
+function numberWarnings({ at, port }: DeclaredPort, earlier: DeclaredPort): string[] {
   const before = earlier.port;
   const [host = 0, hostBefore = 0] = [port.hostPort, before.hostPort];
   const [ip = "", ipBefore = ""] = [port.hostIP, before.hostIP];

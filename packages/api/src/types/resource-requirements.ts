@@ -10,13 +10,13 @@ import { checkContainerResource, isHugePages, isOvercommitted, isWhole } from ".
 const NANO_PER_UNIT = 1_000_000_000n;
 
 /** Checks an amount of the resource `name`: it cannot be negative, and some resources need whole numbers. */
-export function checkAmount(name: string, text: string, { at, errors }: Place): void {
+export function checkAmount(name: string, text: string, { at, errors }: ValidationContext): void {
   if (text.startsWith("-")) errors.invalid(at, text, "must be greater than or equal to 0");
   if (isWhole(name) && amountOf(text) % NANO_PER_UNIT !== 0n)
     errors.invalid(at, text, "must be an integer");
 }
 
-interface Place {
+interface ValidationContext {
   readonly at: string;
   readonly errors: FieldErrors;
 }
@@ -27,7 +27,7 @@ export const checkContainerResources: Check<ResourceRequirements> = (resources, 
 /** Checks limits and requests. `checkName` decides which resources are allowed. */
 export function checkRequirements(
   { limits = {}, requests = {} }: ResourceRequirements,
-  { at, errors }: Place,
+  { at, errors }: ValidationContext,
   checkName: Check<string>,
 ): void {
   for (const [list, amounts] of [
@@ -55,7 +55,7 @@ interface Request {
   readonly limit: string | undefined;
 }
 
-function checkRequest({ name, text, limit }: Request, { at, errors }: Place): void {
+function checkRequest({ name, text, limit }: Request, { at, errors }: ValidationContext): void {
   if (limit === text) return;
   const isFirm = !isOvercommitted(name);
   if (limit === undefined) {
@@ -82,7 +82,7 @@ export function amountOf(text: string | undefined): bigint {
 /** Checks the claims that a container uses. The pod must list them. */
 export function checkClaims(
   claims: readonly ResourceClaim[],
-  { at, errors }: Place,
+  { at, errors }: ValidationContext,
   known: readonly string[],
 ): void {
   const seen = new Set<string>();

@@ -9,14 +9,18 @@ const PROPAGATIONS = oneOf("Bidirectional", "HostToContainer", "None");
 const RECURSIONS = oneOf("Disabled", "Enabled", "IfPossible");
 const PATH = checkFormat(relativePathErrors);
 
-interface Mounted {
+interface MountContext {
   readonly errors: FieldErrors;
   /** The valid volumes, by name. A mount of any other volume is reported as not found. */
   readonly volumes: ReadonlyMap<string, Volume>;
 }
 
 /** Checks the mounts. `at` is the path of the container. */
-export function checkMounts(container: Container, at: string, { errors, volumes }: Mounted): void {
+export function checkMounts(
+  container: Container,
+  at: string,
+  { errors, volumes }: MountContext,
+): void {
   const { volumeMounts = [], volumeDevices = [] } = container;
   const paths = new Set<string>();
   for (const [i, mount] of volumeMounts.entries()) {
@@ -42,14 +46,14 @@ export function checkMounts(container: Container, at: string, { errors, volumes 
   checkDevices(container, at, { errors, volumes });
 }
 
-interface Form {
+interface MountCheckContext {
   /** The path of the list. Kubernetes reports the following errors there. */
   readonly at: string;
   readonly errors: FieldErrors;
   readonly container: Container;
 }
 
-function checkForm(mount: VolumeMount, { at, errors, container }: Form): void {
+function checkForm(mount: VolumeMount, { at, errors, container }: MountCheckContext): void {
   const { subPath, subPathExpr, mountPropagation: propagation, recursiveReadOnly } = mount;
   if (subPath) PATH(subPath, `${at}.subPath`, errors);
   if (subPathExpr) PATH(subPathExpr, `${at}.subPathExpr`, errors);
@@ -74,7 +78,7 @@ function checkForm(mount: VolumeMount, { at, errors, container }: Form): void {
 function checkDevices(
   { volumeDevices = [], volumeMounts = [] }: Container,
   at: string,
-  { errors, volumes }: Mounted,
+  { errors, volumes }: MountContext,
 ): void {
   const [names, paths] = [new Set<string>(), new Set<string>()];
   for (const [i, { name, devicePath: path }] of volumeDevices.entries()) {

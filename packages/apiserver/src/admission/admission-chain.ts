@@ -14,13 +14,13 @@ import { POD_SECURITY } from "./pod-security/pod-security.js";
 import { BINDING_ESCALATION, ROLE_ESCALATION } from "./role-escalation.js";
 import { type KindOfWrite, WriteKindCache } from "./write-kind-cache.js";
 
-interface Concerned {
+interface MatchingPlugins {
   readonly admitting: readonly Required<Pick<AdmissionPlugin, "admit">>[];
   readonly validating: readonly Required<Pick<AdmissionPlugin, "validate">>[];
 }
 
 export class AdmissionChain {
-  readonly #pluginsByWrite: WriteKindCache<Concerned>;
+  readonly #pluginsByWrite: WriteKindCache<MatchingPlugins>;
   readonly #names: readonly string[];
   readonly #podSecurity: AdmissionPlugin | undefined;
 
@@ -38,8 +38,10 @@ export class AdmissionChain {
       const all = [...plugins, ROLE_ESCALATION, BINDING_ESCALATION];
       const concerned = all.filter((plugin) => handles(plugin, write));
       return {
-        admitting: concerned.filter((plugin) => "admit" in plugin) as Concerned["admitting"],
-        validating: concerned.filter((plugin) => "validate" in plugin) as Concerned["validating"],
+        admitting: concerned.filter((plugin) => "admit" in plugin) as MatchingPlugins["admitting"],
+        validating: concerned.filter(
+          (plugin) => "validate" in plugin,
+        ) as MatchingPlugins["validating"],
       };
     });
   }

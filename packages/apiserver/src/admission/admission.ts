@@ -76,7 +76,7 @@ export interface AdmissionPlugin {
   validate?(request: AdmissionRequest, reader: AdmissionReader): void | Promise<void>;
 }
 
-export interface Recalled<T extends KubeObject> extends StorageCondition {
+export interface CachedLookup<T extends KubeObject> extends StorageCondition {
   /** Undefined if the object does not exist. */
   readonly object: T | undefined;
 }
@@ -99,7 +99,7 @@ export interface AdmissionReader {
   getCachedWithVersion<T extends KubeObject>(
     resource: Resource<T>,
     key: ObjectKey,
-  ): Promise<Recalled<T> | undefined>;
+  ): Promise<CachedLookup<T> | undefined>;
   /** Lists a resource or a namespace from the cache. Very recent writes may be missing. */
   list<T extends KubeObject>(
     resource: Resource<T>,

@@ -59,7 +59,7 @@ function signerOf(object: KubeObject | undefined): string {
   return (object as CertificateSigningRequest | undefined)?.spec?.signerName ?? ""; // The object may also be a trust bundle.
 }
 
-interface UseOfSigner {
+interface SignerUse {
   readonly verb: string;
   readonly signer: string;
 }
@@ -67,7 +67,7 @@ interface UseOfSigner {
 /** Whether the user has the right for this signer, or for all signers of its domain (`kubernetes.io/*`). */
 async function mayUseSigner(
   { context: { user } }: AdmissionRequest,
-  { verb, signer }: UseOfSigner,
+  { verb, signer }: SignerUse,
   { authorizer }: AdmissionReader,
 ): Promise<boolean> {
   const [domain = ""] = signer.split("/");

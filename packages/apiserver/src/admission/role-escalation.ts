@@ -91,7 +91,7 @@ function withoutOwners({ metadata, ...rest }: KubeObject): unknown {
   return { ...rest, metadata: { ...kept, resourceVersion: undefined } };
 }
 
-interface AskedRight {
+interface RequiredPermission {
   /** Empty for a new role, because rules with `resourceNames` do not apply to a create. */
   readonly name: string;
   readonly request: AdmissionRequest;
@@ -101,7 +101,7 @@ interface AskedRight {
 async function isAllowed(
   verb: "bind" | "escalate",
   resource: string,
-  { name, request: { context, object }, reader }: AskedRight,
+  { name, request: { context, object }, reader }: RequiredPermission,
 ): Promise<boolean> {
   const { namespace } = object.metadata;
   const attributes = { verb, group: RBAC, resource, namespace, name };

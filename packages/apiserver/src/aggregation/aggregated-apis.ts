@@ -49,7 +49,7 @@ const FAILURES = {
 };
 
 /** Data about one aggregated API. */
-interface Found {
+interface AggregatedApiState {
   api: RemoteApi;
   discovery: RemoteVersion | undefined;
   openApi: RemoteOpenApi | undefined;
@@ -68,7 +68,7 @@ export class AggregatedApis {
   readonly #dependencies: AggregationDependencies;
   readonly #services: Informer<APIService>;
   /** APIs by `version.group`. */
-  readonly #found = new Map<string, Found>();
+  readonly #found = new Map<string, AggregatedApiState>();
   readonly #listeners = new Set<() => void>();
   readonly #tasks: TaskGroup;
 
@@ -180,7 +180,7 @@ export class AggregatedApis {
     if (known || api) this.#notify();
   }
 
-  async #monitorAvailability(found: Found): Promise<void> {
+  async #monitorAvailability(found: AggregatedApiState): Promise<void> {
     const { clock } = this.#dependencies;
     const { signal } = found.end;
     const backoff = new Backoff(RETRY);
@@ -199,7 +199,7 @@ export class AggregatedApis {
   }
 
   /** Resolves with whether the server answers. Its documents are loaded before it is reported as available. */
-  async #checkAvailability(found: Found): Promise<boolean> {
+  async #checkAvailability(found: AggregatedApiState): Promise<boolean> {
     const { api, end } = found;
     const availability = await checkAvailability(api, this.#dependencies);
     const isReached = availability.status === "True";
@@ -216,7 +216,7 @@ export class AggregatedApis {
     return isReached;
   }
 
-  async #read(found: Found): Promise<void> {
+  async #read(found: AggregatedApiState): Promise<void> {
     const { api } = found;
     const { remote, logger } = this.#dependencies;
     const { group, version } = api;

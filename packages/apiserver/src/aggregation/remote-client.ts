@@ -21,7 +21,7 @@ export interface RemoteRequest {
 }
 
 /** A request whose body and response are buffered, not streamed. */
-export interface WholeRequest {
+export interface BufferedRequest {
   /** Default: GET. */
   readonly method?: string;
   readonly path: string;
@@ -81,7 +81,7 @@ export class RemoteClient {
   /** Rejects if there is no complete response within the timeout. */
   async ask(
     api: RemoteApi,
-    { method = "GET", path, accept, body }: WholeRequest,
+    { method = "GET", path, accept, body }: BufferedRequest,
     user: User = AGGREGATOR,
   ): Promise<RemoteAnswer> {
     const content = body === undefined ? undefined : writeJson(body);

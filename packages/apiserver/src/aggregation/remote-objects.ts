@@ -12,10 +12,10 @@ import { queryText, resourcePath } from "@sagong/client/rest";
 import type { RemoteObjects } from "../registry/other-servers.js";
 import type { AggregatedApis } from "./aggregated-apis.js";
 import type { RemoteApi } from "./remote-api.js";
-import type { RemoteAnswer, RemoteClient, WholeRequest } from "./remote-client.js";
+import type { RemoteAnswer, RemoteClient, BufferedRequest } from "./remote-client.js";
 
 export function remoteObjects(apis: AggregatedApis, remote: RemoteClient): RemoteObjects {
-  const ask = (api: RemoteApi, request: WholeRequest, user: User): Promise<unknown> =>
+  const ask = (api: RemoteApi, request: BufferedRequest, user: User): Promise<unknown> =>
     remote.ask(api, request, user).then(contentOf, (error: unknown) => {
       throw new ApiError("ServiceUnavailable", errorText(error));
     });
@@ -75,7 +75,7 @@ function listOf(answer: unknown): ObjectList<KubeObject> {
 }
 
 /** A resource in another server's discovery (apidiscovery.k8s.io/v2 APIResourceDiscovery). */
-interface Described {
+interface DiscoveredResource {
   readonly resource?: string;
   readonly responseKind?: { readonly kind?: string };
   readonly scope?: string;
@@ -94,7 +94,12 @@ function deletableResources(versions: readonly RemoteVersion[]): OtherResources 
     const place = `${group}/${version}`;
     if (freshness === "Stale") failures[place] = `stale GroupVersion discovery: ${place}`;
     else
-      for (const { resource = "", responseKind, scope, verbs = [] } of all as readonly Described[])
+      for (const {
+        resource = "",
+        responseKind,
+        scope,
+        verbs = [],
+      } of all as readonly DiscoveredResource[])
         if (verbs.includes("list") && verbs.includes("delete"))
           resources.push({
             group,

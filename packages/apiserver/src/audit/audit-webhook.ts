@@ -15,7 +15,7 @@ import { postToWebhook } from "../webhook/post-to-webhook.js";
 import { type AuditSink, createLostEventCounter } from "./audit-trail.js";
 
 export interface AuditWebhookSettings {
-  /** `server` contains the complete URL of the webhook. */
+  /** Kubeconfig of the webhook. Its server address is the complete URL, including the path. */
   readonly server: Kubeconfig;
   readonly bufferSize: number;
   readonly maxBatchSize: number;

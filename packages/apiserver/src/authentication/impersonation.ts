@@ -44,7 +44,7 @@ export function impersonate(
   return other && authorizeImpersonation(sender, other, context());
 }
 
-interface Other {
+interface ImpersonatedUser {
   readonly name: string;
   /** Groups in the headers. A service account also gets its own groups. */
   readonly groups: readonly string[];
@@ -52,7 +52,7 @@ interface Other {
   readonly extra: Readonly<Record<string, readonly string[]>>;
 }
 
-function parseImpersonation(headers: Headers): Other | undefined {
+function parseImpersonation(headers: Headers): ImpersonatedUser | undefined {
   // A fast check, because hardly any request uses impersonation.
   if (!Object.keys(headers).some((header) => header.startsWith("impersonate-"))) return undefined;
   const textOf = (header: string): string => headerText(headers[header] ?? "");
@@ -74,10 +74,11 @@ function parseImpersonation(headers: Headers): Other | undefined {
 
 interface Mode {
   readonly name: string;
-  readonly isFor: (other: Other, sender: User) => boolean;
+  readonly isFor: (other: ImpersonatedUser, sender: User) => boolean;
 }
 
-const isNode = (other: Other): boolean => hasOnlyName(other) && nodeOf(other.name) !== undefined;
+const isNode = (other: ImpersonatedUser): boolean =>
+  hasOnlyName(other) && nodeOf(other.name) !== undefined;
 
 /** Constrained modes, the narrowest first. */
 const MODES: readonly Mode[] = [
@@ -99,7 +100,7 @@ const MODES: readonly Mode[] = [
 /** Like kube-apiserver, reports the denial of the first mode that applies to the user. */
 async function authorizeImpersonation(
   sender: User,
-  other: Other,
+  other: ImpersonatedUser,
   { authorizer, attributes }: ImpersonationContext,
 ): Promise<Impersonation> {
   let refusal: ApiError | undefined;
@@ -143,7 +144,10 @@ const NEVER: Authorizer = {
  * Finds values that constrained impersonation never allows: the admin group, empty values and
  * invalid keys.
  */
-function findForbiddenValues({ groups, extra }: Other, verb: string): readonly AccessAttributes[] {
+function findForbiddenValues(
+  { groups, extra }: ImpersonatedUser,
+  verb: string,
+): readonly AccessAttributes[] {
   const common = { verb, group: IDENTITY_GROUP };
   return [
     ...groups
@@ -162,7 +166,10 @@ function isExtraKey(key: string): boolean {
   return dnsSubdomainError(domain) === undefined && isPath;
 }
 
-function userOf({ name, uid, groups: given, extra }: Other, isConstrained: boolean): User {
+function userOf(
+  { name, uid, groups: given, extra }: ImpersonatedUser,
+  isConstrained: boolean,
+): User {
   const groups = given.length > 0 ? given : ownGroups(name, isConstrained);
   const isToldApart = groups.includes(KNOWN) || groups.includes(UNKNOWN);
   const membership = name === "system:anonymous" ? UNKNOWN : KNOWN;
@@ -174,7 +181,10 @@ function userOf({ name, uid, groups: given, extra }: Other, isConstrained: boole
   };
 }
 
-function accessTo({ name, groups, uid, extra }: Other, verb: string): readonly AccessAttributes[] {
+function accessTo(
+  { name, groups, uid, extra }: ImpersonatedUser,
+  verb: string,
+): readonly AccessAttributes[] {
   const isConstrained = verb !== LEGACY;
   const group = isConstrained ? IDENTITY_GROUP : "";
   return [
@@ -208,7 +218,7 @@ function ownGroups(name: string, isConstrained: boolean): readonly string[] {
   return isConstrained && nodeOf(name) !== undefined ? ["system:nodes"] : [];
 }
 
-function hasOnlyName({ groups, uid, extra }: Other): boolean {
+function hasOnlyName({ groups, uid, extra }: ImpersonatedUser): boolean {
   return groups.length === 0 && uid === undefined && Object.keys(extra).length === 0;
 }
 

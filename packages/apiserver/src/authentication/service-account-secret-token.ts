@@ -13,7 +13,7 @@ import type { ObjectClient } from "@sagong/client";
 import type { SecretTokenClaims } from "@sagong/client/pki";
 import { AuthenticationError } from "./authenticator.js";
 
-export interface SecretTokenPlace {
+export interface SecretTokenDependencies {
   readonly client: ObjectClient;
   /** Whether the secret and the account must exist. False with `--service-account-lookup=false`. */
   readonly looksUp: boolean;
@@ -33,7 +33,7 @@ export function dayText(wallMs: number): string {
 export async function authenticateSecretToken(
   token: string,
   claims: SecretTokenClaims,
-  place: SecretTokenPlace,
+  place: SecretTokenDependencies,
 ): Promise<User> {
   const { client, looksUp } = place;
   const namespace = claims["kubernetes.io/serviceaccount/namespace"];
@@ -62,7 +62,7 @@ export async function authenticateSecretToken(
 /** Writes the day into the secret, once a day. A token stays valid if that fails. */
 async function recordLastUse(
   secret: Secret,
-  { client, clock, logger }: SecretTokenPlace,
+  { client, clock, logger }: SecretTokenDependencies,
 ): Promise<void> {
   const { metadata } = secret;
   const today = dayText(clock.wallMs());

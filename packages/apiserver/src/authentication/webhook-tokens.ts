@@ -18,7 +18,7 @@ export interface WebhookTokensOptions {
   readonly apiAudiences: readonly string[];
 }
 
-interface Kept {
+interface CachedReview {
   readonly answer: Promise<TokenUser | undefined>;
   readonly endMs: number;
 }
@@ -29,7 +29,7 @@ export class WebhookTokens implements TokenAuthenticator {
   readonly #options: WebhookTokensOptions;
   readonly #clock: Clock;
   /** Cached answers by the hash of token and audiences, oldest first. */
-  readonly #cache = new Map<string, Kept>();
+  readonly #cache = new Map<string, CachedReview>();
 
   constructor(options: WebhookTokensOptions, { clock }: { readonly clock: Clock }) {
     this.#options = options;

@@ -1,7 +1,7 @@
 // CEL conditions for authorization webhooks. Loaded only if a webhook has some.
 import {
   compileCondition,
-  type Compiled,
+  type CompiledExpression,
   DYN,
   extend,
   jsonValue,
@@ -23,7 +23,7 @@ export type RequestConditions = (request: SubjectAccessReviewSpec) => boolean;
 /** Throws `AuthorizationSettingsError`. */
 export function compileRequestConditions(texts: readonly string[]): RequestConditions {
   const environment = extend(kubernetesEnvironment(), { variables: { request: { type: DYN } } });
-  const compiled = texts.map((text, i): Exclude<Compiled, { error: string }> => {
+  const compiled = texts.map((text, i): Exclude<CompiledExpression, { error: string }> => {
     const one = compileCondition(text, { environment, maxCost: MAX_COST });
     if (!("error" in one)) return one;
     const where = `matchConditions[${i}].expression`;

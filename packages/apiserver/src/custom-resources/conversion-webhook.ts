@@ -48,14 +48,14 @@ export function convertByWebhook(
   };
 }
 
-interface Wanted {
+interface ConversionRequest {
   readonly objects: readonly KubeObject[];
   readonly apiVersion: string;
 }
 
 async function sendConversionReview(
   { clientConfig = {}, conversionReviewVersions }: WebhookConversion,
-  { objects, apiVersion }: Wanted,
+  { objects, apiVersion }: ConversionRequest,
   { webhooks, newUid }: ConversionWebhookDependencies,
 ): Promise<readonly KubeObject[]> {
   const version = conversionReviewVersions.find((one) => REVIEW_VERSIONS.includes(one)) ?? "v1";

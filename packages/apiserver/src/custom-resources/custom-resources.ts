@@ -19,7 +19,7 @@ import {
   type KindDefinition,
   prepareSchemaChecks,
   withConditions,
-  type WithParts,
+  type WithSpecAndStatus,
 } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import type { ServerSchema } from "@sagong/api/schema";
@@ -201,7 +201,7 @@ function isServed(definition: CustomResourceDefinition): boolean {
  * Resolves with the number of objects that still exist. Rejects with `ApiError`.
  */
 async function deleteInstances(
-  kind: KindDefinition<WithParts>,
+  kind: KindDefinition<WithSpecAndStatus>,
   { registry, storage }: { readonly registry: Registry; readonly storage: Storage },
 ): Promise<number> {
   // Reads the stored versions, because no conversion is needed.

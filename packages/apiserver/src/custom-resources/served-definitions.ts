@@ -8,7 +8,7 @@ import type {
   CustomResourceDefinition,
   CustomResourceDefinitionVersion,
 } from "@sagong/api/gen/apiextensions-v1";
-import { isConditionTrue, type KindDefinition, type WithParts } from "@sagong/api/kinds";
+import { isConditionTrue, type KindDefinition, type WithSpecAndStatus } from "@sagong/api/kinds";
 import type { ServerSchema } from "@sagong/api/schema";
 import { compileCustomSchema, type JSONSchemaProps } from "@sagong/api/structural";
 import { type ConversionWebhookDependencies, convertByWebhook } from "./conversion-webhook.js";
@@ -25,26 +25,26 @@ export interface ServedDefinitionsDependencies extends ConversionWebhookDependen
   readonly schema: ServerSchema;
 }
 
-interface Served {
+interface ServedEntry {
   /** The latest version of the definition, which may be terminating. */
   definition: Stored<CustomResourceDefinition>;
-  readonly kinds: readonly KindDefinition<WithParts>[];
+  readonly kinds: readonly KindDefinition<WithSpecAndStatus>[];
   /** The storage version of the kind, which is not necessarily served. */
-  readonly stored: KindDefinition<WithParts>;
+  readonly stored: KindDefinition<WithSpecAndStatus>;
   readonly forgetTypes: () => void;
 }
 
 export class ServedDefinitions {
   readonly #dependencies: ServedDefinitionsDependencies;
   /** Served definitions by name. */
-  readonly #served = new Map<string, Served>();
+  readonly #served = new Map<string, ServedEntry>();
 
   constructor(dependencies: ServedDefinitionsDependencies) {
     this.#dependencies = dependencies;
   }
 
   /** The kind in its storage version; undefined if the definition is not served. */
-  storedKind(name: string): KindDefinition<WithParts> | undefined {
+  storedKind(name: string): KindDefinition<WithSpecAndStatus> | undefined {
     return this.#served.get(name)?.stored;
   }
 
@@ -88,7 +88,7 @@ export class ServedDefinitions {
     return convertByWebhook(definition, webhook, this.#dependencies);
   }
 
-  #buildServed(definition: Stored<CustomResourceDefinition>): Served {
+  #buildServed(definition: Stored<CustomResourceDefinition>): ServedEntry {
     const { schema } = this.#dependencies;
     const { versions } = definition.spec;
     const convert = this.#converterOf(definition);
@@ -142,6 +142,9 @@ function isSameKind(a: CustomResourceDefinition, b: CustomResourceDefinition): b
   return equalTrees(a.spec, b.spec) && equalTrees(a.status?.acceptedNames, b.status?.acceptedNames);
 }
 
-function isSameResource(a: KindDefinition<WithParts>, b: KindDefinition<WithParts>): boolean {
+function isSameResource(
+  a: KindDefinition<WithSpecAndStatus>,
+  b: KindDefinition<WithSpecAndStatus>,
+): boolean {
   return a.group === b.group && a.version === b.version && a.resource === b.resource;
 }

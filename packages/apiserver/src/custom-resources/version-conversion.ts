@@ -26,7 +26,7 @@ export type Convert = (
 export const relabel: Convert = (objects, apiVersion) =>
   Promise.resolve(objects.map((object) => ({ ...object, apiVersion })));
 
-export interface OneDefinition {
+export interface DefinitionVersions {
   readonly stored: VersionForm;
   readonly convert: Convert;
   /** The kinds of all versions. */
@@ -36,7 +36,7 @@ export interface OneDefinition {
 /** Conversions between the version `own` and the storage version `stored`. */
 export function versionConversion(
   own: VersionForm,
-  { stored, convert, kinds }: OneDefinition,
+  { stored, convert, kinds }: DefinitionVersions,
 ): StoredVersions {
   return {
     apiVersion: stored.apiVersion,

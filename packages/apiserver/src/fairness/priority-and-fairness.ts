@@ -9,7 +9,7 @@ import type { Clock, MetricsRegistry } from "@sagong/base";
 import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.js";
 import { FairnessMetrics } from "./fairness-metrics.js";
 import { canMatchUser, distinguisherOf, type FlowRequest, inOrder, isAbout } from "./flow-rules.js";
-import { PriorityLevel, type Refusal, type Waiting } from "./priority-level.js";
+import { PriorityLevel, type Refusal, type QueuedRequest } from "./priority-level.js";
 
 export interface PriorityAndFairnessDependencies {
   readonly clock: Clock;
@@ -97,7 +97,7 @@ export class PriorityAndFairness {
     const signal = signalOf();
     const arrivedMs = clock.monotonicMs();
     return new Promise((resolve, reject) => {
-      const waiting: Waiting = {
+      const waiting: QueuedRequest = {
         flowSchema: schema.metadata.name ?? "",
         distinguisher: distinguisherOf(schema, request),
         seats,
@@ -206,11 +206,11 @@ export class PriorityAndFairness {
   }
 }
 
-interface Named {
+interface WithMetadata {
   readonly metadata: { readonly name?: string | undefined };
 }
 
-function withMandatory<T extends Named>(
+function withMandatory<T extends WithMetadata>(
   stored: readonly T[],
   defaults: readonly T[],
 ): readonly T[] {
@@ -222,6 +222,6 @@ function withMandatory<T extends Named>(
   return [...stored, ...missing];
 }
 
-function nameOf({ metadata: { name = "" } }: Named): string {
+function nameOf({ metadata: { name = "" } }: WithMetadata): string {
   return name;
 }

@@ -10,7 +10,7 @@
 import type { PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
 import { handOf } from "./shuffle-sharding.js";
 
-export interface Waiting {
+export interface QueuedRequest {
   readonly flowSchema: string;
   readonly distinguisher: string;
   readonly seats: number;
@@ -19,7 +19,7 @@ export interface Waiting {
 }
 
 interface Queue {
-  readonly requests: Waiting[];
+  readonly requests: QueuedRequest[];
   /**
    * Number of seats that this queue has received. A queue that starts waiting begins at the count
    * of the other queues.
@@ -74,12 +74,12 @@ export class PriorityLevel {
     return percent === undefined ? Infinity : Math.round((this.nominalSeats * percent) / 100);
   }
 
-  get queues(): readonly { readonly requests: readonly Waiting[] }[] {
+  get queues(): readonly { readonly requests: readonly QueuedRequest[] }[] {
     return this.#queues;
   }
 
   /** Adds the request to the shortest queue of its flow's hand. */
-  enqueue(request: Waiting): Refusal | undefined {
+  enqueue(request: QueuedRequest): Refusal | undefined {
     const queuing = this.configuration.spec?.limited?.limitResponse?.queuing;
     if (!queuing) return "concurrency-limit";
     const { queues = 64, handSize = 8, queueLengthLimit = 50 } = queuing;
@@ -99,11 +99,11 @@ export class PriorityLevel {
   }
 
   /** The next request to start, without removing it. */
-  peek(): Waiting | undefined {
+  peek(): QueuedRequest | undefined {
     return this.#nextQueue()?.requests[0];
   }
 
-  takeNext(): Waiting | undefined {
+  takeNext(): QueuedRequest | undefined {
     const queue = this.#nextQueue();
     const request = queue?.requests.shift();
     if (!queue || !request) return undefined;
@@ -114,7 +114,7 @@ export class PriorityLevel {
   }
 
   /** Returns false if the request is no longer waiting. */
-  forget(request: Waiting): boolean {
+  forget(request: QueuedRequest): boolean {
     for (const { requests } of this.#queues) {
       const at = requests.indexOf(request);
       if (at < 0) continue;

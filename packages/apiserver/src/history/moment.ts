@@ -2,10 +2,10 @@
 import { badRequest } from "@sagong/api";
 import { parsePeriodMs } from "@sagong/base";
 
-export type AskedMoment = { readonly revision: number } | { readonly ms: number };
+export type RequestedMoment = { readonly revision: number } | { readonly ms: number };
 
 /** Parses a moment in the past. Throws `ApiError` BadRequest. */
-export function parseMoment(text: string, nowMs: number): AskedMoment {
+export function parseMoment(text: string, nowMs: number): RequestedMoment {
   if (/^\d+$/.test(text)) {
     const revision = Number(text);
     if (revision > 0 && Number.isSafeInteger(revision)) return { revision };

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
-import { Turns } from "./turns.js";
+import { TurnScheduler } from "./turns.js";
 
 /** Runs requests whose steps take the given times. Returns the steps, with `|` for each turn of the event loop. */
 async function run(
@@ -9,7 +9,10 @@ async function run(
   cpuShare = 1,
 ): Promise<string> {
   let [nowMs, log, isDone] = [0, "", false];
-  const { pause } = new Turns({ ...realClock(), monotonicMs: () => nowMs }, () => nowMs * cpuShare);
+  const { pause } = new TurnScheduler(
+    { ...realClock(), monotonicMs: () => nowMs },
+    () => nowMs * cpuShare,
+  );
   const mark = (): void => {
     log += "|";
     if (!isDone) setImmediate(mark);

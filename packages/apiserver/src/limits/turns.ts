@@ -22,7 +22,7 @@ const SLICE_MS = 10;
 const LONG_STEP_MS = 30;
 const REST_SHARE = 0.1;
 
-export class Turns {
+export class TurnScheduler {
   readonly #clock: Pick<Clock, "monotonicMs" | "schedule">;
   readonly #cpuMs: () => number;
   /** Paused callers, first in, first out. The in-flight request limits bound their number. */

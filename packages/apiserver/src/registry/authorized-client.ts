@@ -28,7 +28,7 @@ import type {
   WriteOptions,
 } from "@sagong/client";
 
-type Asked = Pick<AccessAttributes, "name" | "namespace"> & {
+type AccessTarget = Pick<AccessAttributes, "name" | "namespace"> & {
   readonly subresource?: string | undefined;
   readonly fieldSelector?: string | undefined;
   readonly labelSelector?: string | undefined;
@@ -146,7 +146,7 @@ export class AuthorizedClient implements ObjectClient {
     return this.#client.close();
   }
 
-  #authorize(verb: string, asked: Resource, about: Asked): void | Promise<void> {
+  #authorize(verb: string, asked: Resource, about: AccessTarget): void | Promise<void> {
     const { user, authorizer, catalogue } = this.#dependencies;
     const { group, version, resource } = asked;
     const { subresource, namespace, ...rest } = about;
@@ -164,7 +164,11 @@ export class AuthorizedClient implements ObjectClient {
   }
 }
 
-function selectionAttributes({ namespace, fieldSelector = "", labelSelector }: ListOptions): Asked {
+function selectionAttributes({
+  namespace,
+  fieldSelector = "",
+  labelSelector,
+}: ListOptions): AccessTarget {
   const name = requiredValueOf(fieldSelector, "metadata.name");
   return { namespace, name, fieldSelector, labelSelector };
 }

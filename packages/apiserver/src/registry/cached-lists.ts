@@ -7,7 +7,7 @@ import type { KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { WatchCache } from "../storage/watch-cache.js";
 
-interface SteadyList {
+interface CachedList {
   readonly cache: WatchCache;
   readonly lastChange: number;
   readonly items: readonly KubeObject[];
@@ -15,7 +15,7 @@ interface SteadyList {
 
 export class CachedLists {
   readonly #cacheOf: (kind: KindDefinition) => WatchCache;
-  readonly #lists = new WeakMap<KindDefinition, SteadyList>();
+  readonly #lists = new WeakMap<KindDefinition, CachedList>();
 
   constructor(cacheOf: (kind: KindDefinition) => WatchCache) {
     this.#cacheOf = cacheOf;

@@ -6,7 +6,7 @@ import { qualifiedResource, type ResourceCatalogue } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
-import { type Counted, counterOf, quotaStatus } from "@sagong/api/quota";
+import { type CountedObjects, counterOf, quotaStatus } from "@sagong/api/quota";
 import type { Clock } from "@sagong/base";
 import { resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
@@ -31,7 +31,7 @@ export async function countPendingQuota(
   if (!names.some((name) => counterOf(written)?.counts(name))) return quota;
   // A resource may be served in several versions.
   const kinds = new Map(catalogue.all.map((kind) => [qualifiedResource(kind), kind]));
-  const counted: Counted[] = [];
+  const counted: CountedObjects[] = [];
   for (const kind of kinds.values()) {
     const counter = counterOf(kind);
     if (isReview(kind) || !kind.namespaced || !counter) continue;

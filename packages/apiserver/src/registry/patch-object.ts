@@ -7,7 +7,7 @@ import {
   type WholeFloats,
   writeJson,
 } from "@sagong/api/codec";
-import { type ExpectedKind, inspectObject, type ReadObject } from "@sagong/api/kinds";
+import { type ExpectedKind, inspectObject, type DecodedObject } from "@sagong/api/kinds";
 import {
   findWholeFloats,
   jsonPatchInSteps,
@@ -40,7 +40,7 @@ export function* patchObject(
   before: KubeObject,
   { type, patch, wholeFloats, errors }: ObjectPatch,
   options: PatchOptions,
-): Steps<ReadObject> {
+): Steps<DecodedObject> {
   const { value: patched, ...floats } = yield* applyPatch(
     before,
     { type, patch, wholeFloats },
@@ -81,7 +81,7 @@ function withoutManagedFields(tree: unknown): unknown {
   return { ...tree, metadata };
 }
 
-interface Patched {
+interface PatchResult {
   readonly value: unknown;
   /** Whole numbers of the patch that are written as floats, by their path in the result. */
   readonly wholeFloats?: WholeFloats;
@@ -91,7 +91,7 @@ function* applyPatch(
   document: KubeObject,
   { type, patch, wholeFloats = new Map() }: Omit<ObjectPatch, "errors">,
   { schema, expected }: PatchOptions,
-): Steps<Patched> {
+): Steps<PatchResult> {
   switch (type) {
     case "json":
       if (wholeFloats.size === 0) return { value: yield* jsonPatchInSteps(document, patch) };

@@ -34,7 +34,7 @@ export interface QuotaChargesDependencies extends CountDependencies {
 export type ChargedWrite = (beside: readonly StorageChange[]) => Promise<KubeObject | undefined>;
 
 /** The queue of a namespace. Its writes run one after the other, so that they do not conflict with each other. */
-interface Line {
+interface NamespaceQueue {
   last: Promise<unknown>;
   /** Quotas by uid, in the state after the last write of this queue. The cache may not show them yet. */
   readonly charged: Map<string | undefined, ResourceQuota>;
@@ -49,7 +49,7 @@ const MAX_ATTEMPTS = 20;
 
 export class QuotaCharges {
   readonly #dependencies: QuotaChargesDependencies;
-  readonly #queues = new Map<string, Line>();
+  readonly #queues = new Map<string, NamespaceQueue>();
 
   constructor(dependencies: QuotaChargesDependencies) {
     this.#dependencies = dependencies;
@@ -77,7 +77,7 @@ export class QuotaCharges {
   async #chargeAndWrite(
     request: AdmissionRequest,
     write: ChargedWrite,
-    { charged }: Line,
+    { charged }: NamespaceQueue,
   ): Promise<KubeObject | undefined> {
     const { namespace = "" } = request.object.metadata;
     let quotas: readonly ResourceQuota[] = (await this.#cachedQuotas(namespace)).map((quota) =>
@@ -131,14 +131,14 @@ function chargeOf(
   }
 }
 
-function pickNewerQuota(quota: ResourceQuota, charged: Line["charged"]): ResourceQuota {
+function pickNewerQuota(quota: ResourceQuota, charged: NamespaceQueue["charged"]): ResourceQuota {
   const own = charged.get(quota.metadata.uid);
   return own && versionOf(own) > versionOf(quota) ? own : quota;
 }
 
 /** Remembers the quotas. Their version is that of the object that was written with them. */
 function cacheQuotas(
-  known: Line["charged"],
+  known: NamespaceQueue["charged"],
   quotas: readonly ResourceQuota[],
   { metadata: { resourceVersion } }: KubeObject,
 ): void {

@@ -7,7 +7,7 @@ import { FieldTypeError, type Tree } from "@sagong/api/codec";
 import { inspectObject, type ObjectSource, type ReadOptions } from "@sagong/api/kinds";
 import { isRecord } from "@sagong/base";
 
-export interface ReadAppliedConfiguration {
+export interface DecodedApplyConfiguration {
   readonly config: KubeObject;
   /** The original body, including fields with null. */
   readonly sent: unknown;
@@ -20,7 +20,7 @@ export function readAppliedConfiguration(
   source: ObjectSource,
   key: ObjectKey,
   options: ReadOptions,
-): ReadAppliedConfiguration {
+): DecodedApplyConfiguration {
   const { tree, errors } = source;
   const { expected, fieldValidation } = options;
   if (!isRecord(tree)) throw badRequest("error decoding patch: the body is not an object");

@@ -85,7 +85,7 @@ export interface RegistryDependencies {
 
 const NONE: readonly never[] = [];
 /** A request to a subresource whose body is not an object of the kind. */
-export interface SentTo {
+export interface RequestTarget {
   readonly kind: KindDefinition;
   readonly key: ObjectKey;
   readonly context: WriteContext;
@@ -389,7 +389,7 @@ export class Registry {
    */
   async admitSubresourceBody(
     operation: "connect" | "create",
-    { kind, key, context }: SentTo,
+    { kind, key, context }: RequestTarget,
     object: KubeObject,
   ): Promise<KubeObject> {
     const { admission } = this.#writes;

@@ -1,7 +1,7 @@
 /** Server-side apply of a whole object, which is created if it does not exist, or of a subresource. */
 import { apiVersionOf, conflict, type KubeObject, methodNotAllowed } from "@sagong/api";
 import { timeText } from "@sagong/api/meta";
-import { type ReadAppliedConfiguration, patchTypeError } from "./read-applied-configuration.js";
+import { type DecodedApplyConfiguration, patchTypeError } from "./read-applied-configuration.js";
 import type { WriteTarget, Written } from "./write-object.js";
 import {
   authorizeCreate,
@@ -14,7 +14,7 @@ import {
 
 export async function serverSideApply(
   subject: WriteSubject,
-  { config, sent, warnings, force }: ReadAppliedConfiguration & { readonly force: boolean },
+  { config, sent, warnings, force }: DecodedApplyConfiguration & { readonly force: boolean },
   target: WriteTarget,
 ): Promise<Written> {
   const { registry, clock } = target;
@@ -25,7 +25,7 @@ export async function serverSideApply(
   if (isWhole) checkNameAndNamespace(subject, config);
   const nowText = timeText(clock.wallMs());
   const { resourceVersion, uid } = config.metadata;
-  /** The configuration of a subresource in the form of the whole object, without any other fields. */
+  // For a subresource, write the configuration into an empty object of the parent kind.
   const wholeConfig = isWhole ? config : access.write(NOTHING, config, { nowText });
   const errors = registry.ownership.duplicateItems(kind, context.subresource, wholeConfig);
   if (errors.length > 0) {

@@ -16,7 +16,7 @@ import {
   type ExpectedKind,
   isReview,
   type ObjectSource,
-  type ReadObject,
+  type DecodedObject,
   readObject,
 } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
@@ -73,7 +73,7 @@ export async function writeObject(request: WriteRequest, target: WriteTarget): P
   const { fieldValidation } = context;
   const options = { schema: target.schema, fieldValidation, expected: part.kind };
   const { pause } = target.registry;
-  const read = async (parse: Parse): Promise<ReadObject> => {
+  const read = async (parse: Parse): Promise<DecodedObject> => {
     const source = await parse(part.kind);
     await checkBodyLimits(source.tree, "the object", pause);
     return readObject(source, options);

@@ -17,7 +17,7 @@ import { requireAccess } from "@sagong/api/access";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { type KindDefinition, NODE, type PartAccess, type ReadObject } from "@sagong/api/kinds";
+import { type KindDefinition, NODE, type PartAccess, type DecodedObject } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import type { WriteContext } from "../admission/write-context.js";
 import { evictPod } from "./evict-pod.js";
@@ -34,7 +34,7 @@ export interface WriteSubject {
 
 export async function createWhole(
   subject: WriteSubject,
-  { object, warnings }: ReadObject,
+  { object, warnings }: DecodedObject,
   { registry }: WriteTarget,
 ): Promise<Written> {
   const { kind, context } = subject;
@@ -67,7 +67,7 @@ async function unattendedWarnings(
 /** POST to a subresource. Its body describes the operation. */
 export async function createSubresource(
   subject: WriteSubject,
-  { object: given, warnings }: ReadObject,
+  { object: given, warnings }: DecodedObject,
   target: WriteTarget,
 ): Promise<Written> {
   const { key, part } = subject;
@@ -99,7 +99,7 @@ async function issueToken(
 /** PUT. Some kinds can also be created by it. */
 export async function updatePart(
   subject: WriteSubject,
-  { object, warnings }: ReadObject,
+  { object, warnings }: DecodedObject,
   target: WriteTarget,
 ): Promise<Written> {
   const { kind, key, part, context } = subject;
@@ -163,7 +163,7 @@ export async function updateOrCreate(
 
 export async function patchPart(
   subject: WriteSubject,
-  apply: (part: KubeObject) => Promise<ReadObject>,
+  apply: (part: KubeObject) => Promise<DecodedObject>,
   target: WriteTarget,
 ): Promise<Written> {
   let warnings: readonly string[] = [];

@@ -40,7 +40,7 @@ export interface ServedDocument {
   readonly etag: string;
 }
 
-interface Rendered {
+interface RenderedDocument {
   readonly body: string | Uint8Array;
   readonly etag: string;
 }
@@ -79,7 +79,7 @@ const PATHS = [
 export class DiscoveryDocuments {
   readonly #options: DiscoveryDocumentsOptions;
   /** Rendered documents by path and format. They change only with the catalogue. */
-  readonly #rendered = new Map<string, Rendered>();
+  readonly #rendered = new Map<string, RenderedDocument>();
   readonly #unsubscribe: readonly (() => void)[];
 
   constructor(options: DiscoveryDocumentsOptions) {
@@ -215,7 +215,7 @@ export class DiscoveryDocuments {
     return { paths: Object.fromEntries([...entries, ...others]) };
   }
 
-  #openApi(path: string): Rendered {
+  #openApi(path: string): RenderedDocument {
     const resources = this.#typed;
     const { schema } = this.#options;
     return this.#render(openApiKey(path), () => {
@@ -230,7 +230,7 @@ export class DiscoveryDocuments {
     return { contentType: "application/json", ...rendered };
   }
 
-  #render(key: string, make: () => string | Uint8Array): Rendered {
+  #render(key: string, make: () => string | Uint8Array): RenderedDocument {
     const known = this.#rendered.get(key);
     if (known) return known;
     const body = make();

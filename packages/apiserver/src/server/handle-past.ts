@@ -26,7 +26,7 @@ import { fromStored } from "../storage/stored-form.js";
 import { buildAttributes } from "./authorize.js";
 import { historyParts, historyQuery } from "./history-answer.js";
 import { sendParts, sendText } from "./http-exchange.js";
-import type { AskedPast } from "./past-url.js";
+import type { HistoryRequest } from "./past-url.js";
 import {
   isOfObjects,
   keyOfCall,
@@ -43,7 +43,7 @@ const SHOWN_DELETIONS = 100;
 export async function handlePast(
   call: ResourceCall<ServedDefinition>,
   verb: Verb,
-  asked: AskedPast,
+  asked: HistoryRequest,
 ): Promise<void> {
   const { past } = call.server;
   if (!past) throw new ApiError("NotImplemented", "this server keeps no history");
@@ -104,7 +104,7 @@ function callAt(call: ResourceCall, ms: number): ResourceCall {
  * moment request this first.
  */
 export async function answerMoment(
-  asked: AskedPast,
+  asked: HistoryRequest,
   {
     past,
     ...exchange

@@ -22,7 +22,7 @@ import type { AcceptedForm } from "./content-negotiation.js";
 import type { Media, Parts, StreamMedia, Tree } from "./media/media.js";
 
 /** An object to send, from any source. */
-interface AnsweredObject {
+interface ResponseObject {
   /** The object with kind and apiVersion. */
   readonly object: KubeObject;
   /**
@@ -33,13 +33,13 @@ interface AnsweredObject {
 }
 
 /** The kind of a response: that of a resource, a subresource or a review. */
-export interface AnsweredKind extends ServedForm, Pick<KindDefinition, "custom"> {
+export interface ResponseKind extends ServedForm, Pick<KindDefinition, "custom"> {
   /** Undefined if the kind has no Table. */
   readonly columns?: KindDefinition["columns"];
 }
 
 export interface ObjectEncoderOptions {
-  readonly kind: AnsweredKind;
+  readonly kind: ResponseKind;
   readonly accepted: AcceptedForm;
   readonly media: Media;
   readonly table: Pick<TableOptions, "includeObject"> & {
@@ -143,13 +143,13 @@ export class ObjectEncoder {
     });
   }
 
-  #wrap(object: CachedObject | KubeObject): AnsweredObject {
+  #wrap(object: CachedObject | KubeObject): ResponseObject {
     return object instanceof CachedObject
       ? new ServedObject(this.#options.kind, object)
       : uncachedObject(object);
   }
 
-  #object(answered: AnsweredObject): Iterable<Uint8Array> {
+  #object(answered: ResponseObject): Iterable<Uint8Array> {
     if (!this.#isTable) return this.#options.media.object(this.#shownType, this.#body(answered));
     const { object } = answered;
     return this.#tableParts(tableOf([object], this.#tableOptions(object.metadata)));
@@ -164,7 +164,7 @@ export class ObjectEncoder {
     return media.object(this.#tableType, media.body(this.#tableType, shown));
   }
 
-  #body(answered: AnsweredObject): Uint8Array {
+  #body(answered: ResponseObject): Uint8Array {
     const { media } = this.#options;
     const type = this.#shownType;
     return answered.bytes(
@@ -192,7 +192,7 @@ export class ObjectEncoder {
    * Encodes a table row. Cells contain ages, so they are never cached. The object's metadata is
    * most of the row and is cached.
    */
-  #row(answered: AnsweredObject, options: TableOptions): Uint8Array {
+  #row(answered: ResponseObject, options: TableOptions): Uint8Array {
     const { media, accepted } = this.#options;
     const { includeObject, version } = options;
     if (media.bodyName !== "json" || includeObject !== "Metadata")
@@ -220,11 +220,11 @@ export class ObjectEncoder {
 }
 
 /** An object that is or could be in the watch cache. Its encoded bytes are reused for other clients. */
-class ServedObject implements AnsweredObject {
-  readonly #kind: AnsweredKind;
+class ServedObject implements ResponseObject {
+  readonly #kind: ResponseKind;
   readonly #cached: CachedObject;
 
-  constructor(kind: AnsweredKind, cached: CachedObject) {
+  constructor(kind: ResponseKind, cached: CachedObject) {
     this.#kind = kind;
     this.#cached = cached;
   }
@@ -238,7 +238,7 @@ class ServedObject implements AnsweredObject {
   }
 }
 
-function uncachedObject(object: KubeObject): AnsweredObject {
+function uncachedObject(object: KubeObject): ResponseObject {
   return { object, bytes: (_name, make) => make(object) };
 }
 

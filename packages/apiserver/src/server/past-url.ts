@@ -9,14 +9,14 @@ import { badRequest, notServed } from "@sagong/api";
 import { isUnlistedOwnPath, OWN_PATHS } from "./own-paths.js";
 import type { RequestUrl } from "./request-info.js";
 
-export type AskedPast =
+export type HistoryRequest =
   | { readonly kind: "at"; readonly when: string }
   /** All changes of an object, or all deletions of a resource. */
   | { readonly kind: "changes" };
 
 export interface PastUrl {
   /** The requested moment in the past, or undefined for the present. */
-  readonly past: AskedPast | undefined;
+  readonly past: HistoryRequest | undefined;
   /** The URL without the prefix for the past. */
   readonly url: RequestUrl;
 }

@@ -8,7 +8,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { POD } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import { requestAgent } from "@sagong/client/agent";
-import type { Answered, WantedStreams } from "@sagong/client/streaming";
+import type { UpgradeResponse, RequestedStreams } from "@sagong/client/streaming";
 import { protocolsWithoutToken } from "../authentication/bearer-tokens.js";
 import { sendText } from "./http-exchange.js";
 import { pipeConnections } from "./pipe-connections.js";
@@ -31,7 +31,7 @@ export async function connectPod(call: ResourceCall<ServedDefinition>): Promise<
   const command = info.subresource === "portforward" ? undefined : wantedStreams(url);
   const translation = spdyTranslation({ request, clock: server.clock, command }, address);
   const headers = translation?.headers ?? passedHeaders(request.headers);
-  let answered: Answered;
+  let answered: UpgradeResponse;
   try {
     const method = translation ? "POST" : request.method;
     answered = await requestAgent({ ...address, path, method, headers, signal }, server.nodeClient);
@@ -81,7 +81,7 @@ const STREAM_PARAMETERS = [
   ["tty", "tty"],
 ] as const;
 
-function wantedStreams({ searchParams }: RequestUrl): WantedStreams {
+function wantedStreams({ searchParams }: RequestUrl): RequestedStreams {
   const isAsked = (name: string): boolean => isTrue(searchParams.get(name)) ?? false;
   const tty = isAsked("tty");
   // A terminal has a single output stream.

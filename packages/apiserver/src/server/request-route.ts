@@ -5,7 +5,7 @@ import type { HttpRequest } from "@sagong/rpc";
 import type { Registry } from "../registry/registry.js";
 import type { RequestKind } from "./in-flight.js";
 import type { RequestLabels } from "./metrics/request-metrics.js";
-import { type AskedPast, parsePastUrl } from "./past-url.js";
+import { type HistoryRequest, parsePastUrl } from "./past-url.js";
 import {
   parseRequestPath,
   parseRequestUrl,
@@ -17,7 +17,7 @@ import {
 export interface RequestRoute {
   readonly url: RequestUrl;
   /** Undefined for the present state. */
-  readonly past: AskedPast | undefined;
+  readonly past: HistoryRequest | undefined;
   /** Undefined if the path does not belong to a resource. */
   readonly info: RequestInfo | undefined;
   /** Undefined if the resource is not served. */

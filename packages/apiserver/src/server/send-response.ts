@@ -17,7 +17,7 @@ import { sendParts } from "./http-exchange.js";
 import { JSON_MEDIA, PRETTY_JSON_MEDIA, YAML_MEDIA } from "./media/json-media.js";
 import type { Media, StreamMedia } from "./media/media.js";
 import { protobufMedia } from "./media/protobuf-media.js";
-import { type AnsweredKind, ObjectEncoder } from "./object-encoder.js";
+import { type ResponseKind, ObjectEncoder } from "./object-encoder.js";
 import { type Call, includeObjectOf, type ResourceCall } from "./resource-request.js";
 
 /** Throws `ApiError` NotAcceptable. */
@@ -40,7 +40,7 @@ export function negotiateForm(call: ResourceCall<ServedDefinition>, isWatch = fa
 function responseKind({
   resource,
   info: { subresource },
-}: ResourceCall<ServedDefinition>): AnsweredKind {
+}: ResourceCall<ServedDefinition>): ResponseKind {
   if (subresource === undefined) return resource;
   const part = resource.subresources.find(({ name }) => name === subresource);
   return part === undefined || part.kind === resource.kind ? resource : part;

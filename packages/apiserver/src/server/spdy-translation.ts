@@ -23,7 +23,7 @@ import {
   STREAM_MESSAGE_BYTES_MAX,
   TUNNEL_PROTOCOL,
   tunnelThrough,
-  type WantedStreams,
+  type RequestedStreams,
 } from "@sagong/client/streaming";
 import type { HttpRequest } from "@sagong/rpc";
 import type { WebSocket } from "ws";
@@ -41,7 +41,7 @@ export interface TranslatedRequest {
   readonly request: HttpRequest;
   readonly clock: Clock;
   /** The streams of the command. Undefined for port-forward. */
-  readonly command: WantedStreams | undefined;
+  readonly command: RequestedStreams | undefined;
 }
 
 const COMMAND_PROTOCOL = "v5.channel.k8s.io";
@@ -71,7 +71,7 @@ export function spdyTranslation(
 async function joinCommand(
   socket: WebSocket,
   kubelet: Duplex,
-  { wanted, clock }: { readonly wanted: WantedStreams; readonly clock: Clock },
+  { wanted, clock }: { readonly wanted: RequestedStreams; readonly clock: Clock },
 ): Promise<void> {
   const watch = new SessionWatch(clock);
   watch.start({ ping: () => socket.ping(), close: () => socket.close() });

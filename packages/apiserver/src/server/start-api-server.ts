@@ -13,7 +13,7 @@ import { openAudit } from "../audit/open-audit.js";
 import { openAuthentication } from "../authentication/open-authentication.js";
 import { CustomResources } from "../custom-resources/custom-resources.js";
 import { openFairness } from "../fairness/open-fairness.js";
-import { Turns } from "../limits/turns.js";
+import { TurnScheduler } from "../limits/turns.js";
 import { InProcessClient } from "../registry/in-process-client.js";
 import type { StartApiServerDependencies, StartApiServerOptions } from "./api-server-options.js";
 import { BootstrapObjects } from "./bootstrap-objects.js";
@@ -55,7 +55,7 @@ export async function startApiServer(
   const opened = new Closers();
   try {
     const metrics = new MetricsRegistry();
-    const { pause } = new Turns(dependencies.clock);
+    const { pause } = new TurnScheduler(dependencies.clock);
     const parts = { ...dependencies, newUid: randomUUID, metrics, opened, pause };
     return await openApiServer(options, parts);
   } catch (error) {

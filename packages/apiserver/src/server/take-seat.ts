@@ -7,7 +7,7 @@ import type { Registry } from "../registry/registry.js";
 import type { RequestRoute } from "./request-route.js";
 import type { RequestSignal } from "./request-signal.js";
 
-export interface SeatedRequest {
+export interface SeatContext {
   readonly method: string;
   readonly response: HttpResponse;
   readonly route: RequestRoute;
@@ -27,7 +27,7 @@ const REPEATED = { isRepeated: true } as const;
 export function takeSeat(
   fairness: PriorityAndFairness,
   registry: Registry,
-  { method, response, route, end, user }: SeatedRequest,
+  { method, response, route, end, user }: SeatContext,
 ): (() => void) | Promise<() => void> {
   const { url, info, verb = method.toLowerCase() } = route;
   const request = { user, verb, path: url.path, info };

@@ -41,14 +41,14 @@ import type { WriteBatcher } from "./write-batcher.js";
 const PAGE_KEYS = 10_000;
 
 /** State that several storages can share. Default: each storage has its own. */
-export interface SharedByWrites {
+export interface SharedWriteState {
   readonly batcher?: WriteBatcher;
   readonly leases?: LeaseManager;
 }
 
 export class KvStorage implements Storage {
   readonly #client: EtcdClient;
-  readonly #shared: SharedByWrites;
+  readonly #shared: SharedWriteState;
   readonly #codec: ObjectCodec;
   readonly #currentVersion: SingleFlight<number>;
   readonly #transactionBatcher = new TransactionBatcher<RequestOp, TxnResponse>(
@@ -59,7 +59,7 @@ export class KvStorage implements Storage {
 
   constructor(
     client: EtcdClient,
-    shared: SharedByWrites = {},
+    shared: SharedWriteState = {},
     codec: ObjectCodec = new ObjectCodec(),
   ) {
     this.#client = client;

@@ -16,16 +16,16 @@ const MAX_KEPT = 1_000;
  */
 const MAX_BYTES = 32 * 1024;
 
-interface Encoded {
+interface EncodedObject {
   readonly bytes: Uint8Array;
   readonly object: KubeObject;
 }
 
 export class OwnWriteCache {
-  readonly #kept = new BusyMap<string, Encoded>();
+  readonly #kept = new BusyMap<string, EncodedObject>();
 
   /** Remembers the object, which must be equal to the decoded bytes. */
-  put(key: string, encoded: Encoded): void {
+  put(key: string, encoded: EncodedObject): void {
     this.#kept.delete(key);
     if (encoded.bytes.length > MAX_BYTES) return;
     this.#kept.set(key, encoded);

@@ -25,7 +25,7 @@ type Send<Operation, Answer> = (
   operations: readonly Operation[],
 ) => Promise<Answer>;
 
-interface Waiting<Operation, Answer> {
+interface QueuedTransaction<Operation, Answer> {
   readonly transaction: SmallTransaction<Operation>;
   readonly resolve: (answer: Promise<Answer>) => void;
 }
@@ -33,7 +33,7 @@ interface Waiting<Operation, Answer> {
 interface Group<Operation, Answer> {
   /** Unique conditions. For example, objects of the same namespace share the one about the namespace. */
   readonly conditions: Map<string, StorageCondition>;
-  readonly members: Map<string, Waiting<Operation, Answer>>;
+  readonly members: Map<string, QueuedTransaction<Operation, Answer>>;
   bytes: number;
 }
 
@@ -44,7 +44,7 @@ const MAX_BYTES = 512 * 1024;
 
 export class TransactionBatcher<Operation, Answer extends JoinedAnswer> {
   readonly #send: Send<Operation, Answer>;
-  #waiting: Waiting<Operation, Answer>[] = [];
+  #waiting: QueuedTransaction<Operation, Answer>[] = [];
 
   constructor(send: Send<Operation, Answer>) {
     this.#send = send;
@@ -80,7 +80,7 @@ export class TransactionBatcher<Operation, Answer extends JoinedAnswer> {
 
 /** Groups transactions, because a transaction may write each key only once and has a maximum size. */
 function groupTransactions<Operation, Answer>(
-  waiting: readonly Waiting<Operation, Answer>[],
+  waiting: readonly QueuedTransaction<Operation, Answer>[],
 ): readonly Group<Operation, Answer>[] {
   const groups: Group<Operation, Answer>[] = [];
   const open = new Map<string, Group<Operation, Answer>>();

@@ -5,7 +5,7 @@
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { OutgoingAgent } from "@sagong/base/real";
 
-export interface HttpsQuestion extends Pick<
+export interface HttpsRequest extends Pick<
   RequestOptions,
   "ca" | "cert" | "key" | "rejectUnauthorized" | "servername"
 > {
@@ -15,7 +15,7 @@ export interface HttpsQuestion extends Pick<
   readonly timeoutMs?: number | undefined;
 }
 
-export interface HttpsAnswer {
+export interface HttpsResponse {
   readonly code: number;
   readonly body: Buffer;
 }
@@ -28,8 +28,8 @@ const agent = new OutgoingAgent();
 /** Rejects with the connection's error. A redirect is returned like any other response. */
 export function sendHttpsRequest(
   url: string,
-  { body, headers, timeoutMs = ANSWER_LIMIT_MS, ...tls }: HttpsQuestion = {},
-): Promise<HttpsAnswer> {
+  { body, headers, timeoutMs = ANSWER_LIMIT_MS, ...tls }: HttpsRequest = {},
+): Promise<HttpsResponse> {
   return new Promise((resolve, reject) => {
     const given = Object.fromEntries(
       Object.entries(tls).filter(([, value]) => value !== undefined),

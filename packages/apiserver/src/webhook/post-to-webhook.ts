@@ -1,5 +1,5 @@
 import type { Kubeconfig } from "@sagong/client/rest";
-import { type HttpsAnswer, sendHttpsRequest } from "./https-request.js";
+import { type HttpsResponse, sendHttpsRequest } from "./https-request.js";
 
 /**
  * Sends JSON to a webhook as its kubeconfig says. `server.server` is the complete URL. Rejects with
@@ -9,7 +9,7 @@ export function postToWebhook(
   { server, token, caData, certData, keyData, skipTlsVerify, tlsServerName }: Kubeconfig,
   body: string,
   timeoutMs?: number,
-): Promise<HttpsAnswer> {
+): Promise<HttpsResponse> {
   return sendHttpsRequest(server, {
     timeoutMs,
     body,

@@ -22,7 +22,7 @@ export interface WebhookClientDependencies {
   readonly connectToService: ConnectToService;
 }
 
-export interface WebhookQuestion {
+export interface WebhookRequest {
   /** Contains exactly one of `url` and `service`, which the API server has validated. */
   readonly client: WebhookClientConfig;
   /** The request body, which is sent as JSON. */
@@ -71,7 +71,7 @@ export class WebhookClient {
   }
 
   /** Resolves with the parsed response. Rejects with `WebhookError`. */
-  async ask({ client, body, timeoutMs }: WebhookQuestion): Promise<unknown> {
+  async ask({ client, body, timeoutMs }: WebhookRequest): Promise<unknown> {
     const { url, options } = this.#requestTarget(client, timeoutMs);
     const text = Buffer.from(writeJson(body));
     const end = new AbortController();

@@ -15,7 +15,7 @@ import { restoreMember, saveSnapshot, SnapshotContents, SnapshotFile } from "@sa
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { CustomResources } from "../../src/custom-resources/custom-resources.js";
 import type { History } from "../../src/history/history.js";
-import { Turns } from "../../src/limits/turns.js";
+import { TurnScheduler } from "../../src/limits/turns.js";
 import { InProcessClient } from "../../src/registry/in-process-client.js";
 import { ApiServer } from "../../src/server/api-server.js";
 import { Closers } from "../../src/server/parts/closers.js";
@@ -164,7 +164,7 @@ async function openServer({ name, link, clock, dir }: ServerSettings): Promise<T
   const opened = new Closers();
   const metrics = new MetricsRegistry();
   const random = seededRandom(1);
-  const { pause } = new Turns(clock);
+  const { pause } = new TurnScheduler(clock);
   const dependencies = {
     clock,
     random,

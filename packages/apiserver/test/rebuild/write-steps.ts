@@ -27,28 +27,28 @@ interface Write {
   readonly body?: unknown;
 }
 
-type WriteOf = (target: Target, random: Random) => Write;
+type WriteFactory = (target: Target, random: Random) => Write;
 
 /** Success, or a refusal because of the state: generated requests do not look at it first. */
 const EXPECTED_CODES = [200, 201, 202, 403, 404, 409, 422];
 /** Longer than the time for which an API server gives one lease to new events. */
 const LEASE_REUSE_MS = 120_000;
 
-export const create: WriteOf = (target, random) => ({
+export const create: WriteFactory = (target, random) => ({
   method: "POST",
   path: collectionPath(target.resource, target.namespace),
   body: newObject(target, random),
 });
-const update: WriteOf = (target, random) => ({
+const update: WriteFactory = (target, random) => ({
   method: "PUT",
   path: objectPath(target),
   body: newObject(target, random),
 });
-const remove: WriteOf = (target) => ({ method: "DELETE", path: objectPath(target) });
-const relabel: WriteOf = (target, random) => patch(target, { labels: newLabels(random) });
-const hold: WriteOf = (target) => patch(target, { finalizers: ["example.com/hold"] });
-const release: WriteOf = (target) => patch(target, { finalizers: null });
-const removeCollection: WriteOf = ({ resource, namespace }, random) => ({
+const remove: WriteFactory = (target) => ({ method: "DELETE", path: objectPath(target) });
+const relabel: WriteFactory = (target, random) => patch(target, { labels: newLabels(random) });
+const hold: WriteFactory = (target) => patch(target, { finalizers: ["example.com/hold"] });
+const release: WriteFactory = (target) => patch(target, { finalizers: null });
+const removeCollection: WriteFactory = ({ resource, namespace }, random) => ({
   method: "DELETE",
   path: `${collectionPath(resource, namespace)}${pick(random, ["", "?labelSelector=on=yes"])}`,
 });

@@ -9,7 +9,7 @@ import { loadKubeconfig } from "@sagong/client/rest";
 import type { Command as Program } from "commander";
 import { durationMs, readFlagValue, parseBooleanFlag, wholeNumber } from "../command-line.js";
 
-export interface GuardFlags {
+export interface ServerPolicyFlags {
   readonly auditPolicyFile?: AuditSettings["policy"];
   readonly auditLogPath?: string;
   readonly auditLogMaxsize: number;
@@ -28,7 +28,7 @@ export interface GuardFlags {
   readonly maxRequestsInflight: number;
 }
 
-export interface GuardSettings {
+export interface ServerPolicySettings {
   readonly audit: AuditSettings | undefined;
   readonly encryption: EncryptionSettings | undefined;
   readonly isFair: boolean;
@@ -131,7 +131,7 @@ export function addGuardFlags(program: Program): Program {
     );
 }
 
-export function guardSettings(flags: GuardFlags): GuardSettings {
+export function guardSettings(flags: ServerPolicyFlags): ServerPolicySettings {
   const { encryptionProviderConfig: file } = flags;
   const isReloaded = flags.encryptionProviderConfigAutomaticReload;
   return {
@@ -145,7 +145,7 @@ export function guardSettings(flags: GuardFlags): GuardSettings {
   };
 }
 
-function auditOf(flags: GuardFlags): AuditSettings | undefined {
+function auditOf(flags: ServerPolicyFlags): AuditSettings | undefined {
   const { auditPolicyFile: policy, auditLogPath: path, auditWebhookConfigFile: server } = flags;
   if (!policy && !path && !server) return undefined;
   const rotation = {

@@ -16,7 +16,7 @@ import type { Command as Program } from "commander";
 import { readFlagValue } from "../command-line.js";
 import {
   addGuardFlags,
-  type GuardFlags,
+  type ServerPolicyFlags,
   guardSettings,
 } from "./audit-fairness-encryption-flags.js";
 import {
@@ -26,7 +26,7 @@ import {
 } from "./authentication-flags.js";
 import { addAuthorizationFlags, authorizationOf } from "./authorization-flags.js";
 
-interface Flags extends GuardFlags {
+interface Flags extends ServerPolicyFlags {
   readonly enableAdmissionPlugins?: readonly string[];
   readonly disableAdmissionPlugins?: readonly string[];
   /** Configurations by plug-in name. */

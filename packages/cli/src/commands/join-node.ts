@@ -35,7 +35,7 @@ import {
   waitForRelease,
 } from "@sagong/orchestrator/parts";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
-import type { RunningDaemon, Surroundings } from "../daemon/run-daemon.js";
+import type { RunningDaemon, DaemonDependencies } from "../daemon/run-daemon.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { Io } from "../terminal.js";
@@ -50,7 +50,7 @@ export interface NodeFlags extends RuntimeFlags {
 }
 
 export interface NodeDependencies {
-  readonly around: Surroundings;
+  readonly around: DaemonDependencies;
   readonly io: Io;
 }
 

@@ -38,7 +38,7 @@ import {
   wholeNumber,
   wordList,
 } from "../command-line.js";
-import { type RunningDaemon, runDaemon, type Surroundings } from "../daemon/run-daemon.js";
+import { type RunningDaemon, runDaemon, type DaemonDependencies } from "../daemon/run-daemon.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { recordFlags } from "../flag-texts.js";
 import type { Io } from "../terminal.js";
@@ -213,7 +213,7 @@ function declareFlags(io: Io): Program {
 
 async function start(
   flags: Flags,
-  { flagTexts, ...surroundings }: Surroundings & { readonly flagTexts: FlagTexts },
+  { flagTexts, ...surroundings }: DaemonDependencies & { readonly flagTexts: FlagTexts },
   io: Io,
 ): Promise<RunningDaemon> {
   const eviction = evictionOf(flags);

@@ -43,7 +43,7 @@ import {
   transportOption,
   wholeNumber,
 } from "../command-line.js";
-import type { AwaitedConsole } from "../console/awaited-console.js";
+import type { OnDemandConsole } from "../console/on-demand-console.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
 import { OWN_ADDRESS, removeOwnAddress } from "../daemon/own-address.js";
 import { checkNamespaceFlags, checkPodNetworks, needsNamespace } from "../daemon/pod-networks.js";
@@ -178,7 +178,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       release(); // The detached process claims the folder for itself.
       return startDetached({ args: withoutRestore(args), dataDir }, context);
     }
-    let console: AwaitedConsole | undefined;
+    let console: OnDemandConsole | undefined;
     let releaseAddresses: (() => void) | undefined;
     try {
       releaseAddresses = await claimAddresses(dataDir, portOffset);
@@ -292,11 +292,11 @@ async function openConsoleLater(
   { kubeconfig }: ClusterLayout,
   portOffset: number,
   { io, progress }: CommandContext,
-): Promise<AwaitedConsole | undefined> {
+): Promise<OnDemandConsole | undefined> {
   if (!io.isTerminal) return undefined;
-  const { awaitConsole } = await import("../console/awaited-console.js");
+  const { listenForConsole } = await import("../console/on-demand-console.js");
   try {
-    return await awaitConsole({ portOffset, kubeconfig }, io);
+    return await listenForConsole({ portOffset, kubeconfig }, io);
   } catch (error) {
     progress.say(`There is no address for the web console: ${errorText(error)}`);
     return undefined;

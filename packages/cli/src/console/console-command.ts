@@ -11,7 +11,7 @@ import { unexpectedArgumentsError, CommandError } from "../objects/session/error
 import { option } from "../objects/session/kubectl-flags.js";
 import { type ConnectionFlags, objectCommand, type Session } from "../objects/session/session.js";
 import { type Command, EXIT_OK, type Io } from "../terminal.js";
-import { FIRST_CODE } from "./awaited-console.js";
+import { FIRST_CODE } from "./on-demand-console.js";
 import { checkStoreFlags, chooseStore, STORE_OPTIONS, type StoreFlags } from "./choose-store.js";
 
 interface ConsoleFlags extends StoreFlags, Pick<ConnectionFlags, "kubeconfig" | "context"> {

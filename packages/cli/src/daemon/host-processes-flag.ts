@@ -1,5 +1,5 @@
 /** The flag `--host-processes`, shared by all commands that start nodes. */
-import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/node/runtime";
+import { HOST_PROCESS_POLICIES, type RequestedRuntime } from "@sagong/node/runtime";
 import { Option } from "commander";
 
 export function hostProcessesOption(): Option {
@@ -12,7 +12,7 @@ export function hostProcessesOption(): Option {
 }
 
 /** A line for machines of clusters that others may share. Empty if host processes are forbidden. */
-export function hostProcessesAdvice({ hostProcesses }: WantedRuntime): string {
+export function hostProcessesAdvice({ hostProcesses }: RequestedRuntime): string {
   if (hostProcesses === "never") return "";
   return "Pods may run as processes of this machine. If several people share the cluster, add --host-processes=never.\n";
 }

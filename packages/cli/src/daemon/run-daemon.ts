@@ -11,7 +11,7 @@ import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
 import { aborted } from "../aborted.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 
-export interface Surroundings {
+export interface DaemonDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -27,12 +27,12 @@ export interface Daemon {
   /** Command name: `sagong <name>`. */
   readonly name: string;
   readonly logLevel: LogLevel;
-  readonly start: (surroundings: Surroundings) => Promise<RunningDaemon>;
+  readonly start: (surroundings: DaemonDependencies) => Promise<RunningDaemon>;
   /** Exit code after an error. Default: 1 for every error. */
   readonly exitCodeOf?: (error: unknown) => number;
 }
 
-export function surroundingsOf(logLevel: LogLevel, io: Io): Surroundings {
+export function surroundingsOf(logLevel: LogLevel, io: Io): DaemonDependencies {
   const clock = realClock();
   return {
     clock,

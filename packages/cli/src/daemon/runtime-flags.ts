@@ -3,7 +3,7 @@ import {
   type HostProcessPolicy,
   RUNTIME_KINDS,
   type RuntimeKind,
-  type WantedRuntime,
+  type RequestedRuntime,
 } from "@sagong/node/runtime";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { hostProcessesOption } from "./host-processes-flag.js";
@@ -50,8 +50,8 @@ export function runtimeChoice({
   hostProcesses,
   registryMirror: mirror = [],
   insecureRegistry = [],
-}: RuntimeFlags): WantedRuntime {
-  const runtime: WantedRuntime = {
+}: RuntimeFlags): RequestedRuntime {
+  const runtime: RequestedRuntime = {
     ...(endpoint === undefined ? { kind } : { kind: "cri", endpoint }),
     ...(hostProcesses === "never" ? { hostProcesses } : {}),
   };

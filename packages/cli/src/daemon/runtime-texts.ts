@@ -1,5 +1,5 @@
 /** Converts between a container runtime and the flags that a running cluster notes in its lock. */
-import type { WantedRuntime } from "@sagong/node/runtime";
+import type { RequestedRuntime } from "@sagong/node/runtime";
 import type { ClusterFlags } from "./cluster-flags.js";
 import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.js";
 
@@ -8,7 +8,7 @@ export function runtimeTexts({
   kind,
   hostProcesses = "allow",
   registries = {},
-}: WantedRuntime): ClusterFlags {
+}: RequestedRuntime): ClusterFlags {
   const mirrors = Object.entries(registries.mirrors ?? {});
   return {
     "--container-runtime": kind,
@@ -18,7 +18,7 @@ export function runtimeTexts({
   };
 }
 
-export function runtimeOfTexts(flags: ClusterFlags): WantedRuntime {
+export function runtimeOfTexts(flags: ClusterFlags): RequestedRuntime {
   const list = (flag: string): readonly string[] => flags[flag]?.split(",").filter(Boolean) ?? [];
   const words = list("--registry-mirror");
   const endpoint = flags["--container-runtime-endpoint"];

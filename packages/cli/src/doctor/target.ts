@@ -4,7 +4,7 @@
  */
 import { relative, resolve } from "node:path";
 import { errorText, hasCode, shellWord } from "@sagong/base";
-import type { WantedRuntime } from "@sagong/node/runtime";
+import type { RequestedRuntime } from "@sagong/node/runtime";
 import {
   type ClusterProcess,
   clusterProcess,
@@ -23,7 +23,7 @@ export interface TargetChoice {
   /** Absolute path. */
   readonly dataDir: string;
   readonly network?: NetworkKind | undefined;
-  readonly runtime?: WantedRuntime | undefined;
+  readonly runtime?: RequestedRuntime | undefined;
   readonly portOffset?: number | undefined;
   readonly members?: number | undefined;
   readonly nodes?: number | undefined;
@@ -33,7 +33,7 @@ export interface Target {
   readonly dataDir: string;
   /** Undefined if neither a flag nor the folder names it. */
   readonly network: NetworkKind | undefined;
-  readonly runtime: WantedRuntime;
+  readonly runtime: RequestedRuntime;
   readonly portOffset: number;
   readonly members: number;
   readonly nodes: number;

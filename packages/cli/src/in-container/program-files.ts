@@ -17,7 +17,7 @@ import { dirname, join, posix } from "node:path";
 /** Absolute paths on this machine, by their relative path in the copy. */
 export type ProgramFiles = ReadonlyMap<string, string>;
 
-export interface ProgramPlace {
+export interface ProgramLocation {
   /** Folder with the package.json. */
   readonly packageDir: string;
   /** Folder with the code. Its name in the copy is `dist`. */
@@ -39,7 +39,7 @@ const UNUSED =
   /\.(?:[cm]?ts|tsx|map|tsbuildinfo|code-cache)$|(?:^|\/)node_modules$|^build\/(?:Release|Debug)$/;
 
 /** Throws if a dependency is not installed. */
-export function programFiles({ packageDir, codeDir, arch }: ProgramPlace): ProgramFiles {
+export function programFiles({ packageDir, codeDir, arch }: ProgramLocation): ProgramFiles {
   const files = new Map([["package.json", join(packageDir, "package.json")]]);
   const add = (target: string, folder: string): void => {
     for (const path of usedFiles(folder, arch)) files.set(`${target}/${path}`, join(folder, path));

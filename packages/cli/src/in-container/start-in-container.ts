@@ -8,7 +8,7 @@ import { ContainerCluster } from "./container-cluster.js";
 import type { ContainerChoice } from "./container-flags.js";
 import { INNER_DATA_DIR } from "./run-arguments.js";
 
-export interface StartInContainer extends ContainerChoice {
+export interface StartInContainerOptions extends ContainerChoice {
   /** The parsed command, and its arguments. */
   readonly program: Program;
   readonly args: readonly string[];
@@ -29,7 +29,7 @@ const OUTER_FLAGS = [
   "--port-offset",
 ];
 
-export async function startInContainer(start: StartInContainer, io: Io): Promise<void> {
+export async function startInContainer(start: StartInContainerOptions, io: Io): Promise<void> {
   const { program, dataDir, detach } = start;
   const flags = program.opts<{ network?: string; advertiseAddress?: string; members?: number }>();
   requirePodNetwork(flags);
@@ -115,7 +115,7 @@ async function follow(
 function summary(
   { members, apiUrl, ingressPorts, kubeconfig, dataDir }: ClusterLayout,
   { engine, name }: ContainerCluster,
-  { detach }: StartInContainer,
+  { detach }: StartInContainerOptions,
   { env }: Io,
 ): string {
   return `

@@ -8,7 +8,7 @@ import { Queue, type RangeResponse } from "@sagong/kv/client";
 import { KV_EXIT, KvError } from "./kv-error.js";
 import type { Session } from "./session.js";
 
-export interface FirstPlace {
+export interface QueueHead {
   readonly key: Uint8Array;
   /**
    * The store's response when this place reached the front of the queue. Contains the key's value.
@@ -32,7 +32,7 @@ export interface QueueSpec {
 export async function withFirstPlace(
   session: Session,
   { name, value, ttl }: QueueSpec,
-  action: (place: FirstPlace) => Promise<void>,
+  action: (place: QueueHead) => Promise<void>,
 ): Promise<void> {
   const { signal } = session.io;
   const client = await session.client();

@@ -2,7 +2,7 @@
 import { loadSchema } from "@sagong/api/load-schema";
 import type { Schema } from "@sagong/api/schema";
 import {
-  type Applied,
+  type ApplyResult,
   applyOrRecreate,
   applyOnServer,
   applyTogether,
@@ -103,7 +103,7 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
   const dryRun = parseDryRun(flags.dryRun);
   const schema = loadSchema();
   const done: FoundObject[] = [];
-  const record = ({ resource, name }: ManifestTarget, { object, outcome }: Applied): void => {
+  const record = ({ resource, name }: ManifestTarget, { object, outcome }: ApplyResult): void => {
     done.push({ resource, object });
     if (!format)
       session.io.out(`${formatObjectName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
@@ -154,7 +154,7 @@ function applyOne(
   session: Session,
   target: ManifestTarget,
   { flags, schema }: { readonly flags: ApplyFlags; readonly schema: Schema },
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const { serverSide, forceConflicts } = flags;
   const options = writeOptions(flags);
   return serverSide

@@ -16,7 +16,7 @@ interface CpFlags {
   readonly container?: string;
 }
 
-interface Place {
+interface CopyLocation {
   /** The pod, or undefined for a file on this machine. */
   readonly pod: string | undefined;
   readonly namespace: string | undefined;
@@ -49,7 +49,7 @@ export const cpCommand: Command = objectCommand<CpFlags>({
 });
 
 /** Parses source and destination. Throws `CommandError`. */
-function parsePlaces(words: readonly string[]): readonly [Place, Place] {
+function parsePlaces(words: readonly string[]): readonly [CopyLocation, CopyLocation] {
   const [from, to, ...rest] = words.map(parsePlace);
   if (!from || !to || rest.length > 0) {
     throw new CommandError("source and destination are required");
@@ -62,7 +62,7 @@ function parsePlaces(words: readonly string[]): readonly [Place, Place] {
   return [from, to];
 }
 
-function parsePlace(text: string): Place {
+function parsePlace(text: string): CopyLocation {
   const [, namespace, pod, path = ""] = /^(?:([^/:.]+)\/)?([^/:]+):(.*)$/s.exec(text) ?? [];
   if (pod === undefined) return { pod: undefined, namespace: undefined, path: text };
   if (path === "") throw new CommandError(`filepath can not be empty: "${text}"`);

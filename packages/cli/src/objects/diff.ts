@@ -3,7 +3,7 @@ import { ifFound } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import type { Schema } from "@sagong/api/schema";
 import {
-  type Applied,
+  type ApplyResult,
   applyOrRecreate,
   applyOnServer,
   keyIn,
@@ -99,7 +99,7 @@ function dryApply(
   session: Session,
   target: ManifestTarget,
   { flags, schema }: { readonly flags: DiffFlags; readonly schema: Schema },
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const { serverSide, forceConflicts, fieldManager } = flags;
   const options = { dryRun: "server", fieldValidation: "Strict", fieldManager } as const;
   return serverSide

@@ -43,7 +43,7 @@ export interface GetFlags extends FileFlags {
  * A target with its namespace. `namespace` is undefined for all namespaces, and for resources
  * without namespaces.
  */
-export interface PlacedTarget extends Target {
+export interface NamespacedTarget extends Target {
   readonly namespace?: string;
 }
 
@@ -101,8 +101,8 @@ function check(words: readonly string[], flags: GetFlags): void {
 }
 
 /** The result of one request. */
-interface Found {
-  readonly target: PlacedTarget;
+interface GetResult {
+  readonly target: NamespacedTarget;
   readonly tables: readonly Table[];
 }
 
@@ -130,7 +130,7 @@ class Get {
     throwAll(errors);
   }
 
-  #withNamespaces(targets: readonly Target[]): readonly PlacedTarget[] {
+  #withNamespaces(targets: readonly Target[]): readonly NamespacedTarget[] {
     const { allNamespaces, selector, fieldSelector } = this.#flags;
     const isNamed = targets.some(({ name }) => name !== undefined);
     if (isNamed && allNamespaces) {
@@ -146,13 +146,13 @@ class Get {
     );
   }
 
-  #selection({ namespace }: PlacedTarget): ListCall {
+  #selection({ namespace }: NamespacedTarget): ListCall {
     const { selector: labelSelector, fieldSelector } = this.#flags;
     return { namespace, labelSelector, fieldSelector };
   }
 
-  async #printTables(targets: readonly PlacedTarget[], errors: unknown[]): Promise<void> {
-    const found: Found[] = [];
+  async #printTables(targets: readonly NamespacedTarget[], errors: unknown[]): Promise<void> {
+    const found: GetResult[] = [];
     const includeObject = this.#sortBy ? ("Object" as const) : undefined;
     for (const target of targets) {
       await this.#attempt(errors, async () => {
@@ -173,7 +173,7 @@ class Get {
       this.#reportEmpty(targets);
   }
 
-  #tableText(group: readonly Found[], withKind: boolean): string {
+  #tableText(group: readonly GetResult[], withKind: boolean): string {
     const [first] = group;
     const columns = first?.tables[0]?.columnDefinitions ?? [];
     const rows = group.flatMap(({ tables }) => tables.flatMap((table) => table.rows));
@@ -196,7 +196,7 @@ class Get {
     return keyed.toSorted((a, b) => order(a.key, b.key)).map(({ value }) => value);
   }
 
-  #reportEmpty(targets: readonly PlacedTarget[]): void {
+  #reportEmpty(targets: readonly NamespacedTarget[]): void {
     const { io, namespace } = this.#session;
     const isOne =
       !this.#flags.allNamespaces && targets.every(({ resource }) => resource.namespaced);
@@ -204,7 +204,7 @@ class Get {
   }
 
   async #printObjects(
-    targets: readonly PlacedTarget[],
+    targets: readonly NamespacedTarget[],
     format: ObjectFormat,
     errors: unknown[],
   ): Promise<void> {
@@ -244,7 +244,7 @@ class Get {
     }
   }
 
-  async #watch(targets: readonly PlacedTarget[]): Promise<void> {
+  async #watch(targets: readonly NamespacedTarget[]): Promise<void> {
     const [target, ...others] = targets;
     if (!target || others.length > 0) {
       throw new CommandError("you may only specify a single resource type to watch");
@@ -261,8 +261,8 @@ class Get {
 }
 
 /** Groups consecutive results of the same resource into one table. */
-function groupByResource(found: readonly Found[]): readonly (readonly Found[])[] {
-  const result: Found[][] = [];
+function groupByResource(found: readonly GetResult[]): readonly (readonly GetResult[])[] {
+  const result: GetResult[][] = [];
   for (const one of found) {
     const last = result.at(-1);
     if (last?.[0]?.target.resource === one.target.resource) last.push(one);
@@ -271,7 +271,7 @@ function groupByResource(found: readonly Found[]): readonly (readonly Found[])[]
   return result;
 }
 
-function countKinds(found: readonly Found[]): number {
+function countKinds(found: readonly GetResult[]): number {
   return new Set<ServerResource>(found.map(({ target }) => target.resource)).size;
 }
 

@@ -48,7 +48,7 @@ interface PlannedObject {
   readonly changes: readonly FieldChange[];
 }
 
-interface Planned extends PlannedObject {
+interface PlannedChange extends PlannedObject {
   readonly change: Change;
 }
 
@@ -82,7 +82,7 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
   if (manifests.length === 0 && unread.length === 0)
     throw new CommandError("no objects passed to plan");
   const schema = loadSchema();
-  const planned: Planned[] = [];
+  const planned: PlannedChange[] = [];
   const namespaces = new Set<string>();
   const newNamespaces = new Set(
     manifests.filter(({ kind }) => kind === "Namespace").map(({ object }) => object.metadata.name),
@@ -120,7 +120,7 @@ async function planOne(
   session: Session,
   target: ManifestTarget,
   { schema, isNamespaceNew }: { readonly schema: Schema; readonly isNamespaceNew: boolean },
-): Promise<Planned> {
+): Promise<PlannedChange> {
   const { resource, namespace, name } = target;
   const live = await ifFound(session.calls.get(resource, keyIn(namespace, { resource, name })));
   const options = {

@@ -80,7 +80,7 @@ async function portForward(
   }
 }
 
-interface Forwarding {
+interface PortForwardOptions {
   readonly local: number;
   readonly port: number;
   readonly podPorts: PodPorts;
@@ -90,7 +90,7 @@ interface Forwarding {
 /** Listens on every available address, always with the same port. Rejects if none is available. */
 async function listen(
   hosts: readonly string[],
-  { local, port, podPorts, io }: Forwarding,
+  { local, port, podPorts, io }: PortForwardOptions,
 ): Promise<readonly Server[]> {
   const servers: Server[] = [];
   const faults: string[] = [];

@@ -8,7 +8,7 @@ import {
   formatObjectName,
   undo,
   undoContents,
-  type Undoing,
+  type UndoPlan,
 } from "@sagong/client/objects";
 import { wholeNumber } from "../command-line.js";
 import type { Command } from "../terminal.js";
@@ -80,7 +80,7 @@ async function run(session: Session, words: readonly string[], flags: UndoFlags)
   if (plan.contentsAt !== undefined) await restoreContents(session, plan, dryRun !== "none");
 }
 
-async function restoreContents(session: Session, plan: Undoing, dryRun: boolean): Promise<void> {
+async function restoreContents(session: Session, plan: UndoPlan, dryRun: boolean): Promise<void> {
   const { io } = session;
   const { objects, notes } = await undoContents(session, plan, { dryRun });
   let faults = 0;
@@ -98,7 +98,7 @@ async function restoreContents(session: Session, plan: Undoing, dryRun: boolean)
   );
 }
 
-function planText({ undone, isNew, changes, notes }: Undoing): string {
+function planText({ undone, isNew, changes, notes }: UndoPlan): string {
   const time = undone?.time === undefined ? "" : ` at ${undone.time}`;
   return [
     ...(undone ? [`Undoing what ${authorText(undone)} ${undone.what}${time}:`] : []),

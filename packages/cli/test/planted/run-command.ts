@@ -3,7 +3,7 @@ import { COMMANDS } from "../../src/commands.js";
 import { escapedOutput, type Exemption } from "../../src/escaped-output.js";
 import type { Io } from "../../src/terminal.js";
 
-export interface Printed {
+export interface CommandOutput {
   readonly code: number;
   /** Standard output and standard error, as a terminal gets them. */
   readonly terminal: string;
@@ -22,7 +22,7 @@ export interface RunOptions {
 export async function runCommand(
   [name = "", ...args]: readonly string[],
   { env = {}, stdin = "", follows = false }: RunOptions = {},
-): Promise<Printed> {
+): Promise<CommandOutput> {
   const texts = { terminal: "", pipe: "", out: "" };
   const stop = new AbortController();
   const printer = (...names: readonly (keyof typeof texts)[]) => {

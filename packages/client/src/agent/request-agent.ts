@@ -1,6 +1,6 @@
 /** Requests of the API server to node agents. A request may also switch to another protocol. */
 import { request as httpsRequest } from "node:https";
-import { type Answered, answerOf } from "../streaming/upgrade-response.js";
+import { type UpgradeResponse, answerOf } from "../streaming/upgrade-response.js";
 import type { AgentAddress } from "./agent-address.js";
 import { connectToAgent, type NodeClient } from "./connect-to-agent.js";
 
@@ -17,7 +17,7 @@ export interface AgentRequest extends AgentAddress {
 export async function requestAgent(
   { path, method = "GET", headers = {}, body, signal, ...agent }: AgentRequest,
   client: NodeClient,
-): Promise<Answered> {
+): Promise<UpgradeResponse> {
   const { host, port } = agent;
   const connection = await connectToAgent(agent, client, signal);
   const createConnection = (): typeof connection => connection;

@@ -12,7 +12,7 @@ import type { ComponentDependencies } from "./component.js";
 import type { WorkQueueDependencies } from "./work-queue.js";
 
 /** Objects that all controllers share. */
-interface Shared {
+interface SharedControllerState {
   /** Client for the watches of the informers. */
   readonly reader: ObjectClient;
   readonly informers: Map<string, Informer<KubeObject>>;
@@ -25,9 +25,9 @@ export class ControllerContext {
   readonly random: Random;
   readonly logger: Logger;
   readonly #parts: ComponentDependencies;
-  readonly #shared: Shared;
+  readonly #shared: SharedControllerState;
 
-  constructor(parts: ComponentDependencies, shared?: Shared) {
+  constructor(parts: ComponentDependencies, shared?: SharedControllerState) {
     this.#parts = parts;
     this.#shared = shared ?? { reader: parts.client, informers: new Map(), accounts: new Map() };
     this.client = parts.client;

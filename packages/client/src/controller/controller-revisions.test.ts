@@ -8,14 +8,14 @@ import {
   planRevision,
   revisionHash,
   surplusRevisions,
-  type Templated,
+  type RevisionedWorkload,
   templateOf,
 } from "./controller-revisions.js";
 
 const template = (image: string): PodTemplateSpec => ({
   spec: { containers: [{ name: "c", image }] },
 });
-const owner = (image: string, revisionHistoryLimit?: number): Templated => ({
+const owner = (image: string, revisionHistoryLimit?: number): RevisionedWorkload => ({
   metadata: { name: "o" },
   spec: { selector: {}, template: template(image), revisionHistoryLimit },
 });
@@ -44,7 +44,7 @@ describe("planRevision()", () => {
       volumes: [{ name: "v", ephemeral: { volumeClaimTemplate: { metadata, spec: {} } } }],
     },
   });
-  const now: Templated = {
+  const now: RevisionedWorkload = {
     metadata: { name: "o" },
     spec: { selector: {}, template: withClaim({}) },
   };

@@ -13,7 +13,7 @@ import { safeEncode } from "@sagong/api/meta";
 import { compareText, encodeUtf8, isRecord } from "@sagong/base";
 
 /** Common fields of daemon sets and stateful sets. */
-export interface Templated extends KubeObject {
+export interface RevisionedWorkload extends KubeObject {
   readonly spec?:
     | {
         readonly template: PodTemplateSpec;
@@ -38,7 +38,7 @@ const DEFAULT_LIMIT = 10;
 
 /** The change after which the newest revision contains the owner's current template. */
 export function planRevision(
-  { spec }: Templated,
+  { spec }: RevisionedWorkload,
   revisions: readonly Stored<ControllerRevision>[],
 ): RevisionPlan {
   const sorted = revisions.toSorted(byRevision);
@@ -51,7 +51,7 @@ export function planRevision(
 
 /** The oldest unused revisions beyond the owner's limit. */
 export function surplusRevisions(
-  { spec }: Templated,
+  { spec }: RevisionedWorkload,
   {
     revisions,
     live,

@@ -20,7 +20,7 @@ export interface DelegatedAccessDependencies {
 }
 
 /** The path or resource that a user requests. */
-export type AskedAccess = Pick<
+export type AccessRequest = Pick<
   SubjectAccessReviewSpec,
   "resourceAttributes" | "nonResourceAttributes"
 >;
@@ -56,7 +56,7 @@ export class DelegatedAccess {
   }
 
   /** Rejects with `ApiError` if the API server cannot decide. */
-  async allows(user: User, asked: AskedAccess): Promise<boolean> {
+  async allows(user: User, asked: AccessRequest): Promise<boolean> {
     if (isAdmin(user)) return true;
     const { name, groups, uid, extra } = user;
     const spec = { user: name, groups, uid, extra, ...asked };

@@ -47,14 +47,14 @@ interface Budget {
 }
 
 /** An Event that was written or is being written. */
-interface Known {
+interface CachedEvent {
   readonly name: string;
   readonly firstTimestamp: string;
   count: number;
 }
 
 /** The messages of one object, type and reason. */
-interface Similar {
+interface SimilarEvents {
   readonly messages: Set<string>;
   atMs: number;
 }
@@ -91,8 +91,8 @@ export class EventRecorder {
   readonly #component: string;
   readonly #host: string;
   readonly #dependencies: EventRecorderDependencies;
-  readonly #known = new Map<string, Known>();
-  readonly #similar = new Map<string, Similar>();
+  readonly #known = new Map<string, CachedEvent>();
+  readonly #similar = new Map<string, SimilarEvents>();
   readonly #budgets = new Map<string, Budget>();
   readonly #tasks: TaskGroup;
   readonly #logDropped: (error: unknown) => void;
@@ -153,13 +153,13 @@ export class EventRecorder {
     return { key, message: COMBINED + message };
   }
 
-  #findOngoingEvent(key: string, { sinceMs }: RecordedEvent): Known | undefined {
+  #findOngoingEvent(key: string, { sinceMs }: RecordedEvent): CachedEvent | undefined {
     const known = this.#known.get(key);
     const isNew = known && sinceMs !== undefined && timeText(sinceMs) > known.firstTimestamp;
     return isNew ? undefined : known;
   }
 
-  #startEvent({ about, sinceMs }: RecordedEvent): Known {
+  #startEvent({ about, sinceMs }: RecordedEvent): CachedEvent {
     const name = `${about.name}.${this.#nextStampNs().toString(16)}`;
     const firstTimestamp = sinceMs === undefined ? this.#nowText() : timeText(sinceMs);
     return { name, firstTimestamp, count: 0 };
@@ -179,7 +179,7 @@ export class EventRecorder {
     return this.#stampNs;
   }
 
-  #event({ about, type, reason, message }: RecordedEvent, known: Known): Event {
+  #event({ about, type, reason, message }: RecordedEvent, known: CachedEvent): Event {
     return {
       metadata: { name: known.name, namespace: about.namespace ?? "default" },
       involvedObject: about,

@@ -5,7 +5,7 @@
  */
 import type { Clock } from "@sagong/base";
 
-interface Expected {
+interface OwnerExpectations {
   readonly created: Set<string>;
   readonly deleted: Set<string>;
   /** Objects that the informer reported before the response to their creation arrived. */
@@ -18,7 +18,7 @@ const LIMIT_MS = 300_000;
 
 export class Expectations {
   readonly #clock: Clock;
-  readonly #byOwner = new Map<string, Expected>();
+  readonly #byOwner = new Map<string, OwnerExpectations>();
 
   constructor(clock: Clock) {
     this.#clock = clock;

@@ -36,7 +36,7 @@ export {
 } from "./owner-reference.js";
 export { patchIfUnchanged } from "./patch-if-unchanged.js";
 export { PendingWrites } from "./pending-writes.js";
-export { PodControl, type PodOwners, type WantedPod } from "./pod-control.js";
+export { PodControl, type PodOwners, type DesiredPod } from "./pod-control.js";
 export { PublishedService } from "./published-service.js";
 export { RevisionHistory, type Revisions } from "./revision-history.js";
 export { runWithoutElection } from "./run-without-election.js";

@@ -23,14 +23,14 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-type Reach = "works" | "refuses" | "hangs";
+type Connectivity = "works" | "refuses" | "hangs";
 
 interface Candidate {
   readonly elector: LeaderElector;
   readonly leads: boolean;
   readonly starts: number;
   /** The behavior of the elector's connection to the API server. */
-  reach: Reach;
+  reach: Connectivity;
 }
 
 interface CandidateOptions {
@@ -38,7 +38,7 @@ interface CandidateOptions {
 }
 
 function candidate(identity: string, { onStart }: CandidateOptions = {}): Candidate {
-  const state = { leads: false, starts: 0, reach: "works" as Reach };
+  const state = { leads: false, starts: 0, reach: "works" as Connectivity };
   const elector = new LeaderElector(
     { name: "test", identity },
     {
@@ -60,7 +60,7 @@ function candidate(identity: string, { onStart }: CandidateOptions = {}): Candid
 }
 
 /** A client whose connection can fail or hang. */
-function flakyClient(client: ObjectClient, reach: () => Reach): ObjectClient {
+function flakyClient(client: ObjectClient, reach: () => Connectivity): ObjectClient {
   const through = async <T>(call: () => Promise<T>): Promise<T> => {
     if (reach() === "hangs") return new Promise(() => {}); // Like a peer whose cable was unplugged.
     if (reach() === "refuses") throw new Error("connection refused");
@@ -119,7 +119,7 @@ describe("LeaderElector", () => {
     await whileElapsing(clock, Promise.all([crashed.elector.close(), again.elector.close()]));
   });
 
-  it.each<Reach>(["refuses", "hangs"])(
+  it.each<Connectivity>(["refuses", "hangs"])(
     "a leader whose server %s stops before another one starts",
     async (reach) => {
       const a = candidate("a");

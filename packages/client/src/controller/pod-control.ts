@@ -41,7 +41,7 @@ export interface PodOwners<O extends KubeObject> {
 }
 
 /** A pod to create. */
-export interface WantedPod {
+export interface DesiredPod {
   readonly template: PodTemplateSpec | undefined;
   /** Name of the pod. Default: `generateName` with random characters. */
   readonly name?: string;
@@ -50,7 +50,7 @@ export interface WantedPod {
 }
 
 export interface PodChange {
-  readonly create: readonly WantedPod[];
+  readonly create: readonly DesiredPod[];
   readonly remove: readonly Stored<Pod>[];
 }
 
@@ -202,7 +202,7 @@ export class PodControl<O extends KubeObject> {
     this.#pendingWrites.forget(uid);
   }
 
-  async #slowStartBatch(owner: Stored<O>, wanted: readonly WantedPod[]): Promise<void> {
+  async #slowStartBatch(owner: Stored<O>, wanted: readonly DesiredPod[]): Promise<void> {
     let batch = FIRST_BATCH;
     for (let made = 0; made < wanted.length;) {
       const next = wanted.slice(made, made + batch);
@@ -212,7 +212,7 @@ export class PodControl<O extends KubeObject> {
     }
   }
 
-  #buildPod(owner: Stored<O>, { template, name, generateName }: WantedPod): Pod {
+  #buildPod(owner: Stored<O>, { template, name, generateName }: DesiredPod): Pod {
     const { resource } = this.#owned;
     const kind = { apiVersion: apiVersionOf(resource), kind: resource.kind };
     return {

@@ -49,7 +49,7 @@ export interface PublishedPort extends Pick<ServicePort, "name" | "appProtocol">
 }
 
 /** Address and ports on which the component listens. */
-export interface PublishedPlace {
+export interface PublishedAddress {
   /** An IP address that others can reach, so not 0.0.0.0. */
   readonly address: string;
   /** Port numbers by port name. The service has no endpoint for missing names. */
@@ -78,7 +78,7 @@ export class PublishedService implements Controller {
   readonly #control: SliceControl;
   readonly #queue: WorkQueue;
   readonly #key: string;
-  #place: PublishedPlace | undefined;
+  #place: PublishedAddress | undefined;
   #hasStarted = false;
   /**
    * Resolves when the service is published for the first time, or when the first attempt has
@@ -126,7 +126,7 @@ export class PublishedService implements Controller {
   }
 
   /** Sets the address and ports. Can be called again if they change. */
-  setAddress(place: PublishedPlace): void {
+  setAddress(place: PublishedAddress): void {
     this.#place = place;
     if (this.#hasStarted) this.#queue.add(this.#key);
   }
@@ -175,7 +175,7 @@ export class PublishedService implements Controller {
    * Publishes the service and its slice. Returns false if it must continue after the informer has
    * reported the service.
    */
-  async #publish(place: PublishedPlace): Promise<boolean> {
+  async #publish(place: PublishedAddress): Promise<boolean> {
     const { client, logger } = this.#context;
     const known = this.service;
     if (known === undefined) {
@@ -236,7 +236,7 @@ function asPublished({ name, protocol, port, appProtocol }: ServicePort): Servic
 function sliceOf(
   service: Stored<Service>,
   { namespace, name, ports, nodeName }: PublishedServiceOptions,
-  place: PublishedPlace,
+  place: PublishedAddress,
 ): EndpointSlice {
   const addressType = place.address.includes(":") ? "IPv6" : "IPv4";
   return {

@@ -19,7 +19,7 @@ import {
   planRevision,
   revisionHash,
   surplusRevisions,
-  type Templated,
+  type RevisionedWorkload,
   templateOf,
 } from "./controller-revisions.js";
 import { BY_CONTROLLER } from "./informer-indexes.js";
@@ -27,7 +27,7 @@ import { MutationCache } from "./mutation-cache.js";
 import { controllerOf, controllerRef } from "./owner-reference.js";
 import { countCollision } from "./write-status.js";
 
-export interface RevisionOwners<O extends Templated> {
+export interface RevisionOwners<O extends RevisionedWorkload> {
   readonly resource: Resource<O>;
   /** Label that contains the hash of a revision. */
   readonly hashLabel: string;
@@ -45,7 +45,7 @@ export interface Revisions {
  */
 const MAX_PREFIX = 223;
 
-export class RevisionHistory<O extends Templated> {
+export class RevisionHistory<O extends RevisionedWorkload> {
   readonly #context: ControllerContext;
   readonly #owned: RevisionOwners<O>;
   readonly #written: MutationCache<ControllerRevision>;

@@ -2,7 +2,7 @@
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { RunningComponent } from "./component.js";
 
-export interface LoneDependencies {
+export interface UnelectedRunDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /**
@@ -20,7 +20,7 @@ export function runWithoutElection({
   logger,
   onStart,
   onStop,
-}: LoneDependencies): RunningComponent {
+}: UnelectedRunDependencies): RunningComponent {
   const closing = new AbortController();
   const { signal } = closing;
   const serve = async (): Promise<void> => {

@@ -17,7 +17,7 @@ import { apiErrorOf } from "./status-trailer.js";
 
 export type Write = NonNullable<ObjectWrite["write"]>;
 
-interface Waiting {
+interface QueuedWrite {
   readonly write: Write;
   readonly options: CallOptions;
   /** The object as JSON; empty for a deletion. */
@@ -32,7 +32,7 @@ const MAX_BYTES = 1024 * 1024;
 
 export class WriteBatches {
   readonly #channel: Channel;
-  #waiting: Waiting[] = [];
+  #waiting: QueuedWrite[] = [];
   /** False after an older server has refused the combined call. */
   #isServed = true;
 
@@ -70,7 +70,7 @@ export class WriteBatches {
   #flush(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    let batch: Waiting[] = [];
+    let batch: QueuedWrite[] = [];
     let bytes = 0;
     for (const one of waiting) {
       const { signal } = one.options;
@@ -89,7 +89,7 @@ export class WriteBatches {
   }
 
   /** Never rejects: each write's caller gets its own error. */
-  async #send(batch: readonly Waiting[]): Promise<void> {
+  async #send(batch: readonly QueuedWrite[]): Promise<void> {
     const open = new Map(batch.entries());
     if (batch.length === 1 || !this.#isServed) return this.#sendEach(open);
     const release = batch.map((one, index) => rejectOnAbort(one, () => open.delete(index)));
@@ -119,14 +119,17 @@ export class WriteBatches {
     }
   }
 
-  #sendEach(open: ReadonlyMap<number, Waiting>): void {
+  #sendEach(open: ReadonlyMap<number, QueuedWrite>): void {
     for (const { write, options, resolve, reject } of open.values())
       this.writeNow(write, options).then(resolve, reject);
   }
 }
 
 /** Rejects the write when its signal is aborted. Call the returned function when the write is settled. */
-function rejectOnAbort({ options: { signal }, reject }: Waiting, onAbort: () => void): () => void {
+function rejectOnAbort(
+  { options: { signal }, reject }: QueuedWrite,
+  onAbort: () => void,
+): () => void {
   if (!signal) return () => {};
   const abort = (): void => {
     onAbort();
@@ -136,7 +139,7 @@ function rejectOnAbort({ options: { signal }, reject }: Waiting, onAbort: () => 
   return () => signal.removeEventListener("abort", abort);
 }
 
-function settle({ resolve, reject }: Waiting, { object, status }: WriteObjectAnswer): void {
+function settle({ resolve, reject }: QueuedWrite, { object, status }: WriteObjectAnswer): void {
   if (status.length === 0) resolve(object);
   // This field always contains a Status.
   else reject(ApiError.fromStatus(fromJsonBytes(status, "status") as Status));

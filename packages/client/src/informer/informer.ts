@@ -52,7 +52,7 @@ export interface InformerDependencies {
  */
 export type InformerHandler<T> = (now: T | undefined, before: T | undefined, latest: T) => void;
 
-interface AwaitedVersion {
+interface VersionWaiter {
   version: number;
   readonly resolve: () => void;
 }
@@ -69,7 +69,7 @@ export class Informer<T extends KubeObject> {
   readonly #closing = new AbortController();
   /** Cancels the current watch, so that another one starts immediately. */
   #watching = new AbortController();
-  readonly #versionWaiters = new Set<AwaitedVersion>();
+  readonly #versionWaiters = new Set<VersionWaiter>();
   readonly #synced: Promise<void>;
   #resolveSynced: () => void = () => {};
   readonly #objects = new ObjectStore<Stored<T>>();

@@ -25,7 +25,7 @@ export interface ServerSideOptions extends Omit<ApplyOptions, "schema"> {
   readonly forceConflicts: boolean;
 }
 
-export interface Applied {
+export interface ApplyResult {
   readonly outcome: "created" | "configured" | "recreated" | "unchanged" | "serverside-applied";
   /** The current object, or with a dry run the predicted one. */
   readonly object: KubeObject;
@@ -39,7 +39,7 @@ export async function applyManifest(
   session: ObjectSession,
   target: ManifestTarget,
   options: ApplyOptions,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   checkName(target);
   for (let attempt = 1; ; attempt++) {
     const current = await getExisting(session, target);
@@ -57,7 +57,7 @@ export async function applyOnServer(
   { calls }: ObjectSession,
   target: ManifestTarget,
   options: ServerSideOptions,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   checkName(target);
   const { resource, object, source } = target;
   const { metadata, ...rest } = object;
@@ -109,7 +109,7 @@ async function create(
   { calls }: ObjectSession,
   { resource, object, source }: ManifestTarget,
   options: ApplyOptions,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const recorded = withLastApplied(object);
   if (options.dryRun === "client") return { outcome: "created", object: recorded };
   try {
@@ -126,7 +126,7 @@ async function change(
   { calls }: ObjectSession,
   { target, current }: { readonly target: ManifestTarget; readonly current: KubeObject },
   options: ApplyOptions,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const { resource, object, source, name } = target;
   if (current.metadata.annotations?.[LAST_APPLIED] === undefined) {
     calls.warn(

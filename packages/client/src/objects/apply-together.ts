@@ -6,7 +6,7 @@ import { ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagon
 import { assertDefined } from "@sagong/base";
 import type { RestRequest } from "../rest/rest-connection.js";
 import {
-  type Applied,
+  type ApplyResult,
   applyManifest,
   applyOnServer,
   type ApplyOptions,
@@ -44,7 +44,7 @@ export async function applyTogether(
   session: ObjectSession,
   targets: readonly ManifestTarget[],
   options: ApplyTogetherOptions,
-): Promise<readonly Applied[]> {
+): Promise<readonly ApplyResult[]> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await applyOnce(session, targets, options);
@@ -61,9 +61,9 @@ async function applyOnce(
   session: ObjectSession,
   targets: readonly ManifestTarget[],
   options: ApplyTogetherOptions,
-): Promise<readonly Applied[]> {
-  const requests: Planned[] = [];
-  const planned: Applied[] = [];
+): Promise<readonly ApplyResult[]> {
+  const requests: PlannedRequest[] = [];
+  const planned: ApplyResult[] = [];
   for (const [index, target] of targets.entries()) {
     const take = (request: RestRequest): KubeObject => {
       requests.push({ index, request });
@@ -77,7 +77,7 @@ async function applyOnce(
     );
   }
   if (requests.length === 0) return planned;
-  const rankOf = ({ index }: Planned): number =>
+  const rankOf = ({ index }: PlannedRequest): number =>
     SENT_FIRST.get(
       qualifiedResource(assertDefined(targets[index], "a request has a target").resource),
     ) ?? SENT_FIRST.size;
@@ -87,7 +87,7 @@ async function applyOnce(
   return planned.map((one, index) => ({ ...one, object: written.get(index) ?? one.object }));
 }
 
-interface Planned {
+interface PlannedRequest {
   /** Index of the manifest. */
   readonly index: number;
   readonly request: RestRequest;
@@ -100,7 +100,7 @@ function withoutServerDryRun<O extends ApplyOptions | ServerSideOptions>(options
 
 async function send(
   { calls }: ObjectSession,
-  planned: readonly Planned[],
+  planned: readonly PlannedRequest[],
   isDryRun: boolean,
 ): Promise<Answer> {
   const requests = planned.map(({ request: { method, path, contentType, body } }) => ({
@@ -121,7 +121,7 @@ async function send(
 const REQUEST = /^requests\[(\d+)\]$/;
 
 /** Replaces the request index in an error with the index of the request's manifest. */
-function withManifestIndex(error: unknown, planned: readonly Planned[]): unknown {
+function withManifestIndex(error: unknown, planned: readonly PlannedRequest[]): unknown {
   if (!isApiError(error)) return error;
   const causes = error.details?.causes?.map((cause) => {
     const at = REQUEST.exec(cause.field ?? "")?.[1];

@@ -9,7 +9,7 @@ import type { ObjectSession } from "./object-session.js";
 const clock = new VirtualClock();
 const { signal } = new AbortController();
 
-interface Life {
+interface PodHistory {
   readonly name?: string;
   readonly restarts?: number;
   readonly isReady?: boolean;
@@ -18,7 +18,13 @@ interface Life {
   readonly phase?: string;
 }
 
-function pod({ name = "web-1", restarts = 0, ageMs = 0, phase = "Running", ...life }: Life): Pod {
+function pod({
+  name = "web-1",
+  restarts = 0,
+  ageMs = 0,
+  phase = "Running",
+  ...life
+}: PodHistory): Pod {
   const { isReady = true, hasProbe = false } = life;
   const startedAt = new Date(clock.wallMs() - ageMs).toISOString();
   const probe = hasProbe ? { readinessProbe: { httpGet: { port: 80 } } } : {};
@@ -44,7 +50,7 @@ function pod({ name = "web-1", restarts = 0, ageMs = 0, phase = "Running", ...li
 
 /** The result for pods with these states at the first and at later looks, and the number of looks. */
 async function look(
-  [first, then = first]: readonly [readonly Life[], (readonly Life[])?],
+  [first, then = first]: readonly [readonly PodHistory[], (readonly PodHistory[])?],
   resource: typeof DEPLOYMENTS | typeof SERVICES | typeof PODS = DEPLOYMENTS,
 ): Promise<readonly [why: string | undefined, looks: number]> {
   let looks = 0;
@@ -71,7 +77,7 @@ async function look(
 describe("whyPodsStop()", () => {
   const fallen = "pod web-1 was ready, and did not stay up";
 
-  it.each<[string, Life]>([
+  it.each<[string, PodHistory]>([
     ["has restarted", { restarts: 1 }],
     ["is waiting to restart", { isReady: false }],
   ])("names a pod that %s a moment after it was ready", async (_, then) => {
@@ -82,7 +88,7 @@ describe("whyPodsStop()", () => {
     expect(await look([[{}]])).toEqual([undefined, 2]);
   });
 
-  it.each<[string, Life]>([
+  it.each<[string, PodHistory]>([
     ["a probe has reported the pods as ready", { hasProbe: true }],
     ["the pods have run for a while", { ageMs: 2_000 }],
   ])("does not wait if %s", async (_, life) => {

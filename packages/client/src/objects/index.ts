@@ -1,6 +1,6 @@
 /** Operations on objects of any kind, with the behaviour of kubectl, for any API server. */
 export { ApiCalls, type ListCall, type RawEvent, type Table, type TableRow } from "./api-calls.js";
-export { type Applied, applyManifest, applyOnServer, type DryRun } from "./apply-manifest.js";
+export { type ApplyResult, applyManifest, applyOnServer, type DryRun } from "./apply-manifest.js";
 export { applyTogether, type ApplyTogetherOptions } from "./apply-together.js";
 export { type Deadline, startDeadline, TimeoutError } from "./deadline.js";
 export { decodeManifest } from "./decode-manifest.js";
@@ -42,6 +42,6 @@ export {
 export { splitLines } from "./split-lines.js";
 export { restoreJob } from "./undo/restore-job.js";
 export { undoContents } from "./undo/undo-contents.js";
-export { planUndo, undo, type Undoing } from "./undo/undo-object.js";
-export { type AwaitedObject, waitUntilReady } from "./wait-until-ready.js";
+export { planUndo, undo, type UndoPlan } from "./undo/undo-object.js";
+export { type WaitTarget, waitUntilReady } from "./wait-until-ready.js";
 export { formatReadableYaml, withoutManagedFields, yamlText } from "./yaml-text.js";

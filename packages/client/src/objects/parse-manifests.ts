@@ -4,7 +4,7 @@ import { KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
 import { isRecord } from "@sagong/base";
 import type { Document } from "yaml";
 import { ObjectError } from "./object-error.js";
-import { documentValue, type Place, readDocuments } from "./read-documents.js";
+import { documentValue, type DocumentLocation, readDocuments } from "./read-documents.js";
 
 export interface Manifest {
   readonly apiVersion: string;
@@ -33,14 +33,14 @@ export function readManifest(value: unknown, source: string): readonly ParsedMan
   return flattenLists(value, { source, place: "object" });
 }
 
-function manifestsOf(document: Document, place: Place): readonly ParsedManifest[] {
+function manifestsOf(document: Document, place: DocumentLocation): readonly ParsedManifest[] {
   const value = documentValue(document, place);
   if (value instanceof ObjectError) return [value];
   if (value === null || value === undefined) return [];
   return flattenLists(value, place);
 }
 
-function flattenLists(value: unknown, place: Place): readonly ParsedManifest[] {
+function flattenLists(value: unknown, place: DocumentLocation): readonly ParsedManifest[] {
   const fault = (what: string): readonly ObjectError[] => [
     new ObjectError(`cannot use ${place.source}: ${place.place}: ${what}`),
   ];

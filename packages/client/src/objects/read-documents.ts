@@ -9,13 +9,13 @@ import { type Document, LineCounter, parseAllDocuments } from "yaml";
 import { splitJsonStream, type TextPart } from "./json-stream.js";
 import { ObjectError } from "./object-error.js";
 
-export interface Place {
+export interface DocumentLocation {
   readonly source: string;
   /** For example `line 7` or `document 2, line 7`. */
   readonly place: string;
 }
 
-export interface ReadDocument extends Place {
+export interface ParsedDocument extends DocumentLocation {
   readonly document: Document;
 }
 
@@ -23,7 +23,7 @@ export function readDocuments(
   text: string,
   source: string,
   options: YamlOptions,
-): readonly (ReadDocument | ObjectError)[] {
+): readonly (ParsedDocument | ObjectError)[] {
   if (isYamlTooDeep(text))
     return [new ObjectError(`cannot parse ${source}: it is nested too deep`)];
   const documents = splitJsonStream(unifyYamlText(text)).flatMap((part) =>
@@ -44,7 +44,7 @@ export function readDocuments(
 }
 
 /** The document's value with resolved aliases. */
-export function documentValue(document: Document, { source, place }: Place): unknown {
+export function documentValue(document: Document, { source, place }: DocumentLocation): unknown {
   try {
     return document.toJS({ maxAliasCount: MAX_ALIASES });
   } catch (error) {
@@ -55,14 +55,14 @@ export function documentValue(document: Document, { source, place }: Place): unk
 /** Limits aliases, because nested ones could expand to gigabytes ("billion laughs"). */
 const MAX_ALIASES = 1_000;
 
-interface PlacedDocument {
+interface LocatedDocument {
   /** The complete text that was parsed together. */
   readonly text: string;
   readonly document: Document;
   readonly lineOf: (offset: number) => { readonly line: number; readonly col: number };
 }
 
-function documentsOf({ text, lines }: TextPart, options: YamlOptions): readonly PlacedDocument[] {
+function documentsOf({ text, lines }: TextPart, options: YamlOptions): readonly LocatedDocument[] {
   const lineCounter = new LineCounter();
   const documents = parseAllDocuments(text, {
     ...options,

@@ -8,7 +8,7 @@ import {
   type Resource,
 } from "@sagong/api";
 import { expect, it } from "vitest";
-import { type JudgedResource, readinessOf } from "./readiness.js";
+import { type ReadinessResource, readinessOf } from "./readiness.js";
 
 const JOBS: Resource = {
   group: "batch",
@@ -17,12 +17,12 @@ const JOBS: Resource = {
   kind: "Job",
   namespaced: true,
 };
-const SITES: JudgedResource = { ...JOBS, group: "example.com", resource: "sites", kind: "Site" };
+const SITES: ReadinessResource = { ...JOBS, group: "example.com", resource: "sites", kind: "Site" };
 const condition = (type: string, status: string, message?: string) => ({
   conditions: [{ type, status, message }],
 });
 
-it.each<[string, JudgedResource, object, string]>([
+it.each<[string, ReadinessResource, object, string]>([
   ["a ready pod", PODS, { status: { phase: "Running", ...condition("Ready", "True") } }, "ready"],
   [
     "a pod without a node",

@@ -22,11 +22,11 @@ export type Readiness =
 const READY: Readiness = { state: "ready" };
 
 /** A resource with its `subresources` from discovery, which tell whether a custom resource has a status. */
-export interface JudgedResource extends Resource {
+export interface ReadinessResource extends Resource {
   readonly subresources?: readonly string[];
 }
 
-export function readinessOf(resource: JudgedResource, object: KubeObject): Readiness {
+export function readinessOf(resource: ReadinessResource, object: KubeObject): Readiness {
   // The resource determines the type of the object.
   switch (qualifiedResource(resource)) {
     case "pods":
@@ -94,7 +94,7 @@ function isCustom({ group }: Resource): boolean {
  * a status subresource must have a status, because otherwise its controller has not processed the
  * object yet.
  */
-function customReadiness({ subresources }: JudgedResource, object: KubeObject): Readiness {
+function customReadiness({ subresources }: ReadinessResource, object: KubeObject): Readiness {
   const status = isRecord(object) && isRecord(object["status"]) ? object["status"] : undefined;
   if (!status) {
     if (!subresources?.includes("status")) return READY;

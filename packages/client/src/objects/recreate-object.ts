@@ -2,7 +2,7 @@
 import { ifFound, isApiError, type KubeObject } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import { RECREATE, RECREATED_KINDS } from "@sagong/api/types";
-import { type Applied, applyManifest, type ApplyOptions } from "./apply-manifest.js";
+import { type ApplyResult, applyManifest, type ApplyOptions } from "./apply-manifest.js";
 import { startDeadline } from "./deadline.js";
 import { keyIn } from "./discovery.js";
 import { followObject } from "./follow-object.js";
@@ -22,7 +22,7 @@ export async function applyOrRecreate(
   session: Session,
   target: ManifestTarget,
   options: ApplyOptions,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   try {
     return await applyManifest(session, target, options);
   } catch (error) {
@@ -41,7 +41,7 @@ async function recreate(
   session: Session,
   target: ManifestTarget,
   options: ApplyOptions,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const { calls } = session;
   const { resource, namespace, name, object } = target;
   const { fieldManager, fieldValidation, dryRun } = options;

@@ -14,9 +14,9 @@ import { explainObject } from "./explain-object.js";
 import { followObject } from "./follow-object.js";
 import { ObjectError } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";
-import { type JudgedResource, type Readiness, readinessOf } from "./readiness.js";
+import { type ReadinessResource, type Readiness, readinessOf } from "./readiness.js";
 
-export interface AwaitedObject {
+export interface WaitTarget {
   readonly resource: ServerResource;
   readonly namespace: string;
   readonly name: string;
@@ -28,7 +28,7 @@ export interface AwaitedObject {
  */
 export async function waitUntilReady(
   session: ObjectSession,
-  { resource, namespace, name }: AwaitedObject,
+  { resource, namespace, name }: WaitTarget,
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
 ): Promise<KubeObject> {
   const limit = startDeadline(session.clock, { ms: timeoutMs, signal });
@@ -65,7 +65,7 @@ export async function waitUntilReady(
   }
 }
 
-interface Seen {
+interface ObservedObject {
   readonly object: KubeObject | undefined;
   readonly readiness: Readiness;
 }
@@ -73,13 +73,16 @@ interface Seen {
 /** The last state: when the object is ready, can never become ready, or the timeout is over. */
 async function waitForFinalState(
   session: ObjectSession,
-  resource: JudgedResource,
+  resource: ReadinessResource,
   { key, limit }: { readonly key: ObjectKey; readonly limit: Deadline },
-): Promise<Seen> {
+): Promise<ObservedObject> {
   const why = resource === ENDPOINTS ? "it has no endpoints" : "it does not exist";
-  const missing: Seen = { object: undefined, readiness: { state: "waiting", why } };
+  const missing: ObservedObject = { object: undefined, readiness: { state: "waiting", why } };
   const unanswered = "the API server has not answered";
-  let seen: Seen = { object: undefined, readiness: { state: "waiting", why: unanswered } };
+  let seen: ObservedObject = {
+    object: undefined,
+    readiness: { state: "waiting", why: unanswered },
+  };
   try {
     for await (const object of followObject(session, resource, { ...key, signal: limit.signal })) {
       seen = object ? { object, readiness: readinessOf(resource, object) } : missing;

@@ -1,17 +1,17 @@
 /** Keeps the certificate of a server equal to that of its kubeconfig, which is rewritten before it expires. */
 import type { Clock, Logger } from "@sagong/base";
-import type { ShownPair } from "../current-certificate.js";
+import type { ServingKeyPair } from "../current-certificate.js";
 import { renewCertificates } from "./renew-certificates.js";
 
 /** A server that can switch to another certificate for new connections. */
 export interface CertificateServer {
-  renewCertificate(tls: ShownPair & { readonly ca: string }): void;
+  renewCertificate(tls: ServingKeyPair & { readonly ca: string }): void;
 }
 
 /** Returns the function that stops following. */
 export function followCertificate(
   server: CertificateServer,
-  current: () => ShownPair,
+  current: () => ServingKeyPair,
   dependencies: { readonly clock: Clock; readonly logger: Pick<Logger, "warn"> },
 ): () => Promise<void> {
   let shown = current();

@@ -18,7 +18,7 @@ import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText, hasCode } from "@sagong/base";
 import { outgoingSettings, readStream } from "@sagong/base/real";
 import type { WebSocket } from "ws";
-import type { ShownPair } from "../current-certificate.js";
+import type { ServingKeyPair } from "../current-certificate.js";
 import { openChannels } from "../streaming/websocket-channels.js";
 import { ConnectionError } from "./connection-error.js";
 import type { Kubeconfig } from "./kubeconfig.js";
@@ -75,12 +75,12 @@ export class RestConnection {
   readonly #url: URL;
   readonly #agent: HttpAgent | HttpsAgent;
 
-  readonly #currentCertificate: (() => ShownPair) | undefined;
+  readonly #currentCertificate: (() => ServingKeyPair) | undefined;
   /** The last result of `#currentCertificate`. */
-  #lastCertificate: ShownPair | undefined;
+  #lastCertificate: ServingKeyPair | undefined;
 
   /** `currentCertificate` is called for each request and returns the certificate for new connections. */
-  constructor(config: Kubeconfig, currentCertificate?: () => ShownPair) {
+  constructor(config: Kubeconfig, currentCertificate?: () => ServingKeyPair) {
     this.#currentCertificate = currentCertificate;
     this.#config = config;
     this.#url = new URL(config.server);
@@ -98,7 +98,7 @@ export class RestConnection {
   }
 
   /** Uses this certificate and CA for new connections. Open connections continue. */
-  renewCertificate({ ca: caData, cert, key }: ShownPair): void {
+  renewCertificate({ ca: caData, cert, key }: ServingKeyPair): void {
     this.#config = { ...this.#config, caData, certData: cert, keyData: key };
     if (!(this.#agent instanceof HttpsAgent)) return;
     Object.assign(this.#agent.options, { ca: authoritiesOf(this.#config), cert, key });

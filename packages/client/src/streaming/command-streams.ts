@@ -9,7 +9,7 @@ export const COMMAND_STREAMS = ["stdin", "stdout", "stderr", "error", "resize"] 
 export type CommandStream = (typeof COMMAND_STREAMS)[number];
 
 /** Streams that a client requests for a command, and whether it wants a terminal. */
-export interface WantedStreams {
+export interface RequestedStreams {
   readonly stdin: boolean;
   readonly stdout: boolean;
   readonly stderr: boolean;
@@ -23,14 +23,14 @@ export const COMMAND_HEADERS: Readonly<Record<string, string>> = {
 };
 
 /** The stream `error` carries the result, and is always there. */
-export function isWanted(name: CommandStream, wanted: WantedStreams): boolean {
+export function isWanted(name: CommandStream, wanted: RequestedStreams): boolean {
   return name === "error" || wanted[name === "resize" ? "tty" : name];
 }
 
 /** Opens the wanted streams as a client. */
 export function requestCommandStreams(
   connection: SpdyConnection,
-  wanted: WantedStreams,
+  wanted: RequestedStreams,
 ): ReadonlyMap<CommandStream, Duplex> {
   const names = COMMAND_STREAMS.filter((name) => isWanted(name, wanted));
   return new Map(

@@ -3,14 +3,17 @@ import { once } from "node:events";
 import type { ClientRequest, IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 
-export interface Answered {
+export interface UpgradeResponse {
   readonly answer: IncomingMessage;
   /** Set if the server has switched to the requested protocol. */
   readonly connection: Duplex | undefined;
 }
 
 /** Rejects with the connection's error. `signal` also aborts the connection after the response. */
-export async function answerOf(request: ClientRequest, signal: AbortSignal): Promise<Answered> {
+export async function answerOf(
+  request: ClientRequest,
+  signal: AbortSignal,
+): Promise<UpgradeResponse> {
   const stop = (): void => void request.destroy();
   if (signal.aborted) stop();
   signal.addEventListener("abort", stop);

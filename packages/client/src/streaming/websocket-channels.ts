@@ -77,14 +77,18 @@ function end(channel: Duplex | undefined): void {
   if (channel && !channel.destroyed && !channel.readableEnded) channel.push(null);
 }
 
-interface Sent {
+interface ChannelMessage {
   readonly number: number;
   readonly encoding: ChannelOptions["encoding"];
   readonly chunk: Buffer;
 }
 
 /** Calls `done` when the system has accepted all data, or if the other side has disconnected. */
-function send(socket: WebSocket, { number, encoding, chunk }: Sent, done: () => void): void {
+function send(
+  socket: WebSocket,
+  { number, encoding, chunk }: ChannelMessage,
+  done: () => void,
+): void {
   const part = encode(number, chunk.subarray(0, MESSAGE_BYTES), encoding);
   if (chunk.length <= MESSAGE_BYTES) return socket.send(part, () => done());
   socket.send(part, () => {}); // The callback of the last message is sufficient, because they are sent in order.

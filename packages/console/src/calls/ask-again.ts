@@ -2,7 +2,7 @@
  * Repeats a request when its subject changes. A change does not cancel a running request. Otherwise
  * a subject that changes constantly would never get an answer. Pure.
  */
-export interface RepeatedQuestion {
+export interface RepeatedCall {
   /** Asks now, or again after the current answer. */
   askAgain(): void;
   /** Stops further requests. The answer to the current request is still received. */
@@ -10,7 +10,7 @@ export interface RepeatedQuestion {
 }
 
 /** `ask` must not reject. */
-export function repeatQuestion(ask: () => Promise<void>): RepeatedQuestion {
+export function repeatQuestion(ask: () => Promise<void>): RepeatedCall {
   let isAsking = false;
   let isStale = false;
   const again = (): void => {

@@ -1,6 +1,6 @@
 import { type ReadonlySignal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { type RepeatedQuestion, repeatQuestion } from "../calls/ask-again.js";
+import { type RepeatedCall, repeatQuestion } from "../calls/ask-again.js";
 import type { CallInput, CallName, CallOutput } from "../protocol/calls.js";
 import { past } from "./past.js";
 import { call } from "./session.js";
@@ -21,7 +21,7 @@ export function useCall<N extends CallName>(
   version: unknown,
 ): ReadonlySignal<CallState<CallOutput<N>>> {
   const state = useSignal<CallState<CallOutput<N>>>({ output: undefined, error: undefined });
-  const question = useRef<RepeatedQuestion | undefined>(undefined);
+  const question = useRef<RepeatedCall | undefined>(undefined);
   const inputText = JSON.stringify(input);
   useEffect(() => {
     const stop = new AbortController();

@@ -3,12 +3,12 @@
  * With `?at=REVISION`, the answer is about an earlier state of the cluster.
  */
 import type { Outcome } from "@sagong/insight/fork";
-import type { NodeUse } from "./nodes.js";
+import type { NodeUsage } from "./nodes.js";
 import type {
   EditedObject,
   EditPlan,
   Explanation,
-  FamilyMember,
+  OwnerTreeNode,
   ObjectAction,
   ObjectEvent,
   ObjectPlace,
@@ -35,7 +35,7 @@ export interface ConsoleCalls {
   /** Latest first. */
   readonly events: { readonly input: ObjectPlace; readonly output: readonly ObjectEvent[] };
   /** Finds the top-level owner of an object, and everything that it owns. */
-  readonly family: { readonly input: ObjectPlace; readonly output: FamilyMember };
+  readonly family: { readonly input: ObjectPlace; readonly output: OwnerTreeNode };
   /** Says what saving would change, also for pods and nodes. Changes nothing. */
   readonly plan: { readonly input: EditedObject; readonly output: EditPlan };
   readonly act: {
@@ -46,7 +46,7 @@ export interface ConsoleCalls {
   /** Lists the fields that are possible at a place of an object. Empty without OpenAPI documents. */
   readonly fields: { readonly input: FieldQuery; readonly output: FieldList };
   /** Says how much of a node its pods request and use. */
-  readonly nodeUse: { readonly input: ObjectPlace; readonly output: NodeUse };
+  readonly nodeUse: { readonly input: ObjectPlace; readonly output: NodeUsage };
   /** Says what draining a node would lead to. Changes nothing. */
   readonly drain: { readonly input: ObjectPlace; readonly output: Outcome };
   /** Lists the running containers of a pod, or of the best pod of an object. */

@@ -1,11 +1,11 @@
 /** The amounts that the pods of a node request and use. */
 import type { Health } from "./table.js";
 
-export interface NodeUse {
+export interface NodeUsage {
   /** Amounts that the node can give to pods. */
   readonly allocatable: Amounts;
   /** Pods that have not ended, those with the largest use first. */
-  readonly pods: readonly PodUse[];
+  readonly pods: readonly PodUsage[];
   /** Reason why the present use is unknown. */
   readonly unknown?: string | undefined;
 }
@@ -16,7 +16,7 @@ export interface Amounts {
   readonly memoryBytes: number;
 }
 
-export interface PodUse {
+export interface PodUsage {
   readonly namespace: string;
   readonly name: string;
   readonly health: Health;

@@ -31,10 +31,10 @@ export interface ObjectEvent {
 }
 
 /** An object with those that it owns. */
-export interface FamilyMember extends ObjectPlace {
+export interface OwnerTreeNode extends ObjectPlace {
   readonly kind: string;
   readonly health?: Health | undefined;
-  readonly owned: readonly FamilyMember[];
+  readonly owned: readonly OwnerTreeNode[];
 }
 
 /** An edited object, as YAML. */

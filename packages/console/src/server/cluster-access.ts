@@ -14,7 +14,7 @@ import type { ObjectPlace } from "../protocol/objects.js";
 import type { PortForwards } from "./forward/port-forwards.js";
 import type { Shells } from "./terminal/shells.js";
 import type { StoreAccess } from "./store/store-access.js";
-import { LastingAnswers } from "./lasting-answers.js";
+import { AnswerCache } from "./lasting-answers.js";
 import { TypeDocuments } from "./schema/type-documents.js";
 import { SharedTableReflectors } from "./tables/shared-table-reflectors.js";
 
@@ -26,7 +26,7 @@ export interface LocatedObject {
 /** Number of earlier states whose tables are kept. */
 const MAX_PAST = 5;
 
-export interface ClusterPlace {
+export interface ClusterAccessOptions {
   /** URL of the API server. Empty without one. */
   readonly server: string;
   readonly clock: Clock;
@@ -46,8 +46,8 @@ export class ClusterAccess {
   readonly shells: Shells;
   readonly clock: Clock;
   readonly isPast: boolean;
-  readonly lasting: LastingAnswers = new LastingAnswers();
-  readonly #place: ClusterPlace;
+  readonly lasting: AnswerCache = new AnswerCache();
+  readonly #place: ClusterAccessOptions;
   #session: ObjectSession | undefined;
   #tables: SharedTableReflectors | undefined;
   #typeDocuments: TypeDocuments | undefined;
@@ -55,7 +55,7 @@ export class ClusterAccess {
   readonly #past = new Map<number, ClusterAccess>();
 
   /** Without a session, only the store is available. */
-  constructor(session: ObjectSession | undefined, place: ClusterPlace) {
+  constructor(session: ObjectSession | undefined, place: ClusterAccessOptions) {
     const { server, clock, store, forwards, shells, isPast = false } = place;
     this.#place = place;
     this.#session = session;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { LastingAnswers } from "./lasting-answers.js";
+import { AnswerCache } from "./lasting-answers.js";
 
 it("get() shares one read between concurrent requests", async () => {
-  const answers = new LastingAnswers();
+  const answers = new AnswerCache();
   let reads = 0;
   const read = async (): Promise<number> => ++reads;
   const both = await Promise.all([answers.get(["pods", 1], read), answers.get(["pods", 1], read)]);
@@ -12,7 +12,7 @@ it("get() shares one read between concurrent requests", async () => {
 });
 
 it("get() caches neither errors nor answers that can change", async () => {
-  const answers = new LastingAnswers();
+  const answers = new AnswerCache();
   const fail = (): Promise<number> => Promise.reject(new Error("no answer"));
   await expect(answers.get(["a"], fail)).rejects.toThrow("no answer");
   const isLasting = (answer: number): boolean => answer > 1;
@@ -22,7 +22,7 @@ it("get() caches neither errors nor answers that can change", async () => {
 });
 
 it("get() drops the least recently used answers", async () => {
-  const answers = new LastingAnswers();
+  const answers = new AnswerCache();
   await answers.get([0], async () => "first");
   await answers.get([1], async () => "first");
   for (let i = 2; i <= 1_000; i++) {

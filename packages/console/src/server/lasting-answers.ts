@@ -6,7 +6,7 @@
 /** Maximum number of answers. The least recently used ones are dropped. */
 const MAX_ANSWERS = 1_000;
 
-export class LastingAnswers {
+export class AnswerCache {
   readonly #answers = new Map<string, Promise<unknown>>();
 
   /**

@@ -1,14 +1,14 @@
 /** Builds the tree of an object and everything that it owns. Pure. */
-import type { FamilyMember } from "../protocol/objects.js";
+import type { OwnerTreeNode } from "../protocol/objects.js";
 
-export interface OwnedObject extends Omit<FamilyMember, "owned"> {
+export interface OwnedObject extends Omit<OwnerTreeNode, "owned"> {
   readonly uid: string;
   /** UIDs of its owners. */
   readonly owners: readonly string[];
 }
 
 /** The order of `objects` stays. An object with several owners is below each of them. */
-export function ownerTree(top: OwnedObject, objects: readonly OwnedObject[]): FamilyMember {
+export function ownerTree(top: OwnedObject, objects: readonly OwnedObject[]): OwnerTreeNode {
   const byOwner = new Map<string, OwnedObject[]>();
   for (const object of objects) {
     for (const owner of object.owners) {
@@ -17,7 +17,7 @@ export function ownerTree(top: OwnedObject, objects: readonly OwnedObject[]): Fa
       else byOwner.set(owner, [object]);
     }
   }
-  const member = (object: OwnedObject, above: readonly string[]): FamilyMember => {
+  const member = (object: OwnedObject, above: readonly string[]): OwnerTreeNode => {
     const { uid, owners: _owners, ...rest } = object;
     const path = [...above, uid];
     const owned = (byOwner.get(uid) ?? []).filter((one) => !path.includes(one.uid));

@@ -1,7 +1,7 @@
 /** The search field of a table. Pure. */
 import type { Cell } from "../protocol/table.js";
 
-export interface Searched {
+export interface SearchableRow {
   readonly namespace?: string | undefined;
   readonly name: string;
   readonly cells: readonly Cell[];
@@ -12,7 +12,7 @@ export interface Searched {
  * Returns a function that tells whether an object matches all words of a search. A word matches if
  * the namespace, the name or a cell contains it. `key=value` matches a label. `-word` excludes.
  */
-export function matchesSearch(search: string): (row: Searched) => boolean {
+export function matchesSearch(search: string): (row: SearchableRow) => boolean {
   const tests = search
     .toLowerCase()
     .split(/\s+/)
@@ -21,7 +21,7 @@ export function matchesSearch(search: string): (row: Searched) => boolean {
   return (row) => tests.every((test) => test(row));
 }
 
-type Test = (row: Searched) => boolean;
+type Test = (row: SearchableRow) => boolean;
 
 function not(test: Test): Test {
   return (row) => !test(row);
@@ -37,7 +37,7 @@ function matchesWord(word: string): Test {
     (key !== "" && hasLabel(labels, key, value));
 }
 
-function hasLabel(labels: Searched["labels"], key: string, value: string): boolean {
+function hasLabel(labels: SearchableRow["labels"], key: string, value: string): boolean {
   return Object.entries(labels).some(
     ([name, text]) => name.toLowerCase() === key && text.toLowerCase() === value,
   );

@@ -4,9 +4,9 @@
  */
 import { compareText, naturalOrder } from "@sagong/base";
 import type { Cell, TableQuery, TableRow } from "../protocol/table.js";
-import { matchesSearch, type Searched } from "./search.js";
+import { matchesSearch, type SearchableRow } from "./search.js";
 
-export interface ViewedRow extends TableRow, Searched {
+export interface ViewedRow extends TableRow, SearchableRow {
   readonly uid: string;
   /** UIDs of the owners. */
   readonly owners: readonly string[];

@@ -58,7 +58,7 @@ export function pathOfField({ parent, field }: YamlPosition): readonly string[] 
   return parent.slice(0, parent.findLastIndex((step) => step !== ITEM) + 1);
 }
 
-interface Around {
+interface YamlContext {
   readonly path: readonly string[];
   readonly siblings: readonly string[];
   /** Whether the position is inside a text of several lines (`|`, `>`). */
@@ -70,7 +70,7 @@ function findAround(
   above: readonly string[],
   dashes: readonly number[],
   column: number,
-): Around | undefined {
+): YamlContext | undefined {
   const path: string[] = [];
   const siblings: string[] = [];
   let isText = false;

@@ -16,7 +16,7 @@ import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1"
 import { SUBJECT_ACCESS_REVIEW } from "@sagong/api/kinds";
 import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
 import { planApproval } from "./plan.js";
-import { parseServingRequest, type KnownPlaces, ownsAddresses } from "./serving-addresses.js";
+import { parseServingRequest, type KnownAddresses, ownsAddresses } from "./serving-addresses.js";
 
 export class CertificateApprovalController implements Controller {
   readonly name: string = "certificatesigningrequest-approving";
@@ -63,7 +63,7 @@ export class CertificateApprovalController implements Controller {
    * Reads the current addresses with plain requests. Certificate requests are too rare for an
    * informer.
    */
-  async #readKnownAddresses(): Promise<KnownPlaces> {
+  async #readKnownAddresses(): Promise<KnownAddresses> {
     const { client } = this.#context;
     const key = { namespace: "default", name: "kubernetes" };
     const [nodes, service, slice] = await Promise.all([

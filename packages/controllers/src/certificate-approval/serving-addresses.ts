@@ -11,13 +11,13 @@ import {
   kubeletServingError,
 } from "../certificate-signing/plan.js";
 
-export interface KnownPlaces {
+export interface KnownAddresses {
   readonly nodes: readonly Node[];
   /** Addresses of the API server. */
   readonly servers: readonly string[];
 }
 
-export interface AskedServer {
+export interface RequestedServer {
   readonly nodeName: string;
   /** Addresses as hexadecimal digits. */
   readonly addresses: readonly string[];
@@ -32,7 +32,7 @@ const USER = "system:node:";
 export function parseServingRequest({
   spec,
   status,
-}: CertificateSigningRequest): AskedServer | undefined {
+}: CertificateSigningRequest): RequestedServer | undefined {
   const isOpen = !status?.certificate && (status?.conditions ?? []).length === 0;
   if (!isOpen || spec.signerName !== KUBELET_SERVING_SIGNER) return undefined;
   const request = certificateRequestOf(spec);
@@ -45,8 +45,8 @@ export function parseServingRequest({
 }
 
 export function ownsAddresses(
-  { nodeName, addresses }: AskedServer,
-  { nodes, servers }: KnownPlaces,
+  { nodeName, addresses }: RequestedServer,
+  { nodes, servers }: KnownAddresses,
 ): boolean {
   const own = nodes.find(({ metadata }) => metadata.name === nodeName);
   const others = nodes.filter((node) => node !== own).flatMap(addressesOf);

@@ -3,7 +3,7 @@ import { type Clock, errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { agentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
 import { type MethodDescriptor, StatusCode } from "@sagong/rpc";
-import { DriverError, type DriverPlace, type StorageDrivers } from "./storage-drivers.js";
+import { DriverError, type DriverLocation, type StorageDrivers } from "./storage-drivers.js";
 
 export interface AgentDriversDependencies {
   readonly clock: Clock;
@@ -24,7 +24,7 @@ export class AgentDrivers implements StorageDrivers {
   }
 
   async call<Request, Response>(
-    { driver, node }: DriverPlace,
+    { driver, node }: DriverLocation,
     method: MethodDescriptor<Request, Response, "unary">,
     request: Request,
   ): Promise<Response> {

@@ -10,12 +10,12 @@ import { StatusCode } from "@sagong/rpc";
 import {
   runsWithoutSidecars,
   DriverError,
-  type DriverPlace,
+  type DriverLocation,
   nodesWith,
   type StorageDrivers,
 } from "./storage-drivers.js";
 
-export interface FoundDriver extends DriverPlace {
+export interface FoundDriver extends DriverLocation {
   /** Values of `ControllerCapability`. */
   readonly capabilities: ReadonlySet<number>;
 }
@@ -55,7 +55,7 @@ export class DriverAccess {
   }
 
   /** Node labels that the driver uses as topology. */
-  topologyOf({ driver, node }: DriverPlace): Readonly<Record<string, string>> {
+  topologyOf({ driver, node }: DriverLocation): Readonly<Record<string, string>> {
     const { spec } = this.#csiNodes.get(node.metadata.name) ?? {};
     const keys = spec?.drivers.find(({ name }) => name === driver)?.topologyKeys ?? [];
     const { labels = {} } = node.metadata;

@@ -13,7 +13,7 @@ import { type MethodDescriptor, StatusCode } from "@sagong/rpc";
  */
 const WITHOUT_SIDECARS = "sagong.dev/without-sidecars";
 
-export interface DriverPlace {
+export interface DriverLocation {
   readonly driver: string;
   readonly node: Stored<Node>;
 }
@@ -21,7 +21,7 @@ export interface DriverPlace {
 export interface StorageDrivers {
   /** Calls a method of the driver. Rejects with `DriverError`. */
   call<Request, Response>(
-    place: DriverPlace,
+    place: DriverLocation,
     method: MethodDescriptor<Request, Response, "unary">,
     request: Request,
   ): Promise<Response>;

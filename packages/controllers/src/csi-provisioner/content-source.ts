@@ -68,12 +68,12 @@ export function planContent(observation: ContentObservation): ContentPlan {
       };
 }
 
-type Found = { readonly handle: string } | { readonly why: string };
+type HandleLookup = { readonly handle: string } | { readonly why: string };
 
 function snapshotHandle(
   { claim, storageClass, snapshot, content }: ContentObservation,
   name: string,
-): Found {
+): HandleLookup {
   if (!snapshot)
     return {
       why: `error getting snapshot ${name} from api server: volumesnapshots.snapshot.storage.k8s.io "${name}" not found`,
@@ -116,7 +116,7 @@ const MODE_CHANGE = "snapshot.storage.kubernetes.io/allow-volume-mode-change";
 function volumeHandle(
   { claim, storageClass, sourceClaim, sourceVolume }: ContentObservation,
   name: string,
-): Found {
+): HandleLookup {
   if (!sourceClaim)
     return {
       why: `error getting PVC ${name} (namespace "${claim.metadata.namespace}") from api server: persistentvolumeclaim "${name}" not found`,

@@ -64,7 +64,7 @@ const AVOIDED_MS = 60_000;
 export const CLONE_PROTECTION = "provisioner.storage.kubernetes.io/cloning-protection";
 
 /** Input of a CreateVolume call. Every retry uses the same input. */
-interface Wish {
+interface ProvisionInput {
   readonly claim: PersistentVolumeClaim;
   readonly storageClass: StorageClass;
   readonly content: ContentPlan;
@@ -83,7 +83,7 @@ export class CsiProvisioner implements Controller {
   readonly #snapshots;
   readonly #contents;
   /** Calls without a final result from the driver, by the key of the claim. */
-  readonly #open = new Map<string, Wish>();
+  readonly #open = new Map<string, ProvisionInput>();
   /** Time from which nodes without room may be tried again, by the key of the claim. */
   readonly #avoidedUntilMs = new Map<string, number>();
 
@@ -168,7 +168,7 @@ export class CsiProvisioner implements Controller {
   }
 
   /** The input for the driver. Undefined if the claim needs no volume from a driver, or not yet. */
-  #provisionInputOf(claim: PersistentVolumeClaim | undefined): Wish | undefined {
+  #provisionInputOf(claim: PersistentVolumeClaim | undefined): ProvisionInput | undefined {
     const storageClass = claim && this.#classes.get(classNameOf(claim) ?? "");
     if (!storageClass || claim.spec?.volumeName || isBeingDeleted(claim)) return undefined;
     const { provisioner } = storageClass;
@@ -203,7 +203,7 @@ export class CsiProvisioner implements Controller {
    * Calls the driver and creates the PersistentVolume. Rejects with `DriverError` or
    * `SecretTemplateError`.
    */
-  async #createVolume(key: string, asked: Wish): Promise<void> {
+  async #createVolume(key: string, asked: ProvisionInput): Promise<void> {
     const { claim, storageClass, content } = asked;
     const { createVolume } = ControllerService.methods;
     const secrets = volumeSecrets(claim, storageClass);
@@ -256,7 +256,7 @@ export class CsiProvisioner implements Controller {
    * the driver cannot create such a volume.
    */
   async #driverFor(
-    { storageClass, content }: Wish,
+    { storageClass, content }: ProvisionInput,
     selected: Node | undefined,
   ): Promise<FoundDriver> {
     const driver = await this.#drivers.find(
@@ -301,7 +301,7 @@ export class CsiProvisioner implements Controller {
     await patchIfUnchanged(this.#context.client, CLAIMS, claim, { metadata: { annotations } });
   }
 
-  #recordFailure({ claim, storageClass }: Omit<Wish, "content">, why: string): void {
+  #recordFailure({ claim, storageClass }: Omit<ProvisionInput, "content">, why: string): void {
     const { metadata } = storageClass;
     const about = referenceTo(CLAIMS, claim);
     const message = `failed to provision volume with StorageClass "${metadata.name}": ${why}`;

@@ -91,7 +91,7 @@ export function volumeSecrets(
   };
 }
 
-export interface VolumeWish {
+export interface VolumeRequestInput {
   readonly claim: PersistentVolumeClaim;
   readonly storageClass: StorageClass;
   readonly source: VolumeContentSource | undefined;
@@ -103,7 +103,7 @@ export interface VolumeWish {
 }
 
 export function volumeRequest(
-  { claim, storageClass, source, topology }: VolumeWish,
+  { claim, storageClass, source, topology }: VolumeRequestInput,
   secrets: readonly Entry[],
 ): CreateVolumeRequest {
   const { accessModes = [], resources, volumeMode } = claim.spec ?? {};
@@ -149,7 +149,7 @@ export function errorOf(
 }
 
 export function volumeOf(
-  { claim, storageClass }: Pick<VolumeWish, "claim" | "storageClass">,
+  { claim, storageClass }: Pick<VolumeRequestInput, "claim" | "storageClass">,
   made: Volume,
   secrets: VolumeSecrets,
 ): PersistentVolume {

@@ -92,7 +92,10 @@ function keepAll(
 }
 
 /** Selects the running pods of a node that are surplus. `running` has the oldest pod first. */
-type Surplus = (running: readonly Stored<Pod>[], rollout: Rollout) => readonly Stored<Pod>[];
+type SurplusSelector = (
+  running: readonly Stored<Pod>[],
+  rollout: Rollout,
+) => readonly Stored<Pod>[];
 
 function keepOne(
   { name, pods, shouldRun, mayStay }: NodePods,
@@ -100,7 +103,7 @@ function keepOne(
     mustWait,
     keep,
     rollout,
-  }: { readonly mustWait: boolean; readonly keep: Surplus; readonly rollout: Rollout },
+  }: { readonly mustWait: boolean; readonly keep: SurplusSelector; readonly rollout: Rollout },
 ): DaemonChange {
   const staying = pods.filter((pod) => !isBeingDeleted(pod));
   if (!mayStay) return { create: [], remove: staying };
@@ -112,10 +115,10 @@ function keepOne(
   return { create: isBare ? [name] : [], remove: [...ended, ...keep(running, rollout)] };
 }
 
-const keepOldest: Surplus = (running) => running.slice(1);
+const keepOldest: SurplusSelector = (running) => running.slice(1);
 
 /** Keeps one pod of the current template, and one old pod for as long as it is needed. */
-const keepNewest: Surplus = (running, { hash, availability }) => {
+const keepNewest: SurplusSelector = (running, { hash, availability }) => {
   const [fresh, ...moreFresh] = running.filter((pod) => isUpdated(pod, hash));
   const [old, ...moreOld] = running.filter((pod) => !isUpdated(pod, hash));
   const isReplaced = fresh && old && (!isReady(old) || isAvailable(fresh, availability));

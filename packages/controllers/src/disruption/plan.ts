@@ -85,7 +85,7 @@ const NOTHING: PodDisruptionBudgetStatus = {
   expectedPods: 0,
 };
 
-interface Expected {
+interface ExpectedCounts {
   readonly expectedPods: number;
   readonly desiredHealthy: number;
   readonly unmanaged: readonly string[];
@@ -93,7 +93,7 @@ interface Expected {
 
 function countExpectedPods(
   observation: BudgetObservation,
-): Expected | { readonly failure: string } {
+): ExpectedCounts | { readonly failure: string } {
   const { budget, pods } = observation;
   const { minAvailable, maxUnavailable } = budget.spec ?? {};
   if (maxUnavailable === undefined && typeof minAvailable !== "string") {

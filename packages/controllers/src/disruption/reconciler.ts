@@ -38,7 +38,7 @@ import { type OwnerScale, planBudget } from "./plan.js";
  */
 const US_A_POD = 3;
 
-interface Scaled extends KubeObject {
+interface WithReplicas extends KubeObject {
   readonly spec?: { readonly replicas?: number | undefined } | undefined;
 }
 
@@ -50,7 +50,7 @@ export class DisruptionController implements Controller {
   readonly #budgets;
   readonly #pods;
   /** Informers of the possible controllers of pods, by `apiVersion/kind`. */
-  readonly #owners: ReadonlyMap<string, Informer<Scaled>>;
+  readonly #owners: ReadonlyMap<string, Informer<WithReplicas>>;
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("disruption-controller");
@@ -61,7 +61,7 @@ export class DisruptionController implements Controller {
     this.#owners = new Map(
       [DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, REPLICATION_CONTROLLERS].map((resource) => [
         `${apiVersionOf(resource)}/${resource.kind}`,
-        context.informer<Scaled>(resource),
+        context.informer<WithReplicas>(resource),
       ]),
     );
     this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("disruption"));

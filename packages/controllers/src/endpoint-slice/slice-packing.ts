@@ -8,7 +8,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { compareText } from "@sagong/base";
 
-export interface Place {
+export interface SliceDraft {
   /** Name of the slice. Undefined for a slice that must be created. */
   readonly name: string | undefined;
   readonly pods: readonly Pod[];
@@ -27,7 +27,7 @@ const MAX_ENDPOINTS = 100;
 export function packPods(
   pods: readonly Stored<Pod>[],
   present: readonly EndpointSlice[],
-): readonly Place[] {
+): readonly SliceDraft[] {
   const left = new Map<string | undefined, Stored<Pod>>(pods.map((pod) => [pod.metadata.uid, pod]));
   const places = present.map(({ metadata: { name }, endpoints }) => {
     const kept = endpoints.flatMap(({ targetRef }) => {
@@ -47,7 +47,7 @@ export function packPods(
   )) {
     placed.push(...others.splice(0, MAX_ENDPOINTS - placed.length));
   }
-  const made: Place[] = [];
+  const made: SliceDraft[] = [];
   for (let at = 0; at < others.length; at += MAX_ENDPOINTS) {
     made.push({ name: undefined, pods: others.slice(at, at + MAX_ENDPOINTS) });
   }

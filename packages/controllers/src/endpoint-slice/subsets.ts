@@ -4,7 +4,7 @@
 import type { EndpointAddress, EndpointPort, EndpointSubset } from "@sagong/api/gen/core-v1";
 import { compareText } from "@sagong/base";
 
-interface Reached {
+interface EndpointAddressState {
   readonly address: EndpointAddress;
   readonly isReady: boolean;
 }
@@ -15,7 +15,7 @@ interface Reached {
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
   const byPort = new Map<
     string,
-    { port: EndpointPort | undefined; reached: Map<string, Reached> }
+    { port: EndpointPort | undefined; reached: Map<string, EndpointAddressState> }
   >();
   for (const { addresses = [], notReadyAddresses = [], ports = [] } of subsets) {
     const all = [
@@ -24,12 +24,15 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
     ];
     for (const port of ports.length > 0 ? ports : [undefined]) {
       const key = JSON.stringify(port ?? null);
-      const known = byPort.get(key) ?? { port, reached: new Map<string, Reached>() };
+      const known = byPort.get(key) ?? { port, reached: new Map<string, EndpointAddressState>() };
       byPort.set(key, known);
       for (const one of all) known.reached.set(keyOfAddress(one.address), one);
     }
   }
-  const byAddresses = new Map<string, { ports: EndpointPort[]; reached: readonly Reached[] }>();
+  const byAddresses = new Map<
+    string,
+    { ports: EndpointPort[]; reached: readonly EndpointAddressState[] }
+  >();
   for (const { port, reached } of byPort.values()) {
     if (reached.size === 0) continue;
     const sorted = [...reached].toSorted(([a], [b]) => compareText(a, b));

@@ -3,26 +3,26 @@
  */
 import type { KubeObject, Resource, Stored } from "@sagong/api";
 
-export interface Known {
+export interface GraphNode {
   readonly resource: Resource;
   readonly object: Stored;
 }
 
 export class OwnerGraph {
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, GraphNode>();
   /** UIDs of dependents by the owner's UID. The owner itself may be unknown. */
   readonly #dependents = new Map<string, Set<string>>();
 
-  get(uid: string): Known | undefined {
+  get(uid: string): GraphNode | undefined {
     return this.#known.get(uid);
   }
 
-  dependentsOf(uid: string): Known[] {
+  dependentsOf(uid: string): GraphNode[] {
     return [...(this.#dependents.get(uid) ?? [])].flatMap((one) => this.#known.get(one) ?? []);
   }
 
   /** Adds or updates an object. Returns the UIDs of other objects that must be checked again. */
-  set(known: Known): string[] {
+  set(known: GraphNode): string[] {
     const uid = known.object.metadata.uid;
     const before = ownersOf(this.#known.get(uid)?.object);
     const now = ownersOf(known.object);

@@ -17,7 +17,7 @@ import {
   ServedResources,
   WorkQueue,
 } from "@sagong/client/controller";
-import { type Known, OwnerGraph } from "./owner-graph.js";
+import { type GraphNode, OwnerGraph } from "./owner-graph.js";
 import {
   blocksOwnerDeletion,
   FOREGROUND,
@@ -113,7 +113,7 @@ export class GarbageCollector implements Controller {
    * Deletes an object whose owners are all gone. If only some are gone, removes the references to
    * them.
    */
-  async #collect(known: Known): Promise<void> {
+  async #collect(known: GraphNode): Promise<void> {
     const { resource, object } = known;
     const states = new Map<OwnerReference, OwnerState>();
     for (const owner of object.metadata.ownerReferences ?? []) {
@@ -140,7 +140,7 @@ export class GarbageCollector implements Controller {
     }
   }
 
-  async #stateOf(owner: OwnerReference, dependent: Known): Promise<OwnerState> {
+  async #stateOf(owner: OwnerReference, dependent: GraphNode): Promise<OwnerState> {
     const { namespace } = dependent.object.metadata;
     const known = this.#graph.get(owner.uid);
     if (known) {
@@ -170,7 +170,7 @@ export class GarbageCollector implements Controller {
   }
 
   /** Records why the dependent is deleted: its owner is in another namespace. */
-  #recordInvalidOwner(owner: OwnerReference, { resource, object }: Known): void {
+  #recordInvalidOwner(owner: OwnerReference, { resource, object }: GraphNode): void {
     const { namespace = "", name, uid } = object.metadata;
     const about = { apiVersion: apiVersionOf(resource), kind: resource.kind, namespace, name, uid };
     const named = `[${owner.apiVersion}/${owner.kind}, namespace: ${namespace}, name: ${owner.name}, uid: ${owner.uid}]`;
@@ -178,7 +178,7 @@ export class GarbageCollector implements Controller {
     this.#events.record({ about, type: "Warning", reason: "OwnerRefInvalidNamespace", message });
   }
 
-  async #deleteDependents({ resource, object }: Known): Promise<void> {
+  async #deleteDependents({ resource, object }: GraphNode): Promise<void> {
     const { uid } = object.metadata;
     const waiting = this.#graph.dependentsOf(uid);
     this.#queue.throttle(uid, waiting.length);
@@ -187,7 +187,7 @@ export class GarbageCollector implements Controller {
     await this.#dropFinalizer({ resource, object }, FOREGROUND);
   }
 
-  async #orphanDependents(known: Known): Promise<void> {
+  async #orphanDependents(known: GraphNode): Promise<void> {
     const { uid } = known.object.metadata;
     for (const dependent of this.#graph.dependentsOf(uid)) {
       const owners = dependent.object.metadata.ownerReferences ?? [];
@@ -203,12 +203,15 @@ export class GarbageCollector implements Controller {
     await this.#dropFinalizer(known, ORPHAN);
   }
 
-  async #setOwners({ resource, object }: Known, owners: readonly OwnerReference[]): Promise<void> {
+  async #setOwners(
+    { resource, object }: GraphNode,
+    owners: readonly OwnerReference[],
+  ): Promise<void> {
     const metadata = { ownerReferences: owners };
     await patchIfUnchanged(this.#context.client, resource, object, { metadata });
   }
 
-  async #dropFinalizer({ resource, object }: Known, finalizer: string): Promise<void> {
+  async #dropFinalizer({ resource, object }: GraphNode, finalizer: string): Promise<void> {
     const { finalizers = [] } = object.metadata;
     const kept = finalizers.filter((one) => one !== finalizer);
     await patchIfUnchanged(this.#context.client, resource, object, {
@@ -225,7 +228,7 @@ function isCollected({ resource }: Resource): boolean {
   return resource !== "events";
 }
 
-function blocksAny({ object }: Known): boolean {
+function blocksAny({ object }: GraphNode): boolean {
   return (object.metadata.ownerReferences ?? []).some(
     ({ blockOwnerDeletion }) => blockOwnerDeletion === true,
   );

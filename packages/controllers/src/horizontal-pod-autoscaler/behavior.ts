@@ -19,7 +19,7 @@ export interface ScalingHistory {
   readonly changes: readonly Recommendation[];
 }
 
-export interface Wish {
+export interface ScalingInput {
   readonly spec: HorizontalPodAutoscalerSpec;
   readonly history: ScalingHistory;
   /** Current number of replicas. */
@@ -29,7 +29,7 @@ export interface Wish {
   readonly nowMs: number;
 }
 
-export interface Allowed {
+export interface LimitedReplicas {
   readonly replicas: number;
   readonly findings: readonly Finding[];
 }
@@ -63,7 +63,7 @@ function dropExpired(all: readonly Recommendation[], nowMs: number): readonly Re
   return all.filter(({ atMs }) => atMs > nowMs - LONGEST_MS);
 }
 
-export function limitReplicas(wish: Wish): Allowed {
+export function limitReplicas(wish: ScalingInput): LimitedReplicas {
   const steady = stabilize(wish);
   const { replicas, ...limit } = applyLimits({ ...wish, wanted: steady });
   const isLimited = replicas !== steady;
@@ -79,7 +79,7 @@ export function limitReplicas(wish: Wish): Allowed {
  * The number of replicas closest to the current one that is consistent with all recommendations in
  * the stabilization windows.
  */
-function stabilize({ spec: { behavior }, history, current, wanted, nowMs }: Wish): number {
+function stabilize({ spec: { behavior }, history, current, wanted, nowMs }: ScalingInput): number {
   const within = (seconds: number): readonly number[] => {
     const known = history.recommended.filter(({ atMs }) => atMs > nowMs - seconds * MS_PER_SECOND);
     return [wanted, ...known.map(({ replicas }) => replicas)];
@@ -91,7 +91,7 @@ function stabilize({ spec: { behavior }, history, current, wanted, nowMs }: Wish
   return Math.min(Math.max(current, least), most);
 }
 
-function stabilizationFinding({ wanted }: Wish, steady: number): Finding {
+function stabilizationFinding({ wanted }: ScalingInput, steady: number): Finding {
   const able = { type: "AbleToScale", status: "True" } as const;
   if (steady === wanted)
     return {
@@ -115,7 +115,7 @@ interface Bound {
   readonly message: string;
 }
 
-function applyLimits(wish: Wish): Bound {
+function applyLimits(wish: ScalingInput): Bound {
   const { current, wanted, spec } = wish;
   const { minReplicas = 1, maxReplicas } = spec;
   const up = Math.max(current, fastestUp(wish));
@@ -150,7 +150,7 @@ function replicaLimitMessage(comparison: string, end: string): string {
   return `the desired replica count is ${comparison} than the ${end} replica count`;
 }
 
-function fastestUp(wish: Wish): number {
+function fastestUp(wish: ScalingInput): number {
   const { current, spec } = wish;
   const rules = spec.behavior?.scaleUp;
   if (!rules) return Math.max(GROWTH * current, MIN_GROWN);
@@ -158,14 +158,14 @@ function fastestUp(wish: Wish): number {
   return rules.selectPolicy === "Min" ? Math.min(...ends) : Math.max(...ends);
 }
 
-function fastestDown(wish: Wish): number {
+function fastestDown(wish: ScalingInput): number {
   const rules = wish.spec.behavior?.scaleDown;
   if (!rules) return 0;
   const ends = endsOf(rules, wish, { direction: -1, round: Math.trunc });
   return rules.selectPolicy === "Min" ? Math.max(...ends) : Math.min(...ends);
 }
 
-interface Way {
+interface ScalingDirection {
   readonly direction: 1 | -1;
   readonly round: (replicas: number) => number;
 }
@@ -176,8 +176,8 @@ interface Way {
  */
 function endsOf(
   { selectPolicy, policies = [] }: HPAScalingRules,
-  { history, current, nowMs }: Wish,
-  { direction, round }: Way,
+  { history, current, nowMs }: ScalingInput,
+  { direction, round }: ScalingDirection,
 ): readonly number[] {
   if (selectPolicy === "Disabled") return [current];
   return policies.map(({ type, value, periodSeconds }) => {

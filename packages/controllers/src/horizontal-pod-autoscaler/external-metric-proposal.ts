@@ -7,7 +7,7 @@ import type { MetricFailure, Observation, Proposal } from "./metric-proposals.js
 import type { Failure } from "./pod-groups.js";
 import { replicasByUsage, type Tolerance } from "./replica-calculator.js";
 
-interface Called {
+interface MetricProposal {
   readonly replicas: number;
   readonly current: MetricValueStatus;
 }
@@ -51,7 +51,7 @@ export function externalMetricProposal(
   return { replicas, by: `external metric ${identifier.name}`, status };
 }
 
-interface PodsQuestion {
+interface PodsMetricInput {
   readonly reading: Exclude<ExternalReading, Failure>;
   readonly observation: Observation;
   readonly tolerance: Tolerance;
@@ -63,8 +63,8 @@ interface PodsQuestion {
  */
 function byPods(
   { averageValue }: MetricTarget,
-  { reading, observation, tolerance }: PodsQuestion,
-): Called | Failure {
+  { reading, observation, tolerance }: PodsMetricInput,
+): MetricProposal | Failure {
   const timestamp = new Date(observation.nowMs).toISOString();
   const metrics = reading.values.map(({ name, milli }) => ({
     metadata: { name, namespace: observation.namespace },
@@ -79,7 +79,7 @@ function byPods(
   return { replicas: found.replicas, current };
 }
 
-interface ValueQuestion {
+interface ValueMetricInput {
   readonly milli: number;
   readonly observation: Observation;
   readonly tolerance: Tolerance;
@@ -87,8 +87,8 @@ interface ValueQuestion {
 
 function byValue(
   { value, averageValue }: MetricTarget,
-  { milli, observation, tolerance }: ValueQuestion,
-): Called | Failure {
+  { milli, observation, tolerance }: ValueMetricInput,
+): MetricProposal | Failure {
   const { replicas, pods } = observation;
   const isWithin = (ratio: number): boolean =>
     1 - tolerance.down <= ratio && ratio <= 1 + tolerance.up;

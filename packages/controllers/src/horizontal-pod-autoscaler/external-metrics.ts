@@ -28,7 +28,7 @@ const VERSIONS = ["v1beta2", "v1beta1"] as const;
 const EXTERNAL = { group: "external.metrics.k8s.io", version: "v1beta1" } as const;
 const UNREGISTERED = `no custom metrics API (${CUSTOM}) registered`;
 
-export interface MetricPlace {
+export interface MetricScope {
   readonly namespace: string;
   /** Selector for the pods of the autoscaler's target. */
   readonly labelSelector: string;
@@ -46,7 +46,7 @@ export class ExternalMetrics {
   /** Reads a metric. Returns undefined if the metric does not come from an add-on server. */
   async read(
     { type, pods, object, external }: MetricSpec,
-    { namespace, labelSelector }: MetricPlace,
+    { namespace, labelSelector }: MetricScope,
   ): Promise<ExternalReading | undefined> {
     if (type === "Pods" && pods) {
       const options = { namespace, labelSelector, below: `*/${pods.metric.name}` };

@@ -73,19 +73,19 @@ export function proposalOf(metric: MetricSpec, observation: Observation): Propos
   });
 }
 
-interface Use {
+interface ResourceMetric {
   readonly name: string;
   readonly container?: string;
   readonly target: MetricTarget;
 }
 
-interface UseProposal {
+interface ResourceProposal {
   readonly replicas: number;
   readonly current: MetricValueStatus;
   readonly unit: string;
 }
 
-function byUse(use: Use, observation: Observation): UseProposal | Failure {
+function byUse(use: ResourceMetric, observation: Observation): ResourceProposal | Failure {
   const { name: resource, container } = use;
   const { averageValue, averageUtilization } = use.target;
   const target: UsageTarget | undefined =

@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodMetrics } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
-import { replicasByUsage, type UsageQuestion } from "./replica-calculator.js";
+import { replicasByUsage, type UsageInput } from "./replica-calculator.js";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 const before = (seconds: number) => new Date(NOW - seconds * 1_000).toISOString();
@@ -42,7 +42,7 @@ function metrics(used: Record<string, string>): readonly PodMetrics[] {
 function ask(
   shapes: Record<string, Shape>,
   used: Record<string, string>,
-  more: Partial<UsageQuestion> = {},
+  more: Partial<UsageInput> = {},
 ) {
   const pods = Object.entries(shapes).map(([name, shape]) => pod(name, shape));
   return replicasByUsage({

@@ -30,14 +30,14 @@ export function toleranceOf({ behavior }: HorizontalPodAutoscalerSpec): Toleranc
   return { up: share(behavior?.scaleUp?.tolerance), down: share(behavior?.scaleDown?.tolerance) };
 }
 
-export interface UsageQuestion extends MeasuredPods {
+export interface UsageInput extends MeasuredPods {
   readonly target: UsageTarget;
   readonly tolerance: Tolerance;
   /** Current number of replicas. */
   readonly replicas: number;
 }
 
-export interface UsageAnswer {
+export interface UsageResult {
   readonly replicas: number;
   readonly averageMilli: number;
   /** Usage as a percentage of the requests. Undefined if the target is an amount. */
@@ -46,7 +46,7 @@ export interface UsageAnswer {
 
 const WHOLE_PERCENT = 100;
 
-export function replicasByUsage(question: UsageQuestion): UsageAnswer | Failure {
+export function replicasByUsage(question: UsageInput): UsageResult | Failure {
   const { pods, target, replicas, tolerance } = question;
   if (pods.length === 0)
     return { failure: "no pods returned by selector while calculating replica count" };
@@ -85,7 +85,7 @@ function requestsOf({
   pods,
   resource,
   container,
-}: UsageQuestion): ReadonlyMap<string, number> | Failure {
+}: UsageInput): ReadonlyMap<string, number> | Failure {
   const requests = new Map<string, number>();
   for (const { metadata, spec } of pods) {
     const { name = "" } = metadata;
@@ -118,7 +118,7 @@ interface Measure {
   readonly utilizationPercent: number | undefined;
 }
 
-interface Yardstick {
+interface UsageBaseline {
   readonly target: UsageTarget;
   readonly requests: ReadonlyMap<string, number>;
 }
@@ -129,7 +129,7 @@ interface Yardstick {
  */
 function measure(
   used: ReadonlyMap<string, number>,
-  { target, requests }: Yardstick,
+  { target, requests }: UsageBaseline,
 ): Measure | Failure {
   const total = sum(used.values());
   const averageMilli = Math.floor(total / used.size);

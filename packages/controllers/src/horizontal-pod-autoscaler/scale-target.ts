@@ -18,12 +18,12 @@ import type { Failure } from "./pod-groups.js";
 
 export interface ScaleTarget {
   readonly resource: Resource;
-  readonly object: Scaled;
+  readonly object: ScalableObject;
   readonly replicas: number;
   readonly selector: LabelSelector;
 }
 
-interface Scaled extends KubeObject {
+interface ScalableObject extends KubeObject {
   readonly spec?:
     | {
         readonly replicas?: number | undefined;
@@ -36,12 +36,16 @@ interface Scaled extends KubeObject {
 /**
  * Resources that can be scaled, each with a function that converts its selector to a LabelSelector.
  */
-const SCALED: readonly (readonly [Resource<Scaled>, (selector: object) => LabelSelector])[] = [
+const SCALED: readonly (readonly [
+  Resource<ScalableObject>,
+  (selector: object) => LabelSelector,
+])[] = [
   ...[DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS].map(
-    (resource) => [resource as Resource<Scaled>, (selector: LabelSelector) => selector] as const,
+    (resource) =>
+      [resource as Resource<ScalableObject>, (selector: LabelSelector) => selector] as const,
   ),
   [
-    REPLICATION_CONTROLLERS as Resource<Scaled>,
+    REPLICATION_CONTROLLERS as Resource<ScalableObject>,
     (labels) => ({ matchLabels: labels as Readonly<Record<string, string>> }),
   ],
 ];
@@ -70,7 +74,7 @@ export async function findTarget(
 }
 
 /** The labels of the target's pods. */
-export function podLabels({ spec }: Scaled): Readonly<Record<string, string>> {
+export function podLabels({ spec }: ScalableObject): Readonly<Record<string, string>> {
   return spec?.template?.metadata?.labels ?? {};
 }
 

@@ -2,7 +2,7 @@
 import type { Job, PodFailurePolicyRule } from "@sagong/api/gen/batch-v1";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 
-export interface Judgement {
+export interface FailurePolicyMatch {
   readonly action: string;
   /** Description of the match for the job's condition. */
   readonly why: string;
@@ -12,7 +12,7 @@ export interface Judgement {
  * The result of the first matching rule. Undefined if no rule matches; then the failure counts as
  * without a policy.
  */
-export function matchPodFailurePolicy({ spec }: Job, pod: Pod): Judgement | undefined {
+export function matchPodFailurePolicy({ spec }: Job, pod: Pod): FailurePolicyMatch | undefined {
   for (const [at, rule] of (spec?.podFailurePolicy?.rules ?? []).entries()) {
     const what = matchOf(rule, pod);
     if (what !== undefined)

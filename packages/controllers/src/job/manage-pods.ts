@@ -3,7 +3,7 @@ import type { Stored } from "@sagong/api";
 import type { Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { isActive, isTerminating } from "@sagong/api/types";
-import type { WantedPod } from "@sagong/client/controller";
+import type { DesiredPod } from "@sagong/client/controller";
 import { sortForDeletion } from "../replica-set/deletion-order.js";
 import { type Failures, retryAtMs } from "./backoff.js";
 import { isCounted } from "./failure-policy.js";
@@ -24,7 +24,7 @@ import {
 import type { PodCounts } from "./pod-counts.js";
 
 export interface PodChanges {
-  readonly create: readonly WantedPod[];
+  readonly create: readonly DesiredPod[];
   /** Surplus pods, and pods whose index another pod already has. They do not count as failed. */
   readonly drop: readonly Stored<Pod>[];
   /** Time at which delayed pods may be created. */
@@ -147,14 +147,14 @@ function surplus(
 
 function createAfterBackoff(
   { failures, nowMs }: PodChangesView,
-  create: readonly WantedPod[],
+  create: readonly DesiredPod[],
 ): PodChanges {
   const atMs = retryAtMs(failures);
   if (atMs > nowMs) return { create: [], drop: [], wakeAtMs: atMs };
   return { create, drop: [], wakeAtMs: undefined };
 }
 
-function plainPod({ spec }: Job): WantedPod {
+function plainPod({ spec }: Job): DesiredPod {
   return { template: withTrackingFinalizer(spec?.template) };
 }
 
@@ -163,7 +163,7 @@ function withTrackingFinalizer(template: PodTemplateSpec | undefined): PodTempla
   return { ...template, metadata: { ...template?.metadata, finalizers: [...others, TRACKING] } };
 }
 
-function indexedPod(job: Job, index: number, before?: Pod): WantedPod {
+function indexedPod(job: Job, index: number, before?: Pod): DesiredPod {
   const { name = "" } = job.metadata;
   const { metadata, spec } = withTrackingFinalizer(job.spec?.template);
   const mark = { [COMPLETION_INDEX]: String(index) };

@@ -11,7 +11,7 @@ import type { Stored } from "@sagong/api";
 import type { Job, JobStatus } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isActive, isReady, isTerminating } from "@sagong/api/types";
-import type { WantedPod } from "@sagong/client/controller";
+import type { DesiredPod } from "@sagong/client/controller";
 import { type Failures, failuresAfter } from "./backoff.js";
 import { conditionsOf, timesOf } from "./conditions.js";
 import { isCounted } from "./failure-policy.js";
@@ -34,7 +34,7 @@ export interface JobObservation {
 
 export interface JobPlan {
   /** Pods to create. This must happen first, because `status` already counts them. */
-  readonly create: readonly WantedPod[];
+  readonly create: readonly DesiredPod[];
   readonly status: JobStatus;
   /** Pods whose finalizer is removed after the status was written. */
   readonly release: readonly Stored<Pod>[];

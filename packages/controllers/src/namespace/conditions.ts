@@ -14,7 +14,7 @@ export interface Content {
   unknown: Readonly<Record<string, string>>;
 }
 
-type Words = Pick<NamespaceCondition, "status" | "reason" | "message">;
+type ConditionFields = Pick<NamespaceCondition, "status" | "reason" | "message">;
 
 /** Updates the conditions of this controller and keeps all others. */
 export function contentConditions(
@@ -22,7 +22,7 @@ export function contentConditions(
   { left, failures, unknown }: Content,
   nowMs: number,
 ): NamespaceCondition[] {
-  const wanted = new Map<string, Words>([
+  const wanted = new Map<string, ConditionFields>([
     ["NamespaceDeletionDiscoveryFailure", discovery(unknown)],
     ["NamespaceDeletionGroupVersionParsingFailure", PARSED],
     [
@@ -41,33 +41,33 @@ export function contentConditions(
   return [...before.filter(({ type }) => !wanted.has(type)), ...own];
 }
 
-const DISCOVERED: Words = {
+const DISCOVERED: ConditionFields = {
   status: "False",
   reason: "ResourcesDiscovered",
   message: "All resources successfully discovered",
 };
-const PARSED: Words = {
+const PARSED: ConditionFields = {
   status: "False",
   reason: "ParsedGroupVersions",
   message: "All legacy kube types successfully parsed",
 };
-const DELETED: Words = {
+const DELETED: ConditionFields = {
   status: "False",
   reason: "ContentDeleted",
   message: "All content successfully deleted, may be waiting on finalization",
 };
-const REMOVED: Words = {
+const REMOVED: ConditionFields = {
   status: "False",
   reason: "ContentRemoved",
   message: "All content successfully removed",
 };
-const NO_FINALIZERS: Words = {
+const NO_FINALIZERS: ConditionFields = {
   status: "False",
   reason: "ContentHasNoFinalizers",
   message: "All content-preserving finalizers finished",
 };
 
-function discovery(unknown: Content["unknown"]): Words {
+function discovery(unknown: Content["unknown"]): ConditionFields {
   const message = discoveryFailure(unknown);
   if (message === undefined) return DISCOVERED;
   const count = Object.keys(unknown).length;
@@ -85,7 +85,7 @@ export function discoveryFailure(unknown: Content["unknown"]): string | undefine
   return `unable to retrieve the complete list of server APIs: ${texts.toSorted().join(", ")}`;
 }
 
-function deletionFailure(failures: readonly string[]): Words {
+function deletionFailure(failures: readonly string[]): ConditionFields {
   return {
     status: "True",
     reason: "ContentDeletionFailed",
@@ -93,7 +93,7 @@ function deletionFailure(failures: readonly string[]): Words {
   };
 }
 
-function remainingContent(left: Content["left"]): Words {
+function remainingContent(left: Content["left"]): ConditionFields {
   const counts = left.map(({ resource, items }) => {
     const name =
       resource.group === "" ? `${resource.resource}.` : `${resource.resource}.${resource.group}`;
@@ -106,7 +106,7 @@ function remainingContent(left: Content["left"]): Words {
   };
 }
 
-function finalizers(left: Content["left"]): Words {
+function finalizers(left: Content["left"]): ConditionFields {
   const counts = new Map<string, number>();
   for (const { items } of left) {
     for (const finalizer of items.flatMap(({ metadata }) => metadata.finalizers ?? [])) {

@@ -8,7 +8,7 @@ import type { Stored } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 
-interface Heard {
+interface LastHeartbeat {
   readonly text: string;
   readonly atMs: number;
 }
@@ -18,7 +18,7 @@ const MISSED_LOOKS = 3;
 
 export class NodeHeartbeats {
   readonly #periodMs: number;
-  readonly #lastHeartbeats = new Map<string, Heard>();
+  readonly #lastHeartbeats = new Map<string, LastHeartbeat>();
   #checkedMs = Number.POSITIVE_INFINITY;
 
   /** `periodMs`: time between two checks. */

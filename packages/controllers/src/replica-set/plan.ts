@@ -13,7 +13,7 @@ import {
 import { sortForDeletion } from "./deletion-order.js";
 
 /** Common fields of replica sets and replication controllers. Only their selectors differ. */
-export interface Replicated extends KubeObject {
+export interface ReplicatedWorkload extends KubeObject {
   readonly spec?:
     | {
         readonly replicas?: number | undefined;
@@ -25,7 +25,7 @@ export interface Replicated extends KubeObject {
 }
 
 export interface ReplicaSetObservation {
-  readonly replicaSet: Replicated;
+  readonly replicaSet: ReplicatedWorkload;
   /** The pods that the replica set owns. */
   readonly pods: readonly Stored<Pod>[];
   /**
@@ -99,7 +99,7 @@ export function withFailure(
 }
 
 function statusOf(
-  replicaSet: Replicated,
+  replicaSet: ReplicatedWorkload,
   active: readonly Pod[],
   availability: Availability,
 ): ReplicaSetStatus {

@@ -24,17 +24,17 @@ import {
   planReplicaSet,
   type ReplicaSetFailure,
   type ReplicaSetPlan,
-  type Replicated,
+  type ReplicatedWorkload,
   withFailure,
 } from "./plan.js";
 
-export interface ReplicatedKind<O extends Replicated> extends PodOwners<O> {
+export interface ReplicatedKind<O extends ReplicatedWorkload> extends PodOwners<O> {
   readonly queue: string;
   /** Whether the status has a field for terminating pods. */
   readonly tellsTerminating: boolean;
 }
 
-export class ReplicatedController<O extends Replicated> implements Controller {
+export class ReplicatedController<O extends ReplicatedWorkload> implements Controller {
   readonly name: string;
   readonly #context: ControllerContext;
   readonly #kind: ReplicatedKind<O>;
@@ -75,7 +75,10 @@ export class ReplicatedController<O extends Replicated> implements Controller {
     const seen =
       waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, replicaSet.status);
     const wanted = withFailure(observation, seen, failure?.condition);
-    await writeStatus<Replicated>(this.#context.client, resource, { object: replicaSet, wanted });
+    await writeStatus<ReplicatedWorkload>(this.#context.client, resource, {
+      object: replicaSet,
+      wanted,
+    });
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (waitMs > 0) this.#queue.addAfter(key, waitMs);
     if (failure) throw failure.error;

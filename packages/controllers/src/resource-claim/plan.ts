@@ -28,7 +28,7 @@ export const POD_CLAIM_NAME = "resource.kubernetes.io/pod-claim-name";
  */
 const MAX_BASE = 57;
 
-export interface LackingClaim {
+export interface MissingClaim {
   readonly entry: PodResourceClaim;
   /** The claim, if it was already created but is not in the pod's status yet. */
   readonly made: ResourceClaim | undefined;
@@ -42,7 +42,7 @@ export function findMissingClaims(
   pod: Pod,
   /** Existing claims that the pod owns. */
   owned: readonly ResourceClaim[],
-): readonly LackingClaim[] {
+): readonly MissingClaim[] {
   if (isBeingDeleted(pod) || isDoneWithClaims(pod)) return [];
   return (pod.spec?.resourceClaims ?? []).flatMap((entry) => {
     if (!entry.resourceClaimTemplateName) return [];

@@ -30,7 +30,7 @@ import type { IndexDefinition } from "@sagong/client/informer";
 import {
   claimFromTemplate,
   claimStatuses,
-  type LackingClaim,
+  type MissingClaim,
   findMissingClaims,
   planClaim,
   reserveForPod,
@@ -129,7 +129,7 @@ export class ResourceClaimController implements Controller {
    */
   async #claimFor(
     pod: Stored<Pod>,
-    { entry, made }: LackingClaim,
+    { entry, made }: MissingClaim,
   ): Promise<ResourceClaim | undefined> {
     const { client } = this.#context;
     const { namespace } = pod.metadata;

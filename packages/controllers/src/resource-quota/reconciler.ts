@@ -27,7 +27,7 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import { type Counted, planQuota } from "./plan.js";
+import { type CountedObjects, planQuota } from "./plan.js";
 
 /** Default of kube-controller-manager's --resource-quota-sync-period. */
 const RESYNC_MS = 300_000;
@@ -110,7 +110,7 @@ export class ResourceQuotaController implements Controller {
     return this.#kinds.filter(({ counter }) => names.some((name) => counter.counts(name)));
   }
 
-  async #count(kind: CountedKind, quota: ResourceQuota): Promise<Counted> {
+  async #count(kind: CountedKind, quota: ResourceQuota): Promise<CountedObjects> {
     const { resource, counter } = kind;
     const { namespace = "", resourceVersion } = quota.metadata;
     const informer = this.#follow(kind);

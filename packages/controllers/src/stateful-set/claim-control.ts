@@ -7,15 +7,15 @@ import { type ControllerContext, patchIfUnchanged } from "@sagong/client/control
 import { claimsOf, isClaimGoing, newOwnersOf } from "./claims.js";
 import { ordinalOf } from "./identity.js";
 
-export type TellOfSet = (set: StatefulSet, reason: string, message: string) => void;
+export type RecordSetEvent = (set: StatefulSet, reason: string, message: string) => void;
 
 export class ClaimControl {
   readonly #context: ControllerContext;
   readonly #claims;
 
-  readonly #recordEvent: TellOfSet;
+  readonly #recordEvent: RecordSetEvent;
 
-  constructor(context: ControllerContext, tell: TellOfSet) {
+  constructor(context: ControllerContext, tell: RecordSetEvent) {
     this.#context = context;
     this.#recordEvent = tell;
     this.#claims = context.informer(PERSISTENT_VOLUME_CLAIMS);

@@ -5,7 +5,7 @@
 import type { Stored } from "@sagong/api";
 import type { ControllerRevision, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
-import { templateOf, type WantedPod } from "@sagong/client/controller";
+import { templateOf, type DesiredPod } from "@sagong/client/controller";
 
 /** Pod label: the name of the revision from which the pod was created. */
 const REVISION_LABEL = "controller-revision-hash";
@@ -50,7 +50,7 @@ export function podOf(
     ordinal,
     revision,
   }: { readonly ordinal: number; readonly revision: Stored<ControllerRevision> },
-): WantedPod {
+): DesiredPod {
   const name = podNameOf(set, ordinal);
   const { metadata, spec = { containers: [] } } = templateOf(revision);
   const labels = {

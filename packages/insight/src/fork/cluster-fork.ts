@@ -76,7 +76,7 @@ export interface ForkOptions {
   readonly prepare?: (client: ObjectClient) => Promise<void>;
 }
 
-export interface Rest {
+export interface SettleState {
   /** False if the cluster still changes after one hour. */
   readonly isAtRest: boolean;
   /** Time of the last change, on the fork's clock. */
@@ -166,7 +166,7 @@ export class ClusterFork {
   }
 
   /** Advances the time until nothing changes any more. */
-  async runUntilStable(): Promise<Rest> {
+  async runUntilStable(): Promise<SettleState> {
     await this.#prepare?.(this.client);
     const startMs = this.clock.monotonicMs();
     for (;;) {

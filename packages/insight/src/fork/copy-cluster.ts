@@ -127,7 +127,7 @@ export async function checkNode(
   if (!nodes.some(({ metadata }) => metadata.name === name)) await calls.get(NODES, { name });
 }
 
-type Listed =
+type ListResult =
   | { readonly kind: "all" | "some"; readonly items: readonly KubeObject[] }
   | { readonly kind: "refused"; readonly error: ApiError };
 
@@ -135,8 +135,8 @@ async function listReadable(
   { calls }: InquirySession,
   resource: Resource,
   namespaces: readonly string[],
-): Promise<Listed> {
-  const list = async (namespace?: string): Promise<Listed> => {
+): Promise<ListResult> {
+  const list = async (namespace?: string): Promise<ListResult> => {
     try {
       return { kind: "all", items: (await calls.list(resource, { namespace })).items };
     } catch (error) {

@@ -18,7 +18,7 @@ import {
   isReady,
   ownerOf,
   type WorkloadOutcome,
-  type WorkloadsAround,
+  type WorkloadsBeforeAndAfter,
   workloadOutcomes,
 } from "./outcome/workload-outcome.js";
 import { workloadsOf } from "./workloads.js";
@@ -137,7 +137,7 @@ function failingOwners(pods: readonly Pod[]): ReadonlySet<string> {
  * In a rollout whose pods are refused, only the new replica set has too few.
  */
 function workloadsWithMissingPods(
-  { before, after: workloads }: WorkloadsAround,
+  { before, after: workloads }: WorkloadsBeforeAndAfter,
   outcomes: readonly WorkloadOutcome[],
 ): readonly Workload[] {
   const names = new Set(

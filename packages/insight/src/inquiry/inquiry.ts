@@ -19,7 +19,7 @@ import { gatherFacts } from "../why/gather-facts.js";
 import type { InquirySession } from "./inquiry-session.js";
 import { readNodeRoom } from "./read-node-room.js";
 
-export interface Explained {
+export interface InquiryResult {
   readonly answer: Answer;
   /** Resources to which the server denied access. The answer may therefore be incomplete. */
   readonly unseen: readonly string[];
@@ -50,7 +50,7 @@ export class Inquiry {
   }
 
   /** Explains an object. Rejects with `ApiError` if it does not exist. */
-  async why(resource: ServerResource, key: ObjectKey): Promise<Explained> {
+  async why(resource: ServerResource, key: ObjectKey): Promise<InquiryResult> {
     const { calls, clock, resources, scheduler } = this.#session;
     const object = await calls.get(resource, key);
     const answer = await gatherFacts((facts) => explain(facts, resource, object), {

@@ -7,10 +7,10 @@ import { unitsOf } from "@sagong/api/meta";
 import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
 import type { ApiCalls } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
-import type { NodeRoom, RoomSignal } from "../why/facts.js";
+import type { NodeHeadroom, HeadroomSignal } from "../why/facts.js";
 
 /** Reads the free resources. Rejects with `ApiError` if the node does not respond. */
-export async function readNodeRoom(calls: ApiCalls, node: string): Promise<NodeRoom> {
+export async function readNodeRoom(calls: ApiCalls, node: string): Promise<NodeHeadroom> {
   const proxy = resourcePath(NODES, { name: node, subresource: "proxy" });
   // The kubelet responds with its stats summary.
   const summary = (await calls.json({
@@ -37,9 +37,9 @@ async function readThresholds(calls: ApiCalls, proxy: string): Promise<Threshold
   }
 }
 
-function roomOf({ node, pods }: StatsSummary, thresholds: Thresholds): NodeRoom {
+function roomOf({ node, pods }: StatsSummary, thresholds: Thresholds): NodeHeadroom {
   const { fs, memory, rlimit } = node;
-  const signals: Record<string, RoomSignal> = {};
+  const signals: Record<string, HeadroomSignal> = {};
   const add = (name: string, available: number | undefined, capacity = 0): void => {
     const text = thresholds[name];
     if (available === undefined) return;

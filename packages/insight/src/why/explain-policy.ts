@@ -18,7 +18,7 @@ import { hasEnded } from "@sagong/api/types";
 import { formatCount, groupBy } from "@sagong/base";
 import {
   evaluatePolicies,
-  type Known,
+  type PolicyLookup,
   policyRules,
   type PortRange,
   type Protocol,
@@ -149,7 +149,7 @@ function reachersText(
   return `${formatList(names)} (${reaching.length} of ${others})`;
 }
 
-function knownOf(facts: Facts, pods: readonly Pod[]): Known {
+function knownOf(facts: Facts, pods: readonly Pod[]): PolicyLookup {
   const plan = new TrafficPlan();
   for (const one of facts.list(NAMESPACES) ?? []) plan.setNamespace(one.metadata.name, one);
   for (const one of facts.list(NETWORK_POLICIES) ?? []) plan.setPolicy(keyText(keyOf(one)), one);
@@ -162,7 +162,7 @@ function knownOf(facts: Facts, pods: readonly Pod[]): Known {
 }
 
 function reaches(
-  known: Known,
+  known: PolicyLookup,
   { from, to, port }: { readonly from: Pod; readonly to: Pod; readonly port: PortRange },
 ): boolean {
   const destination = addressOf(to);

@@ -6,14 +6,14 @@ import type { Stored } from "@sagong/api";
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { type Answer, nameOf, problemAnswer } from "./answer.js";
-import type { Facts, NodeRoom, PodUse, RoomSignal } from "./facts.js";
+import type { Facts, NodeHeadroom, PodUsage, HeadroomSignal } from "./facts.js";
 import { amountText } from "./placement/amount-text.js";
 
 interface Pressure {
   /** The kubelet's signals for this condition. */
   readonly signals: readonly string[];
   readonly noun: string;
-  readonly usedBy?: (pod: PodUse) => number;
+  readonly usedBy?: (pod: PodUsage) => number;
   readonly help: string;
 }
 
@@ -85,10 +85,10 @@ const LEFT: Readonly<Record<string, string>> = {
 
 /** The signal that is closest to its threshold. */
 function findScarcestSignal(
-  { signals }: NodeRoom,
+  { signals }: NodeHeadroom,
   pressure: Pressure,
-): readonly [name: string, signal: RoomSignal] | undefined {
-  const ratio = ({ available, capacity, threshold }: RoomSignal): number =>
+): readonly [name: string, signal: HeadroomSignal] | undefined {
+  const ratio = ({ available, capacity, threshold }: HeadroomSignal): number =>
     available / (threshold || capacity || 1);
   return pressure.signals
     .flatMap((name) => {
@@ -98,7 +98,7 @@ function findScarcestSignal(
     .toSorted(([, a], [, b]) => ratio(a) - ratio(b))[0];
 }
 
-function largestPods({ pods }: NodeRoom, { usedBy }: Pressure): readonly string[] {
+function largestPods({ pods }: NodeHeadroom, { usedBy }: Pressure): readonly string[] {
   if (!usedBy) return [];
   return pods
     .filter((pod) => usedBy(pod) > 0)

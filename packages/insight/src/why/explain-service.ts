@@ -112,12 +112,12 @@ function explainByHand(facts: Facts, service: Stored<Service>): Answer {
   });
 }
 
-type Wanted = readonly (readonly [key: string, value: string])[];
+type SelectorPairs = readonly (readonly [key: string, value: string])[];
 
 /**
  * Explains a selector that matches no pod: the label that no pod has, and similar existing values.
  */
-function explainSelector(about: string, selector: Wanted, pods: readonly Pod[]): Answer {
+function explainSelector(about: string, selector: SelectorPairs, pods: readonly Pod[]): Answer {
   const text = selectorText({ matchLabels: Object.fromEntries(selector) });
   const [missing] = selector.filter(
     ([key, value]) => !pods.some(({ metadata }) => metadata.labels?.[key] === value),

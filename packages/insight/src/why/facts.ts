@@ -30,23 +30,23 @@ export type Question =
   /** Earlier versions of an object. Only Sagong's API server stores them. */
   | { readonly kind: "changes"; readonly resource: Resource; readonly key: ObjectKey }
   /** Listeners of a running pod, reported by its node. */
-  | { readonly kind: "listeners"; readonly of: PodPlace };
+  | { readonly kind: "listeners"; readonly of: PodLocation };
 
 /** Free resources of a machine, and the usage of its pods. */
-export interface NodeRoom {
+export interface NodeHeadroom {
   /** Values by the kubelet's signals, for example `nodefs.available`. */
-  readonly signals: Readonly<Partial<Record<string, RoomSignal>>>;
-  readonly pods: readonly PodUse[];
+  readonly signals: Readonly<Partial<Record<string, HeadroomSignal>>>;
+  readonly pods: readonly PodUsage[];
 }
 
-export interface RoomSignal {
+export interface HeadroomSignal {
   readonly available: number;
   readonly capacity: number;
   /** Eviction threshold. Undefined if the kubelet does not report it. */
   readonly threshold?: number | undefined;
 }
 
-export interface PodUse {
+export interface PodUsage {
   readonly namespace: string;
   readonly name: string;
   readonly diskBytes: number;
@@ -63,7 +63,7 @@ export interface PastChange {
   readonly fields: readonly FieldChange[];
 }
 
-export interface PodPlace {
+export interface PodLocation {
   readonly node: string;
   readonly namespace: string;
   readonly pod: string;
@@ -94,12 +94,12 @@ export type Reply =
   | { readonly kind: "objects"; readonly items: readonly KubeObject[] }
   | { readonly kind: "lines"; readonly lines: readonly string[] }
   | { readonly kind: "changes"; readonly changes: readonly PastChange[] }
-  | { readonly kind: "room"; readonly room: NodeRoom | undefined }
+  | { readonly kind: "room"; readonly room: NodeHeadroom | undefined }
   /** Undefined if the node does not support this. */
   | { readonly kind: "listeners"; readonly listeners: readonly Listener[] | undefined }
   | { readonly kind: "refused"; readonly why: string };
 
-export interface FactsAbout {
+export interface FactsContext {
   readonly nowMs: number;
   /**
    * Plugins of the cluster's scheduler by scheduler name. Undefined if its configuration is
@@ -112,7 +112,7 @@ export interface FactsAbout {
 
 export class Facts {
   readonly nowMs: number;
-  readonly profiles: FactsAbout["profiles"];
+  readonly profiles: FactsContext["profiles"];
   /** Resources that the server can list. */
   readonly resources: readonly Resource[];
   readonly #replies: ReadonlyMap<string, Reply>;
@@ -120,7 +120,7 @@ export class Facts {
 
   constructor(
     replies: ReadonlyMap<string, Reply>,
-    { nowMs, profiles, resources = [] }: FactsAbout,
+    { nowMs, profiles, resources = [] }: FactsContext,
   ) {
     this.#replies = replies;
     this.profiles = profiles;
@@ -170,7 +170,7 @@ export class Facts {
   }
 
   /** Free resources of a node. Undefined if the node does not respond. */
-  freeResourcesOf(node: string): NodeRoom | undefined {
+  freeResourcesOf(node: string): NodeHeadroom | undefined {
     const reply = this.#replyTo({ kind: "room", node });
     return reply?.kind === "room" ? reply.room : undefined;
   }
@@ -188,7 +188,7 @@ export class Facts {
   }
 
   /** Listeners of a pod. Undefined if they are unknown. */
-  listeners(of: PodPlace): readonly Listener[] | undefined {
+  listeners(of: PodLocation): readonly Listener[] | undefined {
     const reply = this.#replyTo({ kind: "listeners", of });
     return reply?.kind === "listeners" ? reply.listeners : undefined;
   }

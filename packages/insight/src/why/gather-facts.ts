@@ -4,7 +4,7 @@
  */
 import { RESOURCE_SLICES } from "@sagong/api";
 import { loadDeviceSelectors } from "@sagong/api/cel";
-import { Facts, type FactsAbout, type Question, type Reply } from "./facts.js";
+import { Facts, type FactsContext, type Question, type Reply } from "./facts.js";
 
 /**
  * Maximum number of rounds. Each round follows the references that the previous one found. Real
@@ -14,9 +14,9 @@ const MAX_ROUNDS = 20;
 /** Maximum number of concurrent requests. */
 const READERS = 8;
 
-export interface Asked {
+export interface GatherContext {
   readonly read: (question: Question) => Promise<Reply>;
-  readonly about: FactsAbout;
+  readonly about: FactsContext;
   /**
    * Data that is already known. New replies are added, so that further questions about the same
    * moment can use them.
@@ -26,7 +26,7 @@ export interface Asked {
 
 export async function gatherFacts<T>(
   judge: (facts: Facts) => T,
-  { read, about, replies = new Map<string, Reply>() }: Asked,
+  { read, about, replies = new Map<string, Reply>() }: GatherContext,
 ): Promise<T> {
   for (let round = 1; ; round++) {
     const facts = new Facts(replies, about);

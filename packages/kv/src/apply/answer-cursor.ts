@@ -11,7 +11,7 @@ import { DeleteRangeResponse, RangeResponse, ResponseOp, TxnResponse } from "../
 import { writeVarint } from "../mvcc/version-bytes.js";
 import type { ChunkPool } from "./chunk-pool.js";
 import { PairWriter } from "./pair-writer.js";
-import type { Postponed } from "./postponed-reads.js";
+import type { PostponedResponse } from "./postponed-reads.js";
 import { RangeCursor, type RangeRead, type ReadableState, TAG_KVS } from "./range-cursor.js";
 
 /** Returns the parts of an encoded message, after all its ranges have been read. */
@@ -94,13 +94,13 @@ export class AnswerCursor {
     }
   }
 
-  #openRange(response: Postponed<RangeResponse>): Encoder {
+  #openRange(response: PostponedResponse<RangeResponse>): Encoder {
     if (!response.postponed) return () => [RangeResponse.encode(response)];
     const read = this.#open(response.postponed, TAG_KVS);
     return () => [RangeResponse.encode({ ...response, ...read.cursor.totals }), ...read.pairs];
   }
 
-  #openDeletion(response: Postponed<DeleteRangeResponse>): Encoder {
+  #openDeletion(response: PostponedResponse<DeleteRangeResponse>): Encoder {
     const read = response.postponed && this.#open(response.postponed, TAG_PREV_KVS);
     return () => [DeleteRangeResponse.encode(response), ...(read?.pairs ?? [])];
   }

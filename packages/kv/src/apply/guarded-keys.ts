@@ -14,7 +14,7 @@ import { toBinaryString } from "../mvcc/binary-string.js";
 import { contains, type KeyRange } from "../mvcc/key-index.js";
 
 /** The keys of a Range, a DeleteRange, a comparison or a watch. */
-export interface Asked {
+export interface RequestedKeys {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
 }
@@ -45,7 +45,7 @@ export class GuardedKeys {
    * Returns the keys that the answer must leave out, or undefined if the request does not cover
    * guarded keys. Throws `StoreError` if the request names guarded keys.
    */
-  hiddenFrom(asked: Asked): KeyRange | undefined {
+  hiddenFrom(asked: RequestedKeys): KeyRange | undefined {
     switch (this.#classifyRange(asked)) {
       case "none":
         return undefined;
@@ -56,11 +56,11 @@ export class GuardedKeys {
     }
   }
 
-  names(asked: Asked): boolean {
+  names(asked: RequestedKeys): boolean {
     return this.#classifyRange(asked) === "named";
   }
 
-  #classifyRange({ key, rangeEnd }: Asked): "none" | "some" | "named" {
+  #classifyRange({ key, rangeEnd }: RequestedKeys): "none" | "some" | "named" {
     if (startsWithBytes(key, this.#keys.start)) return "named";
     if (rangeEnd.length === 0) return "none";
     const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;

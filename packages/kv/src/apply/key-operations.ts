@@ -27,7 +27,7 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 import {
   isLargeDeletion,
   isLargeTxn,
-  type Postponed,
+  type PostponedResponse,
   postponeRange,
   readOfDeleted,
 } from "./postponed-reads.js";
@@ -52,7 +52,7 @@ export class KeyOperations {
   deleteRange(
     request: DeleteRangeRequest,
     postpones: boolean = isLargeDeletion(request),
-  ): Postponed<DeleteRangeResponse> {
+  ): PostponedResponse<DeleteRangeResponse> {
     this.#store.operations.deletes++;
     const keys = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
     const found: [string, KeyHistory, number][] = [];

@@ -17,7 +17,7 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { RangeRead } from "./range-cursor.js";
 
 /** A response whose pairs are still to be read if it has the field `postponed`. */
-export type Postponed<Response extends RangeResponse | DeleteRangeResponse> = Response & {
+export type PostponedResponse<Response extends RangeResponse | DeleteRangeResponse> = Response & {
   readonly postponed?: RangeRead;
 };
 
@@ -37,7 +37,7 @@ export function postponeRange(
   store: MvccStore,
   request: RangeRequest,
   hidden?: KeyRange,
-): Postponed<RangeResponse> {
+): PostponedResponse<RangeResponse> {
   store.operations.ranges++;
   const upTo =
     request.revision > 0 || !store.hasChanges

@@ -17,7 +17,7 @@ import {
 } from "../gen/rpc.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
 import { type KeyRange, keyRange, overlaps, without } from "../mvcc/key-index.js";
-import type { Asked } from "./guarded-keys.js";
+import type { RequestedKeys } from "./guarded-keys.js";
 import { fetchCount, sortAndLimit } from "./range.js";
 
 /**
@@ -68,8 +68,8 @@ function splitOp(op: RequestOp, hidden: KeyRange): RequestOp {
 /** Returns a nested transaction with one operation for each visible part of the keys, or `op` if no key is hidden. */
 function splitKeys(
   op: RequestOp,
-  { asked, hidden }: { readonly asked: Asked; readonly hidden: KeyRange },
-  make: (keys: Asked) => NonNullable<RequestOp["request"]>,
+  { asked, hidden }: { readonly asked: RequestedKeys; readonly hidden: KeyRange },
+  make: (keys: RequestedKeys) => NonNullable<RequestOp["request"]>,
 ): RequestOp {
   const range = keyRange(toBinaryString(asked.key), toBinaryString(asked.rangeEnd));
   if (!overlaps(range, hidden)) return op;

@@ -305,19 +305,19 @@ export class AuthStore {
   }
 }
 
-type KeysOf = Pick<Permission, "key" | "rangeEnd">;
+type PermissionRange = Pick<Permission, "key" | "rangeEnd">;
 
 /** The keys of a decoded permission are views, which would keep the whole log entry in memory. */
 function copyOf({ permType, key, rangeEnd }: Permission): Permission {
   return { permType, key: Uint8Array.from(key), rangeEnd: Uint8Array.from(rangeEnd) };
 }
 
-function isSameRange(a: KeysOf, b: KeysOf): boolean {
+function isSameRange(a: PermissionRange, b: PermissionRange): boolean {
   return equalBytes(a.key, b.key) && equalBytes(a.rangeEnd, b.rangeEnd);
 }
 
 /** Whether the range can contain any key. */
-function isRange({ key, rangeEnd }: KeysOf): boolean {
+function isRange({ key, rangeEnd }: PermissionRange): boolean {
   if (key.length === 0) return false;
   const end = toBinaryString(rangeEnd);
   return end === "" || end === "\0" || end > toBinaryString(key);

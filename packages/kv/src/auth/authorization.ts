@@ -22,7 +22,7 @@ import type { AuthStore } from "./auth-store.js";
 import type { KeyRights } from "./key-rights.js";
 
 /** The keys of a Range, a DeleteRange, a comparison or a watch. */
-interface Asked {
+interface RequestedKeys {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
 }
@@ -51,7 +51,7 @@ export class Authorization {
     throw new StoreError(isKnown ? "permissionDenied" : "userNotFound");
   }
 
-  checkRange(requester: Requester | undefined, asked: Asked): void {
+  checkRange(requester: Requester | undefined, asked: RequestedKeys): void {
     const rights = this.#rightsOf(requester);
     if (rights) checkReadable(rights, asked);
   }
@@ -152,7 +152,7 @@ export class Authorization {
   }
 }
 
-function checkReadable(rights: KeyRights, asked: Asked): void {
+function checkReadable(rights: KeyRights, asked: RequestedKeys): void {
   if (!rights.readable.cover(rangeOf(asked))) deny();
 }
 
@@ -162,7 +162,7 @@ function checkDeletable(rights: KeyRights, request: DeleteRangeRequest): void {
   if (request.prevKv && !rights.readable.cover(range)) deny();
 }
 
-function rangeOf({ key, rangeEnd }: Asked): KeyRange {
+function rangeOf({ key, rangeEnd }: RequestedKeys): KeyRange {
   return keyRange(toBinaryString(key), toBinaryString(rangeEnd));
 }
 

@@ -12,11 +12,11 @@
  * - `per-request`  it depends on the request: the applier checks requests that go through the log,
  *   the handler checks all others.
  */
-export type Need = "none" | "user" | "root" | "per-request";
+export type RequiredAccess = "none" | "user" | "root" | "per-request";
 
 export interface MethodAccess {
   /** A function receives the method's request. */
-  readonly needs: Need | ((request: never) => Need);
+  readonly needs: RequiredAccess | ((request: never) => RequiredAccess);
   /** Whether the method also answers callers without access to guarded keys. */
   readonly isOpen: boolean;
   /** Members that serve the method, in addition to voting members with intact data. */

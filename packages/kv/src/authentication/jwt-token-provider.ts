@@ -9,7 +9,7 @@ import type { Requester } from "../gen/store.js";
 import type { JwtKeys } from "./jwt-keys.js";
 import type { TokenProvider } from "./token-provider.js";
 
-interface Verified {
+interface VerifiedToken {
   readonly requester: Requester;
   readonly expiresMs: number;
 }
@@ -19,7 +19,7 @@ const VERIFIED_MAX = 10_000;
 export class JwtTokenProvider implements TokenProvider {
   readonly #keys: JwtKeys;
   readonly #clock: Clock;
-  readonly #verified = new Map<string, Verified>();
+  readonly #verified = new Map<string, VerifiedToken>();
 
   constructor(keys: JwtKeys, { clock }: { readonly clock: Clock }) {
     this.#keys = keys;

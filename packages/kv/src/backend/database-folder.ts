@@ -31,7 +31,7 @@ import { StagedWrites } from "./staged-writes.js";
 
 type Pair = readonly [key: Uint8Array, value: Uint8Array];
 
-export interface DatabasePlace {
+export interface DatabaseLocation {
   readonly dir: string;
   readonly databases: Databases;
   readonly blockFiles?: BlockFileLimits;
@@ -69,7 +69,7 @@ export const LAST_KEY: Uint8Array = new Uint8Array(32).fill(0xff);
 
 export class DatabaseFolder {
   readonly db: Database;
-  readonly #place: DatabasePlace;
+  readonly #place: DatabaseLocation;
   readonly #files: BlockFiles;
   readonly #staged = new StagedWrites();
   /** Undefined until all pairs have been read: before that, no file can be known to be dead. */
@@ -78,7 +78,7 @@ export class DatabaseFolder {
 
   /** `census` comes from the same folder before it was renamed. */
   constructor(
-    place: DatabasePlace,
+    place: DatabaseLocation,
     parts: { readonly db: Database; readonly files: BlockFiles; readonly census?: BlockCensus },
   ) {
     this.#place = place;

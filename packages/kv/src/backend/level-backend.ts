@@ -34,7 +34,7 @@ import { encodeSnapshot } from "./snapshot-format.js";
 import {
   bufferedBytesMax,
   finishSwap,
-  type FolderPlace,
+  type OpenFolderOptions,
   isCorruptionError,
   openFolder,
   quarantine,
@@ -44,7 +44,7 @@ import {
 import { PendingBatch } from "./pending-batch.js";
 import type { Pair, SnapshotSteps, StateMedium } from "./state-medium.js";
 
-export interface LevelBackendOptions extends FolderPlace {
+export interface LevelBackendOptions extends OpenFolderOptions {
   readonly clock: Clock;
   readonly onError: (error: unknown) => void;
   /** Called with the duration of each write in seconds. */

@@ -8,12 +8,12 @@
 import { errorText } from "@sagong/base";
 import { BackendError } from "./backend-error.js";
 import { BlockFiles } from "./block-files.js";
-import { type BlockCensus, DatabaseFolder, type DatabasePlace } from "./database-folder.js";
+import { type BlockCensus, DatabaseFolder, type DatabaseLocation } from "./database-folder.js";
 import type { Database } from "./databases.js";
 import { decodeSnapshot } from "./snapshot-format.js";
 import type { SnapshotSteps } from "./state-medium.js";
 
-export interface FolderPlace extends DatabasePlace {
+export interface OpenFolderOptions extends DatabaseLocation {
   /**
    * Maximum bytes that are written before LevelDB must sort them into a table and begin a new log.
    * Default: 16 MiB.
@@ -25,13 +25,13 @@ const BUFFERED_BYTES_MAX = 16 * 1024 * 1024;
 /** LevelDB's messages about files that have changed or disappeared since it wrote them. */
 const DAMAGED = /^Corruption:|No such file or directory/;
 
-export function bufferedBytesMax(place: FolderPlace): number {
+export function bufferedBytesMax(place: OpenFolderOptions): number {
   return place.bufferedBytesMax ?? BUFFERED_BYTES_MAX;
 }
 
 /** Rejects with `BackendError` if the database is damaged or another process has it open. */
 export async function openFolder(
-  place: FolderPlace,
+  place: OpenFolderOptions,
   census?: BlockCensus,
 ): Promise<DatabaseFolder> {
   try {
@@ -57,7 +57,7 @@ export function isCorruptionError(error: unknown): boolean {
   return false;
 }
 
-async function open(place: FolderPlace, census?: BlockCensus): Promise<DatabaseFolder> {
+async function open(place: OpenFolderOptions, census?: BlockCensus): Promise<DatabaseFolder> {
   const { dir, databases, blockFiles } = place;
   // LevelDB would begin a new log by itself at this limit. The limit is high enough that it is
   // never reached (L4).
@@ -74,7 +74,7 @@ async function open(place: FolderPlace, census?: BlockCensus): Promise<DatabaseF
 
 /** Writes a snapshot into a database of its own. The database is on disk when this resolves. */
 export async function writeSnapshot(
-  place: FolderPlace,
+  place: OpenFolderOptions,
   snapshot: {
     readonly chunks: AsyncIterable<Uint8Array>;
     readonly inspect: SnapshotSteps["inspect"];
@@ -99,7 +99,7 @@ export async function writeSnapshot(
  * Renames the damaged database, and keeps it until a snapshot has been installed: it may be the last
  * copy of the data.
  */
-export async function quarantine({ dir, databases }: FolderPlace): Promise<void> {
+export async function quarantine({ dir, databases }: OpenFolderOptions): Promise<void> {
   const aside = quarantinePath(dir);
   if (await databases.exists(aside)) await databases.remove(dir);
   else if (await databases.exists(dir)) await databases.rename(dir, aside);
@@ -107,7 +107,7 @@ export async function quarantine({ dir, databases }: FolderPlace): Promise<void>
 }
 
 /** Removes the damaged database. A complete snapshot has replaced it, so nobody needs it any more. */
-export async function removeQuarantined({ dir, databases }: FolderPlace): Promise<void> {
+export async function removeQuarantined({ dir, databases }: OpenFolderOptions): Promise<void> {
   if (await databases.exists(quarantinePath(dir))) await databases.remove(quarantinePath(dir));
 }
 
@@ -116,7 +116,7 @@ function quarantinePath(dir: string): string {
 }
 
 /** Completes an installation that had reached `<dir>.ready`: that snapshot is complete. */
-export async function finishSwap({ dir, databases }: FolderPlace): Promise<void> {
+export async function finishSwap({ dir, databases }: OpenFolderOptions): Promise<void> {
   await databases.remove(`${dir}.new`);
   if (!(await databases.exists(`${dir}.ready`))) return;
   // The order matters: the old database may be removed only after the name of the new one is on

@@ -14,7 +14,7 @@ import { saveSnapshot } from "../disk/save-snapshot.js";
 import { AuthUserAddRequest } from "../gen/rpc.js";
 import { openState } from "../state/open-state.js";
 import { StateFixture } from "../testing/state-fixture.js";
-import { restoreMember, type Restored } from "./restore-member.js";
+import { restoreMember, type RestoreResult } from "./restore-member.js";
 import { SnapshotStreams } from "./send-snapshot.js";
 import { SnapshotContents } from "./snapshot-contents.js";
 import { SnapshotFile } from "./snapshot-file.js";
@@ -113,7 +113,7 @@ async function save(): Promise<void> {
   await saveSnapshot(streams.stream(), path);
 }
 
-async function restore(bumpRevision = 0): Promise<Restored> {
+async function restore(bumpRevision = 0): Promise<RestoreResult> {
   const file = await SnapshotFile.open(path);
   try {
     return await restoreMember(new SnapshotContents(file.database), {

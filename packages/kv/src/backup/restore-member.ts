@@ -41,7 +41,7 @@ export interface RestoreOptions {
   readonly keepsIdentity?: boolean | undefined;
 }
 
-export interface Restored {
+export interface RestoreResult {
   readonly revision: number;
   /** Number of versions of keys. */
   readonly versions: number;
@@ -57,7 +57,7 @@ const BACKLOG_BYTES = 32 * 1024 * 1024;
 export async function restoreMember(
   contents: StoreContents,
   options: RestoreOptions,
-): Promise<Restored> {
+): Promise<RestoreResult> {
   for (const versions = contents.versions(); !versions.next().done;);
   // Removes a trailing slash, which a shell may have added.
   const dataDir = resolve(options.config.dataDir);
@@ -78,7 +78,7 @@ async function fill(
   disk: MemberDisk,
   contents: StoreContents,
   options: RestoreOptions,
-): Promise<Restored> {
+): Promise<RestoreResult> {
   const { clock, config, keepsIdentity = false } = options;
   const identity = { ...identify(config), isSettled: keepsIdentity };
   const { clusterId, memberId } = identity;
@@ -104,7 +104,7 @@ async function writeState(
   medium: StateMedium,
   contents: StoreContents,
   { bumpRevision }: RestoreOptions,
-): Promise<Restored> {
+): Promise<RestoreResult> {
   const authCheck = writeUsers(medium, contents);
   const leasesCheck = writeLeases(medium, contents);
   const log = new VersionLog(medium);

@@ -38,7 +38,7 @@ import {
   type WatchResponse,
   WatchService,
 } from "../gen/rpc.js";
-import { Endpoints, type Repeatable } from "./endpoints.js";
+import { Endpoints, type RetryPolicy } from "./endpoints.js";
 import { asEtcdError } from "./etcd-error.js";
 import { Fragments } from "./fragments.js";
 import { LeaderSearch } from "./leader-search.js";
@@ -217,7 +217,7 @@ class Client implements EtcdClient {
     this.#call(method, request, { repeat: "not-sent", ...options });
 
   watch(spec: WatchSpec): StoreWatch {
-    const progress: ProgressAsker = { ask: undefined, isWanted: false };
+    const progress: ProgressRequester = { ask: undefined, isWanted: false };
     const batches = this.#watch(spec, progress);
     return {
       [Symbol.asyncIterator]: () => batches,
@@ -228,7 +228,7 @@ class Client implements EtcdClient {
     };
   }
 
-  async *#watch(spec: WatchSpec, progress: ProgressAsker): AsyncGenerator<WatchBatch> {
+  async *#watch(spec: WatchSpec, progress: ProgressRequester): AsyncGenerator<WatchBatch> {
     let next = spec.startRevision ?? 0;
     const { signal } = spec;
     while (!signal?.aborted) {
@@ -344,7 +344,7 @@ class Client implements EtcdClient {
   async #call<Request, Response extends { readonly header?: ResponseHeader | undefined }>(
     method: MethodDescriptor<Request, Response, "unary">,
     request: Request,
-    options: ClientCallOptions & { readonly repeat: Repeatable },
+    options: ClientCallOptions & { readonly repeat: RetryPolicy },
   ): Promise<Response> {
     const response = await this.#endpoints.call(options.repeat, options, (channel, timeoutMs) =>
       channel.unary(method, request, {
@@ -358,7 +358,7 @@ class Client implements EtcdClient {
 }
 
 /** Sends a progress request on the current connection. Undefined if there is no connection. */
-interface ProgressAsker {
+interface ProgressRequester {
   ask: (() => void) | undefined;
   /** Progress was requested while there was no connection. */
   isWanted: boolean;
@@ -368,7 +368,7 @@ interface WatchAttempt {
   readonly spec: WatchSpec;
   /** The first revision to deliver. */
   readonly next: number;
-  readonly progress: ProgressAsker;
+  readonly progress: ProgressRequester;
   /** The stream was ended to connect to another member. */
   isMoved: boolean;
 }

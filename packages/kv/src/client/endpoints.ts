@@ -16,7 +16,7 @@ interface EndpointsDependencies {
   readonly staysWhereSlow?: boolean | undefined;
 }
 
-export type Repeatable =
+export type RetryPolicy =
   /** A read: may be repeated any number of times. */
   | "always"
   /** A write: may be repeated only if it certainly never reached a member. */
@@ -97,7 +97,7 @@ export class Endpoints {
   }
 
   async call<T>(
-    repeat: Repeatable,
+    repeat: RetryPolicy,
     options: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
     action: (channel: Channel, timeoutMs: number) => Promise<T>,
   ): Promise<T> {

@@ -51,13 +51,13 @@ export class LeaderSearch {
   }
 }
 
-interface Standing {
+interface EndpointRole {
   readonly channel: Channel;
   readonly term: number;
   readonly isLeader: boolean;
 }
 
-async function fetchLeaderStatus(channel: Channel): Promise<Standing> {
+async function fetchLeaderStatus(channel: Channel): Promise<EndpointRole> {
   try {
     const options = { timeoutMs: ANSWER_LIMIT_MS };
     const { status } = MaintenanceService.methods;

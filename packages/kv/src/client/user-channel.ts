@@ -23,7 +23,7 @@ export class UserChannel implements Channel {
   readonly #channel: Channel;
   readonly #user: Credentials;
   /** Call options with the token. All calls share this promise until the token is no longer valid. */
-  #signedIn: Promise<SignedIn> | undefined;
+  #signedIn: Promise<SignInResult> | undefined;
 
   constructor(channel: Channel, user: Credentials) {
     this.#channel = channel;
@@ -112,7 +112,7 @@ export class UserChannel implements Channel {
     }
   }
 
-  #signIn({ timeoutMs, signal }: CallOptions): Promise<SignedIn> {
+  #signIn({ timeoutMs, signal }: CallOptions): Promise<SignInResult> {
     if (this.#signedIn) return this.#signedIn;
     const options = {
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
@@ -124,7 +124,7 @@ export class UserChannel implements Channel {
     return signedIn;
   }
 
-  async #authenticate(options: CallOptions): Promise<SignedIn> {
+  async #authenticate(options: CallOptions): Promise<SignInResult> {
     const request = AuthenticateRequest.create(this.#user);
     try {
       const { authenticate } = AuthService.methods;
@@ -143,7 +143,7 @@ export class UserChannel implements Channel {
   }
 }
 
-interface SignedIn {
+interface SignInResult {
   /** Undefined if the store needs no token. */
   readonly token: string | undefined;
 }
@@ -177,7 +177,7 @@ function isStale(error: unknown): error is RpcError {
   return error instanceof RpcError && STALE.test(error.message);
 }
 
-function withToken(options: CallOptions, { token }: SignedIn): CallOptions {
+function withToken(options: CallOptions, { token }: SignInResult): CallOptions {
   if (token === undefined) return options;
   return { ...options, metadata: { ...options.metadata, token } };
 }

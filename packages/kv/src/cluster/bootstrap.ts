@@ -18,11 +18,7 @@ import { DataDirError } from "../disk/data-dir-error.js";
 import { StoreError } from "../errors/store-error.js";
 import type { Gate } from "../rpc/gate-calls.js";
 import { askToBootstrap } from "./bootstrap-service.js";
-import {
-  type BootstrapAnswer,
-  type BootstrapQuestion,
-  decideBootstrap,
-} from "./decide-bootstrap.js";
+import { type BootstrapAnswer, type BootstrapInput, decideBootstrap } from "./decide-bootstrap.js";
 import type { ClusterIdentity, MemberIdentity } from "./identity.js";
 
 interface BootstrapOptions {
@@ -174,7 +170,7 @@ export class Bootstrap implements Gate {
     });
   }
 
-  get #question(): BootstrapQuestion {
+  get #question(): BootstrapInput {
     const { mayHaveBegun } = this.#options;
     return { answers: this.#answers, mayHaveBegun, hasWaited: this.#hasWaited };
   }

@@ -1,9 +1,5 @@
 import { describe, expect, it } from "vitest";
-import {
-  type BootstrapAnswer,
-  type BootstrapQuestion,
-  decideBootstrap,
-} from "./decide-bootstrap.js";
+import { type BootstrapAnswer, type BootstrapInput, decideBootstrap } from "./decide-bootstrap.js";
 
 const silent: BootstrapAnswer = { kind: "silent", why: "refused" };
 const fresh: BootstrapAnswer = { kind: "new" };
@@ -17,7 +13,7 @@ const begunAnswer = (
 });
 const NOTHING = { term: 0, lastTerm: 0, lastIndex: 0 };
 
-function decide(answers: readonly BootstrapAnswer[], more: Partial<BootstrapQuestion> = {}) {
+function decide(answers: readonly BootstrapAnswer[], more: Partial<BootstrapInput> = {}) {
   return decideBootstrap({
     answers: new Map(answers.map((answer, i) => [`m${i + 2}`, answer])),
     mayHaveBegun: false,

@@ -37,7 +37,7 @@ export type BootstrapAnswer =
       readonly knowsMember: boolean;
     };
 
-export interface BootstrapQuestion {
+export interface BootstrapInput {
   /** The answer of every other member, by name. */
   readonly answers: ReadonlyMap<string, BootstrapAnswer>;
   /** The operator has said that the member is to get its data from the others. */
@@ -54,7 +54,7 @@ type BootstrapDecision =
   | { readonly kind: "leave" }
   | { readonly kind: "wait"; readonly for: string };
 
-export function decideBootstrap(question: BootstrapQuestion): BootstrapDecision {
+export function decideBootstrap(question: BootstrapInput): BootstrapDecision {
   const { answers, mayHaveBegun, hasWaited } = question;
   const silent: string[] = [];
   const points: LogPoint[] = [];

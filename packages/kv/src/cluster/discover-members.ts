@@ -25,7 +25,7 @@ export interface NameService {
 
 const SYSTEM_NAMES: NameService = { lookup, resolveSrv };
 
-interface Surroundings {
+interface DiscoveryDependencies {
   readonly logger: Logger;
   readonly disk?: MemberDisk;
   readonly names?: NameService;
@@ -39,7 +39,7 @@ class DiscoveryError extends Error {
 /** Rejects with `DiscoveryError` if the names do not lead to a cluster that contains this member. */
 export async function withDiscoveredMembers(
   config: StoreConfig,
-  surroundings: Surroundings,
+  surroundings: DiscoveryDependencies,
 ): Promise<StoreConfig> {
   const { discoverySrv, initialCluster } = config;
   return discoverySrv && initialCluster.length === 0
@@ -53,7 +53,7 @@ export async function withDiscoveredMembers(
  */
 async function withMatchedUrls(
   config: StoreConfig,
-  { disk = nodeMemberDisk(config.dataDir), names = SYSTEM_NAMES }: Surroundings,
+  { disk = nodeMemberDisk(config.dataDir), names = SYSTEM_NAMES }: DiscoveryDependencies,
 ): Promise<StoreConfig> {
   const advertised = config.initialAdvertisePeerUrls;
   const self = config.initialCluster.find(({ name }) => name === config.name);
@@ -77,13 +77,13 @@ async function withMatchedUrls(
 async function discover(
   config: StoreConfig,
   { domain, serviceName }: DiscoverySrv,
-  { logger, disk = nodeMemberDisk(config.dataDir), names = SYSTEM_NAMES }: Surroundings,
+  { logger, disk = nodeMemberDisk(config.dataDir), names = SYSTEM_NAMES }: DiscoveryDependencies,
 ): Promise<StoreConfig> {
   const recorded = await readRecordedIdentity(disk);
   if (recorded) return { ...config, initialCluster: recorded.members };
   const suffix = serviceName === undefined ? "" : `-${serviceName}`;
   const own = await addressesOf(config.initialAdvertisePeerUrls, names);
-  const found: Found[] = [];
+  const found: DiscoveredPeer[] = [];
   const failures: string[] = [];
   for (const [scheme, service] of [
     ["https", "etcd-server-ssl"],
@@ -129,12 +129,12 @@ async function discover(
   return discovered;
 }
 
-interface Found {
+interface DiscoveredPeer {
   readonly url: string;
   readonly isSelf: boolean;
 }
 
-function membersOf(ownName: string, found: readonly Found[]): readonly InitialMember[] {
+function membersOf(ownName: string, found: readonly DiscoveredPeer[]): readonly InitialMember[] {
   const own = found.filter(({ isSelf }) => isSelf).map(({ url }) => url);
   const others = found.filter(({ isSelf }) => !isSelf);
   return [

@@ -1,6 +1,6 @@
 /** Parses `--auth-token`, which determines the type of login tokens, in etcd's form `type,option=value,…`. */
 import { parseDurationMs } from "@sagong/base";
-import type { Parsed } from "./store-url.js";
+import type { ParseResult } from "./store-url.js";
 
 export interface JwtConfig {
   readonly kind: "jwt";
@@ -19,7 +19,7 @@ const OPTIONS: ReadonlySet<string> = new Set(["pub-key", "priv-key", "sign-metho
 /** The lifetime of a token. etcd has the same default. */
 const TTL_MS = 300_000;
 
-export function parseAuthToken(text: string): Parsed<AuthTokenConfig> {
+export function parseAuthToken(text: string): ParseResult<AuthTokenConfig> {
   const [kind, ...rows] = text.split(",");
   if (kind === "simple" && rows.length === 0) return { ok: true, value: { kind } };
   if (kind !== "jwt") return refuse("expected simple, or jwt with its options");
@@ -51,6 +51,6 @@ export function parseAuthToken(text: string): Parsed<AuthTokenConfig> {
   };
 }
 
-function refuse(error: string): Parsed<AuthTokenConfig> {
+function refuse(error: string): ParseResult<AuthTokenConfig> {
   return { ok: false, error };
 }

@@ -4,10 +4,10 @@
  * defined beside that flag.
  */
 import { parseDurationMs, parseGoBoolean } from "@sagong/base";
-import { isBindable, type Parsed, parseStoreUrls, type StoreUrl } from "./store-url.js";
+import { isBindable, type ParseResult, parseStoreUrls, type StoreUrl } from "./store-url.js";
 
 export interface FlagKind<Value> {
-  parse(text: string): Parsed<Value>;
+  parse(text: string): ParseResult<Value>;
   /** The flag needs no value: `--name` alone means true. */
   readonly isSwitch?: true;
 }

@@ -1,6 +1,6 @@
 /** Parses `--log-rotation-config-json`, with the names and meanings of etcd's logger. */
 import { errorText } from "@sagong/base";
-import type { Parsed } from "./store-url.js";
+import type { ParseResult } from "./store-url.js";
 
 export interface LogRotation {
   /** Size in MB (2^20 bytes) at which a new file begins. */
@@ -23,7 +23,7 @@ export const DEFAULT_ROTATION: LogRotation = {
   compress: false,
 };
 
-export function parseRotation(text: string): Parsed<LogRotation> {
+export function parseRotation(text: string): ParseResult<LogRotation> {
   let given: unknown;
   try {
     given = JSON.parse(text);
@@ -52,6 +52,6 @@ export function parseRotation(text: string): Parsed<LogRotation> {
   };
 }
 
-function refuse(error: string): Parsed<LogRotation> {
+function refuse(error: string): ParseResult<LogRotation> {
   return { ok: false, error };
 }

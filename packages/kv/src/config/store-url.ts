@@ -12,13 +12,13 @@ export interface StoreUrl {
   readonly path?: string;
 }
 
-export type Parsed<T> =
+export type ParseResult<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly error: string };
 
 const PORT_MAX = 65_535;
 
-function parseStoreUrl(text: string): Parsed<StoreUrl> {
+function parseStoreUrl(text: string): ParseResult<StoreUrl> {
   const match = /^([a-zA-Z][a-zA-Z0-9+.-]*):\/\/([^/?#]*)([^]*)$/.exec(text.trim());
   const scheme = match?.[1]?.toLowerCase();
   if (!match || !["http", "https", "unix", "unixs"].includes(scheme ?? "")) {
@@ -50,7 +50,7 @@ export function isPortOpen(url: string): boolean {
 }
 
 /** Parses a comma-separated list with at least one URL. */
-export function parseStoreUrls(text: string): Parsed<readonly StoreUrl[]> {
+export function parseStoreUrls(text: string): ParseResult<readonly StoreUrl[]> {
   const urls: StoreUrl[] = [];
   for (const part of text.split(",")) {
     const parsed = parseStoreUrl(part);

@@ -29,7 +29,7 @@ import { createPeerStateService } from "./peer-state-service.js";
 import { Repair } from "./repair.js";
 import { computeServedChecksums } from "./served-checksums.js";
 
-interface IntegritySurroundings {
+interface IntegrityDependencies {
   readonly config: Pick<StoreConfig, "corruptCheck" | "comparesAfterStart">;
   readonly memberId: bigint;
   readonly state: OpenState;
@@ -62,7 +62,7 @@ export interface Integrity {
 
 const NO_CHECKS: HashCheckPolicy = { isInitial: false, intervalMs: 0, compactionMs: 0 };
 
-export function openIntegrity(around: IntegritySurroundings): Integrity {
+export function openIntegrity(around: IntegrityDependencies): Integrity {
   const { config, state, raft, reads, memberId, log } = around;
   const { refillable, store, applier } = state;
   const isDamaged = (): boolean => refillable.isHeld;
@@ -101,7 +101,7 @@ export function openIntegrity(around: IntegritySurroundings): Integrity {
         alarm: AlarmType.CORRUPT,
       }),
   });
-  const gate = policy.isInitial ? new OpenLater() : undefined;
+  const gate = policy.isInitial ? new StartGate() : undefined;
   return {
     service: createPeerStateService({ ...around, machine: refillable, isDamaged, servedAt }),
     gate,
@@ -123,7 +123,7 @@ export function openIntegrity(around: IntegritySurroundings): Integrity {
   };
 }
 
-class OpenLater implements Gate {
+class StartGate implements Gate {
   readonly opened: Promise<void>;
   isOpen = false;
   #open: () => void = () => {};

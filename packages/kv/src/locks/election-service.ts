@@ -14,9 +14,9 @@ import {
   type ResignRequest,
   ResignResponse,
 } from "../gen/election.js";
-import { queueCall, type QueueSurroundings, refusal, withoutCodes } from "./queue-calls.js";
+import { queueCall, type QueueDependencies, refusal, withoutCodes } from "./queue-calls.js";
 
-export function createElectionService(around: QueueSurroundings): ServiceImplementation {
+export function createElectionService(around: QueueDependencies): ServiceImplementation {
   const elections = new Elections(around);
   return implement(ElectionService, {
     campaign: (request, call) => withoutCodes(elections.campaign(request, call)),
@@ -30,9 +30,9 @@ export function createElectionService(around: QueueSurroundings): ServiceImpleme
 const NOT_LEADER = "election: not leader";
 
 class Elections {
-  readonly #dependencies: QueueSurroundings;
+  readonly #dependencies: QueueDependencies;
 
-  constructor(around: QueueSurroundings) {
+  constructor(around: QueueDependencies) {
     this.#dependencies = around;
   }
 

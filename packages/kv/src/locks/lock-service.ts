@@ -1,10 +1,10 @@
 import { implement, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
 import { LockResponse, LockService, type LockRequest, UnlockResponse } from "../gen/lock.js";
-import { queueCall, type QueueSurroundings, refusal, withoutCodes } from "./queue-calls.js";
+import { queueCall, type QueueDependencies, refusal, withoutCodes } from "./queue-calls.js";
 import { EMPTY_BYTES } from "@sagong/base";
 
 /** Creates the gRPC service v3lockpb.Lock. */
-export function createLockService(around: QueueSurroundings): ServiceImplementation {
+export function createLockService(around: QueueDependencies): ServiceImplementation {
   return implement(LockService, {
     lock: (request, call) => withoutCodes(lock(request, call, around)),
     unlock: ({ key }, call) => {
@@ -18,7 +18,7 @@ export function createLockService(around: QueueSurroundings): ServiceImplementat
 async function lock(
   { name, lease }: LockRequest,
   call: ServerCall,
-  around: QueueSurroundings,
+  around: QueueDependencies,
 ): Promise<LockResponse> {
   const { store, queue: queueOf, wait } = queueCall(call, around);
   const queue = queueOf(name);

@@ -8,7 +8,7 @@ import { createEtcdClient } from "../client/create-etcd-client.js";
 import type { EtcdClient } from "../client/etcd-client.js";
 import { leave, type Place, Queue } from "../client/queue.js";
 
-export interface QueueSurroundings {
+export interface QueueDependencies {
   /** A channel to the member's own services. */
   readonly channel: LocalChannel;
   readonly clock: Clock;
@@ -27,7 +27,7 @@ interface QueueCall {
 
 export function queueCall(
   call: ServerCall,
-  { channel, clock, logger }: QueueSurroundings,
+  { channel, clock, logger }: QueueDependencies,
 ): QueueCall {
   const store = createEtcdClient({ channels: [channel.actingFor(call)] }, { clock });
   return {

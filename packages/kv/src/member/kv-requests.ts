@@ -46,11 +46,11 @@ import type { BackgroundLoop } from "../state/background-loop.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
-import type { HeaderOf } from "./response-headers.js";
+import type { HeaderFactory } from "./response-headers.js";
 
 interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
   readonly maxTxnOps: number;
-  readonly header: HeaderOf;
+  readonly header: HeaderFactory;
   readonly applier: Pick<Applier, "keys">;
   readonly log: ClientProposer;
   readonly reads: LinearizableReads;

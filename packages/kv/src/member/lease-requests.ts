@@ -24,11 +24,11 @@ import { toBinaryString } from "../mvcc/binary-string.js";
 import type { LeaseApi } from "../rpc/store-api.js";
 import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import type { HeaderOf } from "./response-headers.js";
+import type { HeaderFactory } from "./response-headers.js";
 
 interface LeaseRequestsParts {
   readonly electionTimeoutMs: number;
-  readonly header: HeaderOf;
+  readonly header: HeaderFactory;
   readonly lessor: Lessor;
   readonly log: ClientProposer;
   readonly reads: Pick<LinearizableReads, "wait">;

@@ -13,7 +13,7 @@ import {
   type ServerKeepalive,
   type ServerTls,
   type ServiceImplementation,
-  type StrangerLimits,
+  type UnauthenticatedLimits,
   type Traffic,
   type Transport,
 } from "@sagong/rpc";
@@ -35,7 +35,7 @@ export interface ListenerOptions {
   readonly reusesPort?: boolean | undefined;
   /** Default: as many connections as the process may have. */
   readonly connectionsMax?: number | undefined;
-  readonly strangers?: StrangerLimits | undefined;
+  readonly strangers?: UnauthenticatedLimits | undefined;
   /** Called for each connection that is refused because there are too many. */
   readonly onFull?: (connections: number) => void;
 }

@@ -50,11 +50,11 @@ import type { Quota } from "../upkeep/space-quota.js";
 import type { ClientProposer } from "./client-proposer.js";
 import { type ClusterVersion, downgradeTarget } from "./downgrades.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import type { HeaderOf } from "./response-headers.js";
+import type { HeaderFactory } from "./response-headers.js";
 
 interface MaintenanceRequestsParts {
   readonly memberId: bigint;
-  readonly header: HeaderOf;
+  readonly header: HeaderFactory;
   readonly members: () => readonly Member[];
   readonly changes: MemberChanges;
   readonly raft: RaftNode;

@@ -8,7 +8,7 @@ import {
   FileDescriptorProto,
   JsonGateway,
   type ServiceImplementation,
-  type StrangerLimits,
+  type UnauthenticatedLimits,
 } from "@sagong/rpc";
 import type { StoreConfig } from "../config/store-config.js";
 import { FILE_DESCRIPTORS } from "../gen/file-descriptors.js";
@@ -47,7 +47,7 @@ const PEER_MESSAGE_BYTES_MAX = 512 * 1024 * 1024;
  * Limits for callers that have not named the cluster yet. They have no reason to send large
  * messages, because snapshots between members are sent in parts of 64 KiB.
  */
-const PEER_STRANGERS: StrangerLimits = {
+const PEER_STRANGERS: UnauthenticatedLimits = {
   requestBytesMax: 1024 * 1024,
   unfinishedBytesMax: 32 * 1024 * 1024,
 };

@@ -23,7 +23,7 @@ import { gateCalls } from "../rpc/gate-calls.js";
 import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.js";
 import { isNew, type OpenState, openState } from "../state/open-state.js";
 import { type MemberParts, openParts } from "./open-parts.js";
-import type { MemberSurroundings } from "./surroundings.js";
+import type { MemberDependencies } from "./surroundings.js";
 
 /**
  * Time for which a member that has handed its leadership over passes proposals on to the new leader.
@@ -53,7 +53,7 @@ export interface RunningMember {
 /** Rejects with `DataDirError` or with the error of damaged storage. The messages are for the operator. */
 export async function startMember(
   config: StoreConfig,
-  surroundings: MemberSurroundings,
+  surroundings: MemberDependencies,
 ): Promise<RunningMember> {
   const { identity, clock, logger, randomSeed } = surroundings;
   const registry = new MetricsRegistry();
@@ -124,7 +124,7 @@ function openMeasuredState(
     segmentBytes,
     heldBytesMax,
     ...around
-  }: MemberSurroundings & { readonly metrics: StoreMetrics },
+  }: MemberDependencies & { readonly metrics: StoreMetrics },
 ): Promise<OpenState> {
   return openState({
     ...around,
@@ -151,7 +151,7 @@ function withBootstrapGate(
     bootstrap,
     raft,
     state,
-  }: Pick<RunningMember, "raft" | "state" | "bootstrap"> & Pick<MemberSurroundings, "identity">,
+  }: Pick<RunningMember, "raft" | "state" | "bootstrap"> & Pick<MemberDependencies, "identity">,
 ): MemberParts {
   const witness = createBootstrapService(identity, {
     isNew: (asking) => {
@@ -179,7 +179,7 @@ function bootstrapOf(
     raft,
     disk,
     ...around
-  }: MemberSurroundings & { readonly raft: RaftNode; readonly onRemoved: () => void },
+  }: MemberDependencies & { readonly raft: RaftNode; readonly onRemoved: () => void },
 ): Bootstrap {
   return new Bootstrap({
     ...around,
@@ -202,7 +202,7 @@ async function startRaft(
     logger,
     transport,
     ...around
-  }: MemberSurroundings & {
+  }: MemberDependencies & {
     readonly isIdle: () => boolean;
     readonly awaitsAdmission: boolean;
     readonly registry: MetricsRegistry;
@@ -250,7 +250,7 @@ function assembleMember(
   }: Pick<RunningMember, "state" | "raft" | "parts" | "registry" | "bootstrap"> & {
     readonly follow: MembershipFollower;
   },
-  { identity, logger, clock }: MemberSurroundings,
+  { identity, logger, clock }: MemberDependencies,
 ): RunningMember {
   const { state, raft, parts, bootstrap } = opened;
   return {

@@ -7,7 +7,7 @@ import { BackgroundLoop } from "../state/background-loop.js";
 import { createCompactionLoop } from "../state/compaction-loop.js";
 import type { MemberContext } from "./surroundings.js";
 
-export interface Background {
+export interface BackgroundTasks {
   readonly compaction: BackgroundLoop;
   readonly catchUp: BackgroundLoop;
   /** Called after each batch of entries. */
@@ -23,7 +23,7 @@ const CATCH_UP_PAUSE_MS = 10;
  */
 const RECENT_MS = 10_000;
 
-export function openBackground(context: MemberContext): Background {
+export function openBackground(context: MemberContext): BackgroundTasks {
   const { state, clock, defer, metrics, onFatal } = context;
   const { store, watchable, machine } = state;
   const compaction = createCompactionLoop({

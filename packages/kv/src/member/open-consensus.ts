@@ -9,7 +9,7 @@ import { Proposals } from "../consensus/proposals.js";
 import { RequestProposer } from "../consensus/request-proposer.js";
 import { lastEntryWithData, StartupGate } from "../consensus/startup-gate.js";
 import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.js";
-import { type HeaderOf, responseOf } from "./response-headers.js";
+import { type HeaderFactory, responseOf } from "./response-headers.js";
 import type { MemberContext } from "./surroundings.js";
 
 export interface Consensus {
@@ -30,7 +30,7 @@ const REQUEST_TIMEOUT_BASE_MS = 5_000;
 /** The first proposal id is random and below 2^52, so that two runs of a member do not use the same ids. */
 const FIRST_ID_HIGH = 2 ** 20;
 
-export function openConsensus(context: MemberContext, header: HeaderOf): Consensus {
+export function openConsensus(context: MemberContext, header: HeaderFactory): Consensus {
   const { config, identity, state, raft, clock, random, afterCurrent, metrics } = context;
   const { electionTimeoutMs, maxRequestBytes } = config;
   const { medium, auth, machine } = state;

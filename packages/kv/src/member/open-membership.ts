@@ -5,7 +5,7 @@ import type { PeerChannels } from "../cluster/peer-channels.js";
 import { publishAttributes } from "../cluster/publish-attributes.js";
 import type { MemberChange } from "../gen/store.js";
 import type { Consensus } from "./open-consensus.js";
-import type { HeaderOf } from "./response-headers.js";
+import type { HeaderFactory } from "./response-headers.js";
 import type { MemberContext } from "./surroundings.js";
 
 export interface MembershipPart {
@@ -26,7 +26,11 @@ export function openMembership(
     channels,
     signal,
     header,
-  }: { readonly channels: PeerChannels; readonly signal: AbortSignal; readonly header: HeaderOf },
+  }: {
+    readonly channels: PeerChannels;
+    readonly signal: AbortSignal;
+    readonly header: HeaderFactory;
+  },
 ): MembershipPart {
   const { config, identity, state, raft, clock, logger, random, onMembers } = context;
   const { membership } = state;

@@ -15,7 +15,7 @@ import type { KvApi } from "../rpc/store-api.js";
 import { openUpkeep, type Upkeep } from "../upkeep/open-upkeep.js";
 import { type MaintenanceRequests, ALARM_NAMES } from "./maintenance-requests.js";
 import { GuardedKeyAccess } from "./guarded-key-access.js";
-import { type Background, openBackground } from "./open-background.js";
+import { type BackgroundTasks, openBackground } from "./open-background.js";
 import { type Consensus, openConsensus } from "./open-consensus.js";
 import { openLeases } from "./open-leases.js";
 import { type MembershipPart, openMembership } from "./open-membership.js";
@@ -113,7 +113,7 @@ function observeApply(
   { identity, state, metrics }: MemberContext,
   parts: {
     readonly consensus: Consensus;
-    readonly background: Background;
+    readonly background: BackgroundTasks;
     readonly upkeep: Upkeep;
     readonly membership: MembershipPart;
     readonly integrity: Integrity;

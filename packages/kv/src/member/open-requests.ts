@@ -8,11 +8,11 @@ import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { KvRequests } from "./kv-requests.js";
 import { LeaseRequests } from "./lease-requests.js";
 import { MaintenanceRequests } from "./maintenance-requests.js";
-import type { Background } from "./open-background.js";
+import type { BackgroundTasks } from "./open-background.js";
 import type { Consensus } from "./open-consensus.js";
 import type { Leases } from "./open-leases.js";
 import type { MembershipPart } from "./open-membership.js";
-import type { HeaderOf } from "./response-headers.js";
+import type { HeaderFactory } from "./response-headers.js";
 import type { MemberContext } from "./surroundings.js";
 
 export interface RequestHandlers {
@@ -25,9 +25,9 @@ export interface RequestHandlers {
 export function openRequests(
   { config, identity, state, raft, clock, defer, random, metrics }: MemberContext,
   parts: {
-    readonly header: HeaderOf;
+    readonly header: HeaderFactory;
     readonly consensus: Consensus;
-    readonly background: Background;
+    readonly background: BackgroundTasks;
     readonly upkeep: Upkeep;
     readonly leases: Leases;
     readonly membership: MembershipPart;

@@ -24,10 +24,10 @@ import type { Upkeep } from "../upkeep/open-upkeep.js";
 import type { AuthRequests } from "./auth-requests.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import type { MaintenanceRequests } from "./maintenance-requests.js";
-import type { Background } from "./open-background.js";
+import type { BackgroundTasks } from "./open-background.js";
 import type { Consensus } from "./open-consensus.js";
 import type { Leases } from "./open-leases.js";
-import type { HeaderOf } from "./response-headers.js";
+import type { HeaderFactory } from "./response-headers.js";
 import type { MemberContext } from "./surroundings.js";
 
 interface ServedParts {
@@ -37,9 +37,9 @@ interface ServedParts {
   readonly users: AuthRequests;
   readonly access: Access;
   readonly guard: GuardedKeyAccess | undefined;
-  readonly header: HeaderOf;
+  readonly header: HeaderFactory;
   readonly consensus: Consensus;
-  readonly background: Background;
+  readonly background: BackgroundTasks;
   readonly leases: Leases;
   readonly upkeep: Upkeep;
   readonly integrity: Integrity;

@@ -17,7 +17,7 @@ import type { ResponseHeader } from "../gen/rpc.js";
 import type { Lessor } from "../lease/lessor.js";
 import { AuthRequests } from "./auth-requests.js";
 
-interface UsersSurroundings {
+interface UsersDependencies {
   readonly config: Pick<StoreConfig, "bcryptCost">;
   readonly auth: AuthStore;
   readonly lessor: Lessor;
@@ -30,7 +30,7 @@ interface UsersSurroundings {
   readonly log: RequestProposer;
 }
 
-export function openUsers(around: UsersSurroundings): {
+export function openUsers(around: UsersDependencies): {
   readonly access: Access;
   readonly users: AuthRequests;
 } {

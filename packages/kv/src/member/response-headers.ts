@@ -5,14 +5,14 @@ import type { ResponseHeader } from "../gen/rpc.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 
 /** `revision` defaults to the store's current revision. */
-export type HeaderOf = (revision?: number) => ResponseHeader;
+export type HeaderFactory = (revision?: number) => ResponseHeader;
 
 export function headersOf(parts: {
   readonly clusterId: bigint;
   readonly memberId: bigint;
   readonly store: Pick<MvccStore, "revision">;
   readonly raft: Pick<RaftNode, "status">;
-}): HeaderOf {
+}): HeaderFactory {
   const { clusterId, memberId, store, raft } = parts;
   return (revision = store.revision) => ({
     clusterId,
@@ -23,7 +23,7 @@ export function headersOf(parts: {
 }
 
 /** Returns the response to a request that was applied. Throws the error if it was refused. */
-export function responseOf(result: ApplyResult, header: HeaderOf): ApplyResponse {
+export function responseOf(result: ApplyResult, header: HeaderFactory): ApplyResponse {
   if ("error" in result) throw result.error;
   // The applier has created the response only for this answer, and left the header empty.
   const response = result.response as {

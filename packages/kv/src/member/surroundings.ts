@@ -13,7 +13,7 @@ import type { StoreMetrics } from "../http/store-metrics.js";
 import type { ClientActivity } from "../rpc/client-activity.js";
 import type { OpenState } from "../state/open-state.js";
 
-export interface MemberSurroundings {
+export interface MemberDependencies {
   readonly identity: ClusterIdentity;
   readonly disk: MemberDisk;
   /** Raft starts and closes the transport. */
@@ -52,7 +52,7 @@ export interface MemberSurroundings {
 
 /** The objects that already exist when the parts of a member are opened (open-parts.ts). */
 export interface MemberContext extends Pick<
-  MemberSurroundings,
+  MemberDependencies,
   | "identity"
   | "disk"
   | "connectPeer"

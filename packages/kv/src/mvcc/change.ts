@@ -1,6 +1,6 @@
 import { EventType, KeyValue } from "../gen/kv.js";
 import type { Event } from "../gen/kv.js";
-import type { VersionPlace } from "./version-log.js";
+import type { VersionLocation } from "./version-log.js";
 
 /** A change as watchers receive it. */
 export interface Change {
@@ -21,13 +21,13 @@ export class StoredChange implements Change {
   readonly key: string;
   readonly type: number;
   readonly revision: number;
-  readonly #place: VersionPlace;
+  readonly #place: VersionLocation;
   #bytes: Uint8Array | undefined;
 
   constructor(
     key: string,
     { type, revision }: { readonly type: number; readonly revision: number },
-    place: VersionPlace,
+    place: VersionLocation,
   ) {
     this.key = key;
     this.type = type;

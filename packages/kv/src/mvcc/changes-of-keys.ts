@@ -5,7 +5,7 @@ import type { KeyIndex, KeyRange } from "./key-index.js";
 import type { VersionLog } from "./version-log.js";
 
 /** A key and the position of its next change. */
-interface Place {
+interface HistoryCursor {
   readonly history: KeyHistory;
   at: number;
 }
@@ -20,7 +20,7 @@ export function* changesOfKeys(
   range: KeyRange,
   from: number,
 ): Generator<Change> {
-  const places: Place[] = [];
+  const places: HistoryCursor[] = [];
   index.forEach(range, (_key, history) => {
     places.push({ history, at: history.positionAt(from - 1) + 1 });
   });
@@ -37,15 +37,15 @@ export function* changesOfKeys(
   }
 }
 
-function earliest(places: readonly Place[]): Place | undefined {
-  let first: Place | undefined;
+function earliest(places: readonly HistoryCursor[]): HistoryCursor | undefined {
+  let first: HistoryCursor | undefined;
   for (const place of places) {
     if (place.at < place.history.count && (!first || isBefore(place, first))) first = place;
   }
   return first;
 }
 
-function isBefore(a: Place, b: Place): boolean {
+function isBefore(a: HistoryCursor, b: HistoryCursor): boolean {
   const difference = a.history.mainAt(a.at) - b.history.mainAt(b.at);
   return difference === 0 ? a.history.subAt(a.at) < b.history.subAt(b.at) : difference < 0;
 }

@@ -25,14 +25,14 @@ interface Leaf {
   live: number;
 }
 
-interface Inner {
+interface InnerNode {
   readonly isLeaf: false;
   nodes: Node[];
   firsts: string[];
   live: number;
 }
 
-type Node = Leaf | Inner;
+type Node = Leaf | InnerNode;
 
 export class KeyTree {
   #root: Node = { isLeaf: true, items: [], live: 0 };
@@ -154,7 +154,7 @@ function splitLeaf(node: Leaf, inserted: number): Leaf {
   return { isLeaf: true, items, live };
 }
 
-function splitInner(node: Inner): Inner {
+function splitInner(node: InnerNode): InnerNode {
   const at = node.nodes.length >> 1;
   const sibling = innerOf(node.nodes.slice(at), node.firsts.slice(at));
   node.nodes = node.nodes.slice(0, at);
@@ -178,7 +178,7 @@ function remove(node: Node, history: KeyHistory): void {
 }
 
 /** Merges a child with its right neighbour if both fit into one node with space for more. */
-function joinWithNext(node: Inner, at: number): void {
+function joinWithNext(node: InnerNode, at: number): void {
   const [left, right] = [node.nodes[at], node.nodes[at + 1]];
   if (left === undefined || right === undefined) return;
   if (entriesOf(left) + entriesOf(right) > ENTRIES_FILLED) return;
@@ -196,7 +196,7 @@ function entriesOf(node: Node): number {
   return node.isLeaf ? node.items.length : node.nodes.length;
 }
 
-function innerOf(nodes: Node[], firsts: string[] = nodes.map(firstKey)): Inner {
+function innerOf(nodes: Node[], firsts: string[] = nodes.map(firstKey)): InnerNode {
   let live = 0;
   for (const node of nodes) live += node.live;
   return { isLeaf: false, nodes, firsts, live };
@@ -224,7 +224,7 @@ function lowerBound(items: readonly KeyHistory[], key: string): number {
 }
 
 /** Returns the index of the child that contains `key` or would contain it. */
-function childFor({ firsts }: Inner, key: string): number {
+function childFor({ firsts }: InnerNode, key: string): number {
   let [low, high] = [1, firsts.length];
   while (low < high) {
     const middle = (low + high) >> 1;

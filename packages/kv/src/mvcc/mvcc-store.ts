@@ -27,7 +27,7 @@ import { OperationCounts } from "./operation-counts.js";
 import type { Revision } from "./revision.js";
 import { type Version, VersionHead } from "./version-bytes.js";
 import { EtcdHash, StateHash, type VersionHash } from "./version-hash.js";
-import { VersionLog, type VersionPlace } from "./version-log.js";
+import { VersionLog, type VersionLocation } from "./version-log.js";
 
 interface MvccState {
   readonly revision: number;
@@ -387,7 +387,7 @@ export class MvccStore {
   }
 }
 
-function changeAt(revision: number, place: VersionPlace): Change {
+function changeAt(revision: number, place: VersionLocation): Change {
   const bytes = place.source.at(place.position);
   const head = new VersionHead(bytes);
   head.read(0, bytes.length);

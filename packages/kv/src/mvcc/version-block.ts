@@ -155,7 +155,7 @@ export class VersionBlock implements VersionSource {
 }
 
 /** A pair of the old format: one version without a checksum. */
-export class LoneVersion implements VersionSource {
+export class SingleVersion implements VersionSource {
   readonly #bytes: Uint8Array;
   readonly #revision: Revision;
   readonly count = 1;

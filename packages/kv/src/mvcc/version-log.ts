@@ -19,7 +19,7 @@ import { DamagedDatabaseError } from "./damaged-database-error.js";
 import { deadListChecksum, decodeDeadList } from "./dead-list.js";
 import { BLOCK_BYTES, BlockArena, openBlockFor, type UnfinishedBlock } from "./unfinished-block.js";
 import { blockKey, type Revision, revisionKey } from "./revision.js";
-import { LoneVersion, VersionBlock, type VersionSource } from "./version-block.js";
+import { SingleVersion, VersionBlock, type VersionSource } from "./version-block.js";
 import { type Version, versionBytesMax, VersionHead } from "./version-bytes.js";
 
 /**
@@ -33,7 +33,7 @@ export const SMALL_BYTES: number = BLOCK_BYTES / 2;
 const HELD_OVERHEAD_BYTES = 200;
 
 /** The position of a version. Its bytes can be read from `source` without another lookup. */
-export interface VersionPlace {
+export interface VersionLocation {
   readonly source: VersionSource;
   readonly position: number;
 }
@@ -66,7 +66,7 @@ export class VersionLog implements LateWriter {
 
   // ── Writing ──────────────────────────────────────────────────────────────────────────────────
 
-  append(version: Version, sub: number): VersionPlace {
+  append(version: Version, sub: number): VersionLocation {
     const bytesMax = versionBytesMax(version);
     let entry = this.#pending.at(-1);
     let block = entry?.open;
@@ -175,7 +175,7 @@ export class VersionLog implements LateWriter {
     return source.at(position);
   }
 
-  placeOf(main: number, sub: number): VersionPlace {
+  placeOf(main: number, sub: number): VersionLocation {
     const source = this.#sourceAt(main, sub);
     const position = source.find(main, sub);
     if (position < 0) throw missingValueError({ main, sub });
@@ -206,7 +206,7 @@ export class VersionLog implements LateWriter {
     const { main, sub } = first;
     const bytes = this.#backend.get(isPair ? revisionKey(main, sub) : blockKey(main, sub));
     if (bytes === undefined) throw missingValueError(first);
-    return isPair ? new LoneVersion(bytes, first) : VersionBlock.read(bytes, first);
+    return isPair ? new SingleVersion(bytes, first) : VersionBlock.read(bytes, first);
   }
 
   /** Counts a held block, and evicts blocks that were not used since the last round. */
@@ -254,7 +254,7 @@ export class VersionLog implements LateWriter {
   /** Calls `visit` for all versions from revision `from` to `to`, in order. None of them may be dead. */
   forEachBetween(
     { from, to }: { readonly from: number; readonly to: number },
-    visit: (revision: Revision, place: VersionPlace) => void,
+    visit: (revision: Revision, place: VersionLocation) => void,
   ): void {
     for (let i = Math.max(0, this.directory.find(from, 0)); i < this.directory.size; i++) {
       const entry = this.directory.at(i);
@@ -310,7 +310,7 @@ export class VersionLog implements LateWriter {
   ): void {
     const head = new VersionHead(bytes);
     head.read(0, bytes.length);
-    const one = { ...newEntry(first, new LoneVersion(bytes, first)), held: undefined };
+    const one = { ...newEntry(first, new SingleVersion(bytes, first)), held: undefined };
     this.#addRestored({ ...one, isPair: true });
     visit(first, head);
   }

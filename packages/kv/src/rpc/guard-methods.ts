@@ -6,7 +6,7 @@
  * has just started answers from its own state only when it has caught up.
  */
 import type { ServerCall, ServiceImplementation } from "@sagong/rpc";
-import type { MethodAccess, Need } from "../auth/method-access.js";
+import type { MethodAccess, RequiredAccess } from "../auth/method-access.js";
 import type { Access } from "../authentication/access.js";
 import type { StartupGate } from "../consensus/startup-gate.js";
 import { StoreError } from "../errors/store-error.js";
@@ -82,7 +82,8 @@ function withAuthentication(
   const { needs } = access;
   // The function is called only with requests of its own method. The requests of a stream arrive one
   // by one, so the check is the same for all of them.
-  const needOf = typeof needs === "function" ? (needs as (request: unknown) => Need) : () => needs;
+  const needOf =
+    typeof needs === "function" ? (needs as (request: unknown) => RequiredAccess) : () => needs;
   const answer: AnyHandler = (input, call) => {
     const need = needOf(isUnary ? input : undefined);
     if (need === "root") authorization.checkRoot(authenticator.requesterOf(call));

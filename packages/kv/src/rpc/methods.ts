@@ -6,7 +6,7 @@
 import type { ServiceDescriptor } from "@sagong/rpc";
 import { REQUEST_TYPES } from "../apply/request-types.js";
 import { isSerializableTxn } from "../apply/txn.js";
-import type { MethodAccess, Need, SpecialMember } from "../auth/method-access.js";
+import type { MethodAccess, RequiredAccess, SpecialMember } from "../auth/method-access.js";
 import { ElectionService } from "../gen/election.js";
 import { LockService } from "../gen/lock.js";
 import {
@@ -98,11 +98,11 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
  * Also answers callers without access to guarded keys. The handler leaves out these keys and their
  * leases, or refuses the request (apply/guarded-keys.ts).
  */
-function open(needs: Need, ...alsoOn: SpecialMember[]): MethodAccess {
+function open(needs: RequiredAccess, ...alsoOn: SpecialMember[]): MethodAccess {
   return { needs, isOpen: true, alsoOn };
 }
 
-function closed(needs: Need, ...alsoOn: SpecialMember[]): MethodAccess {
+function closed(needs: RequiredAccess, ...alsoOn: SpecialMember[]): MethodAccess {
   return { needs, isOpen: false, alsoOn };
 }
 

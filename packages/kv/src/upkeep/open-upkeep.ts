@@ -16,7 +16,7 @@ import { createSpaceService, othersHaveSpace } from "./peer-space.js";
 import { Quota } from "./space-quota.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
 
-interface UpkeepSurroundings extends StateOnHeap {
+interface UpkeepDependencies extends StateOnHeap {
   readonly heapBytes?: number;
   readonly config: Pick<StoreConfig, "quotaBackendBytes" | "autoCompaction">;
   readonly memberId: bigint;
@@ -51,7 +51,7 @@ export interface Upkeep {
  */
 const QUOTA_BYTES_ADVISED = 8 * 1024 ** 3;
 
-export function openUpkeep(around: UpkeepSurroundings): Upkeep {
+export function openUpkeep(around: UpkeepDependencies): Upkeep {
   const { config, medium, store, raft, refillable, applier, log, onFatal } = around;
   const { quotaBackendBytes } = config;
   if (quotaBackendBytes > QUOTA_BYTES_ADVISED) {

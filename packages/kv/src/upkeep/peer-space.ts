@@ -22,7 +22,7 @@ const SpaceService: {
   },
 };
 
-export interface SpaceAsker {
+export interface PeerSpaceDependencies {
   readonly memberId: bigint;
   readonly membership: Pick<Membership, "confState">;
   readonly channels: Pick<PeerChannels, "to">;
@@ -39,14 +39,14 @@ export function createSpaceService(quota: Pick<Quota, "isAlarmed">): ServiceImpl
  * Whether the other voters have a majority with space. Never rejects. A member that does not answer
  * counts as full, and so does one of an older release.
  */
-export async function othersHaveSpace(asker: SpaceAsker): Promise<boolean> {
+export async function othersHaveSpace(asker: PeerSpaceDependencies): Promise<boolean> {
   const { voters } = asker.membership.confState;
   const others = voters.filter((id) => id !== asker.memberId);
   const answers = await Promise.all(others.map((id) => hasSpace(id, asker)));
   return answers.filter(Boolean).length >= majorityOf(voters.length);
 }
 
-async function hasSpace(id: bigint, { channels, logger }: SpaceAsker): Promise<boolean> {
+async function hasSpace(id: bigint, { channels, logger }: PeerSpaceDependencies): Promise<boolean> {
   try {
     const options = { timeoutMs: ASK_TIMEOUT_MS };
     const answer = await channels.to(id)?.unary(SpaceService.methods.ask, {}, options);

@@ -21,7 +21,7 @@ import { DataDirError } from "../disk/data-dir-error.js";
 import type { Shortage } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
 import type { HeapUse } from "./heap-use.js";
-import { PlainShare } from "./plain-share.js";
+import { UnguardedQuota } from "./unguarded-quota.js";
 
 interface QuotaOptions {
   /** A negative value means that only the disk limits the size. */
@@ -62,7 +62,7 @@ const FREEING_BYTES_MIN = 1024 * 1024;
 
 export class Quota {
   readonly #options: QuotaOptions;
-  readonly #plain: PlainShare;
+  readonly #plain: UnguardedQuota;
   #measuredBytes = 0;
   #room: DiskReserve = { freeBytes: Infinity, totalBytes: Infinity };
   /** Size that may be accepted until the next measurement, and size that was accepted since the last one. */
@@ -83,7 +83,7 @@ export class Quota {
 
   constructor(options: QuotaOptions) {
     this.#options = options;
-    this.#plain = new PlainShare(options.heap);
+    this.#plain = new UnguardedQuota(options.heap);
   }
 
   /** Measures once, and then every second until `close`. */

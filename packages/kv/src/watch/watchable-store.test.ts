@@ -15,7 +15,7 @@ const show = ({ type, kv }: Event): string =>
 const eventsOf = ({ bytes }: EventBlock): readonly Event[] => WatchResponse.decode(bytes).events;
 
 /** A sink for one watcher. */
-class Seen implements WatchSink {
+class RecordingSink implements WatchSink {
   readonly events: string[] = [];
   readonly previous: (string | undefined)[] = [];
   /** Number of blocks that the sink still accepts. */
@@ -53,8 +53,8 @@ const EVERYTHING = {
   noDelete: false,
 };
 
-function watch(fixture: StateFixture, more: Partial<WatcherOptions> = {}): Seen {
-  const sink = new Seen();
+function watch(fixture: StateFixture, more: Partial<WatcherOptions> = {}): RecordingSink {
+  const sink = new RecordingSink();
   fixture.watchable.create(new Watcher({ ...EVERYTHING, sink, ...more }));
   return sink;
 }
@@ -188,7 +188,7 @@ describe("WatchableStore", () => {
   it("delivers a batch when it ends, in one block shared by identical watchers", () => {
     const fixture = new StateFixture();
     const blocks: EventBlock[] = [];
-    class Noting extends Seen {
+    class Noting extends RecordingSink {
       override offer(watcher: Watcher, block: EventBlock): boolean {
         blocks.push(block);
         return super.offer(watcher, block);
@@ -236,8 +236,8 @@ describe("WatchableStore", () => {
       return clock.monotonicMs();
     };
     const fixture = new StateFixture({ clock: { monotonicMs } });
-    const all: { readonly watcher: Watcher; readonly sink: Seen }[] = [];
-    class Ending extends Seen {
+    const all: { readonly watcher: Watcher; readonly sink: RecordingSink }[] = [];
+    class Ending extends RecordingSink {
       override flush(): void {
         super.flush();
         const gone = all[(all.length * 7 + this.events.length * 31 + ended * 13) % all.length];
@@ -313,7 +313,7 @@ describe("WatchableStore", () => {
         const fixture = new StateFixture({ clock: { monotonicMs }, limits: some });
         const { store, watchable } = fixture;
         const all: {
-          readonly sink: Seen;
+          readonly sink: RecordingSink;
           readonly options: WatcherOptions;
           readonly watcher: Watcher;
         }[] = [];
@@ -326,7 +326,7 @@ describe("WatchableStore", () => {
             const seen = all[one.which % Math.max(1, all.length)]?.sink;
             if (seen) seen.room = one.room;
           } else if (one.kind === "watch") {
-            const seen = new Seen();
+            const seen = new RecordingSink();
             const startRevision = Math.max(1, store.revision + 1 - one.back);
             const options = { ...one, startRevision, sink: seen };
             const made = new Watcher(options);

@@ -15,7 +15,7 @@ const ANSWER_MS_MAX = 60_000;
 const WRITTEN_LENGTH_MAX = 16 * 1024 * 1024;
 const FAULT = /^(?:\S+: )?Error: /;
 
-interface Question {
+interface PendingCommand {
   readonly word: string;
   /** Called with the result. Undefined if the process has ended. */
   readonly answer: (isAccepted: boolean | undefined) => void;
@@ -28,7 +28,7 @@ export class NftSession {
   #asked = 0;
   #writtenLength = 0;
   #faults = 0;
-  #question: Question | undefined;
+  #question: PendingCommand | undefined;
 
   constructor(command: readonly string[]) {
     // Prevents nft from writing its history to a file in the home directory.

@@ -1,8 +1,8 @@
 /** Selects how connections reach endpoints: the configured way, or the best available one. */
 import { errorText } from "@sagong/base";
-import { isAtLocalhost, WithLocalhostPorts } from "./nftables/localhost-ports.js";
+import { isAtLocalhost, LocalhostPortsProxy } from "./nftables/localhost-ports.js";
 import { NftablesProxy, type NftablesProxyOptions } from "./nftables/nftables-proxy.js";
-import { WithOnDemandServices } from "./on-demand/on-demand-proxy.js";
+import { OnDemandProxy } from "./on-demand/on-demand-proxy.js";
 import type { ServiceProxy } from "./service-proxy.js";
 import {
   UserspaceProxy,
@@ -30,8 +30,8 @@ export async function openServiceProxy(
         table: options.tableName,
       });
       const atLocalhost = { ...options, ownRanges: [], isOwn: isAtLocalhost };
-      const onDemand = new WithOnDemandServices(kernel, dependencies);
-      return new WithLocalhostPorts(onDemand, new UserspaceProxy(atLocalhost, dependencies));
+      const onDemand = new OnDemandProxy(kernel, dependencies);
+      return new LocalhostPortsProxy(onDemand, new UserspaceProxy(atLocalhost, dependencies));
     } catch (error) {
       if (mode === "nftables") throw error;
       reason = errorText(error);

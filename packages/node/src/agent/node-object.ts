@@ -81,8 +81,8 @@ export function diffExtendedResources({
 /** Returns the resources of device plug-ins that differ from the node's status. */
 export function diffPluginResources(
   { capacity = {}, allocatable = {} }: NonNullable<Node["status"]>,
-  plugged: PluggedResources,
-): PluggedResources {
+  plugged: PluginResources,
+): PluginResources {
   return Object.fromEntries(
     Object.entries(plugged).filter(
       ([name, one]) => capacity[name] !== one.capacity || allocatable[name] !== one.allocatable,
@@ -91,7 +91,7 @@ export function diffPluginResources(
 }
 
 /** Keyed by resource. */
-export type PluggedResources = Readonly<
+export type PluginResources = Readonly<
   Record<string, { readonly capacity: string; readonly allocatable: string }>
 >;
 

@@ -34,7 +34,7 @@ export function structuralSchema(schema: StandardSchema, field: string): JSONSch
   return convertSchema(root, { root, field, open: [] });
 }
 
-interface Place {
+interface SchemaContext {
   readonly root: Tree;
   /** Path of the field, for errors. */
   readonly field: string;
@@ -87,7 +87,7 @@ const KNOWN = new Set([
   "uniqueItems",
 ]);
 
-function convertSchema(schema: unknown, place: Place): JSONSchemaProps {
+function convertSchema(schema: unknown, place: SchemaContext): JSONSchemaProps {
   if (!isRecord(schema)) return ANYTHING;
   if (typeof schema["$ref"] === "string") return resolveReference(schema["$ref"], place);
   const unknown = Object.keys(schema).find((key) => !KNOWN.has(key) && !key.startsWith("x-"));
@@ -120,7 +120,7 @@ function convertSchema(schema: unknown, place: Place): JSONSchemaProps {
  * Converts `allOf`, which may only contain patterns. Kubernetes requires types to be outside of
  * `allOf`.
  */
-function convertAllOf({ allOf }: Tree, place: Place): JSONSchemaProps {
+function convertAllOf({ allOf }: Tree, place: SchemaContext): JSONSchemaProps {
   if (!Array.isArray(allOf)) return {};
   const isPattern = (one: unknown): boolean =>
     isRecord(one) && Object.keys(one).every((key) => key === "pattern");
@@ -145,7 +145,7 @@ function convertExclusiveLimits({ exclusiveMinimum, exclusiveMaximum }: Tree): J
   };
 }
 
-function convertChildren(schema: Tree, place: Place): JSONSchemaProps {
+function convertChildren(schema: Tree, place: SchemaContext): JSONSchemaProps {
   const within = (inner: unknown, name: string): JSONSchemaProps =>
     convertSchema(inner, { ...place, field: `${place.field}${name}` });
   const { type, items, properties, additionalProperties: values, propertyNames } = schema;
@@ -176,7 +176,11 @@ function convertChildren(schema: Tree, place: Place): JSONSchemaProps {
  * Converts a union. Kubernetes supports only three forms: a type or null, a set of constants, and
  * integer or string.
  */
-function convertUnion(outer: Tree, choices: readonly unknown[], place: Place): JSONSchemaProps {
+function convertUnion(
+  outer: Tree,
+  choices: readonly unknown[],
+  place: SchemaContext,
+): JSONSchemaProps {
   const { anyOf: _anyOf, oneOf: _oneOf, ...rest } = outer;
   const others = choices.filter((one) => !isRecord(one) || one["type"] !== "null");
   const nullable = others.length < choices.length ? { nullable: true } : {};
@@ -197,7 +201,7 @@ function convertUnion(outer: Tree, choices: readonly unknown[], place: Place): J
   throw schemaError(place, "Kubernetes has no unions of types: use optional fields and a CEL rule");
 }
 
-function resolveReference(reference: string, place: Place): JSONSchemaProps {
+function resolveReference(reference: string, place: SchemaContext): JSONSchemaProps {
   if (place.open.includes(reference))
     throw schemaError(place, "Kubernetes has no recursive schemas");
   let found: unknown = place.root;
@@ -212,6 +216,6 @@ function typeOf(value: unknown): string {
   return Number.isInteger(value) ? "integer" : typeof value;
 }
 
-function schemaError({ field }: Place, why: string): TypeError {
+function schemaError({ field }: SchemaContext, why: string): TypeError {
   return new TypeError(`kind(): ${field}: ${why}`);
 }

@@ -20,7 +20,7 @@ export interface WebhookCertificates {
   readonly "tls.key": string;
 }
 
-export interface CertificateFor {
+export interface CertificateOptions {
   readonly clock: Clock;
   /** Host names and addresses of the server. */
   readonly names?: readonly string[];
@@ -37,7 +37,7 @@ const RENEW_SERVER_DAYS = 60;
 /** Equal to `known` if nothing needs a renewal. */
 export function currentCertificates(
   known: WebhookCertificates | undefined,
-  { clock, names = [], addresses = [] }: CertificateFor,
+  { clock, names = [], addresses = [] }: CertificateOptions,
 ): WebhookCertificates {
   const daysLeft = (pem: string): number => {
     const { validFrom, validTo } = new X509Certificate(pem);

@@ -30,7 +30,7 @@ export interface MovedFolder {
  * given as its `sagong store` flags. Resolves with the network of the cluster that the data comes
  * from, if it is known.
  */
-type Fill = (
+type WriteMemberData = (
   members: readonly (readonly string[])[],
   volumes: OwnVolumes,
 ) => Promise<NetworkRecord | undefined>;
@@ -43,7 +43,10 @@ export interface ReplacedData {
 }
 
 /** Rejects with `ClusterError` if the cluster is running, without any change. */
-export async function replaceMemberData(folder: string, fill: Fill): Promise<ReplacedData> {
+export async function replaceMemberData(
+  folder: string,
+  fill: WriteMemberData,
+): Promise<ReplacedData> {
   const dataDir = resolve(folder);
   const release = lockDataDir(dataDir);
   try {

@@ -55,9 +55,9 @@ export function startBackups(
   };
 }
 
-type Surroundings = ScheduledBackupsDependencies & { readonly signal: AbortSignal };
+type BackupContext = ScheduledBackupsDependencies & { readonly signal: AbortSignal };
 
-async function follow(options: ScheduledBackupsOptions, around: Surroundings): Promise<void> {
+async function follow(options: ScheduledBackupsOptions, around: BackupContext): Promise<void> {
   const { machine, dir, metricsFile } = options;
   const { everyMs } = options.schedule;
   const { clock, say, signal } = around;
@@ -95,7 +95,7 @@ async function follow(options: ScheduledBackupsOptions, around: Surroundings): P
 async function makeBackup(
   path: string,
   { machine, dir, schedule: { command, keep } }: ScheduledBackupsOptions,
-  { save, ...around }: Surroundings,
+  { save, ...around }: BackupContext,
 ): Promise<void> {
   await mkdir(dir, { recursive: true, mode: 0o700 });
   await save(path, around.signal);

@@ -5,7 +5,7 @@
 import { X509Certificate } from "node:crypto";
 import { ifFound, NODES } from "@sagong/api";
 import { type Clock, delay, type Logger, type Random } from "@sagong/base";
-import { currentCertificate, type ObjectClient, type ShownPair } from "@sagong/client";
+import { currentCertificate, type ObjectClient, type ServingKeyPair } from "@sagong/client";
 import { isMatchingPair, type KeyPair } from "@sagong/client/pki";
 import type { NodeAgent } from "@sagong/node";
 import { findRenewedCa, type JoinedNode, readConfig, writeAccess } from "./join-cluster.js";
@@ -37,7 +37,7 @@ export function readServingCertificate(
 }
 
 /** Returns the node's certificate and the cluster's CA for new connections, from its folder. */
-export function nodeAccess(dataDir: string, { config }: JoinedNode): () => ShownPair {
+export function nodeAccess(dataDir: string, { config }: JoinedNode): () => ServingKeyPair {
   const { caData: ca, certData: cert = "", keyData: key = "" } = config;
   return currentCertificate(kubeconfigOf(dataDir), { ca, cert, key }, () => readConfig(dataDir));
 }

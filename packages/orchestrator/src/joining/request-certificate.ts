@@ -8,7 +8,7 @@ import { type KeyPair, writeCertificateRequest } from "@sagong/client/pki";
 import type { StepDependencies } from "../step-dependencies.js";
 import { JoinError } from "./join-error.js";
 
-export interface AskedCertificate {
+export interface RequestedCertificate {
   readonly nodeName: string;
   /** Addresses for a serving certificate. Undefined: requests a client certificate. */
   readonly addresses?: readonly string[];
@@ -23,7 +23,7 @@ const ASK_USER_AFTER_MS = 5_000;
 
 /** Rejects with `JoinError` if the request is denied. */
 export async function requestCertificate(
-  { nodeName, addresses }: AskedCertificate,
+  { nodeName, addresses }: RequestedCertificate,
   { client, clock, signal, say }: StepDependencies & { readonly client: ObjectClient },
 ): Promise<KeyPair> {
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });

@@ -12,7 +12,7 @@
  *   <data-dir>/log/<part>.log    output of each process
  */
 import { join } from "node:path";
-import type { WantedRuntime } from "@sagong/node/runtime";
+import type { RequestedRuntime } from "@sagong/node/runtime";
 import { DEFAULT_TRANSPORT, type Transport } from "@sagong/rpc";
 import { dnsServiceIp, legacyNetwork, loopbackOctet, podsReachServices } from "./network.js";
 import type { ClusterOptions, ProxyMode } from "./options.js";
@@ -31,11 +31,11 @@ export interface MemberLayout {
   readonly secureClientUrl: string;
   readonly peerUrl: string;
   /** Only if the store spans several machines. */
-  readonly outer?: OuterMember | undefined;
+  readonly outer?: ExternalMember | undefined;
 }
 
 /** Name and address of a member for other machines. */
-export interface OuterMember {
+export interface ExternalMember {
   readonly name: string;
   /** Open to clients that have a certificate of the store's CA. */
   readonly clientUrl: string;
@@ -115,7 +115,7 @@ export interface ClusterLayout {
   readonly metricsFile?: string | undefined;
   readonly schedulerConfig: string | undefined;
   readonly historyMs: number | undefined;
-  readonly containerRuntime: WantedRuntime;
+  readonly containerRuntime: RequestedRuntime;
 }
 
 export const HOST = "127.0.0.1";

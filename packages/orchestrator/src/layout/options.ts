@@ -1,7 +1,7 @@
 /** The options of `sagong start`, and their validation. */
 import { RuntimeConfigError, servedKinds } from "@sagong/api";
 import { errorText } from "@sagong/base";
-import type { WantedRuntime } from "@sagong/node/runtime";
+import type { RequestedRuntime } from "@sagong/node/runtime";
 import type { Transport } from "@sagong/rpc";
 import { loadSchedulerConfiguration } from "@sagong/scheduler/config";
 import type { NetworkRecord } from "./network.js";
@@ -45,7 +45,7 @@ export interface ClusterOptions {
   /** Retention time of past object states. Default: one day. */
   readonly historyMs?: number | undefined;
   /** Default: depends on what the machine supports. */
-  readonly containerRuntime?: WantedRuntime | undefined;
+  readonly containerRuntime?: RequestedRuntime | undefined;
   /** Transport for gRPC and HTTP/2, between the components and to clients. Default: Sagong's own. */
   readonly transport?: Transport | undefined;
 }

@@ -112,7 +112,7 @@ async function removeOthers(
   if (machine) recordMachine(layout.dataDir, { machine: { ...machine, isAlone: undefined } });
 }
 
-interface Surroundings extends ClusterDependencies {
+interface MachineContext extends ClusterDependencies {
   readonly parts: RunningParts;
   readonly pki: ClusterPki;
   readonly id: string;
@@ -120,7 +120,7 @@ interface Surroundings extends ClusterDependencies {
 
 async function startCompanion(
   layout: ClusterLayout,
-  { clock, progress, parts, pki, id }: Surroundings,
+  { clock, progress, parts, pki, id }: MachineContext,
 ): Promise<Companion & { readonly tasks: MachineTasks }> {
   const log = new LogFile(join(layout.logDir, "machine.log"), progress);
   const logger = streamLogger({ level: "info", clock, write: (text) => log.write(text) });

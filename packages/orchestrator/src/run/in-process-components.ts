@@ -48,14 +48,14 @@ export interface Closable {
   close(): Promise<void>;
 }
 
-interface Surroundings {
+interface ComponentContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
 }
 
 /** Common parameters of the components that start after the API server. */
-export interface InProcessCluster extends Surroundings {
+export interface InProcessCluster extends ComponentContext {
   readonly layout: ClusterLayout;
   readonly api: RunningApiServer;
   readonly env: ClusterDependencies["env"];
@@ -63,7 +63,7 @@ export interface InProcessCluster extends Surroundings {
   readonly parts: Closable[];
 }
 
-interface ApiServerContext extends Surroundings {
+interface ApiServerContext extends ComponentContext {
   readonly store: StartedMembers;
   readonly progress: ProgressReporter;
   readonly options: ClusterDependencies["apiServer"];

@@ -14,7 +14,7 @@ const SPENT_MS = 2_000;
 /** Time of the report if there is no limit, as in node:test. */
 const TELL_LATE_MS = 30_000;
 
-export interface Telling {
+export interface WarningSchedule {
   readonly clock: Clock;
   /** Start time of the cluster, on that clock. */
   readonly sinceMs: number;
@@ -45,7 +45,7 @@ export function reportTimeMs(
  */
 export async function warnBeforeTimeout<T>(
   work: Promise<T>,
-  { clock, sinceMs, tellAfterMs, timeoutMs, look, say }: Telling,
+  { clock, sinceMs, tellAfterMs, timeoutMs, look, say }: WarningSchedule,
 ): Promise<T> {
   const ofStartMs = sinceMs + tellAfterMs - clock.monotonicMs();
   const ofWorkMs = Math.max(timeoutMs / 3, tellAfterMs - SPENT_MS);

@@ -3,7 +3,7 @@ import type { RaftLog } from "./log.js";
 import type { Append, AppendResponse } from "./message.js";
 import type { LogIndex, NodeId, Term } from "./types.js";
 
-interface Answerer {
+interface AppendReceiver {
   readonly id: NodeId;
   readonly term: Term;
   readonly log: RaftLog;
@@ -13,7 +13,7 @@ interface Answerer {
  * Appends the leader's entries and returns the response. The response confirms that the entries are
  * on disk, so the caller must sync before it sends the response.
  */
-export function handleAppendEntries(follower: Answerer, message: Append): AppendResponse {
+export function handleAppendEntries(follower: AppendReceiver, message: Append): AppendResponse {
   const { log } = follower;
   const { prevIndex, prevTerm, entries } = message;
   // An old message: everything it could confirm is already committed here.
@@ -44,7 +44,7 @@ export function handleAppendEntries(follower: Answerer, message: Append): Append
  * acknowledged.
  */
 export function commitFromHeartbeat(
-  { log, term }: Pick<Answerer, "log" | "term">,
+  { log, term }: Pick<AppendReceiver, "log" | "term">,
   commit: LogIndex,
 ): void {
   if (log.lastTerm === term) log.commitTo(Math.min(commit, log.lastIndex));
@@ -52,7 +52,7 @@ export function commitFromHeartbeat(
 
 /** The response that confirms that this member's log agrees with the leader's up to `index`. */
 export function successResponse(
-  { id, term }: Pick<Answerer, "id" | "term">,
+  { id, term }: Pick<AppendReceiver, "id" | "term">,
   to: NodeId,
   index: LogIndex,
 ): AppendResponse {

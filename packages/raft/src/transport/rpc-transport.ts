@@ -8,7 +8,7 @@ import {
   type ChannelOptions,
   createChannel,
   implement,
-  type Patience,
+  type ChannelTimeouts,
   RpcError,
   type ServerCall,
   type ServiceImplementation,
@@ -44,7 +44,7 @@ import type { OutgoingSnapshot, PeerAddress, Transport, TransportReceiver } from
  * recognized only by its silence. Until then the peer does not hear this member. The limit is five
  * seconds in total, like etcd's for a peer (rafthttp's ConnReadTimeout).
  */
-const PEER_PATIENCE: Patience = { connectMs: 3_000, silenceMs: 2_000, answerMs: 3_000 };
+const PEER_PATIENCE: ChannelTimeouts = { connectMs: 3_000, silenceMs: 2_000, answerMs: 3_000 };
 
 /**
  * Milliseconds for which a removed member is still heard, and for which messages to it can still be

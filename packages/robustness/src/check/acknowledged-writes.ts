@@ -57,7 +57,7 @@ function checkDelivered(
   return violations;
 }
 
-interface Seen {
+interface ObservedRevisions {
   /**
    * Revisions of the first and the last event. The last one may be incomplete, if its fragments
    * were still arriving.
@@ -68,7 +68,7 @@ interface Seen {
 }
 
 /** The events of a watch; undefined if it does not cover all keys. */
-function eventsSeenBy(watch: WatchRecord): Seen | undefined {
+function eventsSeenBy(watch: WatchRecord): ObservedRevisions | undefined {
   const { key, rangeEnd } = rangeOfWatch(watch);
   const isOfAll = key === ALL_KEYS.key && rangeEnd === ALL_KEYS.rangeEnd;
   if (!isOfAll || watch.filters.length > 0) return undefined;

@@ -13,7 +13,7 @@ import { ALL_KEYS } from "./model/key-range.js";
 import { keyOf, type StoreEvent, type VersionedStore } from "./model/versioned-store.js";
 import { isDeleting, mayDelete, putValuesOf } from "./request-effects.js";
 
-export interface Unexplained {
+export interface UnexplainedRevision {
   readonly revision: number;
   /** The latest moment at which the revision can have been made; undefined if there is no limit. */
   readonly deadline: number | undefined;
@@ -34,7 +34,7 @@ export interface Explanation {
 
 /** `operations` are those with an unknown outcome. */
 export function explainRevisions(
-  revisions: readonly Unexplained[],
+  revisions: readonly UnexplainedRevision[],
   { store, operations }: { readonly store: VersionedStore } & Pick<History, "operations">,
 ): Explanation {
   const candidates = new Candidates(store, operations);

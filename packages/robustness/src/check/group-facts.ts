@@ -9,7 +9,7 @@ import type { Violation } from "../history/history.js";
 import type { MembershipInvariants } from "./membership-invariants.js";
 
 /** The data of a member that its disk has confirmed. */
-export interface Durable {
+export interface DurableState {
   readonly hardState: HardState | undefined;
   readonly last: Entry | undefined;
   /** The last entry of a batch that was to replace `last`, and was not confirmed. */
@@ -19,7 +19,10 @@ export interface Durable {
 }
 
 /** Whether the disks of a majority of `voters` fulfil the condition. */
-type OnMajority = (voters: readonly NodeId[], isOn: (durable: Durable) => boolean) => boolean;
+type MajorityCheck = (
+  voters: readonly NodeId[],
+  isOn: (durable: DurableState) => boolean,
+) => boolean;
 
 /** The voters of one or several configurations. */
 export type Groups = readonly (readonly NodeId[])[];
@@ -27,10 +30,10 @@ export type Groups = readonly (readonly NodeId[])[];
 export interface GroupFactsOptions {
   readonly nameOf: (id: NodeId) => string;
   readonly changes?: MembershipInvariants;
-  readonly isOnMajority?: OnMajority;
+  readonly isOnMajority?: MajorityCheck;
 }
 
-interface Committed {
+interface CommittedEntry {
   readonly entry: Entry;
   /**
    * The term in which the entry was committed, or a later one: the term of the member that was
@@ -51,14 +54,14 @@ export class GroupFacts {
   /** By index and term: the entry, and the term of its predecessor. */
   readonly #entries = new Map<number, { readonly entry: Entry; readonly before: Term }[]>();
   /** Committed entries by index. */
-  readonly #committed: (Committed | undefined)[] = [];
+  readonly #committed: (CommittedEntry | undefined)[] = [];
 
   constructor(options: GroupFactsOptions) {
     this.#options = options;
   }
 
   /** Checks the majority for several configurations: the leader may have used another one until just now. */
-  #isOnMajority(groups: Groups, isOn: (durable: Durable) => boolean): boolean {
+  #isOnMajority(groups: Groups, isOn: (durable: DurableState) => boolean): boolean {
     const { isOnMajority } = this.#options;
     return !isOnMajority || groups.some((voters) => isOnMajority(voters, isOn));
   }
@@ -84,7 +87,7 @@ export class GroupFacts {
     }
     // A member with a later entry of this term or a later one has had this entry, too (log
     // matching).
-    const has = ({ last, snapshotIndex }: Durable): boolean =>
+    const has = ({ last, snapshotIndex }: DurableState): boolean =>
       snapshotIndex >= index || (last !== undefined && last.index >= index && last.term >= term);
     if (this.#isOnMajority(groups, has)) return undefined;
     return fault(`commits ${index}, which is not on the disks of a majority`);
@@ -109,7 +112,7 @@ export class GroupFacts {
     // A single voter needs no other votes, and commits nothing before the entry of its term is
     // written.
     if (groups.some((voters) => isSole(voters, id))) return undefined;
-    const has = ({ hardState }: Durable): boolean =>
+    const has = ({ hardState }: DurableState): boolean =>
       hardState !== undefined &&
       (hardState.term > term || (hardState.term === term && hardState.vote === id));
     if (this.#isOnMajority(groups, has)) return undefined;
@@ -125,7 +128,7 @@ export class GroupFacts {
     return { guarantee, text: `${this.#options.nameOf(id)} ${text}` };
   }
 
-  checkRestart(view: RaftView, durable: Durable): Violation | undefined {
+  checkRestart(view: RaftView, durable: DurableState): Violation | undefined {
     const { hardState, last, replacement } = durable;
     const { id, term, vote, log } = view;
     const fault = (text: string): Violation =>
@@ -221,7 +224,7 @@ export class GroupFacts {
     return this.violation("raft-state-machine-safety", id, text);
   }
 
-  #checkComplete(leader: RaftView, { entry, term }: Committed): Violation | undefined {
+  #checkComplete(leader: RaftView, { entry, term }: CommittedEntry): Violation | undefined {
     const { log } = leader;
     if (leader.term <= term || entry.index <= log.snapshot.index) return undefined;
     if (log.entryAt(entry.index)?.term === entry.term) return undefined;

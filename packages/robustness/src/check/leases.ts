@@ -47,7 +47,7 @@ export function checkLeases(
   const puts = putsByLease(history.operations);
   const stay = history.leases.flatMap((lease) => checkStaysGone(lease, puts.get(lease.id) ?? []));
   if (!bounds) return stay;
-  const known = new Knowledge(history, store);
+  const known = new LeaseObservations(history, store);
   return [
     ...stay,
     ...checkDeletions(history, { store, writers, known, bounds }),
@@ -82,16 +82,16 @@ function isRevoked({ revoke }: LeaseRecord, ms: number): boolean {
 
 // ── Not early ──────────────────────────────────────────────────────────────────────────────────
 
-interface Surroundings {
+interface LeaseCheckContext {
   readonly store: VersionedStore;
-  readonly known: Knowledge;
+  readonly known: LeaseObservations;
   readonly bounds: LeaseBounds;
 }
 
 /** Finds keys that were deleted with a lease before its promise had ended. */
 function checkDeletions(
   { operations, leases }: History,
-  { store, writers, known, bounds }: Surroundings & Pick<StoreSequence, "writers">,
+  { store, writers, known, bounds }: LeaseCheckContext & Pick<StoreSequence, "writers">,
 ): readonly Violation[] {
   const violations: Violation[] = [];
   const byId = new Map(leases.map((lease) => [lease.id, lease]));
@@ -147,7 +147,7 @@ function checkSaidEarly(
 
 function checkOutlived(
   { leases }: History,
-  { store, known, bounds }: Surroundings,
+  { store, known, bounds }: LeaseCheckContext,
 ): readonly Violation[] {
   const byId = new Map(leases.map((lease) => [lease.id, lease]));
   const violations: Violation[] = [];
@@ -262,7 +262,7 @@ function reportsOf({
 
 // ── Known facts and their times ─────────────────────────────────────────────────────────────────
 
-class Knowledge {
+class LeaseObservations {
   /** By revision: the first moment at which anyone knew of it or of a later one. */
   readonly #seenMs: number[];
   /** By revision: the last linearizable read or write of it, ordered by call. */

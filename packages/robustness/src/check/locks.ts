@@ -24,7 +24,7 @@ export function checkLocks(
   bounds: Pick<LeaseBounds, "driftShare">,
 ): readonly Violation[] {
   const byId = new Map(leases.map((lease) => [lease.id, lease]));
-  const byKey = new Map<string, Holding[]>();
+  const byKey = new Map<string, LockHold[]>();
   const deletions = operations.filter(isDeleting);
   for (const operation of operations) {
     const holding = holdingOf(operation, { byId, deletions, bounds });
@@ -34,7 +34,7 @@ export function checkLocks(
   const violations: Violation[] = [];
   for (const [key, holdings] of byKey) {
     const inOrder = holdings.toSorted((a, b) => a.fromMs - b.fromMs);
-    let longest: Holding | undefined;
+    let longest: LockHold | undefined;
     for (const holding of inOrder) {
       if (
         longest &&
@@ -53,7 +53,7 @@ export function checkLocks(
   return violations;
 }
 
-interface Holding {
+interface LockHold {
   readonly key: string;
   readonly operation: Operation;
   /** The create revision of the lock's key. */
@@ -62,7 +62,7 @@ interface Holding {
   readonly toMs: number;
 }
 
-interface Surroundings {
+interface LockCheckContext {
   readonly byId: ReadonlyMap<string, LeaseRecord>;
   /** Requests that delete keys. */
   readonly deletions: readonly Operation[];
@@ -75,8 +75,8 @@ interface Surroundings {
  */
 function holdingOf(
   operation: Operation,
-  { byId, deletions, bounds }: Surroundings,
-): Holding | undefined {
+  { byId, deletions, bounds }: LockCheckContext,
+): LockHold | undefined {
   const { request, outcome, returnedMs, client } = operation;
   if (request.kind !== "txn" || outcome.kind !== "answered" || returnedMs === undefined) {
     return undefined;
@@ -118,8 +118,8 @@ function isIfAbsent(request: Extract<Operation["request"], { kind: "txn" }>, key
 
 /** Whether any request may have deleted the first holder's key before the second holder took the lock. */
 function mayHaveBeenFreed(
-  { key, createRevision, fromMs }: Holding,
-  second: Holding,
+  { key, createRevision, fromMs }: LockHold,
+  second: LockHold,
   deletions: readonly Operation[],
 ): boolean {
   return deletions.some((operation) => {

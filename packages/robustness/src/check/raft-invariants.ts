@@ -35,7 +35,7 @@ import {
   type RaftView,
 } from "@sagong/raft";
 import type { Violation } from "../history/history.js";
-import { type Durable, GroupFacts, isSole } from "./group-facts.js";
+import { type DurableState, GroupFacts, isSole } from "./group-facts.js";
 import { MembershipInvariants } from "./membership-invariants.js";
 import { MemberFacts } from "./member-facts.js";
 
@@ -48,9 +48,9 @@ export interface RaftInvariantsOptions {
 
 export class RaftInvariants {
   readonly #members = new Map<NodeId, MemberFacts>();
-  readonly #durable = new Map<NodeId, Durable>();
+  readonly #durable = new Map<NodeId, DurableState>();
   /** The content of each member's log when it was opened. May include data that was not confirmed before a crash. */
-  readonly #found = new Map<NodeId, Durable>();
+  readonly #found = new Map<NodeId, DurableState>();
   /** Members with unreliable disks, which may contain anything. */
   readonly #forgiven = new Set<NodeId>();
   readonly #group: GroupFacts;
@@ -131,7 +131,7 @@ export class RaftInvariants {
     this.#forgiven.add(id);
   }
 
-  #countDurable(voters: readonly NodeId[], isOn: (durable: Durable) => boolean): number {
+  #countDurable(voters: readonly NodeId[], isOn: (durable: DurableState) => boolean): number {
     return voters.filter((id) => {
       const known = [this.#durable.get(id), this.#found.get(id)];
       return this.#forgiven.has(id) || known.some((one) => one && isOn(one));

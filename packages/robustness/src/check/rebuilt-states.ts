@@ -20,12 +20,12 @@ export interface ServedState {
   digests(): Readonly<Record<string, string>>;
 }
 
-interface Recorded {
+interface RecordedDigests {
   readonly who: string;
   readonly digests: Readonly<Record<string, string>>;
 }
 
-interface Observed {
+interface ObservedMember {
   readonly rebuilds: number;
   /** The members that this one has been compared with since its last rebuild. */
   readonly compared: Set<string>;
@@ -34,8 +34,8 @@ interface Observed {
 
 export class RebuiltStates {
   readonly #stateOf: (member: string) => ServedState | undefined;
-  readonly #byIndex = new Map<number, Recorded>();
-  readonly #members = new Map<string, Observed>();
+  readonly #byIndex = new Map<number, RecordedDigests>();
+  readonly #members = new Map<string, ObservedMember>();
 
   /** `stateOf` returns undefined while a member has no state to serve. */
   constructor(stateOf: (member: string) => ServedState | undefined) {

@@ -122,7 +122,7 @@ describe("checkLinearizable() on compaction", () => {
     expect(violationsOf(history(...rows))).toEqual([]);
   });
 
-  it("accepts both while the compaction is in progress or its outcome is unknown", () => {
+  it("accepts the old value or a compacted error during a pending or unanswered compaction", () => {
     const [first, second] = base as readonly [Row, Row, Row]; // Three rows, see above.
     for (const result of [past, asCompacted]) {
       const during: readonly Row[] = [

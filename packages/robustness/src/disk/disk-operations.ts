@@ -40,7 +40,7 @@ export const DURATIONS: Readonly<
 /** The disk's speed: 400 MB/s. */
 const BYTES_PER_MS = 400_000;
 
-interface Underway {
+interface PendingOperation {
   timer: { cancel(): void };
   readonly interrupt: (random: Random) => void;
 }
@@ -49,7 +49,7 @@ export class DiskOperations {
   readonly #world: World;
   readonly #faults: DiskFaults;
   readonly #pace: Random;
-  #underway = new Set<Underway>();
+  #underway = new Set<PendingOperation>();
 
   constructor(options: {
     readonly world: World;
@@ -82,7 +82,7 @@ export class DiskOperations {
           process.enter(() => reject(error));
         }
       };
-      const one: Underway = {
+      const one: PendingOperation = {
         timer: this.#world.after(this.#durationMs(call), end),
         interrupt: call.interrupt ?? ((random) => maybeRunEffect(call.effect, random)),
       };

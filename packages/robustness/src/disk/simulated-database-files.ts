@@ -9,7 +9,7 @@ import type { FolderNames } from "./folder-names.js";
 import { SimulatedFile } from "./simulated-file.js";
 import { SystemError } from "./system-error.js";
 
-interface FilesSurroundings {
+interface DatabaseFilesContext {
   readonly dir: string;
   readonly area: DiskArea;
   readonly faults: DiskFaults;
@@ -20,9 +20,9 @@ interface FilesSurroundings {
 
 export class SimulatedDatabaseFiles implements DatabaseFiles {
   readonly #names: FolderNames<SimulatedFile>;
-  readonly #around: FilesSurroundings;
+  readonly #around: DatabaseFilesContext;
 
-  constructor(names: FolderNames<SimulatedFile>, around: FilesSurroundings) {
+  constructor(names: FolderNames<SimulatedFile>, around: DatabaseFilesContext) {
     this.#names = names;
     this.#around = around;
   }
@@ -72,9 +72,9 @@ export class SimulatedDatabaseFiles implements DatabaseFiles {
 class SimulatedDatabaseFile implements DatabaseFile {
   readonly sizeBytes: number;
   readonly #file: SimulatedFile;
-  readonly #around: FilesSurroundings;
+  readonly #around: DatabaseFilesContext;
 
-  constructor(file: SimulatedFile, around: FilesSurroundings) {
+  constructor(file: SimulatedFile, around: DatabaseFilesContext) {
     this.sizeBytes = file.sizeBytes;
     this.#file = file;
     this.#around = around;

@@ -16,7 +16,7 @@
  */
 import { type Random, randomBelow } from "@sagong/base";
 import { FolderNames } from "./folder-names.js";
-import { type SimulatedFile, type Tearing } from "./simulated-file.js";
+import { type SimulatedFile, type TornWriteUnit } from "./simulated-file.js";
 
 /** Undefined for a deletion. */
 export type PairWrite = readonly [key: string, value: Uint8Array | undefined];
@@ -143,7 +143,7 @@ export class SimulatedDatabase {
   }
 
   /** Simulates a power loss (B1). */
-  losePower(random: Random, tearing: Tearing): void {
+  losePower(random: Random, tearing: TornWriteUnit): void {
     // Handle names last: a file whose name is restored has also lost power.
     for (const file of this.files.known()) file.losePower(random, tearing);
     this.files.losePower(random);

@@ -20,7 +20,7 @@ import { SystemError } from "./system-error.js";
 /** The items beside the log: databases, and the identity record. */
 export type MemberItem = SimulatedDatabase | SimulatedFile;
 
-export interface DatabasesSurroundings {
+export interface DatabasesContext {
   readonly names: FolderNames<MemberItem>;
   readonly faults: DiskFaults;
   readonly room: DiskReserve;
@@ -29,9 +29,9 @@ export interface DatabasesSurroundings {
 }
 
 export class SimulatedDatabases implements Databases {
-  readonly #around: DatabasesSurroundings;
+  readonly #around: DatabasesContext;
 
-  constructor(around: DatabasesSurroundings) {
+  constructor(around: DatabasesContext) {
     this.#around = around;
   }
 
@@ -135,7 +135,7 @@ function areaOf(dir: string): DiskArea {
   return dir.endsWith(".new") ? "image" : "database";
 }
 
-interface OpenSurroundings extends DatabasesSurroundings {
+interface OpenDatabaseContext extends DatabasesContext {
   readonly area: DiskArea;
   /** The size at which LevelDB switches to a new log. */
   readonly writeBufferBytes: number;
@@ -143,9 +143,9 @@ interface OpenSurroundings extends DatabasesSurroundings {
 
 class OpenDatabase implements Database {
   readonly #database: SimulatedDatabase;
-  readonly #around: OpenSurroundings;
+  readonly #around: OpenDatabaseContext;
 
-  constructor(database: SimulatedDatabase, around: OpenSurroundings) {
+  constructor(database: SimulatedDatabase, around: OpenDatabaseContext) {
     this.#database = database;
     this.#around = around;
   }

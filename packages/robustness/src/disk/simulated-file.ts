@@ -15,7 +15,7 @@ type Change =
   | { readonly kind: "zeros"; readonly position: number; readonly length: number }
   | { readonly kind: "truncate"; readonly length: number };
 
-export type Tearing = "sectors" | "bytes";
+export type TornWriteUnit = "sectors" | "bytes";
 
 /** The units that a disk writes completely or not at all, and that the kernel copies without interruption. */
 const SECTOR_BYTES = 512;
@@ -96,7 +96,7 @@ export class SimulatedFile {
   }
 
   /** Simulates a power loss. Each change is lost, complete or torn, independent of earlier ones. */
-  losePower(random: Random, tearing: Tearing): void {
+  losePower(random: Random, tearing: TornWriteUnit): void {
     for (const change of this.#unsynced) {
       if (change.kind === "write") leave(this.#disk, change, { random, tearing });
       else if (randomBelow(random, 2) === 0) apply(this.#disk, change);
@@ -168,7 +168,7 @@ function endOf(change: Change): number {
 function leave(
   disk: SparseBytes,
   { bytes, position }: { readonly bytes: Uint8Array; readonly position: number },
-  { random, tearing }: { readonly random: Random; readonly tearing: Tearing },
+  { random, tearing }: { readonly random: Random; readonly tearing: TornWriteUnit },
 ): void {
   const end = position + bytes.length;
   const outcome = randomBelow(random, 4);

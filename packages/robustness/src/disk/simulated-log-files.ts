@@ -9,7 +9,7 @@ import type { FolderNames } from "./folder-names.js";
 import { SimulatedFile } from "./simulated-file.js";
 import { SystemError } from "./system-error.js";
 
-export interface LogFilesSurroundings {
+export interface LogFilesContext {
   readonly dir: string;
   readonly names: FolderNames<SimulatedFile>;
   readonly faults: DiskFaults;
@@ -25,9 +25,9 @@ export interface LogFilesSurroundings {
 
 export class SimulatedLogFiles implements LogFiles {
   readonly dir: string;
-  readonly #around: LogFilesSurroundings;
+  readonly #around: LogFilesContext;
 
-  constructor(around: LogFilesSurroundings) {
+  constructor(around: LogFilesContext) {
     this.dir = around.dir;
     this.#around = around;
   }
@@ -101,9 +101,9 @@ export class SimulatedLogFiles implements LogFiles {
 class SimulatedLogFile implements LogFile {
   readonly sizeBytes: number;
   readonly #file: SimulatedFile;
-  readonly #around: LogFilesSurroundings;
+  readonly #around: LogFilesContext;
 
-  constructor(file: SimulatedFile, around: LogFilesSurroundings) {
+  constructor(file: SimulatedFile, around: LogFilesContext) {
     this.#file = file;
     this.sizeBytes = file.sizeBytes;
     this.#around = around;

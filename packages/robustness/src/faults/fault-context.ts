@@ -45,7 +45,7 @@ export interface FaultContextOptions {
  * `disturbed`: the member may stop itself, but must start again after the end of the faults.
  * `damaged`: it may refuse to start.
  */
-export type DiskStanding = "sound" | "disturbed" | "damaged";
+export type DiskHealth = "sound" | "disturbed" | "damaged";
 
 export interface DamageKind {
   /** Whether every reader notices the damage. */
@@ -79,7 +79,7 @@ export class FaultContext {
   /** Random numbers for details that a plan does not contain: the follower, the exact time. */
   readonly random: Random;
   readonly #options: FaultContextOptions;
-  readonly #standings = new Map<SimulatedMember, DiskStanding>();
+  readonly #standings = new Map<SimulatedMember, DiskHealth>();
   readonly #held = new Map<SimulatedMember, number>();
   readonly #emptied = new Set<SimulatedMember>();
   /** Members that are being replaced. */
@@ -218,7 +218,7 @@ export class FaultContext {
 
   // ── Disks ────────────────────────────────────────────────────────────────────────────────────
 
-  standingOf(member: SimulatedMember): DiskStanding {
+  standingOf(member: SimulatedMember): DiskHealth {
     return this.#standings.get(member) ?? "sound";
   }
 

@@ -7,7 +7,7 @@ import type { SimulatedMember } from "../member/simulated-member.js";
 import { findCoveredFault } from "./all-faults.js";
 import type { ScheduledFault } from "./fault.js";
 import {
-  type DiskStanding,
+  type DiskHealth,
   FaultContext,
   type FaultContextOptions,
   type Undo,
@@ -39,7 +39,7 @@ export class FaultInjector {
   }
 
   /** The state of a member's disk. Decides whether the member may stop itself, and refuse to start again. */
-  standingOf(member: SimulatedMember): DiskStanding {
+  standingOf(member: SimulatedMember): DiskHealth {
     return this.#context.standingOf(member);
   }
 

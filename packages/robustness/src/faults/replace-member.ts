@@ -25,7 +25,7 @@ export interface Replacement {
   readonly onAdded: () => void;
 }
 
-interface Known {
+interface KnownMember {
   readonly id: bigint;
   readonly isLearner: boolean;
 }
@@ -91,7 +91,7 @@ async function lookUp(
   channel: Channel,
   peerUrls: readonly string[],
   request: { readonly linearizable: boolean },
-): Promise<Known | undefined> {
+): Promise<KnownMember | undefined> {
   const { memberList } = ClusterService.methods;
   const { members } = await channel.unary(memberList, request, OPTIONS);
   return members.find((one) => one.peerUrls.join() === peerUrls.join());

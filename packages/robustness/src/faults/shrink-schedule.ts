@@ -15,7 +15,7 @@ export interface ShrinkLimits {
   readonly durationMsMin?: number;
 }
 
-export interface Shrunk {
+export interface ShrinkResult {
   readonly schedule: Schedule;
   readonly attempts: number;
   /** Whether no single fault can be removed any more. */
@@ -29,7 +29,7 @@ export async function shrinkSchedule(
   schedule: Schedule,
   stillFails: (schedule: Schedule) => Promise<boolean>,
   limits: ShrinkLimits,
-): Promise<Shrunk> {
+): Promise<ShrinkResult> {
   assert(limits.attemptsMax > 0, "shrinking takes attempts");
   let attempts = 0;
   const fails = async (candidate: Schedule): Promise<boolean> => {

@@ -32,7 +32,7 @@ export interface RecorderOptions {
 }
 
 /** The calling client, and the member that it calls. */
-export interface Asking {
+export interface CallOrigin {
   readonly client: string;
   readonly member: string;
 }
@@ -59,7 +59,7 @@ export class HistoryRecorder {
   }
 
   /** Must be called when the request is sent. */
-  call(asking: Asking, request: KvRequest): PendingOperation {
+  call(asking: CallOrigin, request: KvRequest): PendingOperation {
     const operation = new PendingOperation(() => this.#now(), asking, request);
     this.#operations.push(operation);
     return operation;
@@ -70,7 +70,7 @@ export class HistoryRecorder {
    * other than `RpcError` are bugs, and are thrown.
    */
   async perform(
-    asking: Asking & { readonly channel: Channel },
+    asking: CallOrigin & { readonly channel: Channel },
     request: KvRequest,
     options?: CallOptions,
   ): Promise<Outcome> {
@@ -84,7 +84,7 @@ export class HistoryRecorder {
   }
 
   /** Must be called when the watch request is sent. A client that reconnects records a new watch. */
-  watch(asking: Asking, request: WatchCreateRequest): RecordedWatch {
+  watch(asking: CallOrigin, request: WatchCreateRequest): RecordedWatch {
     const watch = new RecordedWatch(
       { now: () => this.#now(), values: this.#values },
       asking,
@@ -121,7 +121,7 @@ class PendingOperation {
   #record: Operation;
   #isOver = false;
 
-  constructor(now: () => Moment, { client, member }: Asking, request: KvRequest) {
+  constructor(now: () => Moment, { client, member }: CallOrigin, request: KvRequest) {
     this.#now = now;
     const { at, ms } = now();
     this.#record = {
@@ -181,7 +181,7 @@ export class RecordedWatch {
 
   constructor(
     { now, values }: { readonly now: () => Moment; readonly values: SharedValues },
-    { client, member }: Asking,
+    { client, member }: CallOrigin,
     request: WatchCreateRequest,
   ) {
     this.#now = now;

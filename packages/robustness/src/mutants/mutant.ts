@@ -11,7 +11,7 @@ import type { RolloutGuarantee } from "../rollout/rollout-guarantees.js";
 import type { TrafficProfile } from "../traffic/traffic-profile.js";
 
 /** The guarantees of the checkers for histories and members, and those that a simulation checks itself. */
-export type Promised =
+export type CheckedGuarantee =
   | Guarantee
   | RolloutGuarantee
   | "no-crash"
@@ -37,7 +37,7 @@ export interface Mutant {
   /** The changes that make the mistake. One mistake may need several lines of one file. */
   readonly edits: readonly Edit[];
   /** Guarantees that may catch the mutant. If another one does, this deserves a look. */
-  readonly expects: readonly Promised[];
+  readonly expects: readonly CheckedGuarantee[];
   readonly hints: MutantHints;
   /** The simulation that must find the mutant. Default: that of the store. */
   readonly simulation?: SimulationName;

@@ -56,7 +56,7 @@ export type Verdict =
   | { readonly kind: "unsound"; readonly seed: number; readonly guarantee: string }
   | { readonly kind: "failed"; readonly error: string };
 
-export interface HuntLimits {
+export interface SearchLimits {
   readonly seeds: number;
   /** Real time for each series of runs. */
   readonly budgetMs: number;
@@ -68,7 +68,7 @@ const SAFETY_MS = 24_000;
 /** Number of runs of the unchanged code that are compared with those of a surviving mutant. */
 const COMPARED_SEEDS = 3;
 
-export async function testMutant(mutant: Mutant, run: Run, limits: HuntLimits): Promise<Verdict> {
+export async function testMutant(mutant: Mutant, run: Run, limits: SearchLimits): Promise<Verdict> {
   const { seed: first = FIRST_SEED, ...options } = mutant.hints;
   const { simulation = "store" } = mutant;
   const request = {

@@ -17,7 +17,7 @@ import type { Host, NetworkNode, Port } from "./network-node.js";
 const SILENCE_MS = 15_000;
 
 /** An object that ends with its connection. */
-export interface Carried {
+export interface ConnectionResource {
   breakWith(error: RpcError): void;
 }
 
@@ -35,8 +35,8 @@ export class Connection {
   readonly there: Link;
   readonly back: Link;
   /** The calls on each side. */
-  readonly clientCalls: Set<Carried> = new Set();
-  readonly serverCalls: Set<Carried> = new Set();
+  readonly clientCalls: Set<ConnectionResource> = new Set();
+  readonly serverCalls: Set<ConnectionResource> = new Set();
   readonly #world: World;
   /** The client's process; undefined for clients that do not simulate a process. */
   readonly #clientHost: Host | undefined;
@@ -217,7 +217,7 @@ export class Connection {
     this.#fail(this.serverCalls, reason);
   }
 
-  #fail(calls: Set<Carried>, reason: string): void {
+  #fail(calls: Set<ConnectionResource>, reason: string): void {
     if (calls.size === 0) return;
     const error = new RpcError(StatusCode.unavailable, reason);
     const open = [...calls];

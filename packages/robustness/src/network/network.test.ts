@@ -16,7 +16,7 @@ const REQUEST = PutRequest.create({ key: encodeUtf8("a") });
 const CREATE = WatchCreateRequest.create({ key: encodeUtf8("a") });
 
 /** A server that counts its requests, and has a stream whose length the client chooses. */
-class Ground {
+class NetworkFixture {
   readonly world: SimulatedWorld = new SimulatedWorld(1);
   readonly network: Network = new Network(this.world);
   readonly gate: ProcessGate = new ProcessGate(this.world);
@@ -68,7 +68,7 @@ class Ground {
 
 describe("Network", () => {
   it("holds a call during a partition, and delivers it after healing", async () => {
-    const ground = new Ground();
+    const ground = new NetworkFixture();
     ground.network.cut("c", "server");
     const call = ground.put();
     await ground.run(5_000);
@@ -79,7 +79,7 @@ describe("Network", () => {
   });
 
   it("executes a call whose response is lost, without the client knowing", async () => {
-    const ground = new Ground();
+    const ground = new NetworkFixture();
     ground.network.cut("server", "c");
     const call = ground.put(2_000);
     await ground.run(3_000);
@@ -88,7 +88,7 @@ describe("Network", () => {
   });
 
   it("drops a connection after a long silence", async () => {
-    const ground = new Ground();
+    const ground = new NetworkFixture();
     ground.network.cut("server", "*");
     const call = ground.put();
     await ground.run(14_000);
@@ -99,7 +99,7 @@ describe("Network", () => {
   });
 
   it("refuses a connection without a listener, and stays silent for a powered-off machine", async () => {
-    const ground = new Ground();
+    const ground = new NetworkFixture();
     ground.network.leave("server", { hasPower: true });
     const refused = ground.put();
     await ground.run(100);
@@ -111,7 +111,7 @@ describe("Network", () => {
   });
 
   it("ends a stream to a machine that lost power, even if its client sends nothing", async () => {
-    const ground = new Ground();
+    const ground = new NetworkFixture();
     const over = ground.watch();
     await ground.run(10);
     ground.network.leave("server", { hasPower: false });
@@ -128,7 +128,7 @@ describe("Network", () => {
   });
 
   it("breaks connections on both sides, and the next call reconnects", async () => {
-    const ground = new Ground();
+    const ground = new NetworkFixture();
     const over = ground.watch();
     await ground.run(10);
     expect(ground.streams[0]?.isClosed).toBe(false);
@@ -140,7 +140,7 @@ describe("Network", () => {
   });
 
   it("blocks a sender until its reader reads", async () => {
-    const ground = new Ground();
+    const ground = new NetworkFixture();
     const watch = ground.channel.duplex(WatchService.methods.watch);
     void watch.send({ requestUnion: { kind: "createRequest", value: CREATE } });
     await ground.run(10);
@@ -160,7 +160,7 @@ describe("Network", () => {
   });
 
   it("delivers late and in order to a paused process, and nothing to a dead one", async () => {
-    const ground = new Ground();
+    const ground = new NetworkFixture();
     ground.gate.shut();
     const call = ground.put();
     await ground.run(1_000);

@@ -15,7 +15,7 @@ import {
 } from "@sagong/rpc";
 import { encodeMessage } from "@sagong/rpc/message";
 import { certificateOf } from "./client-certificate.js";
-import type { Carried, Connection } from "./connection.js";
+import type { ConnectionResource, Connection } from "./connection.js";
 import type { HalfStream } from "./half-stream.js";
 import type { ServedMethod } from "./network-node.js";
 
@@ -28,7 +28,7 @@ export interface Reply {
   readonly refuse: (error: RpcError) => void;
 }
 
-class CallOnServer implements ServerCall, Carried {
+class CallOnServer implements ServerCall, ConnectionResource {
   readonly metadata: Readonly<Record<string, string>>;
   readonly peer: string;
   /** Always undefined: simulated members do not present certificates to each other. */
@@ -155,14 +155,14 @@ async function begin(
 
 type Responses = AsyncIterable<unknown>;
 
-interface Outward {
+interface ResponsePath {
   readonly call: CallOnServer;
   readonly down: HalfStream;
   readonly end: (ending: { readonly error: unknown } | "ended") => void;
   readonly type: MessageType<unknown>;
 }
 
-function attach(outbox: Outbox<unknown>, { call, down, end, type }: Outward): void {
+function attach(outbox: Outbox<unknown>, { call, down, end, type }: ResponsePath): void {
   if (call.isOver) return outbox.close(new RpcError(StatusCode.cancelled, "the call is over"));
   const { onBroken } = call;
   call.onBroken = (error) => {
@@ -180,7 +180,7 @@ function attach(outbox: Outbox<unknown>, { call, down, end, type }: Outward): vo
   });
 }
 
-async function pull(responses: Responses, { call, down, end, type }: Outward): Promise<void> {
+async function pull(responses: Responses, { call, down, end, type }: ResponsePath): Promise<void> {
   const iterator = responses[Symbol.asyncIterator]();
   const { onBroken } = call;
   const room: { wake?: () => void } = {};

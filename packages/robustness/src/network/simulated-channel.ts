@@ -16,7 +16,7 @@ import {
 } from "@sagong/rpc";
 import { encodeMessage } from "@sagong/rpc/message";
 import type { AnyMethod } from "@sagong/rpc";
-import type { Carried, Connection } from "./connection.js";
+import type { ConnectionResource, Connection } from "./connection.js";
 import { HalfStream, type HalfStreamCarrier } from "./half-stream.js";
 import type { Host, Port, ServedMethod } from "./network-node.js";
 import { type OpenServerCall, serveStream, serveUnary } from "./server-call.js";
@@ -47,7 +47,7 @@ export interface CarrierTap {
 }
 
 /** One call on the client's side. It ends once: by an answer, an error or a cancellation. */
-class ClientCall implements Carried {
+class ClientCall implements ConnectionResource {
   readonly connection: Connection;
   server: OpenServerCall | undefined;
   readonly #fail: (error: RpcError) => void;

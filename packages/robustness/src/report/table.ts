@@ -104,7 +104,7 @@ interface Row {
 
 type Counts = Map<TraceKind, number>;
 
-interface Chosen {
+interface ChosenRows {
   readonly rows: readonly Row[];
   /**
    * Numbers of events without a row: before the first row, between the rows (of hidden kinds), and
@@ -118,7 +118,7 @@ interface Chosen {
 function chooseRows(
   events: readonly TraceEvent[],
   { kinds = ALL_BUT_MESSAGES, members, violations = [], rowsMax = ROWS_MAX }: TableOptions,
-): Chosen {
+): ChosenRows {
   const shown = [...events.keys()].filter((i) => kinds.includes(events[i]?.kind ?? "message"));
   const anchor = anchorOf(events, { shown, violations });
   const up = Math.floor(rowsMax * SHARE_BEFORE);
@@ -128,7 +128,11 @@ function chooseRows(
   const [from, to] = [chosen[0] ?? events.length, chosen.at(-1) ?? events.length];
   const states = new MemberStates();
   const rows: Row[] = [];
-  const counts: Omit<Chosen, "rows"> = { before: new Map(), within: new Map(), after: new Map() };
+  const counts: Omit<ChosenRows, "rows"> = {
+    before: new Map(),
+    within: new Map(),
+    after: new Map(),
+  };
   for (const [i, event] of events.entries()) {
     states.add(event);
     if (i < from) count(counts.before, event.kind);

@@ -11,7 +11,7 @@ import type { SimulatedProcess } from "./simulated-process.js";
 import type { StoreChange, SimulatedStore } from "./simulated-store.js";
 import type { RequestObserver, Verb } from "./simulated-watch.js";
 import type { ViolationLog } from "./violation-log.js";
-import type { Asked } from "./workload.js";
+import type { RequestOrigin } from "./workload.js";
 
 /**
  * Time after an owner's deletion in which dependents may still be created: because of a delayed
@@ -23,7 +23,7 @@ export class ClusterChecker implements RequestObserver {
   readonly #world: World;
   readonly #store: SimulatedStore;
   readonly #violationLog: ViolationLog;
-  readonly #asked = new Map<string, Asked>();
+  readonly #asked = new Map<string, RequestOrigin>();
   /** By uid: the time at which the object was deleted. */
   readonly #gone = new Map<string, number>();
 
@@ -39,7 +39,7 @@ export class ClusterChecker implements RequestObserver {
 
   onWatchEvent(): void {}
 
-  askedBy(verb: Verb, key: string): Asked | undefined {
+  askedBy(verb: Verb, key: string): RequestOrigin | undefined {
     return this.#asked.get(`${verb} ${key}`);
   }
 

@@ -32,7 +32,7 @@ export type FaultAction =
 
 export type FaultStep = { readonly atMs: number } & FaultAction;
 
-export interface FaultSurroundings {
+export interface FaultPlanOptions {
   readonly size: ClusterSize;
   readonly safetyMs: number;
   /** The changes that users make. */
@@ -45,7 +45,7 @@ export interface FaultSurroundings {
  * Plans the faults. Each run has only some kinds, so that one kind does not hide the effects of
  * another. Most faults strike during a change, and many of them the same program.
  */
-export function planFaults(random: Random, about: FaultSurroundings): FaultStep[] {
+export function planFaults(random: Random, about: FaultPlanOptions): FaultStep[] {
   const { safetyMs, changes } = about;
   const below = (limit: number): number => randomBelow(random, limit);
   const makers = FAULTS.filter(() => below(3) === 0);
@@ -68,7 +68,7 @@ export function isOfNode(action: FaultAction): boolean {
   return "node" in action || ("who" in action && action.who.startsWith("node-"));
 }
 
-interface FaultContext extends Pick<FaultSurroundings, "size" | "resources"> {
+interface FaultContext extends Pick<FaultPlanOptions, "size" | "resources"> {
   readonly below: (limit: number) => number;
   /** The program that most of the faults strike. */
   readonly favourite?: string | undefined;

@@ -46,18 +46,18 @@ const CREDIT_MS = 60_000;
 const DESIRED = "deployment.kubernetes.io/desired-replicas";
 const HASH_LABEL = "pod-template-hash";
 
-interface Shown<T> {
+interface ObservedObject<T> {
   readonly atMs: number;
   readonly object: T;
 }
 
 /** The objects that one run of a program has seen. The latest version is the last. */
-interface Knowledge {
-  readonly deployments: Map<string, Shown<Deployment>[]>;
-  readonly replicaSets: Map<string, Shown<ReplicaSet>[]>;
+interface ObservedObjects {
+  readonly deployments: Map<string, ObservedObject<Deployment>[]>;
+  readonly replicaSets: Map<string, ObservedObject<ReplicaSet>[]>;
 }
 
-interface Asked {
+interface RequestOrigin {
   readonly process: SimulatedProcess;
   readonly atMs: number;
 }
@@ -68,9 +68,9 @@ export class RolloutChecker implements RequestObserver {
   readonly #deployments = new Map<string, Deployment>();
   readonly #replicaSets = new Map<string, ReplicaSet>();
   readonly #pods = new Map<string, Pod>();
-  readonly #knowledge = new Map<SimulatedProcess, Knowledge>();
+  readonly #knowledge = new Map<SimulatedProcess, ObservedObjects>();
   /** The program that last requested a change, by verb, resource and name (for a created pod, its owner's uid). */
-  readonly #asked = new Map<string, Asked>();
+  readonly #asked = new Map<string, RequestOrigin>();
   /** By a Deployment's uid: the maximum that applied when one of its replica sets last grew. */
   readonly #most = new Map<string, number>();
   /**
@@ -99,8 +99,8 @@ export class RolloutChecker implements RequestObserver {
   onWatchEvent(process: SimulatedProcess, resource: string, object: KubeObject): void {
     if (resource !== "deployments" && resource !== "replicasets") return;
     const knowledge = this.#knowledge.get(process) ?? {
-      deployments: new Map<string, Shown<Deployment>[]>(),
-      replicaSets: new Map<string, Shown<ReplicaSet>[]>(),
+      deployments: new Map<string, ObservedObject<Deployment>[]>(),
+      replicaSets: new Map<string, ObservedObject<ReplicaSet>[]>(),
     };
     this.#knowledge.set(process, knowledge);
     const uid = object.metadata.uid ?? "";
@@ -298,12 +298,12 @@ export class RolloutChecker implements RequestObserver {
 
   // ── Helpers ──────────────────────────────────────────────────────────────────────────────────
 
-  #shownDeployments(asked: Asked | undefined, uid: string): readonly Deployment[] {
+  #shownDeployments(asked: RequestOrigin | undefined, uid: string): readonly Deployment[] {
     const known = asked && this.#knowledge.get(asked.process)?.deployments.get(uid);
     return since(known ?? [], asked) ?? this.#toList(this.#deployments.get(uid));
   }
 
-  #shownReplicaSets(asked: Asked | undefined, uid: string): readonly ReplicaSet[] {
+  #shownReplicaSets(asked: RequestOrigin | undefined, uid: string): readonly ReplicaSet[] {
     const known = asked && this.#knowledge.get(asked.process)?.replicaSets.get(uid);
     return since(known ?? [], asked) ?? this.#toList(this.#replicaSets.get(uid));
   }
@@ -345,7 +345,10 @@ export class RolloutChecker implements RequestObserver {
  * The versions that were known `REASONING_MS` before the request, and all later ones; undefined if
  * there are none.
  */
-function since<T>(shown: readonly Shown<T>[], asked: Asked | undefined): readonly T[] | undefined {
+function since<T>(
+  shown: readonly ObservedObject<T>[],
+  asked: RequestOrigin | undefined,
+): readonly T[] | undefined {
   const fromMs = (asked?.atMs ?? 0) - REASONING_MS;
   const first = shown.findLastIndex(({ atMs }) => atMs <= fromMs);
   const known = shown.slice(Math.max(0, first)).map(({ object }) => object);

@@ -30,14 +30,14 @@ import type {
   WriteOptions,
 } from "@sagong/client";
 import type { ApiServer, ApiServers } from "./api-servers.js";
-import { SimulatedWatch, type Surroundings, type Verb } from "./simulated-watch.js";
+import { SimulatedWatch, type LinkContext, type Verb } from "./simulated-watch.js";
 
 const REQUEST_MAX_MS = 500;
 /** Time after which a connection without answers is given up, as with HTTP/2's PINGs. */
 const NO_ANSWER_MS = 4_000;
 const AT_ONCE_MS = 50;
 
-export interface ApiLinkOptions extends Surroundings {
+export interface ApiLinkOptions extends LinkContext {
   readonly servers: ApiServers;
 }
 
@@ -222,7 +222,7 @@ export class SimulatedApiClient implements ObjectClient {
 
 /** A call in progress. It settles once: by its answer, its failure, its abort, or the end of its server. */
 class PendingCall {
-  readonly #process: Surroundings["process"];
+  readonly #process: LinkContext["process"];
   readonly #reject: (error: unknown) => void;
   readonly #leave: () => void;
   #isSettled = false;

@@ -10,7 +10,7 @@ import type { SimulatedProcess } from "./simulated-process.js";
 export type Verb = "create" | "change" | "scale" | "delete" | "evict";
 
 /** The data that both directions of a link need. */
-export interface Surroundings {
+export interface LinkContext {
   readonly world: World;
   readonly process: SimulatedProcess;
   readonly state: NetworkState;
@@ -58,7 +58,7 @@ export interface RequestObserver {
 /** One watch. The server's events are read immediately, and shown to the program when they arrive. */
 export class SimulatedWatch<T extends KubeObject> {
   readonly #resource: Resource<T>;
-  readonly #options: Surroundings & { readonly server: ApiServer };
+  readonly #options: LinkContext & { readonly server: ApiServer };
   readonly #abort = new AbortController();
   #arrived: WatchEvent<Stored<T>>[] = [];
   #wake: (() => void) | undefined;
@@ -67,7 +67,7 @@ export class SimulatedWatch<T extends KubeObject> {
   #error: unknown;
   #leave: () => void = () => {};
 
-  constructor(resource: Resource<T>, options: Surroundings & { readonly server: ApiServer }) {
+  constructor(resource: Resource<T>, options: LinkContext & { readonly server: ApiServer }) {
     this.#resource = resource;
     this.#options = options;
   }

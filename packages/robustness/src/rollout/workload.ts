@@ -57,17 +57,17 @@ export interface WorkloadPlan {
 }
 
 /** The data that a workload's checker may use. */
-export interface Scene {
+export interface CheckerContext {
   readonly world: World;
   readonly store: SimulatedStore;
   readonly violationLog: ViolationLog;
   /** The program that last requested such a write of `resource/name`, and the time. */
-  readonly askedBy: (verb: Verb, key: string) => Asked | undefined;
+  readonly askedBy: (verb: Verb, key: string) => RequestOrigin | undefined;
   /** Pods with running containers, on any machine. */
   readonly running: () => readonly Stored<Pod>[];
 }
 
-export interface Asked {
+export interface RequestOrigin {
   readonly program: string;
   readonly atMs: number;
 }
@@ -92,5 +92,5 @@ export interface Workload {
     random: Random,
     cluster: ClusterSize & { readonly safetyMs: number },
   ) => WorkloadPlan;
-  readonly check: (scene: Scene) => WorkloadChecker;
+  readonly check: (scene: CheckerContext) => WorkloadChecker;
 }

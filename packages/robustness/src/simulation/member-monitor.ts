@@ -10,7 +10,7 @@ import type { Violation } from "../history/history.js";
 import type { Machine } from "../member/machine.js";
 import type { Trace, TraceRole } from "../trace/trace.js";
 
-interface Seen {
+interface ObservedMember {
   readonly member: Machine;
   role: TraceRole | undefined;
   term: number;
@@ -21,7 +21,7 @@ interface Seen {
 export class MemberMonitor {
   readonly #invariants: RaftInvariants;
   readonly #trace: Trace;
-  readonly #seen: readonly Seen[];
+  readonly #seen: readonly ObservedMember[];
   readonly #rebuilt: RebuiltStates;
   /** A violation by a state that has not been reported yet. */
   #stateViolation: Violation | undefined;

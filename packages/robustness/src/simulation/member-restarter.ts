@@ -13,7 +13,7 @@ const RESTART: BackoffPolicy = { firstMs: 1_000, maxMs: 5_000 };
 /** Number of consecutive refusals after which a member is no longer restarted. */
 const REFUSALS_MAX = 3;
 
-export interface StoppedItself {
+export interface SelfStop {
   readonly member: Machine;
   readonly atMs: number;
   readonly error: unknown;
@@ -21,7 +21,7 @@ export interface StoppedItself {
 
 export class MemberRestarter {
   /** All cases in which a member stopped itself or refused to start. */
-  readonly stopped: StoppedItself[] = [];
+  readonly stopped: SelfStop[] = [];
   readonly #world: SimulatedWorld;
   readonly #refusals = new Map<Machine, number>();
 

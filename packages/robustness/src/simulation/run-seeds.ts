@@ -19,7 +19,7 @@ export async function runSeeds(
 ): Promise<void> {
   await Promise.all(
     Array.from({ length: options.workers }, async () => {
-      const worker = new Restarting(options.workers);
+      const worker = new RestartingWorker(options.workers);
       try {
         for (let seed = next(); seed !== undefined; seed = next()) {
           options.onResult(await runOne(worker, seed, options));
@@ -32,7 +32,7 @@ export async function runSeeds(
 }
 
 async function runOne(
-  worker: Restarting,
+  worker: RestartingWorker,
   seed: number,
   { options, checksDeterminism }: RunSeedsOptions,
 ): Promise<MeasuredResult> {
@@ -47,7 +47,7 @@ async function runOne(
 }
 
 /** A worker that is replaced if its process has ended. */
-class Restarting {
+class RestartingWorker {
   readonly #workers: number;
   #worker: SimulationWorker | undefined;
 

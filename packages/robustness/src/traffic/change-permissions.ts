@@ -36,7 +36,7 @@ const CLOSED_MS: readonly [number, number] = [50, 400];
 const FORGOTTEN_MS = 20_000;
 
 /** A successful request of a guest. */
-interface Done {
+interface GuestRequest {
   readonly fromMs: number;
   readonly toMs: number;
   /** The revision of a write; undefined for a read. */
@@ -48,7 +48,7 @@ interface Done {
  * A period in which the guest had no permission. Times and revisions are those of the
  * administrator's own requests.
  */
-interface Closed {
+interface RevokedPeriod {
   readonly fromMs: number;
   readonly toMs: number;
   readonly fromRevision: number;
@@ -56,7 +56,7 @@ interface Closed {
 }
 
 /** The deletion of the guest. Earlier requests belong to another user than those applied after this revision. */
-interface Deleted {
+interface GuestDeletion {
   readonly atMs: number;
   readonly revision: number;
 }
@@ -72,18 +72,18 @@ export async function changePermissions(
   const untilMs = run.nowMs + durationMs;
   await administrator.begin();
   const isOver = (): boolean => run.nowMs >= untilMs || run.isStopping;
-  const done: Done[] = [];
+  const done: GuestRequest[] = [];
   const guests = Array.from({ length: GUESTS }, (_, i) =>
     visit(new TrafficClient(`${GUEST}${name}.${i}`, run), { isOver, done }),
   );
-  const closed: Closed[] = [];
+  const closed: RevokedPeriod[] = [];
   while (!isOver()) {
     const one = await administrator.takeAndGive();
     if (one) closed.push(one);
   }
   await Promise.all(guests);
   await administrator.end();
-  const fault = ({ text, toMs: atMs }: Done, why: string): number =>
+  const fault = ({ text, toMs: atMs }: GuestRequest, why: string): number =>
     run.violations.push({ guarantee: "rights-kept", text: `${text} succeeded: ${why}`, atMs });
   for (const one of done) {
     const without = closed.find((time) => isWithin(one, time));
@@ -94,18 +94,18 @@ export async function changePermissions(
   run.hasUsers = false;
 }
 
-function isWithin({ fromMs, toMs, revision }: Done, closed: Closed): boolean {
+function isWithin({ fromMs, toMs, revision }: GuestRequest, closed: RevokedPeriod): boolean {
   if (fromMs >= closed.fromMs && toMs <= closed.toMs) return true;
   return revision !== undefined && revision > closed.fromRevision && revision < closed.toRevision;
 }
 
-function isOfFormer({ fromMs, revision }: Done, deleted: Deleted): boolean {
+function isOfFormer({ fromMs, revision }: GuestRequest, deleted: GuestDeletion): boolean {
   return revision !== undefined && fromMs < deleted.atMs && revision > deleted.revision;
 }
 
 async function visit(
   client: TrafficClient,
-  { isOver, done }: { readonly isOver: () => boolean; readonly done: Done[] },
+  { isOver, done }: { readonly isOver: () => boolean; readonly done: GuestRequest[] },
 ): Promise<void> {
   const { run, random } = client;
   while (!isOver()) {
@@ -126,7 +126,7 @@ async function visit(
 }
 
 class Administrator {
-  readonly deleted: Deleted[] = [];
+  readonly deleted: GuestDeletion[] = [];
   readonly #client: TrafficClient;
   /** Until this time a request that grants a permission may still be in progress, and be executed late. */
   #doubtUntilMs = 0;
@@ -153,7 +153,7 @@ class Administrator {
    * Revokes the permission and grants it again. Returns undefined if the beginning or the end of
    * the period is unknown.
    */
-  async takeAndGive(): Promise<Closed | undefined> {
+  async takeAndGive(): Promise<RevokedPeriod | undefined> {
     const { run, random } = this.#client;
     await run.sleep(randomBetween(random, OPEN_MS));
     const atMs = run.nowMs;

@@ -4,13 +4,16 @@ import type { SimulatedMember } from "../member/simulated-member.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 import { Traffic, type TrafficOptions } from "./traffic.js";
 
-export interface TrafficGround {
+export interface TrafficEnvironment {
   readonly world: SimulatedWorld;
   readonly members: readonly SimulatedMember[];
 }
 
 /** Returns traffic that is not started yet. */
-export function trafficOn({ world, members }: TrafficGround, options?: TrafficOptions): Traffic {
+export function trafficOn(
+  { world, members }: TrafficEnvironment,
+  options?: TrafficOptions,
+): Traffic {
   const byName = new Map(members.map((member) => [member.name, member]));
   return new Traffic(
     {

@@ -5,7 +5,7 @@
 import type { Random } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
 import type { KvRequest, Outcome } from "../history/history.js";
-import type { Asking } from "../history/recording.js";
+import type { CallOrigin } from "../history/recording.js";
 import { arrivalMs, randomChance, oneOf } from "./random-choices.js";
 import type { TrafficRun } from "./traffic-run.js";
 
@@ -37,7 +37,7 @@ export class TrafficClient {
     return this.#member;
   }
 
-  get asking(): Asking {
+  get asking(): CallOrigin {
     return { client: this.name, member: this.#member };
   }
 

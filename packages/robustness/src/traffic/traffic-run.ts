@@ -10,7 +10,7 @@ import type { HistoryRecorder } from "../history/recording.js";
 import type { BusyPeriods } from "./busy-periods.js";
 import type { WatchStream } from "./watch-stream.js";
 
-export interface TrafficSurroundings {
+export interface TrafficDependencies {
   /** The observer's clock. The history contains its monotonic time. */
   readonly clock: Clock;
   /** Returns a separate stream of random numbers for each name. */
@@ -21,7 +21,7 @@ export interface TrafficSurroundings {
 }
 
 export class TrafficRun {
-  readonly surroundings: TrafficSurroundings;
+  readonly surroundings: TrafficDependencies;
   readonly recorder: HistoryRecorder;
   /** Violations that clients notice immediately, without the histories of others. */
   readonly violations: Violation[] = [];
@@ -49,7 +49,7 @@ export class TrafficRun {
   #values = 0;
 
   /** Without a rhythm the clients are always busy. */
-  constructor(surroundings: TrafficSurroundings, recorder: HistoryRecorder, rhythm?: BusyPeriods) {
+  constructor(surroundings: TrafficDependencies, recorder: HistoryRecorder, rhythm?: BusyPeriods) {
     this.surroundings = surroundings;
     this.recorder = recorder;
     this.#rhythm = rhythm;

@@ -4,7 +4,7 @@
  * watch.
  *
  * Works for simulated and real members: time, random numbers and channels are parameters
- * (`TrafficSurroundings`). The history uses the types of history.ts, and is checked elsewhere
+ * (`TrafficDependencies`). The history uses the types of history.ts, and is checked elsewhere
  * (check/).
  */
 import { TaskGroup } from "@sagong/base";
@@ -23,7 +23,7 @@ import type { BusyPeriods } from "./busy-periods.js";
 import { changePermissions } from "./change-permissions.js";
 import { sendBurst, sendLargeRequests, manyWatchers, writesAt } from "./overload-requests.js";
 import { TrafficClient } from "./traffic-client.js";
-import { TrafficRun, type TrafficSurroundings } from "./traffic-run.js";
+import { TrafficRun, type TrafficDependencies } from "./traffic-run.js";
 import { runUnusualClient } from "./unusual-client.js";
 import { runWatchClient } from "./watch-client.js";
 
@@ -73,7 +73,7 @@ export class Traffic implements TrafficSurges {
   #surges = 0;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(surroundings: TrafficSurroundings, { profile, rhythm }: TrafficOptions = {}) {
+  constructor(surroundings: TrafficDependencies, { profile, rhythm }: TrafficOptions = {}) {
     this.profile = profile ?? chooseProfile(surroundings.chance("traffic profile"));
     const { clock } = surroundings;
     this.recorder = new HistoryRecorder({ nowMs: () => clock.monotonicMs() });

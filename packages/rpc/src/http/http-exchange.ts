@@ -5,7 +5,7 @@
  */
 import type { Duplex } from "node:stream";
 import type { PeerIdentity } from "../handler.js";
-import type { ShownCertificate } from "../listener/peer-identity.js";
+import type { PeerCertificateInfo } from "../listener/peer-identity.js";
 
 export interface HttpRequest {
   readonly method: string;
@@ -22,7 +22,7 @@ export interface HttpRequest {
   /** The subject of the verified client certificate, if one was requested and presented. */
   readonly peerIdentity: PeerIdentity | undefined;
   /** The client's certificate itself, even if it is not valid. Read from the connection on access. */
-  readonly shownCertificate?: ShownCertificate | undefined;
+  readonly shownCertificate?: PeerCertificateInfo | undefined;
   /**
    * The body in parts, received only as fast as it is read. Can be iterated once. Throws if the
    * client disconnects or the response ends before the body is complete.

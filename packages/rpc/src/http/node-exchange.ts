@@ -8,7 +8,7 @@ import type { Clock } from "@sagong/base";
 import type { PeerIdentity } from "../handler.js";
 import {
   peerIdentityOf,
-  type ShownCertificate,
+  type PeerCertificateInfo,
   shownCertificateOf,
 } from "../listener/peer-identity.js";
 import type { HttpHandler, HttpRequest, HttpResponse } from "./http-exchange.js";
@@ -132,7 +132,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
     return this.#tlsSocket && peerIdentityOf(this.#tlsSocket);
   }
 
-  get shownCertificate(): ShownCertificate | undefined {
+  get shownCertificate(): PeerCertificateInfo | undefined {
     return this.#tlsSocket && shownCertificateOf(this.#tlsSocket);
   }
 

@@ -28,9 +28,9 @@ export interface JsonGatewayOptions {
 }
 
 type JsonMethod = MethodDescriptor<JsonObject, JsonObject>;
-type OneWay = MethodDescriptor<JsonObject, JsonObject, "unary">;
-type Answers = MethodDescriptor<JsonObject, JsonObject, "server-stream">;
-type BothWays = MethodDescriptor<JsonObject, JsonObject, "duplex">;
+type UnaryMethod = MethodDescriptor<JsonObject, JsonObject, "unary">;
+type ServerStreamMethod = MethodDescriptor<JsonObject, JsonObject, "server-stream">;
+type DuplexMethod = MethodDescriptor<JsonObject, JsonObject, "duplex">;
 
 /** The HTTP status for each gRPC status, as in Google's API guide and its JSON gateway. */
 const HTTP_STATUS: Readonly<Record<StatusCode, number>> = {
@@ -88,18 +88,18 @@ export class JsonGateway {
     const channel = this.#options.channel.actingFor(caller);
     const objects = jsonObjects(request.body, this.#options.maxMessageBytes);
     if (method.kind === "duplex") {
-      return await stream(response, callDuplex(channel, method as BothWays, objects, signal));
+      return await stream(response, callDuplex(channel, method as DuplexMethod, objects, signal));
     }
     const first = await objects.next();
     const asked = first.done ? {} : first.value;
     if (method.kind === "server-stream") {
       return await stream(
         response,
-        channel.serverStream(method as Answers, asked, { signal }), // The method is of this kind.
+        channel.serverStream(method as ServerStreamMethod, asked, { signal }), // The method is of this kind.
       );
     }
     // All other kinds of methods were handled above, so this one is unary.
-    const answer = await channel.unary(method as OneWay, asked, { signal });
+    const answer = await channel.unary(method as UnaryMethod, asked, { signal });
     response.end(encodeUtf8(JSON.stringify(answer)));
   }
 }
@@ -141,7 +141,7 @@ function metadataOf(headers: HttpRequest["headers"]): Metadata {
 
 async function* callDuplex(
   channel: Channel,
-  method: BothWays,
+  method: DuplexMethod,
   objects: AsyncIterable<JsonObject>,
   signal: AbortSignal,
 ): AsyncGenerator<JsonObject> {

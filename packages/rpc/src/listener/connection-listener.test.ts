@@ -39,7 +39,7 @@ afterEach(async () => {
   await Promise.all(open.servers.splice(0).map((server) => server.close(0)));
 });
 
-interface Serving {
+interface TestServer {
   readonly port: number;
   /** The identity in the last call. */
   readonly identity: () => PeerIdentity | undefined;
@@ -49,7 +49,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
   const serve = async (
     tls?: RpcServerOptions["tls"],
     where: Partial<ListenRequest> = {},
-  ): Promise<Serving> => {
+  ): Promise<TestServer> => {
     let identity: PeerIdentity | undefined;
     const service = implement(HealthService, {
       check: (_request, call) => {

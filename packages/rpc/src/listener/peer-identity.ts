@@ -2,7 +2,7 @@ import type { PeerCertificate, TLSSocket } from "node:tls";
 import type { PeerIdentity } from "../handler.js";
 
 /** The certificate that a client has presented, whether or not a known authority has signed it. */
-export interface ShownCertificate {
+export interface PeerCertificateInfo {
   /** The certificate in DER format. */
   readonly raw: Uint8Array;
   /** OpenSSL's name for the problem with the certificate; undefined if it is valid. */
@@ -10,7 +10,7 @@ export interface ShownCertificate {
 }
 
 /** The client's certificate; undefined if it has presented none or is disconnected. */
-export function shownCertificateOf(socket: TLSSocket): ShownCertificate | undefined {
+export function shownCertificateOf(socket: TLSSocket): PeerCertificateInfo | undefined {
   // Null after the connection is closed, and empty without a certificate, although the type does
   // not say so.
   const raw = (socket.getPeerCertificate() as Partial<PeerCertificate> | null)?.raw;

@@ -24,7 +24,7 @@ afterEach(async () => {
   for (const server of servers.splice(0)) await new Promise((done) => server.close(done));
 });
 
-interface Serving {
+interface TestServer {
   /** The text that a client receives: "in", or nothing before its connection ends. */
   readonly greet: (client?: ConnectionOptions) => Promise<string>;
   readonly port: number;
@@ -34,7 +34,7 @@ interface Serving {
 async function serve(
   tls: Partial<ServerTls> = {},
   options: Partial<HandshakeOptions> = {},
-): Promise<Serving> {
+): Promise<TestServer> {
   const refused: RefusedClient[] = [];
   const shakeHands = createHandshake({
     tls: { ...TLS, onRefused: (client) => refused.push(client), ...tls },

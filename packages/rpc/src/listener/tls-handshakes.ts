@@ -32,11 +32,11 @@ export interface HandshakeOptions {
 }
 
 /** TLS options without a certificate, for clients that get one by server name. */
-type ShownTls = Omit<ServerTls, "cert" | "key"> & Partial<Pick<ServerTls, "cert" | "key">>;
+type CurrentTls = Omit<ServerTls, "cert" | "key"> & Partial<Pick<ServerTls, "cert" | "key">>;
 
 export function createHandshake(options: HandshakeOptions): Handshake {
   const { tls, clock, timeoutMs = HANDSHAKE_TIMEOUT_MS } = options;
-  const createOne = (shown: ShownTls, SNICallback?: TlsOptions["SNICallback"]): TlsServer => {
+  const createOne = (shown: CurrentTls, SNICallback?: TlsOptions["SNICallback"]): TlsServer => {
     const server = createTlsServer(
       {
         ...tlsOptions(shown),
@@ -139,11 +139,11 @@ function addressOf({ remoteAddress }: TLSSocket): string | undefined {
   return remoteAddress?.replace(/^::ffff:(?=\d+\.)/i, "");
 }
 
-function withoutPair({ key: _key, cert: _cert, ...tls }: ServerTls): ShownTls {
+function withoutPair({ key: _key, cert: _cert, ...tls }: ServerTls): CurrentTls {
   return tls;
 }
 
-function tlsOptions(tls: ShownTls): TlsOptions {
+function tlsOptions(tls: CurrentTls): TlsOptions {
   return {
     ...contextOptions(tls),
     ALPNProtocols: [...PROTOCOLS],
@@ -153,6 +153,6 @@ function tlsOptions(tls: ShownTls): TlsOptions {
   };
 }
 
-function contextOptions({ key, cert, clientCa, protocol }: ShownTls): TlsOptions {
+function contextOptions({ key, cert, clientCa, protocol }: CurrentTls): TlsOptions {
   return { key, cert, ...protocol, ...(clientCa === undefined ? {} : { ca: clientCa }) };
 }

@@ -25,11 +25,11 @@ import { Pipe } from "./pipe.js";
 const PIPE_MESSAGES = 16;
 
 /** The original caller of a service that makes calls of its own. These calls have the caller's rights. */
-export type CallerOf = Pick<ServerCall, "metadata" | "peer" | "isInProcess" | "peerIdentity">;
+export type CallerInfo = Pick<ServerCall, "metadata" | "peer" | "isInProcess" | "peerIdentity">;
 
 export interface LocalChannel extends Channel {
   /** A channel to the same services that acts on behalf of `caller`. Calls without metadata use that of `caller`. */
-  actingFor(caller: CallerOf): Channel;
+  actingFor(caller: CallerInfo): Channel;
 }
 
 export function createMemoryChannel(
@@ -39,18 +39,18 @@ export function createMemoryChannel(
   return new MemoryChannel(servedMethods(services), { clock, caller: IN_PROCESS });
 }
 
-const IN_PROCESS: CallerOf = { metadata: {}, peer: "memory", isInProcess: true };
+const IN_PROCESS: CallerInfo = { metadata: {}, peer: "memory", isInProcess: true };
 
-interface Served<Handler> {
+interface ServedMethod<Handler> {
   readonly handler: Handler;
   /** The server's method, because a client may use other types for the same messages. */
   readonly method: AnyMethod;
 }
 
-type ServedMethods = ReadonlyMap<string, Served<unknown>>;
+type ServedMethods = ReadonlyMap<string, ServedMethod<unknown>>;
 
 function servedMethods(services: readonly ServiceImplementation[]): ServedMethods {
-  const found = new Map<string, Served<unknown>>();
+  const found = new Map<string, ServedMethod<unknown>>();
   for (const { descriptor, handlers } of services) {
     for (const [name, method] of Object.entries(descriptor.methods)) {
       const handler = handlers[name];
@@ -70,21 +70,21 @@ interface OpenCall {
 
 class MemoryChannel implements LocalChannel {
   readonly #served: ServedMethods;
-  readonly #caller: CallerOf;
+  readonly #caller: CallerInfo;
   readonly #open = new Set<OpenCall>();
   readonly #clock: Clock;
   #closed = false;
 
   constructor(
     served: ServedMethods,
-    { clock, caller }: { readonly clock: Clock; readonly caller: CallerOf },
+    { clock, caller }: { readonly clock: Clock; readonly caller: CallerInfo },
   ) {
     this.#served = served;
     this.#clock = clock;
     this.#caller = caller;
   }
 
-  actingFor(caller: CallerOf): Channel {
+  actingFor(caller: CallerInfo): Channel {
     return new MemoryChannel(this.#served, { clock: this.#clock, caller });
   }
 
@@ -227,7 +227,7 @@ class MemoryChannel implements LocalChannel {
     }
   }
 
-  #find<Handler>(method: AnyMethod): Served<Handler> {
+  #find<Handler>(method: AnyMethod): ServedMethod<Handler> {
     const served = this.#served.get(method.path);
     if (served === undefined) {
       throw new RpcError(
@@ -236,7 +236,7 @@ class MemoryChannel implements LocalChannel {
       );
     }
     // implement() has checked the handler against a descriptor of the same method.
-    return served as Served<Handler>;
+    return served as ServedMethod<Handler>;
   }
 
   #begin(options: CallOptions): OpenCall {

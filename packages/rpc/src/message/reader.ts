@@ -7,7 +7,7 @@
  */
 import { decodeUtf8 } from "@sagong/base";
 import { MessageDecodeError } from "./decode-error.js";
-import type { Halves } from "./halves.js";
+import type { Uint64Halves } from "./halves.js";
 import type { MessageType } from "./message-type.js";
 
 /** Maximum nesting depth. The sender chooses the depth of the recursion, but our stack has to hold it. */
@@ -19,7 +19,7 @@ const TWO_32 = 2 ** 32;
  * size is a power of two.
  */
 const KNOWN_BIGS = 16;
-const knownBigs: (Halves | undefined)[] = Array.from({ length: KNOWN_BIGS });
+const knownBigs: (Uint64Halves | undefined)[] = Array.from({ length: KNOWN_BIGS });
 
 export class Reader {
   readonly #bytes: Uint8Array;

@@ -6,7 +6,7 @@
  * allocation and garbage collection, than all the writing (a sixth of a store's put).
  */
 import { encodeUtf8 } from "@sagong/base";
-import { type Halves, halvesOf } from "./halves.js";
+import { type Uint64Halves, halvesOf } from "./halves.js";
 import type { MessageType } from "./message-type.js";
 
 const SLAB_BYTES = 65_536;
@@ -24,7 +24,9 @@ export class Writer {
   static #isLent = false;
   // A cache of the last bigints: splitting one costs more than the rest of a short message, and the
   // ids of the cluster and its members repeat.
-  static readonly #knownBigs: Halves[] = Array.from({ length: KNOWN_BIGS }, () => halvesOf(0n));
+  static readonly #knownBigs: Uint64Halves[] = Array.from({ length: KNOWN_BIGS }, () =>
+    halvesOf(0n),
+  );
   static #nextBig = 0;
 
   #bytes: Uint8Array;

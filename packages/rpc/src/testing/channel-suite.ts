@@ -8,7 +8,7 @@ import { HealthCheckRequest } from "../gen/health.js";
 import type { ServiceImplementation } from "../handler.js";
 import { EncodedMessage } from "../message/encoded-message.js";
 import { RpcError, StatusCode } from "../status.js";
-import { EchoService, echoService, type Seen } from "./echo-service.js";
+import { EchoService, echoService, type EchoLog } from "./echo-service.js";
 
 export interface ChannelFixture {
   readonly channel: Channel;
@@ -20,7 +20,14 @@ export function channelSuite(
   open: (services: readonly ServiceImplementation[]) => Promise<ChannelFixture>,
 ): void {
   const withChannel: WithChannel = async (test) => {
-    const seen: Seen = { aborted: false, produced: 0, read: 0, calls: 0, ended: 0, metadata: {} };
+    const seen: EchoLog = {
+      aborted: false,
+      produced: 0,
+      read: 0,
+      calls: 0,
+      ended: 0,
+      metadata: {},
+    };
     let openGate: () => void = () => {};
     const gate = new Promise<void>((resolve) => {
       openGate = resolve;
@@ -44,7 +51,7 @@ export function channelSuite(
 }
 
 interface Server {
-  readonly seen: Seen;
+  readonly seen: EchoLog;
   readonly openGate: () => void;
 }
 

@@ -8,7 +8,7 @@ import { Outbox } from "../outbox.js";
 import { RpcError, StatusCode } from "../status.js";
 
 /** Records the requests and actions of the handlers. */
-export interface Seen {
+export interface EchoLog {
   aborted: boolean;
   produced: number;
   /** Number of requests that a handler has read from a stream. */
@@ -74,7 +74,7 @@ function method<Kind extends MethodKind, Response>(
   return { path: `/test.Echo/${name}`, kind, request: HealthCheckRequest, response };
 }
 
-export function echoService(seen: Seen, gate: Promise<void>): ServiceImplementation {
+export function echoService(seen: EchoLog, gate: Promise<void>): ServiceImplementation {
   return implement(EchoService, {
     unary: (request, call) => answer(request.service, call, seen),
     repeat: ({ service }) => HealthCheckRequest.create({ service: "x".repeat(Number(service)) }),
@@ -130,7 +130,7 @@ export function echoService(seen: Seen, gate: Promise<void>): ServiceImplementat
 function answer(
   service: string,
   call: ServerCall,
-  seen: Seen,
+  seen: EchoLog,
 ): HealthCheckResponse | EncodedMessage | Promise<never> {
   seen.calls++;
   seen.metadata = call.metadata;
@@ -155,7 +155,7 @@ function answer(
 async function* count(
   service: string,
   call: ServerCall,
-  seen: Seen,
+  seen: EchoLog,
 ): AsyncGenerator<HealthCheckResponse | EncodedMessage> {
   seen.calls++;
   try {
@@ -178,7 +178,7 @@ async function* count(
 }
 
 /** Sends the number of messages in `service`, three at a time while there is room. Then ends or fails. */
-function push(service: string, seen: Seen): Outbox<HealthCheckResponse> {
+function push(service: string, seen: EchoLog): Outbox<HealthCheckResponse> {
   const [amount, failure] = service.split(" ");
   const sendSome = (): void => {
     while (seen.produced < Number(amount)) {

@@ -116,7 +116,7 @@ const CONVERSATION: readonly Uint8Array[] = [
   data(0),
 ];
 
-interface Told {
+interface ReportedEvent {
   readonly kind: string;
   readonly streamId?: number;
   readonly data?: Uint8Array;
@@ -124,8 +124,8 @@ interface Told {
 }
 
 /** Joins content that arrived in several parts. */
-function joinContent(events: readonly Told[]): Told[] {
-  const all: Told[] = [];
+function joinContent(events: readonly ReportedEvent[]): ReportedEvent[] {
+  const all: ReportedEvent[] = [];
   for (const event of events) {
     const last = all.at(-1);
     const goesOn = event.kind === "data" && last?.kind === "data" && !last.endStream;
@@ -140,9 +140,9 @@ function joinContent(events: readonly Told[]): Told[] {
 }
 
 /** The output and the events of a server that receives `chunks`. */
-function course(chunks: readonly Uint8Array[]): { events: Told[]; output: number[] } {
+function course(chunks: readonly Uint8Array[]): { events: ReportedEvent[]; output: number[] } {
   const connection = server();
-  const events: Told[] = [];
+  const events: ReportedEvent[] = [];
   const output: number[] = [];
   for (const chunk of chunks) {
     connection.receive(chunk);

@@ -14,7 +14,7 @@ import type { HeaderField } from "../../src/http2/hpack/header-field.js";
 import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.js";
 import { GET } from "../../src/http2/testing/raw-client.js";
 import { OK } from "../../src/http2/testing/raw-peer.js";
-import { Auditor, Cutter } from "../support/auditor.js";
+import { Auditor, FrameSplitter } from "../support/auditor.js";
 import { type Dice, forSeeds } from "../support/dice.js";
 import {
   ACK,
@@ -249,7 +249,7 @@ function act(run: Run): void {
 }
 
 /** Delivers bytes frame by frame, so that no frames cross in flight. */
-function deliver(run: Run, cutter: Cutter, bytes: Uint8Array): void {
+function deliver(run: Run, cutter: FrameSplitter, bytes: Uint8Array): void {
   for (const { frame: one, bytes: whole } of cutter.cut(bytes)) {
     if (run.connection.isClosed) return;
     run.frames++;
@@ -279,7 +279,7 @@ function converse(role: "server" | "client", dice: Dice, faultOneIn: number): Ru
     answering: new Set(),
     frames: 0,
   };
-  const cutter = new Cutter();
+  const cutter = new FrameSplitter();
   settle(run);
   if (role === "server") connection.receive(encodeUtf8(CLIENT_PREFACE));
   deliver(run, cutter, settings([3, LIMITS.streamsMax], [4, dice.pick([0, 500, 65_535])]));

@@ -15,7 +15,7 @@ import { ServerConnection } from "../../src/http2/connection/server-connection.j
 import { DEFAULT_WINDOW } from "../../src/http2/frames/frame.js";
 import { GET } from "../../src/http2/testing/raw-client.js";
 import { OK } from "../../src/http2/testing/raw-peer.js";
-import { Auditor, Cutter } from "../support/auditor.js";
+import { Auditor, FrameSplitter } from "../support/auditor.js";
 import { type Dice, forSeeds } from "../support/dice.js";
 
 const CALLS = 30;
@@ -49,7 +49,7 @@ class Side {
   readonly connection: ClientConnection | ServerConnection;
   readonly auditor: Auditor;
   readonly connectionWindow: number;
-  readonly #cutter = new Cutter();
+  readonly #cutter = new FrameSplitter();
   /** The bytes in flight to the other side. `#pipeBytesMax` limits them. */
   readonly #pipe: Uint8Array[] = [];
   #pipeBytes = 0;

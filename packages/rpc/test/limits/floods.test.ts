@@ -29,14 +29,14 @@ import {
   windowUpdate,
 } from "../support/frame-bytes.js";
 import { RawServer } from "../support/raw-server.js";
-import { SUBJECTS, type Talk, reactionOf } from "../support/subject.js";
+import { SUBJECTS, type TestSession, reactionOf } from "../support/subject.js";
 
 /** Sent at once, this many frames exceed every allowance of DEFAULT_LIMITS. */
 const FRAMES = 25_000;
 
 interface Flood {
   readonly name: string;
-  readonly role?: Talk["role"];
+  readonly role?: TestSession["role"];
   readonly frame: (id: number) => Uint8Array;
 }
 
@@ -113,7 +113,7 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
   });
 });
 
-function openSecond(talk: Talk): void {
+function openSecond(talk: TestSession): void {
   // The second stream, number 3, has no answer yet.
   if ("server" in talk && talk.server instanceof RawServer) talk.server.request();
   talk.forget();

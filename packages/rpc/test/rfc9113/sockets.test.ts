@@ -5,7 +5,7 @@ import { concatBytes, encodeUtf8 } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createHttp2Server } from "../../src/http2/server/http2-server.js";
 import type { RpcServer } from "../../src/server.js";
-import { Cutter } from "../support/auditor.js";
+import { FrameSplitter } from "../support/auditor.js";
 import { data, ping, settings, SETTINGS_ACK, Type } from "../support/frame-bytes.js";
 
 const PREFACE = encodeUtf8("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
@@ -21,7 +21,7 @@ describe("a server's socket", () => {
 
   /** Collects the types of all frames until the server closes the socket. */
   const framesOf = async (socket: Socket): Promise<{ type: number; payload: Uint8Array }[]> => {
-    const cutter = new Cutter();
+    const cutter = new FrameSplitter();
     const frames: { type: number; payload: Uint8Array }[] = [];
     socket.on("data", (bytes: Buffer) => {
       frames.push(...cutter.cut(bytes).map(({ frame }) => frame));

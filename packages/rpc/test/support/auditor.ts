@@ -30,7 +30,7 @@ interface RawFrame {
 }
 
 /** Cuts bytes into frames; shares no code with `FrameParser`. */
-export class Cutter {
+export class FrameSplitter {
   #rest: Uint8Array = new Uint8Array(0);
 
   cut(bytes: Uint8Array): { readonly frame: RawFrame; readonly bytes: Uint8Array }[] {
@@ -102,7 +102,7 @@ export class Auditor {
   readonly #role: Role;
   /** Whether frames are delivered one by one, so that none cross in flight. */
   readonly #isInStep: boolean;
-  readonly #cutter = new Cutter();
+  readonly #cutter = new FrameSplitter();
   readonly #decoder = new HpackDecoder({ listBytesMax: 10_000_000 });
   readonly #streams = new Map<number, StreamAccount>();
   readonly #settings: (readonly (readonly [id: number, value: number])[])[] = [];

@@ -1,6 +1,6 @@
 /** Runs a table of rules. Each has the frames to send and the endpoint's expected reaction. */
 import { describe, expect, it } from "vitest";
-import { type Role, SUBJECTS, type Talk, reactionOf } from "./subject.js";
+import { type Role, SUBJECTS, type TestSession, reactionOf } from "./subject.js";
 
 export interface Rule {
   /** Section and rule, in our own words. */
@@ -8,7 +8,7 @@ export interface Rule {
   /** The role to which the rule applies. Default: both. */
   readonly role?: Role;
   /** The frames to send after the connection was opened. */
-  readonly send: (talk: Talk) => readonly Uint8Array[];
+  readonly send: (talk: TestSession) => readonly Uint8Array[];
   /** See `reactionOf`; `%` stands for the number of the first stream. */
   readonly expected: string;
 }

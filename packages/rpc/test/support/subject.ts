@@ -28,7 +28,7 @@ export type StreamState =
   | "closed by its RST_STREAM"
   | "closed by our RST_STREAM";
 
-export interface Talk {
+export interface TestSession {
   readonly role: Role;
   /** The frames that the endpoint has sent since the last `forget`. */
   readonly frames: readonly Frame[];
@@ -39,10 +39,10 @@ export interface Talk {
   /** The state in which the peer may send content and trailers without further effects. */
   readonly receiving: StreamState;
   /** Sends the peer's frames to the endpoint. */
-  send(...frames: readonly Uint8Array[]): Talk;
+  send(...frames: readonly Uint8Array[]): TestSession;
   /** Opens the next stream and brings it into `state`. Earlier frames and events are forgotten. */
   stream(state: StreamState): number;
-  forget(): Talk;
+  forget(): TestSession;
 }
 
 export interface Subject {
@@ -50,7 +50,7 @@ export interface Subject {
   readonly toString: () => string;
   readonly role: Role;
   /** Returns a connection on which both prefaces are exchanged and acknowledged. */
-  connect(): Talk;
+  connect(): TestSession;
   /** The stream states that are possible in this role. */
   readonly states: readonly StreamState[];
 }
@@ -63,7 +63,7 @@ const CODE_NAMES: ReadonlyMap<number, string> = new Map(
 );
 
 /** The endpoint's reaction: "none", "stream 1: CODE" or "connection: CODE". */
-export function reactionOf(talk: Talk): string {
+export function reactionOf(talk: TestSession): string {
   const goaway = talk.frames.findLast(({ kind }) => kind === "goaway");
   if (goaway?.kind === "goaway") {
     if (!talk.isClosed || talk.eventKinds.at(-1) !== "closed") return "GOAWAY, but not closed";
@@ -76,7 +76,7 @@ export function reactionOf(talk: Talk): string {
   return talk.isClosed ? "closed, without GOAWAY" : "none";
 }
 
-class ServerTalk implements Talk {
+class ServerSession implements TestSession {
   readonly role = "server";
   readonly block: readonly number[] = REQUEST_BLOCK;
   readonly receiving: StreamState = "open";
@@ -124,7 +124,7 @@ class ServerTalk implements Talk {
   }
 }
 
-class ClientTalk implements Talk {
+class ClientSession implements TestSession {
   readonly role = "client";
   readonly block: readonly number[] = RESPONSE_BLOCK;
   // An answer that ends before its request makes a client reset the stream.
@@ -174,7 +174,7 @@ class ClientTalk implements Talk {
 export const SERVER: Subject = {
   role: "server",
   toString: () => "server",
-  connect: () => new ServerTalk(new RawClient().open()),
+  connect: () => new ServerSession(new RawClient().open()),
   // A server's answer that ends before its request resets the stream: it is never half-closed here.
   states: [
     "open",
@@ -188,7 +188,7 @@ export const SERVER: Subject = {
 export const CLIENT: Subject = {
   role: "client",
   toString: () => "client",
-  connect: () => new ClientTalk(new RawServer().open()),
+  connect: () => new ClientSession(new RawServer().open()),
   // An answer that ends before its request resets the stream: it is never half-closed there.
   states: [
     "open",

@@ -42,7 +42,7 @@ export interface BackoffSettings {
   readonly maxMs: number;
 }
 
-interface Reading {
+interface ReadContext {
   readonly schema: Schema;
   readonly errors: FieldErrors;
 }
@@ -93,7 +93,7 @@ function documentOf(text: string, source: string): object {
 function checkAgainstType(
   typeName: string,
   value: unknown,
-  { schema, errors }: Reading,
+  { schema, errors }: ReadContext,
   at = "",
 ): unknown {
   try {
@@ -107,7 +107,7 @@ function checkAgainstType(
   }
 }
 
-function settingsOf(config: SchedulerConfiguration, reading: Reading): SchedulerSettings {
+function settingsOf(config: SchedulerConfiguration, reading: ReadContext): SchedulerSettings {
   const { errors } = reading;
   const { podInitialBackoffSeconds: first = 1, podMaxBackoffSeconds: most = 10 } = config;
   const { parallelism = 16, extenders = [], leaderElection = {} } = config;
@@ -133,7 +133,7 @@ function settingsOf(config: SchedulerConfiguration, reading: Reading): Scheduler
 
 function profilesOf(
   { profiles = [], percentageOfNodesToScore = 0, extenders = [] }: SchedulerConfiguration,
-  reading: Reading,
+  reading: ReadContext,
 ): ReadonlyMap<string, Plugins> {
   const { errors } = reading;
   const plugins = new Map<string, Plugins>();
@@ -160,7 +160,7 @@ function profilesOf(
 function profileOf(
   profile: ProfileConfiguration,
   at: string,
-  reading: Reading & { readonly leftOut: readonly string[] },
+  reading: ReadContext & { readonly leftOut: readonly string[] },
 ): Plugins {
   const { errors, leftOut } = reading;
   const { plugins = {}, pluginConfig = [], percentageOfNodesToScore = 0 } = profile;
@@ -192,7 +192,7 @@ function withIgnored(settings: PluginSettings, names: readonly string[]): Plugin
 function pluginSettings(
   configs: NonNullable<ProfileConfiguration["pluginConfig"]>,
   at: string,
-  reading: Reading,
+  reading: ReadContext,
 ): PluginSettings {
   const { errors } = reading;
   let settings: PluginSettings = {};

@@ -70,7 +70,7 @@ export function chooseNode(pod: PodInfo, cluster: ClusterView, options: ChooseOp
   return choice;
 }
 
-interface Question {
+interface SchedulingRequest {
   readonly pod: PodInfo;
   readonly cluster: ClusterView;
   readonly stages: readonly Stage[];
@@ -80,7 +80,7 @@ interface Question {
 
 function chooseAmong(
   asked: readonly CandidateNode[],
-  { pod, cluster, stages, known, named }: Question,
+  { pod, cluster, stages, known, named }: SchedulingRequest,
   { plugins, random, start }: ChooseOptions,
 ): Choice {
   const enough = numFeasibleNodesToFind(asked.length, plugins.percentageOfNodesToScore);
@@ -194,7 +194,7 @@ function selectHost(
   return nameOf(chosen?.node);
 }
 
-interface Scoring {
+interface ScoringInput {
   readonly cluster: ClusterView;
   readonly nodes: readonly CandidateNode[];
   readonly known?: KnownNodes | undefined;
@@ -206,11 +206,11 @@ interface Scoring {
 export function totalScores(
   plugins: readonly ScorePlugin[],
   pod: PodInfo,
-  { cluster, nodes, known, slots = [] }: Scoring,
+  { cluster, nodes, known, slots = [] }: ScoringInput,
 ): readonly number[] {
   const totals = nodes.map(() => 0);
   if (nodes.length === 1) return totals; // A single node needs no comparison.
-  const fixed: Scored[] = [];
+  const fixed: PluginScorer[] = [];
   for (const [place, plugin] of plugins.entries()) {
     const scorer = plugin.score(pod, cluster, nodes);
     if (!scorer) continue;
@@ -230,12 +230,12 @@ export function totalScores(
   return totals.map((sum, i) => sum + known.sum(slots[i] ?? 0, () => sumOf(fixed, nodes[i])));
 }
 
-interface Scored {
+interface PluginScorer {
   readonly plugin: ScorePlugin;
   readonly scorer: NodeScorer;
 }
 
-function sumOf(fixed: readonly Scored[], node: CandidateNode | undefined): number {
+function sumOf(fixed: readonly PluginScorer[], node: CandidateNode | undefined): number {
   let sum = 0;
   for (const { plugin, scorer } of fixed) if (node) sum += scorer.score(node) * plugin.weight;
   return sum;

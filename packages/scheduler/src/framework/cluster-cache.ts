@@ -29,7 +29,7 @@ import { classKeyOf, type PodInfo, podInfoOf, podKey } from "./pod-info.js";
 import { isBeingResized } from "./pod-requests.js";
 import { DisruptionBudgets } from "./preemption/disruption-budgets.js";
 
-interface Place {
+interface PodPlacement {
   readonly nodeName: string;
   readonly info: PodInfo;
 }
@@ -52,7 +52,7 @@ export class ClusterCache implements ClusterView {
   readonly memory: EquivalenceCache = new EquivalenceCache();
   readonly #namespaces = new Map<string, Labels>();
   readonly #nodes = new Map<string, NodeInfo>();
-  readonly #places = new Map<string, Place>();
+  readonly #places = new Map<string, PodPlacement>();
   /** Existing nodes in order of arrival. Undefined if the list must be rebuilt. */
   #candidates: readonly CandidateNode[] | undefined;
   #topologyVersion = 0;
@@ -138,7 +138,7 @@ export class ClusterCache implements ClusterView {
   }
 
   /** Updates the start time, which affects the choice of victims. */
-  #refresh({ nodeName, info }: Place, pod: Pod): void {
+  #refresh({ nodeName, info }: PodPlacement, pod: Pod): void {
     if (info.pod.status?.startTime === pod.status?.startTime) return;
     const fresh = { ...info, pod };
     this.#places.set(info.key, { nodeName, info: fresh });

@@ -6,18 +6,18 @@ import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 
-type Equal = Readonly<Record<string, string>>;
+type EqualitySelector = Readonly<Record<string, string>>;
 
 export class DefaultSelectors {
   /** Selectors of services by namespace and name. */
-  readonly #services = new Map<string, Map<string, Equal>>();
+  readonly #services = new Map<string, Map<string, EqualitySelector>>();
   /** Selectors of controllers by apiVersion, kind, namespace and name. */
   readonly #controllers = new Map<string, LabelSelector>();
 
   /** `selector` is undefined if the service is gone or has no selector. */
-  setService({ metadata }: KubeObject, selector: Equal | undefined): void {
+  setService({ metadata }: KubeObject, selector: EqualitySelector | undefined): void {
     const { namespace = "", name = "" } = metadata;
-    const services = this.#services.get(namespace) ?? new Map<string, Equal>();
+    const services = this.#services.get(namespace) ?? new Map<string, EqualitySelector>();
     if (selector && Object.keys(selector).length > 0) services.set(name, selector);
     else services.delete(name);
     if (services.size > 0) this.#services.set(namespace, services);

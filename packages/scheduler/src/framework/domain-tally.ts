@@ -21,7 +21,7 @@ export interface Domains {
 /** Maximum number of topology keys with stored counts. One more clears them all. */
 const MAX_KEYS = 16;
 
-interface Counted {
+interface KeyCounts {
   readonly counts: Map<string, number>;
   total: number;
 }
@@ -29,7 +29,7 @@ interface Counted {
 export class DomainTally {
   readonly #topology: Topology;
   readonly #byNode = new Map<string, number>();
-  readonly #byKey = new Map<string, Counted>();
+  readonly #byKey = new Map<string, KeyCounts>();
   #version = 0;
 
   constructor(topology: Topology) {
@@ -46,7 +46,7 @@ export class DomainTally {
     this.#refresh();
     const known = this.#byKey.get(topologyKey);
     if (known) return known;
-    const counted: Counted = { counts: new Map(), total: 0 };
+    const counted: KeyCounts = { counts: new Map(), total: 0 };
     for (const [nodeName, count] of this.#byNode)
       addTo(counted, this.#topology.labelsOf(nodeName)?.[topologyKey], count);
     if (this.#byKey.size >= MAX_KEYS) this.#byKey.clear();
@@ -70,7 +70,7 @@ export class DomainTally {
   }
 }
 
-function addTo(counted: Counted, domain: string | undefined, count: number): void {
+function addTo(counted: KeyCounts, domain: string | undefined, count: number): void {
   if (domain === undefined) return;
   addCount(counted.counts, domain, count);
   counted.total += count;

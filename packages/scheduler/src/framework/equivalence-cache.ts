@@ -1,14 +1,14 @@
 /**
  * Caches the filter results and scores of nodes for the next equivalent pod. The pods of a workload
  * only differ in their names, and between two of them usually one node has changed. Only plugins
- * that can sign a pod and judge by the node alone are remembered (see `Signing`). The others are
+ * that can sign a pod and judge by the node alone are remembered (see `PodSignature`). The others are
  * asked every time. Nodes are identified by their index in the cluster's list, so that a decision
  * reads consecutive numbers. Pure.
  *
  * NM1 Nothing is remembered about a node after a change of the node, its pods or its nominations.
  */
 import type { Verdict } from "./run-filters.js";
-import type { CandidateNode, NodeScorer, Plugins, Refusal, Signing } from "./plugin.js";
+import type { CandidateNode, NodeScorer, Plugins, Refusal, PodSignature } from "./plugin.js";
 import { type PodInfo, priorityOf } from "./pod-info.js";
 import type { Victims } from "./preemption/victims.js";
 import { ReasonCounts, VerdictCounts } from "./refusals.js";
@@ -195,7 +195,9 @@ export function isRefusal(found: Victims | Refusal): found is Refusal {
   return "reasons" in found;
 }
 
-export function isCacheable<P extends Signing>(plugin: P): plugin is P & Required<Signing> {
+export function isCacheable<P extends PodSignature>(
+  plugin: P,
+): plugin is P & Required<PodSignature> {
   return plugin.isLocal === true && plugin.sign !== undefined;
 }
 

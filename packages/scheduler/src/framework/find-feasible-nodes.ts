@@ -21,7 +21,7 @@ export interface Search {
   readonly enough: number;
 }
 
-export interface Found {
+export interface FeasibleNodes {
   readonly fitting: readonly CandidateNode[];
   /** Index of each fitting node in the cluster's list. */
   readonly slots: readonly number[];
@@ -30,7 +30,7 @@ export interface Found {
   readonly refused: KnownNodes;
 }
 
-export function findFeasibleNodes(search: Search): Found {
+export function findFeasibleNodes(search: Search): FeasibleNodes {
   const { known, nodes, cluster, stages } = search;
   const isWhole = nodes === cluster.nodes();
   const isLocal = stages.every(({ plugin }) => isCacheable(plugin));
@@ -42,7 +42,7 @@ export function findFeasibleNodes(search: Search): Found {
 function findWithCache(
   { pod, cluster: { nominations }, stages, nodes, start, enough }: Search,
   known: KnownNodes,
-): Found {
+): FeasibleNodes {
   const fitting: CandidateNode[] = [];
   const slots: number[] = [];
   const judge = (node: CandidateNode): Verdict | undefined =>
@@ -62,7 +62,7 @@ function findWithCache(
 function findWithFilters(
   { pod, cluster, stages, known, nodes, start, enough }: Search,
   isWhole: boolean,
-): Found {
+): FeasibleNodes {
   const { nominations } = cluster;
   const fitting: CandidateNode[] = [];
   const slots: number[] = [];

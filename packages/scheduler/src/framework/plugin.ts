@@ -40,7 +40,7 @@ export interface PodChange {
  */
 export type NodeFilter = (node: CandidateNode, change?: PodChange) => Refusal | undefined;
 
-export interface Signing {
+export interface PodSignature {
   /**
    * Returns everything that the plugin reads from a pod, as text (kube-scheduler's SignPlugin). A
    * verdict for one pod is then reused for all pods with the same signature. Default: the plugin is
@@ -54,7 +54,7 @@ export interface Signing {
   readonly isLocal?: boolean;
 }
 
-export interface FilterPlugin extends Signing {
+export interface FilterPlugin extends PodSignature {
   readonly name: string;
   /**
    * Events that may help a pod that this plugin has refused. The pod is not tried again for other
@@ -90,7 +90,7 @@ export interface NodeScorer {
   normalize?(scores: readonly number[]): readonly number[];
 }
 
-export interface ScorePlugin extends Signing {
+export interface ScorePlugin extends PodSignature {
   readonly name: string;
   readonly weight: number;
   /** Prepares the scoring of a pod. `fitting` contains the nodes that will be scored. */

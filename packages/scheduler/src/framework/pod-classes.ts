@@ -19,14 +19,14 @@ export interface PodClass extends PodGroup, PodIdentity {
 }
 
 /** Pods with the same affinity or anti-affinity terms. */
-export interface PodCircle extends PodGroup {
+export interface AffinityGroup extends PodGroup {
   readonly terms: AffinityTerms;
 }
 
 export class PodClasses {
   readonly #topology: Topology;
   readonly #classes = new Map<string, Groups<PodClass>>();
-  readonly #circles: Groups<PodCircle>;
+  readonly #circles: Groups<AffinityGroup>;
 
   constructor(topology: Topology) {
     this.#topology = topology;
@@ -41,7 +41,7 @@ export class PodClasses {
     return this.#classes.get(namespace)?.values() ?? [];
   }
 
-  circles(): Iterable<PodCircle> {
+  circles(): Iterable<AffinityGroup> {
     return this.#circles.values();
   }
 

@@ -15,7 +15,7 @@ import {
   type Refusal,
   type ScorePlugin,
 } from "../framework/plugin.js";
-import type { PodCircle, PodGroup } from "../framework/pod-classes.js";
+import type { AffinityGroup, PodGroup } from "../framework/pod-classes.js";
 import type { PodInfo } from "../framework/pod-info.js";
 
 /** This refusal is not resolvable, because evictions cannot add the missing pods. */
@@ -36,7 +36,7 @@ interface Neighbours {
   /** Existing pods, grouped by labels, for the terms of the new pod. Empty if it has no terms. */
   readonly classes: Iterable<PodGroup & PodIdentity>;
   /** Existing pods, grouped by their own terms. */
-  readonly circles: Iterable<PodCircle>;
+  readonly circles: Iterable<AffinityGroup>;
 }
 
 /** Counts of the existing pods that matter for the new pod, by domain. */

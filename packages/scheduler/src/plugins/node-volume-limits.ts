@@ -15,7 +15,7 @@ const FULL: Refusal = { reasons: ["node(s) exceed max volume count"], resolvable
  * The driver of each volume, by driver and volume handle. A volume that several pods share is
  * attached only once.
  */
-type Attached = ReadonlyMap<string, string>;
+type AttachedVolumes = ReadonlyMap<string, string>;
 
 export const nodeVolumeLimits: FilterPlugin = {
   name: "NodeVolumeLimits",
@@ -49,13 +49,13 @@ function limitsOf(node: CSINode | undefined): ReadonlyMap<string, number> {
   );
 }
 
-function countOf(volumes: Attached, driver: string): number {
+function countOf(volumes: AttachedVolumes, driver: string): number {
   let count = 0;
   for (const one of volumes.values()) if (one === driver) count++;
   return count;
 }
 
-function volumesOf(pod: Pod, storage: StorageView): Attached {
+function volumesOf(pod: Pod, storage: StorageView): AttachedVolumes {
   const found = new Map<string, string>();
   for (const claimName of volumeClaimNames(pod)) {
     const claim = storage.claim(pod.metadata.namespace, claimName);

@@ -19,7 +19,7 @@ const NEWER: ReadonlyMap<string, string> = new Map([
 ]);
 const LABELS = [...NEWER.keys(), ...NEWER.values()];
 
-interface Place {
+interface ZoneConstraint {
   readonly label: string;
   readonly values: ReadonlySet<string>;
 }
@@ -40,14 +40,14 @@ export const volumeZone: FilterPlugin = {
 /**
  * Zones and regions of a volume. A label can contain several zones, separated by two underscores.
  */
-function placesOf({ metadata }: PersistentVolume): readonly Place[] {
+function placesOf({ metadata }: PersistentVolume): readonly ZoneConstraint[] {
   return LABELS.flatMap((label) => {
     const value = metadata.labels?.[label];
     return value === undefined ? [] : [{ label, values: new Set(value.split("__")) }];
   });
 }
 
-function isWithin({ metadata }: Node, places: readonly Place[]): boolean {
+function isWithin({ metadata }: Node, places: readonly ZoneConstraint[]): boolean {
   const { labels = {} } = metadata;
   // Nodes without any zone label are accepted, because a cluster with a single zone needs no
   // labels.

@@ -5,9 +5,11 @@ import type { ClusterEvent } from "../framework/cluster-event.js";
 import { podKey } from "../framework/pod-info.js";
 import { podOf } from "../testing/cluster-objects.js";
 import { SchedulingQueue } from "./scheduling-queue.js";
-import type { Refuser } from "./unschedulable-pods.js";
+import type { RefusingPlugin } from "./unschedulable-pods.js";
 
-const refuser = (...helpedBy: ClusterEvent[]): readonly Refuser[] => [{ name: "Test", helpedBy }];
+const refuser = (...helpedBy: ClusterEvent[]): readonly RefusingPlugin[] => [
+  { name: "Test", helpedBy },
+];
 const NOTHING = refuser();
 const ROOM = refuser("pod-removed");
 

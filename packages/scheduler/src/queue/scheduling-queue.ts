@@ -22,19 +22,19 @@ import { backoffMs, type BackoffPolicy, type Clock, type Timer } from "@sagong/b
 import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js";
 import { podInfoOf, podKey, priorityOf } from "../framework/pod-info.js";
 import { KeyedHeap } from "./keyed-heap.js";
-import { type Refuser, UnschedulablePods } from "./unschedulable-pods.js";
+import { type RefusingPlugin, UnschedulablePods } from "./unschedulable-pods.js";
 
-export type Place = "gated" | "active" | "trying" | "backoff" | "failed" | "unschedulable";
+export type QueueState = "gated" | "active" | "trying" | "backoff" | "failed" | "unschedulable";
 
 const DEFAULT_BACKOFF: BackoffPolicy = { firstMs: 1_000, maxMs: 10_000 };
 const UNSCHEDULABLE_MAX_MS = 300_000;
 const FLUSH_MS = 30_000;
 
-const NO_NODE: Refuser = { name: "", helpedBy: ["node-added"], sign: () => "" };
+const NO_NODE: RefusingPlugin = { name: "", helpedBy: ["node-added"], sign: () => "" };
 
 interface Entry {
   pod: Pod;
-  place: Place;
+  place: QueueState;
   /** Number of tries that ended without a node. */
   attempts: number;
   /** Time at which the pod was added, or its last gate was removed. */
@@ -86,11 +86,11 @@ export class SchedulingQueue {
     return this.#entries.size;
   }
 
-  countOf(place: Place): number {
+  countOf(place: QueueState): number {
     return [...this.#entries.values()].filter((entry) => entry.place === place).length;
   }
 
-  placeOf(key: string): Place | undefined {
+  placeOf(key: string): QueueState | undefined {
     return this.#entries.get(key)?.place;
   }
 
@@ -153,7 +153,7 @@ export class SchedulingQueue {
    * Returns a pod that fits on no node. `refusers` know which events may help it. An empty list
    * means that there are no nodes.
    */
-  addUnschedulable(key: string, refusers: readonly Refuser[]): void {
+  addUnschedulable(key: string, refusers: readonly RefusingPlugin[]): void {
     const entry = this.#endAttempt(key);
     if (!entry) return;
     const all = refusers.length > 0 ? refusers : [NO_NODE];

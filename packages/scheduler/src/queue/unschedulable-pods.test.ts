@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { ClusterChange } from "../framework/cluster-event.js";
 import { DEFAULT_PLUGINS } from "../plugins/default-plugins.js";
 import { nodeInfoOf, nodeOf, podInfo, podOf, type PodParts } from "../testing/cluster-objects.js";
-import { type Refuser, UnschedulablePods } from "./unschedulable-pods.js";
+import { type RefusingPlugin, UnschedulablePods } from "./unschedulable-pods.js";
 
 const HOST = "kubernetes.io/hostname";
 const web = { app: "web" };
@@ -154,7 +154,7 @@ describe("UnschedulablePods", () => {
 
   it("checks once for a thousand similar pods, and not at all for unrelated events", () => {
     let asked = 0;
-    const refuser: Refuser = {
+    const refuser: RefusingPlugin = {
       name: "Test",
       helpedBy: ["pod-removed"],
       sign: () => "",
@@ -173,7 +173,7 @@ describe("UnschedulablePods", () => {
 
   it("returns all similar pods, except those that were deleted", () => {
     const waiting = new UnschedulablePods();
-    const refuser: Refuser = { name: "Test", helpedBy: ["node-added"], sign: () => "" };
+    const refuser: RefusingPlugin = { name: "Test", helpedBy: ["node-added"], sign: () => "" };
     for (const name of ["a", "b", "c"]) waiting.add(podInfo(podOf(name)), [refuser]);
     waiting.delete("uid-of-b");
     expect(waiting.helpedBy({ event: "node-added" })).toEqual(["uid-of-a", "uid-of-c"]);

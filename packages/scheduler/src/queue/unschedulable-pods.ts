@@ -7,7 +7,7 @@ import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js"
 import { type PodInfo, priorityOf } from "../framework/pod-info.js";
 
 /** A plugin that has refused a pod and knows which events may help it. */
-export interface Refuser {
+export interface RefusingPlugin {
   readonly name: string;
   readonly helpedBy: readonly ClusterEvent[];
   /**
@@ -23,7 +23,7 @@ interface Group {
   readonly key: string;
   /** One pod of the group, which represents all of them. */
   readonly sample: PodInfo;
-  readonly refusers: readonly Refuser[];
+  readonly refusers: readonly RefusingPlugin[];
   readonly pods: Set<string>;
 }
 
@@ -36,7 +36,7 @@ export class UnschedulablePods {
     return this.#byPod.keys();
   }
 
-  add(pod: PodInfo, refusers: readonly Refuser[]): void {
+  add(pod: PodInfo, refusers: readonly RefusingPlugin[]): void {
     this.delete(pod.key);
     const key = groupKey(pod, refusers);
     const group = this.#groups.get(key) ?? this.#createGroup({ key, sample: pod, refusers });
@@ -78,7 +78,11 @@ export class UnschedulablePods {
   }
 }
 
-function mayHelp(refusers: readonly Refuser[], pod: PodInfo, change: ClusterChange): boolean {
+function mayHelp(
+  refusers: readonly RefusingPlugin[],
+  pod: PodInfo,
+  change: ClusterChange,
+): boolean {
   return refusers.some(
     ({ helpedBy, helps }) => helpedBy.includes(change.event) && (!helps || helps(pod, change)),
   );
@@ -88,7 +92,7 @@ function eventsOf({ refusers }: Group): ReadonlySet<ClusterEvent> {
   return new Set(refusers.flatMap(({ helpedBy }) => helpedBy));
 }
 
-function groupKey(pod: PodInfo, refusers: readonly Refuser[]): string {
+function groupKey(pod: PodInfo, refusers: readonly RefusingPlugin[]): string {
   const signs = refusers.map(({ name, sign }) => `${name} ${sign?.(pod) ?? pod.key}`);
   // The priority is part of the key, because it decides which pods can be evicted and which
   // nominations have precedence.

@@ -68,7 +68,7 @@ class Loop {
   #underWay = 0;
   #beganAt = 0;
   #endsAt = Infinity;
-  #chance = new Chance();
+  #chance = new Xorshift();
   #kinds;
   /** @type {(value: void) => void} */
   #done = () => {};
@@ -249,7 +249,7 @@ function requestsOf({ mix, keys, valueBytes }) {
 /**
  * A pseudo-random sequence (32-bit xorshift) that is the same in each run and for both products.
  */
-export class Chance {
+export class Xorshift {
   #state = 0x9e3779b9;
 
   /** @param {number} limit */

@@ -1,7 +1,7 @@
 /** Random choice of the members that a fault strikes. */
 import { type Random, randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
-import type { Scene } from "./fault.js";
+import type { FaultContext } from "./fault.js";
 
 export function pick<T>(random: Random, items: readonly T[]): T {
   const item = items[randomBelow(random, items.length)];
@@ -19,11 +19,11 @@ export function shuffle<T>(random: Random, items: readonly T[]): T[] {
   });
 }
 
-export function pickMember({ cluster, random }: Scene): ChaosMember {
+export function pickMember({ cluster, random }: FaultContext): ChaosMember {
   return pick(random, cluster.members);
 }
 
-export async function pickFollower({ cluster, random }: Scene): Promise<ChaosMember> {
+export async function pickFollower({ cluster, random }: FaultContext): Promise<ChaosMember> {
   const leader = await cluster.leader();
   return pick(
     random,
@@ -32,7 +32,10 @@ export async function pickFollower({ cluster, random }: Scene): Promise<ChaosMem
 }
 
 /** The smallest possible majority, including the leader. */
-export async function pickMajority({ cluster, random }: Scene): Promise<readonly ChaosMember[]> {
+export async function pickMajority({
+  cluster,
+  random,
+}: FaultContext): Promise<readonly ChaosMember[]> {
   const leader = await cluster.leader();
   const others = cluster.members.filter((member) => member !== leader);
   return [leader, ...shuffle(random, others)].slice(0, cluster.majority);

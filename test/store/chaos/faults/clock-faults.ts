@@ -6,7 +6,7 @@
 import { randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
 import { pickMember } from "./choices.js";
-import type { ChaosFault, Scene } from "./fault.js";
+import type { ChaosFault, FaultContext } from "./fault.js";
 
 const NS_PER_MS = 1_000_000;
 const SECOND_MS = 1000;
@@ -31,17 +31,17 @@ export const CLOCK_FAULTS: readonly ChaosFault[] = [
 ];
 
 /** A difference of seconds, or of a year. */
-function farOff({ random }: Scene): number {
+function farOff({ random }: FaultContext): number {
   return randomBelow(random, 2) === 0 ? randomBelow(random, 30 * SECOND_MS) : 365 * DAY_MS;
 }
 
-async function jumpClock(scene: Scene, member: ChaosMember, byMs: number): Promise<void> {
+async function jumpClock(scene: FaultContext, member: ChaosMember, byMs: number): Promise<void> {
   scene.note(`its wall clock jumps by ${byMs} ms, and back`, member);
   setClock(member, byMs);
   await scene.hold(...WRONG_MS);
 }
 
-async function skewClocks(scene: Scene): Promise<void> {
+async function skewClocks(scene: FaultContext): Promise<void> {
   for (const member of scene.cluster.members) {
     const byMs = randomBelow(scene.random, 120 * SECOND_MS) - 60 * SECOND_MS;
     scene.note(`its wall clock is ${byMs} ms off`, member);
@@ -50,7 +50,7 @@ async function skewClocks(scene: Scene): Promise<void> {
   await scene.hold(...WRONG_MS);
 }
 
-async function strobeClock(scene: Scene): Promise<void> {
+async function strobeClock(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   scene.note("its wall clock jumps back and forth by up to 100 s", member);
   for (let i = 0; i < STROBES; i++) {
@@ -59,7 +59,7 @@ async function strobeClock(scene: Scene): Promise<void> {
   }
 }
 
-async function driftClock(scene: Scene): Promise<void> {
+async function driftClock(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   const perStepMs = randomBelow(scene.random, 2) === 0 ? 200 : -40;
   scene.note(`its wall clock gains ${perStepMs} ms in each 50`, member);

@@ -9,7 +9,7 @@ import { errorText, randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
 import { EIO, type Switch } from "../surroundings/surroundings.js";
 import { pickMajority, pickFollower, pickMember } from "./choices.js";
-import type { ChaosFault, Scene } from "./fault.js";
+import type { ChaosFault, FaultContext } from "./fault.js";
 
 const BAD_MS = [1_500, 4_000] as const;
 const US_PER_MS = 1000;
@@ -77,7 +77,7 @@ export const DISK_FAULTS: readonly ChaosFault[] = [
   { group: "disk-lies", name: "lying-sync-everywhere", isFatal: true, strike: fakeSyncEverywhere },
 ];
 
-async function fill(scene: Scene, member: ChaosMember): Promise<void> {
+async function fill(scene: FaultContext, member: ChaosMember): Promise<void> {
   const leftBytes = randomBelow(scene.random, LEFT_BYTES_MAX);
   scene.note(`its disk is full but for ${leftBytes} bytes`, member);
   member.suffer("its disk is full");
@@ -85,7 +85,7 @@ async function fill(scene: Scene, member: ChaosMember): Promise<void> {
   await scene.hold(...BAD_MS);
 }
 
-async function fail(scene: Scene, member: ChaosMember, what: Switch): Promise<void> {
+async function fail(scene: FaultContext, member: ChaosMember, what: Switch): Promise<void> {
   const { surroundings } = member;
   const before = surroundings.count("failures");
   scene.note(`EIO: ${what}`, member);
@@ -96,12 +96,12 @@ async function fail(scene: Scene, member: ChaosMember, what: Switch): Promise<vo
 }
 
 /** The kernel drops data that it could not write, so the data is lost when the member ends. */
-async function failSync(scene: Scene, member: ChaosMember): Promise<void> {
+async function failSync(scene: FaultContext, member: ChaosMember): Promise<void> {
   await fail(scene, member, "syncErrno");
   await losePower(scene, [member]);
 }
 
-async function slowDownDisk(scene: Scene): Promise<void> {
+async function slowDownDisk(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   const delayMs = 5 + randomBelow(scene.random, 150);
   scene.note(`each sync takes ${delayMs} ms`, member);
@@ -109,14 +109,14 @@ async function slowDownDisk(scene: Scene): Promise<void> {
   await scene.hold(...BAD_MS);
 }
 
-async function syncStall(scene: Scene): Promise<void> {
+async function syncStall(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   scene.note("syncs do not return", member);
   member.surroundings.set("syncDelayUs", 60_000 * US_PER_MS);
   await scene.hold(2_000, 6_000);
 }
 
-async function losePower(scene: Scene, members: readonly ChaosMember[]): Promise<void> {
+async function losePower(scene: FaultContext, members: readonly ChaosMember[]): Promise<void> {
   await Promise.all(members.map((member) => member.kill()));
   for (const member of members) {
     const { files, writes } = await member.losePower(scene.random);
@@ -131,7 +131,7 @@ async function losePower(scene: Scene, members: readonly ChaosMember[]): Promise
  * the acknowledged data. Together with another fault the only copy could be lost, and that would be
  * correct.
  */
-async function fakeSyncOnFollower(scene: Scene): Promise<void> {
+async function fakeSyncOnFollower(scene: FaultContext): Promise<void> {
   const member = await pickFollower(scene);
   member.surroundings.set("isLying", 1);
   scene.note("its syncs do nothing and say that they did", member);
@@ -153,7 +153,7 @@ async function fakeSyncOnFollower(scene: Scene): Promise<void> {
 }
 
 /** One follower restarts without its data, while all other members are healthy. */
-async function deletedDataDir(scene: Scene): Promise<void> {
+async function deletedDataDir(scene: FaultContext): Promise<void> {
   const member = await pickFollower(scene);
   scene.note("kill -9, and its data directory is deleted", member);
   await member.kill();
@@ -169,7 +169,7 @@ async function deletedDataDir(scene: Scene): Promise<void> {
  * and no file names, its own member detects the damage and refuses to start, so no client gets a
  * wrong answer. `lying-sync` does this to one member.)
  */
-async function fakeSyncEverywhere(scene: Scene): Promise<void> {
+async function fakeSyncEverywhere(scene: FaultContext): Promise<void> {
   const { members } = scene.cluster;
   await Promise.all(members.map((member) => member.pauseWhole()));
   for (const member of members) {

@@ -28,7 +28,7 @@ export interface ChaosFault {
    * Runs the fault from its beginning to its end. Anything that it leaves broken (stopped
    * processes, cut links) is healed directly afterwards.
    */
-  strike(scene: Scene): Promise<void>;
+  strike(scene: FaultContext): Promise<void>;
 }
 
 /** Groups of the fault matrix that apply to real processes, and the faults that measure progress. */
@@ -43,7 +43,7 @@ export type FaultGroup =
   | "service"
   | "versions";
 
-export interface Scene {
+export interface FaultContext {
   readonly cluster: ChaosCluster;
   readonly clients: TrafficSurges;
   readonly random: Random;

@@ -8,11 +8,11 @@
  */
 import { randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
-import { CLIENTS, type Place } from "../network.js";
+import { CLIENTS, type LinkEnd } from "../network.js";
 import { pickFollower, pickMember, shuffle } from "./choices.js";
-import type { ChaosFault, Scene } from "./fault.js";
+import type { ChaosFault, FaultContext } from "./fault.js";
 
-type Link = readonly [from: Place, to: Place];
+type Link = readonly [from: LinkEnd, to: LinkEnd];
 
 const CUT_MS = [1_500, 5_000] as const;
 const FLAPS = 8;
@@ -34,7 +34,7 @@ export const NETWORK_FAULTS: readonly ChaosFault[] = [
 ];
 
 /** Cuts a minority off from all other members. */
-async function symmetricCut(scene: Scene): Promise<void> {
+async function symmetricCut(scene: FaultContext): Promise<void> {
   const { cluster, random } = scene;
   const order = shuffle(random, cluster.members);
   const size = 1 + randomBelow(random, cluster.members.length - cluster.majority);
@@ -43,7 +43,7 @@ async function symmetricCut(scene: Scene): Promise<void> {
 }
 
 /** One member can only send or only receive. */
-async function asymmetricCut(scene: Scene): Promise<void> {
+async function asymmetricCut(scene: FaultContext): Promise<void> {
   const { cluster, random } = scene;
   const member = randomBelow(random, 2) === 0 ? await cluster.leader() : pickMember(scene);
   const links = linksBetween([member], othersOf(scene, member));
@@ -51,7 +51,7 @@ async function asymmetricCut(scene: Scene): Promise<void> {
 }
 
 /** Cuts the link between two members. The members between them see both. */
-async function partialCut(scene: Scene): Promise<void> {
+async function partialCut(scene: FaultContext): Promise<void> {
   const leader = await scene.cluster.leader();
   await cutFor(
     scene,
@@ -68,7 +68,7 @@ async function partialCut(scene: Scene): Promise<void> {
  * Each member sees a majority, but no two see the same one: each loses the two members across the
  * ring.
  */
-async function majoritiesRing(scene: Scene): Promise<void> {
+async function majoritiesRing(scene: FaultContext): Promise<void> {
   const ring = shuffle(scene.random, scene.cluster.members);
   const links = ring.flatMap((member, i) =>
     ring
@@ -81,7 +81,7 @@ async function majoritiesRing(scene: Scene): Promise<void> {
   await cutFor(scene, links);
 }
 
-async function flapLinks(scene: Scene): Promise<void> {
+async function flapLinks(scene: FaultContext): Promise<void> {
   const { cluster } = scene;
   const member = pickMember(scene);
   const links = bothWays(linksBetween([member], othersOf(scene, member)));
@@ -95,17 +95,17 @@ async function flapLinks(scene: Scene): Promise<void> {
 }
 
 /** Cuts the leader off from the other members. Clients still reach it. */
-async function isolateLeader(scene: Scene): Promise<void> {
+async function isolateLeader(scene: FaultContext): Promise<void> {
   const leader = await scene.cluster.leader();
   await cutFor(scene, bothWays(linksBetween([leader], othersOf(scene, leader))));
 }
 
-async function clientSideCut(scene: Scene): Promise<void> {
+async function clientSideCut(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   await cutFor(scene, bothWays([[CLIENTS, member.name]]));
 }
 
-async function dropPackets(scene: Scene): Promise<void> {
+async function dropPackets(scene: FaultContext): Promise<void> {
   const { cluster, random } = scene;
   const share = (5 + randomBelow(random, 30)) / 100;
   const links = linksOfAll(cluster.members);
@@ -115,7 +115,7 @@ async function dropPackets(scene: Scene): Promise<void> {
   cluster.network.restoreLinks(links);
 }
 
-async function delay(scene: Scene): Promise<void> {
+async function delay(scene: FaultContext): Promise<void> {
   const { cluster, random } = scene;
   for (const [from, to] of linksOfAll(cluster.members)) {
     cluster.proxy.setLink(from, to, { delayMs: randomBelow(random, 300) });
@@ -125,7 +125,7 @@ async function delay(scene: Scene): Promise<void> {
   cluster.proxy.heal();
 }
 
-async function slowDownLink(scene: Scene): Promise<void> {
+async function slowDownLink(scene: FaultContext): Promise<void> {
   const { cluster, random } = scene;
   const member = pickMember(scene);
   const bytesPerSecond = 2_000 + randomBelow(random, 30_000);
@@ -138,7 +138,7 @@ async function slowDownLink(scene: Scene): Promise<void> {
 }
 
 /** Packets are acknowledged but no data arrives, so TCP does not consider the connection dead. */
-async function stall(scene: Scene): Promise<void> {
+async function stall(scene: FaultContext): Promise<void> {
   const { cluster } = scene;
   const member = pickMember(scene);
   scene.note("its connections stall", member);
@@ -149,7 +149,7 @@ async function stall(scene: Scene): Promise<void> {
   cluster.proxy.heal();
 }
 
-async function reset(scene: Scene): Promise<void> {
+async function reset(scene: FaultContext): Promise<void> {
   const { cluster } = scene;
   const member = pickMember(scene);
   for (let i = 0; i < FLAPS; i++) {
@@ -161,7 +161,7 @@ async function reset(scene: Scene): Promise<void> {
   }
 }
 
-async function halfOpen(scene: Scene): Promise<void> {
+async function halfOpen(scene: FaultContext): Promise<void> {
   const { cluster } = scene;
   const member = pickMember(scene);
   for (const other of othersOf(scene, member)) cluster.proxy.halfOpen(member.name, other.name);
@@ -169,14 +169,14 @@ async function halfOpen(scene: Scene): Promise<void> {
   await scene.hold(...CUT_MS);
 }
 
-async function cutFor(scene: Scene, links: readonly Link[]): Promise<void> {
+async function cutFor(scene: FaultContext, links: readonly Link[]): Promise<void> {
   scene.note(`cut: ${describe(links)}`);
   scene.cluster.network.cut(links);
   await scene.hold(...CUT_MS);
   scene.cluster.network.restoreLinks(links);
 }
 
-function othersOf({ cluster }: Scene, member: ChaosMember): readonly ChaosMember[] {
+function othersOf({ cluster }: FaultContext, member: ChaosMember): readonly ChaosMember[] {
   return cluster.members.filter((other) => other !== member);
 }
 

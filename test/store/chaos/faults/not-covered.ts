@@ -1,13 +1,13 @@
 /** Faults of the fault matrix that runs with real processes do not cover, with the reason. */
 import type { FaultGroup } from "./fault.js";
 
-export interface NotCovered {
+export interface UncoveredFault {
   readonly group: FaultGroup | "membership" | "snapshot";
   readonly what: string;
   readonly reason: string;
 }
 
-export const NOT_COVERED: readonly NotCovered[] = [
+export const NOT_COVERED: readonly UncoveredFault[] = [
   {
     group: "process",
     what: "event loop block, blocked log sink",

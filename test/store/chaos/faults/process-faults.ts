@@ -2,7 +2,7 @@
 import { randomBelow } from "@sagong/base";
 import type { ChaosMember } from "../member.js";
 import { pickMajority, pickFollower, pickMember, pick, shuffle } from "./choices.js";
-import type { ChaosFault, Scene } from "./fault.js";
+import type { ChaosFault, FaultContext } from "./fault.js";
 
 /** More than twice the usual election timeout, so that a paused leader has been replaced. */
 const LONG_PAUSE_MS = [2_500, 5_000] as const;
@@ -55,7 +55,7 @@ export const PROCESS_FAULTS: readonly ChaosFault[] = [
   { group: "process", name: "memory-pressure", needsMemoryLimits: true, strike: limitMemory },
 ];
 
-async function kill(scene: Scene, members: readonly ChaosMember[]): Promise<void> {
+async function kill(scene: FaultContext, members: readonly ChaosMember[]): Promise<void> {
   for (const member of members) scene.note("kill -9", member);
   await Promise.all(members.map((member) => member.kill()));
   await scene.hold(100, 2_500);
@@ -63,7 +63,7 @@ async function kill(scene: Scene, members: readonly ChaosMember[]): Promise<void
 }
 
 /** Kills a member repeatedly at random moments of its start. */
-async function restartStorm(scene: Scene): Promise<void> {
+async function restartStorm(scene: FaultContext): Promise<void> {
   const members = shuffle(scene.random, scene.cluster.members);
   for (let i = 0; i < STORM_STARTS; i++) {
     const member = pick(scene.random, members);
@@ -75,7 +75,7 @@ async function restartStorm(scene: Scene): Promise<void> {
 }
 
 async function pause(
-  scene: Scene,
+  scene: FaultContext,
   member: ChaosMember,
   [leastMs, mostMs]: readonly [number, number],
 ): Promise<void> {
@@ -86,7 +86,7 @@ async function pause(
   member.resume();
 }
 
-async function throttle(scene: Scene): Promise<void> {
+async function throttle(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   scene.note(`runs ${THROTTLE.periodMs - THROTTLE.stoppedMs} of ${THROTTLE.periodMs} ms`, member);
   for (let i = 0; i < THROTTLE.rounds; i++) {
@@ -105,7 +105,7 @@ async function throttle(scene: Scene): Promise<void> {
  * pages that it can read again (the program's own code), and kills the process if that is not
  * enough.
  */
-async function limitMemory(scene: Scene): Promise<void> {
+async function limitMemory(scene: FaultContext): Promise<void> {
   const member = pickMember(scene);
   const moreKib = randomBelow(scene.random, MORE_KIB_MAX);
   scene.note(`gets ${moreKib} KiB more memory, and no more`, member);

@@ -1,10 +1,10 @@
 /**
  * Faults of the leader alone. The other members are a healthy majority, so they must acknowledge
- * writes while the fault lasts (`Scene.othersWrite`).
+ * writes while the fault lasts (`FaultContext.othersWrite`).
  */
 import { until } from "../../../support/until.js";
 import type { ChaosMember } from "../member.js";
-import type { ChaosFault, Scene } from "./fault.js";
+import type { ChaosFault, FaultContext } from "./fault.js";
 
 /** Longer than any run waits. */
 const HANG_US = 3_600_000_000;
@@ -41,7 +41,7 @@ export const PROGRESS_FAULTS: readonly ChaosFault[] = [
 
 function ofLeader(
   name: string,
-  strike: (scene: Scene, leader: ChaosMember) => Promise<void>,
+  strike: (scene: FaultContext, leader: ChaosMember) => Promise<void>,
 ): ChaosFault {
   return {
     group: "progress",
@@ -55,7 +55,7 @@ function ofLeader(
   };
 }
 
-function othersOf({ cluster }: Scene, member: ChaosMember): readonly string[] {
+function othersOf({ cluster }: FaultContext, member: ChaosMember): readonly string[] {
   return cluster.members.filter((other) => other !== member).map(({ name }) => name);
 }
 

@@ -2,7 +2,7 @@
 import { errorText } from "@sagong/base";
 import type { Flags } from "../../../support/store-process.js";
 import { pick, shuffle } from "./choices.js";
-import type { ChaosFault, Scene } from "./fault.js";
+import type { ChaosFault, FaultContext } from "./fault.js";
 
 /** Flags that may differ between the members of a cluster. */
 const CHANGES: readonly Flags[] = [
@@ -28,7 +28,7 @@ export const VERSION_FAULTS: readonly ChaosFault[] = [
  * again. Together with another fault a member may not serve in time. The heal then shows whether
  * something is wrong.
  */
-async function rollingRestart(scene: Scene): Promise<void> {
+async function rollingRestart(scene: FaultContext): Promise<void> {
   const change = pick(scene.random, CHANGES);
   const words = Object.entries(change).map(([flag, value]) => `--${flag}=${value}`);
   for (const member of shuffle(scene.random, scene.cluster.members)) {

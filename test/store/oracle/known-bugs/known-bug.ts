@@ -2,7 +2,7 @@
 import type { AlarmHistory } from "../alarm-history.js";
 import type { RequestStep } from "../step.js";
 
-export interface Answered {
+export interface AnsweredStep {
   /** The step that was answered; undefined for the events of watches and for whole states. */
   readonly step: RequestStep | undefined;
   readonly ours: unknown;
@@ -19,7 +19,7 @@ export interface KnownBug {
   readonly goneIn: number;
   /** Whether the servers may have different states afterwards. Default: only the answers differ. */
   readonly endsProgram?: true;
-  readonly isMet: (answered: Answered) => boolean;
+  readonly isMet: (answered: AnsweredStep) => boolean;
 }
 
 export const DENIED = "7 etcdserver: permission denied";

@@ -16,7 +16,7 @@ import type { MethodDescriptor } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
 import { AlarmHistory } from "../alarm-history.js";
 import { type Contest, contestStep } from "../contest.js";
-import type { Answered } from "./known-bug.js";
+import type { AnsweredStep } from "./known-bug.js";
 import { knownBugOf } from "./known-bugs.js";
 import { observeStep } from "../observe.js";
 import { callStep } from "../step.js";
@@ -117,7 +117,7 @@ describe("a learner whose URLs are updated", () => {
   });
 });
 
-type Answers = Pick<Answered, "ours" | "theirs">;
+type Answers = Pick<AnsweredStep, "ours" | "theirs">;
 
 describe("a client that waits for a lock or an election", () => {
   const contest: Contest = { service: "election", first: 1n, second: 2n, ending: "second ends" };

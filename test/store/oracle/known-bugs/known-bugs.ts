@@ -9,7 +9,7 @@ import { KEY_BUGS } from "./key-bugs.js";
 import { MAINTENANCE_BUGS } from "./maintenance-bugs.js";
 import { MEMBER_BUGS } from "./member-bugs.js";
 import { WATCH_BUGS } from "./watch-bugs.js";
-import type { Answered, KnownBug } from "./known-bug.js";
+import type { AnsweredStep, KnownBug } from "./known-bug.js";
 
 /** The first bug that fits is counted. */
 const KNOWN_BUGS: readonly KnownBug[] = [
@@ -22,7 +22,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
 ];
 
 /** `minor` is the original's minor release, for example 4 for 3.4.23. */
-export function knownBugOf(minor: number, answered: Answered): string | undefined {
+export function knownBugOf(minor: number, answered: AnsweredStep): string | undefined {
   return KNOWN_BUGS.find((bug) => minor < bug.goneIn && bug.isMet(answered))?.name;
 }
 

@@ -1,23 +1,23 @@
 /** The syntax tree of an expression. Macros are already expanded: `all()` and `map()` have become folds. */
 import type { Value } from "./values.js";
 
-interface Place {
+interface SourcePosition {
   /** Offset in the text, for messages. */
   readonly at: number;
 }
 
-export interface Literal extends Place {
+export interface Literal extends SourcePosition {
   readonly kind: "literal";
   readonly value: Value;
 }
 
-export interface Ident extends Place {
+export interface Ident extends SourcePosition {
   readonly kind: "ident";
   /** Begins with a dot if the name is absolute, that is, looked up outside of the container. */
   readonly name: string;
 }
 
-export interface Select extends Place {
+export interface Select extends SourcePosition {
   readonly kind: "select";
   readonly operand: Expr;
   readonly field: string;
@@ -25,7 +25,7 @@ export interface Select extends Place {
   readonly isTest: boolean;
 }
 
-export interface Call extends Place {
+export interface Call extends SourcePosition {
   readonly kind: "call";
   /** Operators have special names, for example `_+_`. */
   readonly name: string;
@@ -33,7 +33,7 @@ export interface Call extends Place {
   readonly args: readonly Expr[];
 }
 
-export interface ListExpr extends Place {
+export interface ListExpr extends SourcePosition {
   readonly kind: "list";
   readonly items: readonly Item[];
 }
@@ -44,22 +44,22 @@ export interface Item {
   readonly isOptional: boolean;
 }
 
-export interface MapExpr extends Place {
+export interface MapExpr extends SourcePosition {
   readonly kind: "map";
   readonly entries: readonly Entry[];
 }
 
-export interface Entry extends Item, Place {
+export interface Entry extends Item, SourcePosition {
   readonly key: Expr;
 }
 
-export interface StructExpr extends Place {
+export interface StructExpr extends SourcePosition {
   readonly kind: "struct";
   readonly type: string;
   readonly fields: readonly StructField[];
 }
 
-export interface StructField extends Item, Place {
+export interface StructField extends Item, SourcePosition {
   readonly name: string;
 }
 
@@ -67,7 +67,7 @@ export interface StructField extends Item, Place {
  * A loop over `range` with an accumulator. `step` gives its next value; the loop ends when
  * `condition` is false.
  */
-export interface Fold extends Place {
+export interface Fold extends SourcePosition {
   readonly kind: "fold";
   readonly range: Expr;
   /**

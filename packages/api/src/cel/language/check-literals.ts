@@ -3,7 +3,7 @@
  * that an invalid one is reported at once.
  */
 import type { Expr } from "./ast.js";
-import type { Checked } from "./checker.js";
+import type { CheckedExpression } from "./checker.js";
 import type { Overload } from "./functions.js";
 import type { SourceError } from "./source-error.js";
 import { CelError, type Value } from "./values.js";
@@ -20,7 +20,7 @@ const READ: ReadonlyMap<string, readonly Value[]> = new Map([
   ["findAll", [""]],
 ]);
 
-export function checkLiterals({ references }: Checked): readonly SourceError[] {
+export function checkLiterals({ references }: CheckedExpression): readonly SourceError[] {
   const errors: SourceError[] = [];
   for (const [expr, reference] of references) {
     if (expr.kind !== "call" || reference.kind !== "function") continue;

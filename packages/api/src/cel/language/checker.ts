@@ -36,7 +36,7 @@ export type Reference =
     }
   | { readonly kind: "struct"; readonly name: string };
 
-export interface Checked {
+export interface CheckedExpression {
   readonly expr: Expr;
   readonly type: CelType;
   readonly types: ReadonlyMap<Expr, CelType>;
@@ -44,7 +44,7 @@ export interface Checked {
   readonly errors: readonly SourceError[];
 }
 
-export function check(expr: Expr, environment: Environment): Checked {
+export function check(expr: Expr, environment: Environment): CheckedExpression {
   const checker = new Checker(environment);
   checker.check(expr);
   const types = new Map(

@@ -1,5 +1,5 @@
 /** Compiles the text of an expression to a program: parse, check, plan. */
-import { check, type Checked } from "./checker.js";
+import { check, type CheckedExpression } from "./checker.js";
 import type { Environment } from "./environment.js";
 import { checkLiterals } from "./check-literals.js";
 import { spendOnItems } from "./nested-cost.js";
@@ -10,7 +10,7 @@ import { errorsText, ExpressionSyntaxError } from "./source-error.js";
 import type { Value } from "./values.js";
 
 export interface Program {
-  readonly checked: Checked;
+  readonly checked: CheckedExpression;
   /** Throws `CostExceeded` if the cost exceeds `maxCost`. */
   evaluate(inputs: Inputs, maxCost?: number): Result;
 }
@@ -27,7 +27,7 @@ export type Compilation =
   | { readonly error: string };
 
 export function compile(source: string, environment: Environment): Compilation {
-  let checked: Checked;
+  let checked: CheckedExpression;
   try {
     checked = check(parse(source, environment.macros), environment);
   } catch (error) {
@@ -40,7 +40,7 @@ export function compile(source: string, environment: Environment): Compilation {
 }
 
 /** Plans a checked expression. Also works if the types are wrong: the error then appears at run time. */
-export function programOf(checked: Checked, environment: Environment): Program {
+export function programOf(checked: CheckedExpression, environment: Environment): Program {
   const step = plan(checked, environment.types);
   return {
     checked,

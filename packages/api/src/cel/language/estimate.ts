@@ -4,7 +4,7 @@
  * cost when they write the policy, not when it runs.
  */
 import type { Call, Expr, Fold, Select } from "./ast.js";
-import type { Checked } from "./checker.js";
+import type { CheckedExpression } from "./checker.js";
 import type { Environment, Shape } from "./environment.js";
 import type { Extent } from "./functions.js";
 import { STEP_COSTS } from "./plan.js";
@@ -15,23 +15,23 @@ import { isList, type Value } from "./values.js";
 export const MAX_COST: number = 2 ** 64;
 
 /** Facts about a value before the expression runs. */
-interface Known {
+interface StaticFacts {
   /** Maximum size. Undefined if only the type is known. */
   readonly size?: number | undefined;
   readonly least?: number | undefined;
   readonly amount?: number | undefined;
   readonly shape?: Shape | undefined;
   /** Facts about the items of a list, or about the values of a map. */
-  readonly items?: Known | undefined;
-  readonly keys?: Known | undefined;
+  readonly items?: StaticFacts | undefined;
+  readonly keys?: StaticFacts | undefined;
 }
 
 interface Estimate {
   readonly cost: number;
-  readonly known: Known;
+  readonly known: StaticFacts;
 }
 
-const NOTHING: Known = {};
+const NOTHING: StaticFacts = {};
 const SCALARS = new Set(["bool", "double", "duration", "int", "opaque", "timestamp", "uint"]);
 
 export interface EstimateOptions {
@@ -46,23 +46,23 @@ export interface EstimateOptions {
 
 /** Estimates the maximum cost. */
 export function estimateCost(
-  checked: Checked,
+  checked: CheckedExpression,
   environment: Environment,
   options: EstimateOptions = {},
 ): number {
   return new Estimator(checked, environment, options).estimate(checked.expr, new Map()).cost;
 }
 
-type Scope = ReadonlyMap<string, Known>;
+type Scope = ReadonlyMap<string, StaticFacts>;
 
 class Estimator {
-  readonly #checked: Checked;
+  readonly #checked: CheckedExpression;
   readonly #environment: Environment;
   readonly #unknownSize: number;
   readonly #computed: Shape | undefined;
 
   constructor(
-    checked: Checked,
+    checked: CheckedExpression,
     environment: Environment,
     { unknownSize = MAX_COST, computed }: EstimateOptions,
   ) {
@@ -205,7 +205,7 @@ class Estimator {
     return { cost, known: gathers ? { size, items: step.known.items } : start.known };
   }
 
-  #extent(known: Known, expr: Expr | undefined): Extent {
+  #extent(known: StaticFacts, expr: Expr | undefined): Extent {
     const type = expr && this.#checked.types.get(expr);
     const size = this.#size(known, type);
     const inner = type?.kind === "list" ? type.params[0] : undefined;
@@ -218,26 +218,30 @@ class Estimator {
     };
   }
 
-  #field({ shape, items }: Known, name: string): Known {
+  #field({ shape, items }: StaticFacts, name: string): StaticFacts {
     return this.#part(shape, shape?.field(name) ?? shape?.items, items);
   }
 
-  #items({ shape, items }: Known): Known {
+  #items({ shape, items }: StaticFacts): StaticFacts {
     return this.#part(shape, shape?.items, items);
   }
 
-  #keys({ shape, keys }: Known): Known {
+  #keys({ shape, keys }: StaticFacts): StaticFacts {
     return this.#part(shape, shape?.keys, keys);
   }
 
-  #part(whole: Shape | undefined, declared: Shape | undefined, known: Known = NOTHING): Known {
+  #part(
+    whole: Shape | undefined,
+    declared: Shape | undefined,
+    known: StaticFacts = NOTHING,
+  ): StaticFacts {
     if (declared) return { shape: declared };
     const computed = whole ? undefined : this.#computed;
     const size = known.size ?? known.shape?.maxSize ?? Infinity;
     return computed && computed.maxSize < size ? { shape: computed } : known;
   }
 
-  #size({ size, shape }: Known, type: CelType | undefined): number {
+  #size({ size, shape }: StaticFacts, type: CelType | undefined): number {
     if (size !== undefined) return size;
     if (shape) return shape.maxSize;
     const inside = type && (insideOptional(type) ?? type);
@@ -245,7 +249,7 @@ class Estimator {
   }
 
   /** The limits that hold for each of several possible values. */
-  #upperBounds(parts: readonly Estimate[], exprs: readonly Expr[]): Known | undefined {
+  #upperBounds(parts: readonly Estimate[], exprs: readonly Expr[]): StaticFacts | undefined {
     const [first, ...others] = parts;
     if (!first) return undefined;
     if (others.length === 0) return first.known;
@@ -275,7 +279,7 @@ function capCost(cost: number): number {
   return Math.min(cost, MAX_COST);
 }
 
-function knownLiteral(value: Value): Known {
+function knownLiteral(value: Value): StaticFacts {
   const isSized = typeof value === "string" || value instanceof Uint8Array || isList(value);
   const size = isSized ? value.length : 1;
   return { size, least: size, amount: typeof value === "bigint" ? Number(value) : 0 };

@@ -58,7 +58,7 @@ function isContainer(value: Value): value is Container {
   );
 }
 
-interface Counted {
+interface NestedSize {
   readonly size: number;
   readonly levels: number;
 }
@@ -67,7 +67,7 @@ interface Counted {
 class ItemCounter {
   spent = 0;
   readonly #run: Run;
-  readonly #counted = new Map<Container, Counted>();
+  readonly #counted = new Map<Container, NestedSize>();
   /** Maps and objects of the input that have appeared. The first copy is free, as in Kubernetes. */
   readonly #inputs = new Set<Container>();
   /** Number of items to pay for. */

@@ -3,7 +3,7 @@
  * adds its cost to the run (cel-go, interpreter/planner.go and runtimecost.go).
  */
 import type { Call, Expr, Fold, Item, Literal, MapExpr, Select, StructExpr } from "./ast.js";
-import type { Checked } from "./checker.js";
+import type { CheckedExpression } from "./checker.js";
 import type { TypeProvider } from "./environment.js";
 import { planCall } from "./plan-call.js";
 import { fieldOf, hasField, itemAt } from "./access.js";
@@ -23,7 +23,7 @@ import {
 /** Costs of the steps that are not function calls (cel-go, common/cost.go). */
 export const STEP_COSTS = { read: 1, list: 10, map: 30, struct: 40 } as const;
 
-export function plan(checked: Checked, types: TypeProvider): Step {
+export function plan(checked: CheckedExpression, types: TypeProvider): Step {
   return new Planner(checked, types).plan(checked.expr, new Map());
 }
 
@@ -31,11 +31,11 @@ export function plan(checked: Checked, types: TypeProvider): Step {
 type Slots = ReadonlyMap<string, number>;
 
 class Planner {
-  readonly #references: Checked["references"];
+  readonly #references: CheckedExpression["references"];
   readonly #types: TypeProvider;
   #slots = 0;
 
-  constructor({ references }: Checked, types: TypeProvider) {
+  constructor({ references }: CheckedExpression, types: TypeProvider) {
     this.#references = references;
     this.#types = types;
   }

@@ -60,7 +60,7 @@ export class Substitution {
   }
 
   acceptsAll(to: readonly CelType[], from: readonly CelType[]): boolean {
-    const trial = new Trial(this.#known, this.#budget);
+    const trial = new SubstitutionAttempt(this.#known, this.#budget);
     const fits = trial.fitsAll(to, from);
     if (!fits) trial.undo();
     return fits;
@@ -68,7 +68,7 @@ export class Substitution {
 }
 
 /** Records what one check finds out about unknown types, and can undo it. */
-class Trial {
+class SubstitutionAttempt {
   readonly #known: Map<string, CelType>;
   readonly #undoLog: (readonly [string, CelType | undefined])[] = [];
 

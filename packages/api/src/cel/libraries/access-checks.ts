@@ -39,8 +39,8 @@ export class AuthorizerValue extends Part {
     this.decide = decide;
   }
 
-  check(asked: AccessAttributes): Decided {
-    return new Decided(this.decide(this.user, asked));
+  check(asked: AccessAttributes): DecisionValue {
+    return new DecisionValue(this.decide(this.user, asked));
   }
 }
 
@@ -87,14 +87,14 @@ export class ResourceCheck extends Part {
     return new ResourceCheck(this.authorizer, { ...this.asked, ...more });
   }
 
-  check(verb: string): Decided {
+  check(verb: string): DecisionValue {
     const { subresource, resource, ...asked } = this.asked;
     const whole = subresource ? `${resource}/${subresource}` : resource;
     return this.authorizer.check({ ...asked, version: "*", resource: whole, verb });
   }
 }
 
-class Decided extends Part {
+class DecisionValue extends Part {
   readonly type: CelType = opaqueType(`${NAMES}.Decision`);
   readonly isAllowed: boolean;
   readonly reason: string;
@@ -167,8 +167,8 @@ export const ACCESS_CHECKS: readonly Overload[] = [
       authorizer.check({ verb, path, group: "", resource: "" }),
     CHECK_COST,
   ),
-  declareMethod(`${NAMES}.Decision.allowed(): bool`, ({ isAllowed }: Decided) => isAllowed),
-  declareMethod(`${NAMES}.Decision.reason(): string`, ({ reason }: Decided) => reason),
+  declareMethod(`${NAMES}.Decision.allowed(): bool`, ({ isAllowed }: DecisionValue) => isAllowed),
+  declareMethod(`${NAMES}.Decision.reason(): string`, ({ reason }: DecisionValue) => reason),
   declareMethod(`${NAMES}.Decision.errored(): bool`, () => false),
   declareMethod(`${NAMES}.Decision.error(): string`, () => ""),
 ];

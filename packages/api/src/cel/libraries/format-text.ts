@@ -25,13 +25,17 @@ export function formatText(style: Style): (format: string, args: readonly Value[
   };
 }
 
-interface Place {
+interface ClauseContext {
   readonly index: number;
   readonly precision: number;
   readonly style: Style;
 }
 
-function clauseText(verb: string, value: Value | undefined, place: Place): CelError | string {
+function clauseText(
+  verb: string,
+  value: Value | undefined,
+  place: ClauseContext,
+): CelError | string {
   const give = VERBS[verb];
   if (!give) {
     const why =
@@ -47,9 +51,9 @@ function clauseText(verb: string, value: Value | undefined, place: Place): CelEr
   return new CelError(`error during formatting: ${wanted}, was given ${type}`);
 }
 
-type Given = readonly [text: string | undefined, wanted: string];
+type FormatResult = readonly [text: string | undefined, wanted: string];
 
-const VERBS: Readonly<Record<string, (value: Value, place: Place) => Given>> = {
+const VERBS: Readonly<Record<string, (value: Value, place: ClauseContext) => FormatResult>> = {
   s: (value, { style }) => [
     plainText(value, style),
     "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",

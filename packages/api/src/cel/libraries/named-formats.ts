@@ -20,14 +20,14 @@ import { OpaqueValue, Optional } from "../language/values.js";
 
 const TYPE = opaqueType("kubernetes.NamedFormat");
 
-type FaultsOf = (text: string) => readonly string[];
+type FormatValidator = (text: string) => readonly string[];
 
 class NamedFormat extends OpaqueValue {
   readonly type: CelType = TYPE;
   readonly name: string;
-  readonly errorsOf: FaultsOf;
+  readonly errorsOf: FormatValidator;
 
-  constructor(name: string, errorsOf: FaultsOf) {
+  constructor(name: string, errorsOf: FormatValidator) {
     super();
     this.name = name;
     this.errorsOf = errorsOf;
@@ -39,15 +39,15 @@ class NamedFormat extends OpaqueValue {
 }
 
 /** Checks a prefix of a name. It may end with a dash, because a suffix follows. */
-function prefixCheck(errorsOf: FaultsOf): FaultsOf {
+function prefixCheck(errorsOf: FormatValidator): FormatValidator {
   return (text) => errorsOf(text.replace(/.-$/, "a"));
 }
 
-function schemaFormatCheck(format: string, error: string): FaultsOf {
+function schemaFormatCheck(format: string, error: string): FormatValidator {
   return (text) => (formatCheck(format)?.(text) ? [] : [error]);
 }
 
-const FORMATS: Readonly<Record<string, FaultsOf>> = {
+const FORMATS: Readonly<Record<string, FormatValidator>> = {
   dns1123Label: dnsLabelErrors,
   dns1123Subdomain: dnsSubdomainErrors,
   dns1035Label: dnsLetterLabelErrors,

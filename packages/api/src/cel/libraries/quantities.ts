@@ -52,11 +52,11 @@ export const QUANTITIES: readonly Overload[] = [
   ),
   declareMethod(
     "kubernetes.Quantity.isGreaterThan(kubernetes.Quantity): bool",
-    (...both: Two) => compare(...both) > 0n,
+    (...both: QuantityPair) => compare(...both) > 0n,
   ),
   declareMethod(
     "kubernetes.Quantity.isLessThan(kubernetes.Quantity): bool",
-    (...both: Two) => compare(...both) < 0n,
+    (...both: QuantityPair) => compare(...both) < 0n,
   ),
   declareMethod("kubernetes.Quantity.compareTo(kubernetes.Quantity): int", compare),
   ...(["kubernetes.Quantity", "int"] as const).flatMap((other) => [
@@ -71,7 +71,7 @@ export const QUANTITIES: readonly Overload[] = [
   ]),
 ];
 
-type Two = readonly [Quantity, Quantity];
+type QuantityPair = readonly [Quantity, Quantity];
 
 function compare(a: Quantity, b: Quantity): bigint {
   return signOf(a.nano - b.nano);

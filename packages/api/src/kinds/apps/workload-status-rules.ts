@@ -65,13 +65,13 @@ const NOTHING: NonNullable<DaemonSet["status"]> = {
   numberReady: 0,
 };
 
-interface Collisions {
+interface WithCollisionCount {
   readonly collisionCount?: number | undefined;
 }
 
 function checkCollisionCount(
-  { collisionCount }: Collisions,
-  before: Collisions | undefined,
+  { collisionCount }: WithCollisionCount,
+  before: WithCollisionCount | undefined,
   errors: FieldErrors,
 ): void {
   if (collisionCount !== undefined && collisionCount < (before?.collisionCount ?? 0))

@@ -10,14 +10,14 @@ import type { AccessAttributes, User } from "../../user.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
 /** The question in a review's spec. Exactly one of the fields must be set. */
-export interface AskedOfReview {
+export interface ReviewAttributes {
   readonly resourceAttributes?: Given<ResourceAttributes> | undefined;
   readonly nonResourceAttributes?: Given<NonResourceAttributes> | undefined;
 }
 
 export async function accessStatus(
   user: User,
-  asked: AskedOfReview,
+  asked: ReviewAttributes,
   authorizer: Authorizer,
 ): Promise<SubjectAccessReviewStatus> {
   const { verdict, reason }: Decision = await authorizer.decide(user, attributesOf(asked));
@@ -31,7 +31,7 @@ export async function accessStatus(
 function attributesOf({
   resourceAttributes,
   nonResourceAttributes,
-}: AskedOfReview): AccessAttributes {
+}: ReviewAttributes): AccessAttributes {
   if (nonResourceAttributes) {
     const { verb = "", path = "" } = nonResourceAttributes;
     return { verb, path, group: "", resource: "" };
@@ -43,7 +43,7 @@ function attributesOf({
 }
 
 /** Checks the question. `spec` may be missing. */
-export function checkAsked(spec: AskedOfReview | undefined, errors: FieldErrors): void {
+export function checkAsked(spec: ReviewAttributes | undefined, errors: FieldErrors): void {
   const { resourceAttributes, nonResourceAttributes } = spec ?? {};
   if (resourceAttributes && nonResourceAttributes) {
     const why = "cannot be specified in combination with resourceAttributes";

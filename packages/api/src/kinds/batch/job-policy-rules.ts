@@ -38,12 +38,16 @@ export function validateFailurePolicy(spec: JobSpec, at: string, errors: FieldEr
   }
 }
 
-interface Place {
+interface ValidationContext {
   readonly at: string;
   readonly errors: FieldErrors;
 }
 
-function oneOf(value: string | undefined, values: readonly string[], { at, errors }: Place): void {
+function oneOf(
+  value: string | undefined,
+  values: readonly string[],
+  { at, errors }: ValidationContext,
+): void {
   const list = values.map((one) => JSON.stringify(one)).join(" ");
   if (!value) errors.required(at, `valid values: [${list}]`);
   else if (!values.includes(value)) errors.notSupported(at, value, values);
@@ -66,7 +70,7 @@ function validateConditions(
 
 function validateExitCodes(
   { onExitCodes: requirement }: PodFailurePolicyRule,
-  { spec, at, errors }: Place & { readonly spec: JobSpec },
+  { spec, at, errors }: ValidationContext & { readonly spec: JobSpec },
 ): void {
   if (!requirement) return;
   const { operator, containerName } = requirement;
@@ -103,7 +107,7 @@ export function validateSuccessPolicy(spec: JobSpec, at: string, errors: FieldEr
 function validateSuccessRule(
   { succeededCount: count, succeededIndexes: indexes }: SuccessPolicyRule,
   completions: number,
-  { at, errors }: Place,
+  { at, errors }: ValidationContext,
 ): void {
   if (count === undefined && indexes === undefined) {
     const why = "at least one of succeededCount or succeededIndexes must be specified";

@@ -67,13 +67,13 @@ const ORDER = [
   ["default", "max", "default", "default value", "max value"],
 ] as const;
 
-interface Named {
+interface QuantityContext {
   readonly name: string;
   readonly at: string;
   readonly errors: FieldErrors;
 }
 
-function validateAmounts(limit: LimitRangeItem, { name, at, errors }: Named): void {
+function validateAmounts(limit: LimitRangeItem, { name, at, errors }: QuantityContext): void {
   for (const [less, more, field, lessText, moreText] of ORDER) {
     const [low, high] = [limit[less]?.[name], limit[more]?.[name]];
     if (low === undefined || high === undefined || amountOf(low) <= amountOf(high)) continue;
@@ -88,7 +88,7 @@ function validateAmounts(limit: LimitRangeItem, { name, at, errors }: Named): vo
   errors.invalid(`${at}.defaultRequest[${name}]`, request, why);
 }
 
-function validateRatio(limit: LimitRangeItem, { name, at, errors }: Named): void {
+function validateRatio(limit: LimitRangeItem, { name, at, errors }: QuantityContext): void {
   const ratio = limit.maxLimitRequestRatio?.[name];
   if (ratio === undefined) return;
   const field = `${at}.maxLimitRequestRatio[${name}]`;

@@ -6,7 +6,7 @@
 import type { Pod, PodAffinityTerm } from "../../gen/core-v1.js";
 import type { LabelSelector } from "../../gen/meta-v1.js";
 
-interface Keyed {
+interface WithLabelKeys {
   readonly labelSelector?: LabelSelector | undefined;
   readonly matchLabelKeys?: readonly string[] | undefined;
   readonly mismatchLabelKeys?: readonly string[] | undefined;
@@ -16,7 +16,7 @@ export function withMatchedLabels(pod: Pod): Pod {
   const { spec, metadata } = pod;
   if (!spec?.affinity && !spec?.topologySpreadConstraints) return pod;
   const { affinity, topologySpreadConstraints } = spec;
-  const matched = <T extends Keyed>(one: T): T => withLabels(one, metadata.labels ?? {});
+  const matched = <T extends WithLabelKeys>(one: T): T => withLabels(one, metadata.labels ?? {});
   const { podAffinity, podAntiAffinity } = affinity ?? {};
   return {
     ...pod,
@@ -56,7 +56,10 @@ function eachTerm(terms: Terms, change: (term: PodAffinityTerm) => PodAffinityTe
 }
 
 /** Adds the keys to the selector. A missing selector selects nothing and stays as it is. */
-function withLabels<T extends Keyed>(keyed: T, labels: Readonly<Record<string, string>>): T {
+function withLabels<T extends WithLabelKeys>(
+  keyed: T,
+  labels: Readonly<Record<string, string>>,
+): T {
   const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = keyed;
   const expressions = (keys: readonly string[], operator: string) =>
     keys.flatMap((key) => {

@@ -104,7 +104,7 @@ function checkChanges(changes: readonly Change[], at: string, errors: FieldError
 }
 
 /** A container, or the spec of a pod with resources of its own. */
-type Sized = Pick<Container, "resources">;
+type WithResources = Pick<Container, "resources">;
 
 interface Change {
   readonly list: "limits" | "requests";
@@ -112,7 +112,7 @@ interface Change {
   readonly now: string | undefined;
 }
 
-function changesOf(now: Sized, before: Sized): Change[] {
+function changesOf(now: WithResources, before: WithResources): Change[] {
   return (["limits", "requests"] as const).flatMap((list) => {
     const [wanted = {}, old = {}] = [now.resources?.[list], before.resources?.[list]];
     return [...new Set([...Object.keys(wanted), ...Object.keys(old)])]

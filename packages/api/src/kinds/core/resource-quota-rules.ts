@@ -89,7 +89,7 @@ function validateAmounts(
   }
 }
 
-interface Told {
+interface QuotaErrorContext {
   readonly at: string;
   readonly value: unknown;
   readonly errors: FieldErrors;
@@ -98,7 +98,7 @@ interface Told {
 function validateScope(
   scope: string,
   { hard = {} }: ResourceQuotaSpec,
-  { at, value, errors }: Told,
+  { at, value, errors }: QuotaErrorContext,
 ) {
   const known = [...OF_PODS, ...OF_CLAIMS, "services", "secrets", "configmaps"];
   const counted =
@@ -119,7 +119,7 @@ function validateOpposites(scopes: readonly string[], at: string, errors: FieldE
 function validateOperator(
   operator: string,
   values: readonly string[],
-  { at, errors }: Omit<Told, "value">,
+  { at, errors }: Omit<QuotaErrorContext, "value">,
 ): void {
   if (operator === "In" || operator === "NotIn") {
     const why = "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector";

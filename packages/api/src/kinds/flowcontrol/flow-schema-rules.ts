@@ -99,13 +99,13 @@ function validateVerbs(verbs: readonly string[], at: string, errors: FieldErrors
   else if (!verbs.every((verb) => VERBS.includes(verb))) errors.notSupported(at, verbs, VERBS);
 }
 
-interface Listed {
+interface ListContext {
   readonly at: string;
   readonly what: string;
   readonly errors: FieldErrors;
 }
 
-function validateWildcardAlone(values: readonly string[], { at, what, errors }: Listed): void {
+function validateWildcardAlone(values: readonly string[], { at, what, errors }: ListContext): void {
   if (values.length > 1 && values.includes("*"))
     errors.invalid(at, values, `if '*' is present, must not specify other ${what}`);
 }
@@ -163,15 +163,15 @@ function urlError(path: string): string | undefined {
   return path.includes("*") && !isSuffix ? "wildcard can only do suffix matching" : undefined;
 }
 
-interface Reporting extends KubeObject {
+interface WithConditions extends KubeObject {
   readonly status?:
     | { readonly conditions?: readonly { readonly type?: string | undefined }[] | undefined }
     | undefined;
 }
 
 export function validateConditionTypes(
-  { status }: Reporting,
-  _before: Reporting,
+  { status }: WithConditions,
+  _before: WithConditions,
   errors: FieldErrors,
 ): void {
   const types = (status?.conditions ?? []).map(({ type = "" }) => type);

@@ -13,18 +13,18 @@ export interface ResourceUsage {
   readonly memory: string;
 }
 
-interface Measured extends KubeObject {
+interface MetricsSample extends KubeObject {
   /** The end of the measurement. */
   readonly timestamp: string;
   /** The duration of the measurement. */
   readonly window: string;
 }
 
-export interface NodeMetrics extends Measured {
+export interface NodeMetrics extends MetricsSample {
   readonly usage: ResourceUsage;
 }
 
-export interface PodMetrics extends Measured {
+export interface PodMetrics extends MetricsSample {
   readonly containers: readonly { readonly name: string; readonly usage: ResourceUsage }[];
 }
 
@@ -38,7 +38,7 @@ export const POD_METRICS: KindDefinition<PodMetrics> = {
   namespaced: true,
 };
 
-function metricsKind<T extends Measured>(
+function metricsKind<T extends MetricsSample>(
   resource: string,
   kind: string,
 ): Omit<KindDefinition<T>, "namespaced"> {

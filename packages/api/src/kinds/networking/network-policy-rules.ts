@@ -20,7 +20,7 @@ import { validateSelector } from "../../validation/validate-selector.js";
 const TYPES = ["Ingress", "Egress"];
 const PROTOCOLS = ["TCP", "UDP", "SCTP"];
 
-interface Side {
+interface RuleDirection {
   readonly at: string;
   /** The field of a rule that lists its peers. */
   readonly peersField: "from" | "to";
@@ -29,7 +29,7 @@ interface Side {
 }
 
 /** The rules for both directions in a common form. */
-function sidesOf({ spec = {} }: Given<NetworkPolicy>): readonly Side[] {
+function sidesOf({ spec = {} }: Given<NetworkPolicy>): readonly RuleDirection[] {
   const { ingress = [], egress = [] } = spec;
   return [
     ...ingress.map(({ ports = [], from = [] }, i) => ({

@@ -6,7 +6,7 @@ import type { KubeObject } from "@sagong/api";
 import {
   AuthorizerValue,
   CelError,
-  type Compiled,
+  type CompiledExpression,
   CostExceeded,
   type Inputs,
   jsonValue,
@@ -40,7 +40,7 @@ export class BudgetExceeded extends Error {
   }
 }
 
-export interface SeenWrite {
+export interface EvaluationInput {
   readonly attributes: VersionedAttributes;
   /** The version of the objects that expressions see. */
   readonly view: KindDefinition;
@@ -49,7 +49,7 @@ export interface SeenWrite {
   readonly namespace?: KubeObject | undefined;
 }
 
-export function inputsOf({ attributes, view, access, params, namespace }: SeenWrite): Inputs {
+export function inputsOf({ attributes, view, access, params, namespace }: EvaluationInput): Inputs {
   const { kind, context } = attributes.request;
   const authorizer = new AuthorizerValue(context.user, access.decide);
   const { name, namespace: namespaceName } = attributes;
@@ -71,7 +71,7 @@ export class Evaluation {
   readonly #inputs: Inputs;
   #left: number;
 
-  constructor(inputs: Inputs, budget: number, variables?: ReadonlyMap<string, Compiled>) {
+  constructor(inputs: Inputs, budget: number, variables?: ReadonlyMap<string, CompiledExpression>) {
     this.#left = budget;
     this.#inputs = variables
       ? { ...inputs, variables: new Variables(variables, (one) => this.#run(one)) }
@@ -79,14 +79,14 @@ export class Evaluation {
   }
 
   /** Evaluates an expression. Throws `ExpressionError` and `BudgetExceeded`. */
-  valueOf(text: string, compiled: Compiled): Value {
+  valueOf(text: string, compiled: CompiledExpression): Value {
     if ("error" in compiled) throw new ExpressionError(`compilation error: ${compiled.error}`);
     const value = this.#run(compiled);
     if (!(value instanceof CelError)) return value;
     throw new ExpressionError(`expression '${text}' resulted in error: ${value.message}`);
   }
 
-  #run(compiled: Compiled): Value {
+  #run(compiled: CompiledExpression): Value {
     if ("error" in compiled) return new CelError(`compilation error: ${compiled.error}`);
     try {
       const { value, cost } = compiled.program.evaluate(this.#inputs, MAX_EXPRESSION_COST);
@@ -107,11 +107,14 @@ export class Evaluation {
 
 /** `variables.name` in expressions. Each variable is evaluated at its first use. */
 class Variables extends MapValue {
-  readonly #expressions: ReadonlyMap<string, Compiled>;
-  readonly #evaluate: (compiled: Compiled) => Value;
+  readonly #expressions: ReadonlyMap<string, CompiledExpression>;
+  readonly #evaluate: (compiled: CompiledExpression) => Value;
   readonly #values = new Map<string, Value>();
 
-  constructor(expressions: ReadonlyMap<string, Compiled>, evaluate: (compiled: Compiled) => Value) {
+  constructor(
+    expressions: ReadonlyMap<string, CompiledExpression>,
+    evaluate: (compiled: CompiledExpression) => Value,
+  ) {
     super();
     this.#expressions = expressions;
     this.#evaluate = evaluate;

@@ -1,11 +1,16 @@
 /** Match conditions of a webhook or policy (plugin/webhook/matchconditions). */
-import { type Compiled, compileForWrite, type Environment, type Inputs } from "@sagong/api/cel";
+import {
+  type CompiledExpression,
+  compileForWrite,
+  type Environment,
+  type Inputs,
+} from "@sagong/api/cel";
 import type { MatchCondition } from "@sagong/api/gen/admissionregistration-v1";
 import { errorText } from "@sagong/base";
 import { CONDITIONS_BUDGET, Evaluation, ExpressionError } from "./evaluation.js";
 
 export class MatchConditions {
-  readonly #conditions: readonly (readonly [string, Compiled])[];
+  readonly #conditions: readonly (readonly [string, CompiledExpression])[];
 
   constructor(conditions: readonly MatchCondition[], environment: Environment) {
     this.#conditions = conditions.map(({ expression }) => [

@@ -15,19 +15,19 @@ import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
 import type { VersionedAttributes } from "./versioned-attributes.js";
 
 /** A match between a rule and a version of the written resource. */
-interface Place {
+interface RuleMatch {
   readonly view: KindDefinition;
   /** Names of matching objects. Empty: all objects. */
   readonly names: readonly string[];
 }
 
-interface Places {
-  readonly included: readonly Place[];
-  readonly excluded: readonly Place[];
+interface RuleMatches {
+  readonly included: readonly RuleMatch[];
+  readonly excluded: readonly RuleMatch[];
 }
 
 export class WriteMatcher {
-  readonly #places: WriteKindCache<Places>;
+  readonly #places: WriteKindCache<RuleMatches>;
   readonly #ofNamespace: LabelMatcher | undefined;
   readonly #ofObject: LabelMatcher | undefined;
 
@@ -56,7 +56,7 @@ export class WriteMatcher {
    */
   async viewOf(attributes: VersionedAttributes): Promise<KindDefinition | undefined> {
     const { included, excluded } = this.#places.of(attributes.write);
-    const fits = ({ names }: Place): boolean =>
+    const fits = ({ names }: RuleMatch): boolean =>
       names.length === 0 || names.includes(attributes.name);
     const place = included.find(fits);
     if (!place || excluded.some(fits)) return undefined;
@@ -84,9 +84,9 @@ function placesOf(
   rules: readonly NamedRuleWithOperations[],
   views: readonly KindDefinition[],
   write: KindOfWrite,
-): readonly Place[] {
+): readonly RuleMatch[] {
   const [own, ...others] = views;
-  const places = (view: KindDefinition, rule: NamedRuleWithOperations): Place[] =>
+  const places = (view: KindDefinition, rule: NamedRuleWithOperations): RuleMatch[] =>
     isMet(rule, view, write) ? [{ view, names: rule.resourceNames ?? [] }] : [];
   return [
     ...rules.flatMap((rule) => (own ? places(own, rule) : [])),

@@ -109,7 +109,7 @@ function validatePod(
 }
 
 /** A workload with a pod template. In a cron job, the pod template is inside the job template. */
-interface Templated extends KubeObject {
+interface WithPodTemplate extends KubeObject {
   readonly template?: PodTemplateSpec;
   readonly spec?: {
     readonly containers?: unknown;
@@ -120,7 +120,7 @@ interface Templated extends KubeObject {
 
 /** The pod or its template in the object; undefined if there is none. */
 function shapeOf(object: KubeObject): PodShape | undefined {
-  const { metadata, spec, template } = object as Templated; // The resource determines the type.
+  const { metadata, spec, template } = object as WithPodTemplate; // The resource determines the type.
   if (spec?.containers) return { metadata, spec: (object as Pod).spec ?? { containers: [] } };
   const found = template ?? spec?.template ?? spec?.jobTemplate?.spec?.template;
   return found?.spec ? { metadata: found.metadata, spec: found.spec } : undefined;

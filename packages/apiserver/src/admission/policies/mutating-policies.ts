@@ -22,7 +22,7 @@ import type * as PolicyMutations from "./policy-mutations.js";
 
 const NAME = "MutatingAdmissionPolicy";
 
-type Bound = BoundPolicy<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>;
+type BoundMutatingPolicy = BoundPolicy<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>;
 
 export function mutatingPolicies(): AdmissionPlugin {
   const known = new PolicyCache(MUTATING_ADMISSION_POLICY, MUTATING_ADMISSION_POLICY_BINDING);
@@ -46,7 +46,7 @@ let cel: typeof PolicyMutations | undefined;
 const MUTATIONS = new WeakMap<MutatingAdmissionPolicy, PolicyMutations.PolicyMutations>();
 
 async function change(
-  bound: readonly Bound[],
+  bound: readonly BoundMutatingPolicy[],
   request: AdmissionRequest,
   reader: AdmissionReader,
 ): Promise<KubeObject> {
@@ -77,7 +77,7 @@ async function change(
   return object;
 }
 
-interface Mutating extends Pick<Bound, "matcher" | "policy"> {
+interface BindingMutations extends Pick<BoundMutatingPolicy, "matcher" | "policy"> {
   readonly binding: MutatingAdmissionPolicyBinding;
   readonly mutations: PolicyMutations.PolicyMutations;
 }
@@ -87,7 +87,7 @@ interface Mutating extends Pick<Bound, "matcher" | "policy"> {
  * policy ignores that.
  */
 async function applyMutations(
-  { policy, binding, matcher, mutations }: Mutating,
+  { policy, binding, matcher, mutations }: BindingMutations,
   first: VersionedAttributes,
   reader: AdmissionReader,
 ): Promise<KubeObject> {

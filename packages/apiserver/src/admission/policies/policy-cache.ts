@@ -7,7 +7,7 @@ import { type Binding, type BoundPolicy, type Policy, PolicyList } from "./polic
 
 const NONE: readonly never[] = [];
 
-interface Known<P extends Policy, B extends Binding> {
+interface CachedPolicies<P extends Policy, B extends Binding> {
   readonly policies: readonly P[];
   readonly bindings: readonly B[];
   readonly list: PolicyList<P, B>;
@@ -16,7 +16,7 @@ interface Known<P extends Policy, B extends Binding> {
 export class PolicyCache<P extends Policy, B extends Binding> {
   readonly #policies: Resource<P>;
   readonly #bindings: Resource<B>;
-  #known: Known<P, B> | undefined;
+  #known: CachedPolicies<P, B> | undefined;
 
   constructor(policies: Resource<P>, bindings: Resource<B>) {
     this.#policies = policies;

@@ -3,7 +3,7 @@
  * first policy, because CEL is a large module.
  */
 import {
-  type Compiled,
+  type CompiledExpression,
   type CompiledMutation,
   compileMutation,
   compileVariables,
@@ -14,14 +14,19 @@ import type { MutatingAdmissionPolicy } from "@sagong/api/gen/admissionregistrat
 import { FieldShapes, mergeApplied } from "@sagong/api/managed-fields";
 import { jsonPatch } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
-import { Evaluation, inputsOf, POLICY_BUDGET, type SeenWrite } from "../expressions/evaluation.js";
+import {
+  Evaluation,
+  inputsOf,
+  POLICY_BUDGET,
+  type EvaluationInput,
+} from "../expressions/evaluation.js";
 import { MatchConditions } from "../expressions/match-conditions.js";
 
 export { AccessAnswers } from "../expressions/access-answers.js";
 
 export class PolicyMutations {
   readonly #conditions: MatchConditions;
-  readonly #variables: ReadonlyMap<string, Compiled>;
+  readonly #variables: ReadonlyMap<string, CompiledExpression>;
   readonly #steps: readonly CompiledMutation[];
   readonly #shapes: FieldShapes;
   readonly #schema: Schema;
@@ -41,12 +46,12 @@ export class PolicyMutations {
     return this.#steps.length;
   }
 
-  isFor(seen: SeenWrite): boolean {
+  isFor(seen: EvaluationInput): boolean {
     return this.#conditions.areMet(inputsOf(seen));
   }
 
   /** The object after one mutation. Throws if its expression fails. */
-  after(index: number, seen: SeenWrite): unknown {
+  after(index: number, seen: EvaluationInput): unknown {
     const step = this.#steps[index];
     const object = seen.attributes.objectAs(seen.view);
     if (!step || !object) return object;

@@ -4,7 +4,7 @@
  * module.
  */
 import {
-  type Compiled,
+  type CompiledExpression,
   compileForWrite,
   compileVariables,
   writeEnvironment,
@@ -20,7 +20,7 @@ import {
   ExpressionError,
   inputsOf,
   POLICY_BUDGET,
-  type SeenWrite,
+  type EvaluationInput,
 } from "../expressions/evaluation.js";
 import { MatchConditions } from "../expressions/match-conditions.js";
 
@@ -43,15 +43,19 @@ const MAX_MESSAGE_BYTES = 5 * 1024;
 
 interface CompiledValidation {
   readonly validation: Validation;
-  readonly condition: Compiled;
-  readonly message: Compiled | undefined;
+  readonly condition: CompiledExpression;
+  readonly message: CompiledExpression | undefined;
 }
 
 export class PolicyValidator {
   readonly #conditions: MatchConditions;
-  readonly #variables: ReadonlyMap<string, Compiled>;
+  readonly #variables: ReadonlyMap<string, CompiledExpression>;
   readonly #validations: readonly CompiledValidation[];
-  readonly #annotations: readonly (readonly [key: string, text: string, value: Compiled])[];
+  readonly #annotations: readonly (readonly [
+    key: string,
+    text: string,
+    value: CompiledExpression,
+  ])[];
   readonly #isIgnoring: boolean;
 
   constructor({ spec = {} }: ValidatingAdmissionPolicy) {
@@ -75,7 +79,7 @@ export class PolicyValidator {
   }
 
   /** Rethrows errors that mean "waiting for the authorizer's answer". */
-  judge(seen: SeenWrite): PolicyVerdict {
+  judge(seen: EvaluationInput): PolicyVerdict {
     const inputs = inputsOf(seen);
     try {
       if (!this.#conditions.areMet(inputs)) return NOTHING;
@@ -128,7 +132,7 @@ export class PolicyValidator {
 }
 
 /** The message of a `messageExpression`; empty if it is invalid. */
-function messageOf(text: string, compiled: Compiled, evaluation: Evaluation): string {
+function messageOf(text: string, compiled: CompiledExpression, evaluation: Evaluation): string {
   try {
     const value = evaluation.valueOf(text, compiled);
     const message = typeof value === "string" ? value.trim() : "";

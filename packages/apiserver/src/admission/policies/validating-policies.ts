@@ -14,7 +14,7 @@ import {
 } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
-import type { SeenWrite } from "../expressions/evaluation.js";
+import type { EvaluationInput } from "../expressions/evaluation.js";
 import { FinalRefusal } from "../final-refusal.js";
 import { VersionedAttributes } from "../matching/versioned-attributes.js";
 import { ConfigurationError, findParams } from "./find-params.js";
@@ -23,7 +23,10 @@ import type { BoundPolicy } from "./policy-list.js";
 import type * as PolicyVerdicts from "./policy-validator.js";
 import type { Denial, PolicyValidator } from "./policy-validator.js";
 
-type Bound = BoundPolicy<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding>;
+type BoundValidatingPolicy = BoundPolicy<
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding
+>;
 
 export function validatingPolicies(): AdmissionPlugin {
   const known = new PolicyCache(VALIDATING_ADMISSION_POLICY, VALIDATING_ADMISSION_POLICY_BINDING);
@@ -48,14 +51,14 @@ let cel: Cel | undefined;
 /** Cache of compiled policies. A changed policy is a new object, so it is compiled again. */
 const RULES = new WeakMap<ValidatingAdmissionPolicy, PolicyValidator>();
 
-interface Found {
+interface PolicyResults {
   /** Denials with the policy and binding that caused them. */
   readonly denied: readonly { readonly by: string; readonly denial: Denial }[];
   readonly audited: readonly object[];
 }
 
 async function evaluatePolicies(
-  bound: readonly Bound[],
+  bound: readonly BoundValidatingPolicy[],
   request: AdmissionRequest,
   reader: AdmissionReader,
 ): Promise<void> {
@@ -65,7 +68,7 @@ async function evaluatePolicies(
   cel ??= await import("./policy-validator.js");
   const access = new cel.AccessAnswers(reader.authorizer);
   const namespace = request.kind.namespaced ? await attributes.namespaceObject() : undefined;
-  const found: Found[] = [];
+  const found: PolicyResults[] = [];
   for (const one of bound)
     found.push(...(await evaluatePolicy(one, { attributes, access, namespace }, { reader, cel })));
   const audited = found.flatMap((one) => one.audited).slice(0, MAX_AUDITED);
@@ -81,16 +84,16 @@ async function evaluatePolicies(
 const MAX_AUDITED = 50;
 
 async function evaluatePolicy(
-  { policy, matcher, bindings }: Bound,
-  { attributes, access, namespace }: Omit<SeenWrite, "params" | "view">,
+  { policy, matcher, bindings }: BoundValidatingPolicy,
+  { attributes, access, namespace }: Omit<EvaluationInput, "params" | "view">,
   { reader, cel: { PolicyValidator } }: { readonly reader: AdmissionReader; readonly cel: Cel },
-): Promise<readonly Found[]> {
+): Promise<readonly PolicyResults[]> {
   const view = await matcher.viewOf(attributes);
   if (!view) return [];
   const rules = RULES.get(policy) ?? new PolicyValidator(policy);
   RULES.set(policy, rules);
   const annotations = new Map<string, Set<string>>();
-  const found: Found[] = [];
+  const found: PolicyResults[] = [];
   for (const { binding, matcher: own } of bindings) {
     if (own && !(await own.viewOf(attributes))) continue;
     const place = { namespace: attributes.namespace, reader };
@@ -135,7 +138,7 @@ interface FailedRule {
 function applyValidationActions(
   { policy, binding, denial }: FailedRule,
   { request }: VersionedAttributes,
-): Found {
+): PolicyResults {
   const { validationActions: actions = [] } = binding.spec ?? {};
   const [policyName, bindingName] = [policy.metadata.name, binding.metadata.name];
   const { message, index } = denial;
@@ -168,7 +171,7 @@ const CODES: ReadonlyMap<string, number> = new Map([
 
 function refusalOf(
   { kind, object, key }: AdmissionRequest,
-  { by, denial }: Found["denied"][number],
+  { by, denial }: PolicyResults["denied"][number],
 ): FinalRefusal {
   const why = `${by} denied request: ${denial.message}`;
   const { name = "", generateName = "" } = object.metadata;

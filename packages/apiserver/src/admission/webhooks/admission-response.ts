@@ -19,7 +19,7 @@ export interface AdmissionResponse {
   readonly annotations: readonly (readonly [string, string])[];
 }
 
-export interface AskedReview {
+export interface SentReview {
   readonly uid: string;
   readonly version: string;
   readonly mayPatch: boolean;
@@ -28,7 +28,7 @@ export interface AskedReview {
 type Tree = Readonly<Record<string, unknown>>;
 
 /** Throws if the response does not belong to the request. */
-export function admissionResponse(answer: unknown, asked: AskedReview): AdmissionResponse {
+export function admissionResponse(answer: unknown, asked: SentReview): AdmissionResponse {
   const { kind, apiVersion, response } = treeOf(answer, "the answer");
   if (response === undefined || response === null) throw new Error("webhook response was absent");
   const given = treeOf(response, "response");

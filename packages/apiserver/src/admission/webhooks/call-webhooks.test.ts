@@ -30,14 +30,14 @@ interface AskedRequest {
   readonly [field: string]: unknown;
 }
 
-interface Answering extends WebhookServer {
+interface RecordingWebhook extends WebhookServer {
   readonly questions: AskedRequest[];
 }
 
 /** A webhook whose responses come from `respond`. By default it allows the request. */
 async function startWebhook(
   respond: (request: AskedRequest, path: string) => object | undefined = () => ({}),
-): Promise<Answering> {
+): Promise<RecordingWebhook> {
   const questions: AskedRequest[] = [];
   const server = await webhookServer((question, path) => {
     const { request, ...review } = question as { request: AskedRequest };

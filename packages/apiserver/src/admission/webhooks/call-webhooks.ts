@@ -106,14 +106,14 @@ function isExempt({ group }: KindDefinition): boolean {
   return group === "admissionregistration.k8s.io";
 }
 
-interface Surroundings extends WebhookPluginDependencies {
+interface CallContext extends WebhookPluginDependencies {
   readonly reader: AdmissionReader;
 }
 
 async function callMutatingWebhooks(
   hooks: readonly Hook[],
   request: AdmissionRequest,
-  { reader, webhooks, logger }: Surroundings,
+  { reader, webhooks, logger }: CallContext,
 ): Promise<KubeObject> {
   const reinvocation = Reinvocation.of(request, MUTATING);
   let { object } = request;
@@ -171,7 +171,7 @@ async function applyWebhookPatch(
 async function callValidatingWebhooks(
   hooks: readonly Hook[],
   request: AdmissionRequest,
-  { reader, webhooks, logger }: Surroundings,
+  { reader, webhooks, logger }: CallContext,
 ): Promise<void> {
   const attributes = new VersionedAttributes(request, reader);
   const judge = async (hook: Hook): Promise<void> => {

@@ -19,7 +19,7 @@ export class WebhookFailure extends Error {
   override readonly name: string = "WebhookFailure";
 }
 
-export interface WebhookQuestion {
+export interface ReviewRequest {
   readonly attributes: VersionedAttributes;
   /** Version of the object that the webhook expects. */
   readonly view: KindDefinition;
@@ -37,7 +37,7 @@ const DEFAULT_TIMEOUT_SECONDS = 10;
  */
 export async function sendAdmissionReview(
   webhook: Webhook,
-  { attributes, view, mayPatch }: WebhookQuestion,
+  { attributes, view, mayPatch }: ReviewRequest,
   client: WebhookClient,
 ): Promise<unknown> {
   const { name, timeoutSeconds = DEFAULT_TIMEOUT_SECONDS } = webhook;

@@ -40,14 +40,14 @@ export function configurationErrors(
   return errors.causes.map(({ field, message }) => `${field}: ${message}`);
 }
 
-interface IssuerPlace {
+interface IssuerContext {
   readonly path: string;
   readonly disallowed: readonly string[];
 }
 
 function checkIssuer(
   issuer: JwtIssuer,
-  { path, disallowed }: IssuerPlace,
+  { path, disallowed }: IssuerContext,
   errors: FieldErrors,
 ): void {
   const {
@@ -162,7 +162,7 @@ function checkUserRules(
   }
 }
 
-interface ExpressionPlace {
+interface ExpressionContext {
   readonly path: string;
   readonly types: readonly string[];
 }
@@ -170,7 +170,7 @@ interface ExpressionPlace {
 function checkExpression(
   about: "claims" | "user",
   text: string,
-  { path, types }: ExpressionPlace,
+  { path, types }: ExpressionContext,
   errors: FieldErrors,
 ): void {
   const compiled = compileFor(about, text, types);
@@ -216,7 +216,7 @@ function checkMappings(
 
 function checkPrefixed(
   { claim, expression, prefix }: PrefixedClaim,
-  { path, types }: ExpressionPlace,
+  { path, types }: ExpressionContext,
   errors: FieldErrors,
 ): void {
   if (claim && expression)

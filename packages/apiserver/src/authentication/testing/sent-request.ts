@@ -1,5 +1,5 @@
 /** Creates requests for tests of authenticators. */
-import type { PeerIdentity, ShownCertificate } from "@sagong/rpc";
+import type { PeerIdentity, PeerCertificateInfo } from "@sagong/rpc";
 import type { SentRequest } from "../authenticator.js";
 
 export interface SentParts {
@@ -7,7 +7,7 @@ export interface SentParts {
   /** A list creates one header field per value. */
   readonly headers?: Readonly<Record<string, readonly string[] | string>>;
   readonly peerIdentity?: PeerIdentity;
-  readonly shownCertificate?: ShownCertificate;
+  readonly shownCertificate?: PeerCertificateInfo;
   readonly isUpgrade?: boolean;
 }
 

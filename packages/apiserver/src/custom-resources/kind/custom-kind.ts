@@ -19,7 +19,7 @@ import {
   type StoredVersions,
   type Strategy,
   type Subresource,
-  type WithParts,
+  type WithSpecAndStatus,
 } from "@sagong/api/kinds";
 import { compareVersions, qualifiedNameErrors } from "@sagong/api/meta";
 import type { Schema } from "@sagong/api/schema";
@@ -43,7 +43,10 @@ export interface CustomVersion {
 /** Type of the metadata. The custom schema describes all other fields. */
 const METADATA_TYPE = "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata";
 
-export function customKind(custom: CustomVersion, schema: Schema): KindDefinition<WithParts> {
+export function customKind(
+  custom: CustomVersion,
+  schema: Schema,
+): KindDefinition<WithSpecAndStatus> {
   const { definition, version, compiled, stored } = custom;
   const { group, scope, names: wanted } = definition.spec;
   const {
@@ -78,7 +81,7 @@ export function customKind(custom: CustomVersion, schema: Schema): KindDefinitio
     ...(deprecation === undefined ? {} : { deprecation }),
     custom: form,
     storage: { folder: `${group}/${plural}`, typeName: METADATA_TYPE, versions: stored },
-    defaults: (object) => compiled.fillDefaults(object) as WithParts, // Only adds fields.
+    defaults: (object) => compiled.fillDefaults(object) as WithSpecAndStatus, // Only adds fields.
     strategy: strategyOf(custom),
     rules: rulesOf(custom, identity),
     warnings: finalizerWarnings,
@@ -93,17 +96,19 @@ function subresourcesOf(
   identity: Identity,
   { subresources }: CustomResourceDefinitionVersion,
   custom: CustomForm,
-): readonly Subresource<WithParts>[] {
+): readonly Subresource<WithSpecAndStatus>[] {
   return [
-    ...(subresources?.status ? [{ ...statusSubresource<WithParts>(identity), custom }] : []),
+    ...(subresources?.status
+      ? [{ ...statusSubresource<WithSpecAndStatus>(identity), custom }]
+      : []),
     ...(subresources?.scale ? [customScale(subresources.scale)] : []),
   ];
 }
 
-function strategyOf({ version, isEnding }: CustomVersion): Strategy<WithParts> {
+function strategyOf({ version, isEnding }: CustomVersion): Strategy<WithSpecAndStatus> {
   const hasStatus = version.subresources?.status !== undefined;
   return {
-    ...clientOwnedStrategy<WithParts>(),
+    ...clientOwnedStrategy<WithSpecAndStatus>(),
     updatesUnconditionally: false,
     generationOf: ({ metadata: _metadata, ...rest }) => rest,
     prepareCreate: (object) => {
@@ -123,14 +128,20 @@ function strategyOf({ version, isEnding }: CustomVersion): Strategy<WithParts> {
   };
 }
 
-function withStatus({ status: _status, ...rest }: WithParts, now: unknown): WithParts {
+function withStatus(
+  { status: _status, ...rest }: WithSpecAndStatus,
+  now: unknown,
+): WithSpecAndStatus {
   return now === undefined ? rest : { ...rest, status: now };
 }
 
-function rulesOf({ compiled, version }: CustomVersion, identity: Identity): Rules<WithParts> {
+function rulesOf(
+  { compiled, version }: CustomVersion,
+  identity: Identity,
+): Rules<WithSpecAndStatus> {
   const scale = version.subresources?.scale;
   /** Adds kind and apiVersion, which are not stored but may be used in expressions of the schema. */
-  const whole = (object: WithParts): WithParts => ({
+  const whole = (object: WithSpecAndStatus): WithSpecAndStatus => ({
     apiVersion: apiVersionOf(identity),
     kind: identity.kind,
     ...object,

@@ -3,11 +3,11 @@ import { ApiError, badRequest, type KubeObject } from "@sagong/api";
 import { isInteger, writeJson } from "@sagong/api/codec";
 import type { CustomResourceSubresourceScale } from "@sagong/api/gen/apiextensions-v1";
 import type { Scale } from "@sagong/api/gen/autoscaling-v1";
-import { scaleOfPods, type Subresource, type WithParts } from "@sagong/api/kinds";
+import { scaleOfPods, type Subresource, type WithSpecAndStatus } from "@sagong/api/kinds";
 import type { FieldErrors } from "@sagong/api/validation";
 import { isRecord } from "@sagong/base";
 
-export function customScale(paths: CustomResourceSubresourceScale): Subresource<WithParts> {
+export function customScale(paths: CustomResourceSubresourceScale): Subresource<WithSpecAndStatus> {
   const { specReplicasPath, statusReplicasPath, labelSelectorPath = "" } = paths;
   return {
     ...scaleOfPods<KubeObject>(() => ""),
@@ -47,7 +47,7 @@ interface Replicas {
   readonly selector: string;
 }
 
-function scaleOf({ metadata }: WithParts, { replicas, ready, selector }: Replicas): Scale {
+function scaleOf({ metadata }: WithSpecAndStatus, { replicas, ready, selector }: Replicas): Scale {
   const { name, namespace, uid, resourceVersion, creationTimestamp } = metadata;
   return {
     kind: "Scale",
@@ -62,7 +62,7 @@ const MAX_INT32 = 2_147_483_647;
 
 /** Validates the replica fields. They must be valid numbers, whatever the schema allows. */
 export function checkReplicas(
-  object: WithParts,
+  object: WithSpecAndStatus,
   { specReplicasPath, statusReplicasPath, labelSelectorPath }: CustomResourceSubresourceScale,
   errors: FieldErrors,
 ): void {
@@ -87,7 +87,7 @@ function stepsOf(path: string): readonly string[] {
   return path.replace(/^\./, "").split(".");
 }
 
-function valueAt(object: WithParts, path: string): unknown {
+function valueAt(object: WithSpecAndStatus, path: string): unknown {
   let value: unknown = object;
   for (const step of stepsOf(path))
     value = isRecord(value) && Object.hasOwn(value, step) ? value[step] : undefined;

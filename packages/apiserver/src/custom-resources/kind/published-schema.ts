@@ -84,7 +84,7 @@ function requiredInV2(props: JSONSchemaProps): readonly string[] | undefined {
   return isNullableMap ? [] : required?.filter((field) => properties[field]?.nullable !== true);
 }
 
-interface Below {
+interface ChildSchemas {
   readonly properties: Tree | undefined;
   readonly items: Tree | undefined;
   readonly additionalProperties: Tree | boolean | undefined;
@@ -93,7 +93,7 @@ interface Below {
 function publishChildSchemas(
   { properties, items, additionalProperties }: JSONSchemaProps,
   dialect: Dialect,
-): Below {
+): ChildSchemas {
   const publish = (one: JSONSchemaProps): Tree => publishedSchema(one, dialect);
   return {
     properties:

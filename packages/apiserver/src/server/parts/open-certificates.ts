@@ -17,7 +17,7 @@ export interface ServerCertificates {
   /** The cluster's current certificates. */
   readonly pki: ClusterPki;
   /** Returns the server's certificate for a new connection. The same object while nothing changes. */
-  readonly current: () => ShownCertificate;
+  readonly current: () => ServingCertificate;
   /** Client certificate for the servers of node agents. */
   readonly nodeClient: NodeClient;
   /** Client certificate for aggregated servers. */
@@ -26,7 +26,7 @@ export interface ServerCertificates {
   readonly requestHeader: RequestHeaderSettings;
 }
 
-export interface ShownCertificate extends KeyPair {
+export interface ServingCertificate extends KeyPair {
   /** CAs whose client certificates are accepted, in PEM. */
   readonly ca: string;
 }
@@ -38,9 +38,9 @@ export interface ShownCertificate extends KeyPair {
 export function addTrustedCa(
   trustedCa: string,
   { current }: Pick<ServerCertificates, "current">,
-): () => ShownCertificate {
+): () => ServingCertificate {
   let shown = current();
-  const together = (): ShownCertificate => ({ ...shown, ca: `${shown.ca}\n${trustedCa}` });
+  const together = (): ServingCertificate => ({ ...shown, ca: `${shown.ca}\n${trustedCa}` });
   let trusted = together();
   return () => {
     if (current() !== shown) {
@@ -74,7 +74,7 @@ export async function openCertificates(
     };
   };
   const first = await open();
-  let own: ShownCertificate = { ...first.pki.apiServer, ca: first.pki.ca };
+  let own: ServingCertificate = { ...first.pki.apiServer, ca: first.pki.ca };
   const renew = async (): Promise<void> => {
     const renewed = await open();
     const { apiServer, ca } = renewed.pki;

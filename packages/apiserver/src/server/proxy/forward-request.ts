@@ -5,7 +5,7 @@
  */
 import type { User } from "@sagong/api";
 import { type Clock, errorText } from "@sagong/base";
-import { type Answered, answerOf } from "@sagong/client/streaming";
+import { type UpgradeResponse, answerOf } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { isIdentityHeader, type RequestHeaderNames } from "../../authentication/request-headers.js";
 import { forwardBody } from "../forward-body.js";
@@ -53,7 +53,7 @@ export async function forwardRequest(
   answered.catch(() => {}); // Awaited below, while the body is being sent.
   if (isUpgrade) outgoing.end();
   else void sendBody(request, outgoing);
-  let answer: Answered;
+  let answer: UpgradeResponse;
   try {
     answer = await answered;
   } catch (error) {

@@ -11,7 +11,7 @@ import { createGunzip, createGzip } from "node:zlib";
 import { badRequest, methodNotAllowed, type ServedDefinition } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { type Answered, answerOf } from "@sagong/client/streaming";
+import { type UpgradeResponse, answerOf } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { forwardBody } from "../forward-body.js";
 import { pipeConnections } from "../pipe-connections.js";
@@ -20,7 +20,7 @@ import { connectToTarget, type TargetConnection } from "./connect-to-target.js";
 import { answerHeaders, requestHeaders } from "./proxied-headers.js";
 import { proxyTarget, type ProxyTarget, unreachableService } from "./proxy-target.js";
 import { rewriteHtml } from "./rewrite-html.js";
-import { type LinkPlace, rewriteLink } from "./rewrite-links.js";
+import { type LinkContext, rewriteLink } from "./rewrite-links.js";
 import { sendBody } from "./send-body.js";
 
 type ProxyCall = ResourceCall<ServedDefinition>;
@@ -70,7 +70,7 @@ function hostOf(target: ProxyTarget): string {
   return `${target.pod.status?.podIP ?? ""}:${target.port}`;
 }
 
-interface Passage {
+interface ProxyHop {
   readonly backend: TargetConnection;
   readonly isUpgrade: boolean;
   /** Host header for clients that send none. */
@@ -79,8 +79,8 @@ interface Passage {
 
 async function send(
   { info: { proxied = "" }, request, signal, url }: ProxyCall,
-  { backend, isUpgrade, serverHost }: Passage,
-): Promise<Answered> {
+  { backend, isUpgrade, serverHost }: ProxyHop,
+): Promise<UpgradeResponse> {
   const { connection, failure } = backend;
   const outgoing = httpRequest({
     createConnection: () => connection,
@@ -120,7 +120,7 @@ async function bufferIfShort(answer: IncomingMessage): Promise<Readable> {
 
 async function sendAnswer(
   answer: IncomingMessage,
-  { response, place }: { readonly response: HttpResponse; readonly place: LinkPlace },
+  { response, place }: { readonly response: HttpResponse; readonly place: LinkContext },
 ): Promise<void> {
   const headers = answerHeaders(answer);
   const { location, "content-type": type = "", "content-encoding": encoding } = answer.headers;
@@ -141,7 +141,7 @@ async function sendAnswer(
 async function rewritePage(
   answer: Readable,
   encoding: string | undefined,
-  place: LinkPlace,
+  place: LinkContext,
 ): Promise<AsyncIterable<Uint8Array>> {
   if (encoding !== "gzip") return rewriteHtml(answer, place);
   // `pipeline` forwards errors to the last stream, which the caller reads.

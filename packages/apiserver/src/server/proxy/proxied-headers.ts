@@ -12,7 +12,7 @@ const OF_IDENTITY = /^(?:authorization$|impersonate-|x-remote-(?:user|uid|group|
 /** CORS headers. With them, pages of pods could open the API to other origins. */
 const OF_ORIGIN = /^access-control-allow-(?:credentials|headers|methods|origin)$/;
 
-export interface RequestPlace {
+export interface ProxiedRequest {
   /** Path of the client's request. */
   readonly path: string;
   readonly isUpgrade: boolean;
@@ -20,7 +20,7 @@ export interface RequestPlace {
 
 export function requestHeaders(
   { headers, peer }: Pick<HttpRequest, "headers" | "peer">,
-  { path, isUpgrade }: RequestPlace,
+  { path, isUpgrade }: ProxiedRequest,
 ): Record<string, string> {
   const dropped = new Set([...CONNECTION_HEADERS, ...wordsOf(headers["connection"]), "expect"]);
   const passed: Record<string, string> = {};

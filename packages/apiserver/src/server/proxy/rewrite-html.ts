@@ -1,6 +1,6 @@
 /** Rewrites the links of an HTML page while it is being streamed. All other bytes remain unchanged. */
 import type { Readable } from "node:stream";
-import { isLink, type LinkPlace, rewriteLink } from "./rewrite-links.js";
+import { isLink, type LinkContext, rewriteLink } from "./rewrite-links.js";
 
 /** Maximum amount of buffered data: an incomplete tag and output that the client has not read yet. */
 const HELD_BYTES_MAX = 1024 * 1024;
@@ -10,20 +10,20 @@ interface Span {
   readonly endOffset: number;
 }
 
-interface TagPlace extends Span {
+interface TagLocation extends Span {
   readonly attrs?: Readonly<Record<string, Span>>;
 }
 
 export async function rewriteHtml(
   page: Readable,
-  place: LinkPlace,
+  place: LinkContext,
 ): Promise<AsyncIterable<Buffer>> {
   // Loaded on demand, because few servers behind the proxy send pages.
   const { RewritingStream } = await import("parse5-html-rewriting-stream");
   const rewriter = new RewritingStream();
   rewriter.on("startTag", ({ tagName, attrs, sourceCodeLocation }, raw) => {
     // The parser's types lack the positions of attributes.
-    const tag = sourceCodeLocation as TagPlace;
+    const tag = sourceCodeLocation as TagLocation;
     let html = raw;
     // Processed from the last to the first, so that earlier positions remain valid.
     for (const { name, value } of attrs.toReversed()) {

@@ -4,7 +4,7 @@
  * pkg/util/proxy). Pure.
  */
 
-export interface LinkPlace {
+export interface LinkContext {
   /** Path of the proxy, without a slash at the end. */
   readonly prefix: string;
   /** Host in the client's request. */
@@ -16,7 +16,7 @@ export interface LinkPlace {
 /** RFC 3986, appendix B. The last group contains both query and fragment. */
 const LINK = /^(?:([a-z][a-z0-9+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(.*)$/is;
 
-export function rewriteLink(link: string, { prefix, clientHost, serverHost }: LinkPlace): string {
+export function rewriteLink(link: string, { prefix, clientHost, serverHost }: LinkContext): string {
   const [, scheme, host = "", path = "", rest = ""] = LINK.exec(link) ?? [];
   const isElsewhere = host !== "" && host !== clientHost && host !== serverHost;
   if (isElsewhere || !path.startsWith("/")) return link;

@@ -41,13 +41,13 @@ import { type InnerRequest, innerRequest, InnerResponse } from "./inner-exchange
 const MAX_ATTEMPTS = 5;
 const VERBS: readonly string[] = ["create", "update", "patch", "delete"];
 
-type Around = Pick<ResourceCall, "request" | "response" | "signal" | "url" | "user"> & {
+type OuterCall = Pick<ResourceCall, "request" | "response" | "signal" | "url" | "user"> & {
   readonly auditId: string;
   readonly server: ServerParts;
 };
 
 /** Rejects with the first error. Its causes name the request (`requests[2]`). */
-export async function handleTransaction(call: Around): Promise<void> {
+export async function handleTransaction(call: OuterCall): Promise<void> {
   const { request, response, url, server } = call;
   if (request.method !== "POST") throw methodNotAllowed();
   const requests = requestsOf(await readRequestBody(request));
@@ -100,7 +100,7 @@ async function commitTransaction(
   }
 }
 
-type InnerCall = Around &
+type InnerCall = OuterCall &
   Pick<ResourceCall, "notes"> & {
     /** One entry for each request that the audit log records. */
     readonly audits: RequestAudit[];

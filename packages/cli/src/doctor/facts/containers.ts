@@ -28,7 +28,7 @@ import { nearestExisting } from "./machine.js";
 const VERSION_LIMIT_MS = 5_000;
 const TRIAL_LIMIT_MS = 30_000;
 
-type Trials = Pick<ContainerFacts, "overlay" | "container" | "untried">;
+type ContainerProbeResults = Pick<ContainerFacts, "overlay" | "container" | "untried">;
 
 export async function readContainerFacts(
   dataDir: string,
@@ -38,7 +38,7 @@ export async function readContainerFacts(
   const hasMonitor = NodeMonitor.isSupported || findTool("conmon") !== undefined;
   const canStart = runc?.version !== undefined && hasMonitor;
   const folder = nearestExisting(dataDir);
-  const trials: Trials = namespaceObstacle(machine)
+  const trials: ContainerProbeResults = namespaceObstacle(machine)
     ? { untried: "this user has no user namespace" }
     : await runTrials(folder, { machine, program: canStart ? program : undefined });
   return {
@@ -79,7 +79,7 @@ async function runTrials(
     machine,
     program,
   }: { readonly machine: MachineFacts; readonly program: Io["program"] | undefined },
-): Promise<Trials> {
+): Promise<ContainerProbeResults> {
   let folder: string | undefined;
   try {
     folder = mkdtempSync(join(parent, ".sagong-doctor-"));

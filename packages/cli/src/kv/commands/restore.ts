@@ -7,7 +7,7 @@ import { mkdir, readdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { errorText, hasCode } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
-import type { Restored, StoreContents } from "@sagong/kv/backup";
+import type { RestoreResult, StoreContents } from "@sagong/kv/backup";
 import type { Command as Program } from "commander";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session } from "../session.js";
@@ -168,7 +168,7 @@ async function fill(
   session: Session,
   contents: StoreContents,
   { config, bump }: { readonly config: StoreConfig; readonly bump: number },
-): Promise<Restored> {
+): Promise<RestoreResult> {
   const { restoreMember } = await import("@sagong/kv/backup");
   return restoreMember(contents, { config, clock: session.clock, bumpRevision: bump });
 }

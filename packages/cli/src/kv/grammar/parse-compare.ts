@@ -33,7 +33,7 @@ const OPERATORS: Readonly<Record<string, number>> = {
   "<": CompareResult.LESS,
 };
 
-interface Scanned {
+interface ComparisonParts {
   readonly key: string;
   readonly operator: string;
   /** Undefined if the line is invalid. */
@@ -44,7 +44,7 @@ interface Scanned {
  * Parses `"key") operator "value"`. The operator must be surrounded by white space. Any text after
  * the value is ignored.
  */
-function scan(line: string, start: number): Scanned {
+function scan(line: string, start: number): ComparisonParts {
   const key = unquoteAt(line, skipSpace(line, start));
   if (!key) return { key: "", operator: "", value: undefined };
   const [before = "", operator = ""] = /^\)\s+(\S+)/.exec(line.slice(key.end)) ?? [];

@@ -1,5 +1,5 @@
 /** Results that commands pass to printers: one type per kind of output. */
-import type { Restorable, SnapshotStatus } from "@sagong/kv/backup";
+import type { RestorableRange, SnapshotStatus } from "@sagong/kv/backup";
 import type {
   AlarmResponse,
   AuthRoleGetResponse,
@@ -47,7 +47,7 @@ export interface Results {
   readonly "lease keep-alive": LeaseKeepAliveResponse;
   readonly "member list": MemberListResponse;
   readonly "snapshot status": SnapshotStatus;
-  readonly "backup status": Pick<Restorable, "periods" | "revisions">;
+  readonly "backup status": Pick<RestorableRange, "periods" | "revisions">;
   readonly "member change": MemberChange;
   /** A completed operation whose response contains only a header. */
   readonly done: {

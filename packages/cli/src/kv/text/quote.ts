@@ -59,7 +59,7 @@ function hexEscape(byte: number): string {
   return `\\x${byte.toString(16).padStart(2, "0")}`;
 }
 
-export interface Unquoted {
+export interface UnquoteResult {
   /** The content as a byte string. */
   readonly value: string;
   /** Position after the closing quote. */
@@ -70,7 +70,7 @@ export interface Unquoted {
  * Reads the string that starts with a quote (`"` or a backquote) at `start` of a byte string.
  * Undefined if there is no quote, the closing quote is missing, or an escape is unknown.
  */
-export function unquoteAt(text: string, start: number): Unquoted | undefined {
+export function unquoteAt(text: string, start: number): UnquoteResult | undefined {
   const mark = text[start];
   if (mark === "`") {
     const end = text.indexOf("`", start + 1);
@@ -100,7 +100,7 @@ const UNESCAPED: ReadonlyMap<string, string> = new Map(
   [...SHORT_ESCAPES].map(([code, escape]) => [escape.charAt(1), String.fromCharCode(code)]),
 );
 
-function escapeAt(text: string, at: number): Unquoted | undefined {
+function escapeAt(text: string, at: number): UnquoteResult | undefined {
   const short = UNESCAPED.get(text.charAt(at + 1));
   if (short !== undefined) return { value: short, end: at + 2 };
   const rest = text.slice(at, at + "\\U0010ffff".length);

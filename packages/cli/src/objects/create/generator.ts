@@ -15,10 +15,10 @@ export interface Generator<F = never> {
   readonly example: string;
   readonly options?: readonly Option[];
   /** Creates the object. Throws `CommandError` if the command line is invalid. */
-  make(given: Given<F>): KubeObject | Promise<KubeObject>;
+  make(given: GeneratorInput<F>): KubeObject | Promise<KubeObject>;
 }
 
-export interface Given<F> {
+export interface GeneratorInput<F> {
   readonly name: string;
   readonly flags: F;
   /** The container's command: the words after `--`. */

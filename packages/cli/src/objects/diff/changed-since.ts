@@ -16,7 +16,7 @@ export interface SinceFlags extends FileFlags {
   readonly showManagedFields: boolean;
 }
 
-interface Place {
+interface ObjectLocation {
   readonly resource: ServerResource;
   readonly namespace?: string | undefined;
   /** Undefined: all objects of the resource. */
@@ -66,7 +66,7 @@ const PLACES_AT_ONCE = 4;
 
 async function sidesOf(
   { session, past }: { readonly session: Session; readonly past: Session },
-  place: Place,
+  place: ObjectLocation,
 ): Promise<readonly (Sides<KubeObject> & { readonly file: string })[]> {
   const [before, after] = await Promise.all([
     objectsAt(past.calls, place),
@@ -92,7 +92,7 @@ async function placesOf(
   session: Session,
   words: readonly string[],
   flags: SinceFlags,
-): Promise<readonly Place[]> {
+): Promise<readonly ObjectLocation[]> {
   const { resources, namespace } = session;
   if (flags.filename) return readTargets(session, flags);
   if (words.length > 0) {
@@ -119,7 +119,7 @@ const DERIVED_RESOURCES: ReadonlySet<string> = new Set([
 /** Objects by file name. Objects that a controller created are omitted, because they follow from their owner. */
 async function objectsAt(
   calls: ApiCalls,
-  { resource, namespace, name }: Place,
+  { resource, namespace, name }: ObjectLocation,
 ): Promise<ReadonlyMap<string, KubeObject>> {
   const found = await read(calls, { resource, namespace, name });
   const shown = found.filter(
@@ -136,7 +136,7 @@ async function objectsAt(
 
 async function read(
   calls: ApiCalls,
-  { resource, namespace, name }: Place,
+  { resource, namespace, name }: ObjectLocation,
 ): Promise<readonly Stored[]> {
   const place = resource.namespaced ? namespace : undefined;
   if (name !== undefined) {

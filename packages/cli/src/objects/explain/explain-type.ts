@@ -11,7 +11,7 @@ import {
 } from "@sagong/api/openapi";
 import { CommandError } from "../session/errors.js";
 
-export interface Explained {
+export interface ExplainTarget {
   readonly kind: GroupVersionKind;
   /** Path from the object to the field: `["spec", "containers"]`. */
   readonly path: readonly string[];
@@ -28,7 +28,7 @@ const MAX_DEPTH = 24;
 /** Throws `CommandError` if the kind or the field does not exist. */
 export function explainType(
   document: TypeDocument,
-  { kind, path, isRecursive }: Explained,
+  { kind, path, isRecursive }: ExplainTarget,
 ): string {
   const root = schemaOfKind(document, kind);
   if (!root) throw new CommandError(`GVR (${apiVersionOf(kind)}) not found in OpenAPI schema`);

@@ -24,7 +24,7 @@ export interface LogFollowerOptions {
   readonly format?: Readonly<Record<string, string | number | boolean | undefined>>;
 }
 
-interface Followed {
+interface FollowedContainer {
   /** Id of the container's latest run. */
   latest: string;
   /** Resolves when the log of the latest run has ended. */
@@ -34,7 +34,7 @@ interface Followed {
 export class LogFollower {
   readonly #calls: ObjectSession["calls"];
   readonly #options: LogFollowerOptions;
-  readonly #containers = new Map<string, Followed>();
+  readonly #containers = new Map<string, FollowedContainer>();
   #open = 0;
   #isFirst = true;
 
@@ -65,7 +65,7 @@ export class LogFollower {
     const before = this.#containers.get(key);
     if (before?.latest === run) return;
     const query = this.#isFirst ? this.#options.query : undefined;
-    const followed: Followed = { latest: run, shown: Promise.resolve() };
+    const followed: FollowedContainer = { latest: run, shown: Promise.resolve() };
     this.#containers.set(key, followed);
     const source = { namespace, pod, container };
     followed.shown = (before?.shown ?? Promise.resolve()).then(() => {

@@ -22,7 +22,7 @@ export interface FileFlags {
   readonly recursive?: boolean;
 }
 
-export interface ReadManifests {
+export interface ManifestReadResult {
   readonly manifests: readonly Manifest[];
   /** Errors of files that could not be read or parsed. The other manifests can still be used. */
   readonly errors: readonly ObjectError[];
@@ -51,7 +51,7 @@ export async function readTargets(
 export async function readManifests(
   flags: FileFlags,
   io: Pick<Io, "stdin">,
-): Promise<ReadManifests> {
+): Promise<ManifestReadResult> {
   const manifests: Manifest[] = [];
   const errors: ObjectError[] = [];
   for (const { source, path, fault } of await filesOf(flags)) {

@@ -10,7 +10,7 @@ import {
   forEachRollout,
   isDeployment,
   formatQuotedName,
-  type RolledObject,
+  type RolloutObject,
 } from "./rollout-objects.js";
 
 export type RolloutChange = "restart" | "pause" | "resume";
@@ -63,7 +63,7 @@ export function rolloutChanges(change: RolloutChange): Command {
 
 async function sendChange(
   session: Session,
-  rolled: RolledObject,
+  rolled: RolloutObject,
   change: RolloutChange,
 ): Promise<void> {
   const { resource, namespace, name } = rolled;
@@ -82,7 +82,7 @@ async function sendChange(
   io.out(`${formatObjectName(resource, name)} ${WORDS[change].done}\n`);
 }
 
-function checkPossible(rolled: RolledObject, change: RolloutChange): void {
+function checkPossible(rolled: RolloutObject, change: RolloutChange): void {
   const { resource, object } = rolled;
   const isPossible =
     change === "restart"

@@ -15,7 +15,7 @@ import {
   CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
-  type RolledObject,
+  type RolloutObject,
 } from "./rollout-objects.js";
 
 interface HistoryFlags extends ChoiceFlags {
@@ -51,7 +51,7 @@ export const rolloutHistory: Command = objectCommand<HistoryFlags>({
 
 async function showHistory(
   session: Session,
-  { resource, name, object }: RolledObject,
+  { resource, name, object }: RolloutObject,
   { revision, output }: HistoryFlags,
 ): Promise<void> {
   const { io, resources } = session;

@@ -7,7 +7,7 @@ import * as common from "../session/common-options.js";
 import { CommandError } from "../session/errors.js";
 import type { Session } from "../session/session.js";
 
-export interface RolledObject extends ChosenObject {
+export interface RolloutObject extends ChosenObject {
   readonly object: Stored;
 }
 
@@ -21,7 +21,7 @@ export const CHOICE_OPTIONS: readonly Option[] = [
 export async function forEachRollout(
   session: Session,
   choice: Choice,
-  body: (rolled: RolledObject) => Promise<void>,
+  body: (rolled: RolloutObject) => Promise<void>,
 ): Promise<void> {
   const chosen = await chooseObjects(session, { ...choice, bareTypeIsAll: true });
   if (chosen.length === 0) throw new CommandError("no matching resources found");

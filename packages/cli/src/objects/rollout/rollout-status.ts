@@ -22,7 +22,7 @@ import {
   CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
-  type RolledObject,
+  type RolloutObject,
 } from "./rollout-objects.js";
 
 interface StatusFlags extends ChoiceFlags {
@@ -55,7 +55,7 @@ export const rolloutStatus: Command = objectCommand<StatusFlags>({
 
 async function watchRollout(
   session: Session,
-  { resource, namespace, name }: RolledObject,
+  { resource, namespace, name }: RolloutObject,
   { watch, timeout, revision }: StatusFlags,
 ): Promise<void> {
   const statusOf = viewerOf(resource);

@@ -16,7 +16,7 @@ import {
   CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
-  type RolledObject,
+  type RolloutObject,
 } from "./rollout-objects.js";
 
 interface UndoFlags extends ChoiceFlags {
@@ -54,7 +54,7 @@ export const rolloutUndo: Command = objectCommand<UndoFlags>({
 
 async function undo(
   session: Session,
-  { resource, namespace, name, object }: RolledObject,
+  { resource, namespace, name, object }: RolloutObject,
   flags: UndoFlags,
 ): Promise<void> {
   const { calls, io } = session;

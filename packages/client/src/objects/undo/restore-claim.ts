@@ -36,7 +36,7 @@ export async function restoreClaim(
   return { object: claim, notes, releasedVolume: fate.released };
 }
 
-type VolumeFate =
+type VolumeOutcome =
   | { readonly kind: "lost"; readonly why: string }
   /**
    * `released`: the volume with the changes that a claim with another uid needs; undefined if none
@@ -47,7 +47,7 @@ type VolumeFate =
 function fateOf(
   volume: PersistentVolume | undefined,
   { metadata }: PersistentVolumeClaim,
-): VolumeFate {
+): VolumeOutcome {
   if (!volume) return { kind: "lost", why: "is gone" };
   if (volume.metadata.deletionTimestamp) return { kind: "lost", why: "is being deleted" };
   const { claimRef, persistentVolumeReclaimPolicy: policy } = volume.spec ?? {};

@@ -21,12 +21,12 @@ import { restoreService } from "./restore-service.js";
 import { remakeSnapshotContent, restoreVolume } from "./restore-volume.js";
 import type { RestoredObject } from "./restored-object.js";
 
-type Remake = (then: never, present: CurrentObjects) => Promise<RestoredObject>;
+type RestoreFunction = (then: never, present: CurrentObjects) => Promise<RestoredObject>;
 
 /** Only the controller of the pod's job removes this finalizer. */
 const JOB_TRACKING = "batch.kubernetes.io/job-tracking";
 
-const BY_RESOURCE: Readonly<Record<string, Remake>> = {
+const BY_RESOURCE: Readonly<Record<string, RestoreFunction>> = {
   "jobs.batch": restoreJob,
   persistentvolumeclaims: restoreClaim,
   persistentvolumes: restoreVolume,

@@ -9,7 +9,7 @@ import { openPastSession } from "../past-session.js";
 import { listDeletedContents, type FormerObject } from "./deleted-contents.js";
 import { CurrentObjects } from "./current-objects.js";
 import { restoreObject } from "./restore-object.js";
-import type { Undoing } from "./undo-object.js";
+import type { UndoPlan } from "./undo-object.js";
 import { writeRestored } from "./write-restored.js";
 
 export interface UndoneContent {
@@ -20,7 +20,7 @@ export interface UndoneContent {
   readonly fault?: string | undefined;
 }
 
-export interface ContentsUndoing {
+export interface ContentsUndoPlan {
   readonly objects: AsyncIterable<UndoneContent>;
   /** Sentences for the user about objects that are omitted. */
   readonly notes: readonly string[];
@@ -31,9 +31,9 @@ const DEFINITION_TIMEOUT_MS = 10_000;
 /** Call this after `undo()`. With `dryRun`, `objects` are those that would be restored. */
 export async function undoContents(
   session: ObjectSession,
-  undoing: Undoing,
+  undoing: UndoPlan,
   { dryRun }: { readonly dryRun: boolean },
-): Promise<ContentsUndoing> {
+): Promise<ContentsUndoPlan> {
   const { contentsAt, object } = undoing;
   const resources = contentsAt === undefined ? [] : kindsWithin(session, undoing);
   if (contentsAt === undefined || resources.length === 0)
@@ -56,7 +56,7 @@ async function* emptyGenerator(): AsyncGenerator<never> {}
 
 function kindsWithin(
   { resources }: ObjectSession,
-  { resource, object }: Undoing,
+  { resource, object }: UndoPlan,
 ): readonly ServerResource[] {
   if (qualifiedResource(resource) === "namespaces") {
     return resources

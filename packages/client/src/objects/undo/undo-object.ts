@@ -32,7 +32,7 @@ export interface UndoOptions {
   readonly at?: string | undefined;
 }
 
-export interface Undoing extends RestoredObject {
+export interface UndoPlan extends RestoredObject {
   readonly resource: ServerResource;
   readonly key: ObjectKey;
   /** The reverted change; undefined if the user named a time. */
@@ -53,9 +53,9 @@ const ASSIGNED_FIELDS: Readonly<Record<string, readonly string[]>> = {
 /** Plans the undo. Rejects with `ObjectError` or `ApiError` if it is impossible. */
 export async function planUndo(
   session: ObjectSession,
-  target: Pick<Undoing, "resource" | "key">,
+  target: Pick<UndoPlan, "resource" | "key">,
   options: UndoOptions,
-): Promise<Undoing> {
+): Promise<UndoPlan> {
   const { resource, key } = target;
   const now = await ifFound(session.calls.get(resource, key));
   if (now?.metadata.deletionTimestamp !== undefined) {
@@ -86,7 +86,7 @@ const HAS_CONTENTS: ReadonlySet<string> = new Set([
  * owns, so the user must request that explicitly.
  */
 function noEarlierStateError(
-  { resource, key }: Pick<Undoing, "resource" | "key">,
+  { resource, key }: Pick<UndoPlan, "resource" | "key">,
   { isThere, isLast }: { readonly isThere: boolean; readonly isLast: boolean },
 ): ObjectError {
   const name = formatObjectName(resource, key.name);
@@ -108,7 +108,7 @@ function noEarlierStateError(
  */
 export function undo(
   session: ObjectSession,
-  undoing: Undoing,
+  undoing: UndoPlan,
   { dryRun = false }: { readonly dryRun?: boolean } = {},
 ): Promise<KubeObject> {
   const { resource, key, object, isNew } = undoing;
@@ -116,7 +116,7 @@ export function undo(
   return session.calls.update(resource, key, { object, fieldManager: UNDO_MANAGER, dryRun });
 }
 
-interface Chosen {
+interface ChosenRevision {
   readonly former: KubeObject | undefined;
   /** Store revision of the restored state. */
   readonly revision: number;
@@ -125,9 +125,9 @@ interface Chosen {
 
 async function chooseState(
   session: ObjectSession,
-  { resource, key }: Pick<Undoing, "resource" | "key">,
+  { resource, key }: Pick<UndoPlan, "resource" | "key">,
   { to, at }: UndoOptions,
-): Promise<Chosen> {
+): Promise<ChosenRevision> {
   const when = at ?? (to === undefined ? undefined : String(to));
   if (when !== undefined) {
     const { revision } = await momentOf(session.calls, when);

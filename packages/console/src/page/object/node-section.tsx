@@ -3,7 +3,7 @@ import { useSignal } from "@preact/signals";
 import type { Outcome } from "@sagong/insight/fork";
 import { amountText } from "@sagong/insight/why";
 import type { JSX } from "preact";
-import type { Amounts, NodeUse, PodUse } from "../../protocol/nodes.js";
+import type { Amounts, NodeUsage, PodUsage } from "../../protocol/nodes.js";
 import { ErrorNote } from "../error-note.js";
 import { HealthMark } from "../health-mark.js";
 import { objectLink } from "../route.js";
@@ -47,7 +47,7 @@ export function NodeSection({ place, version }: SectionProps): JSX.Element {
 
 const MAX_PODS = 50;
 
-function Use({ use }: { readonly use: NodeUse }): JSX.Element {
+function Use({ use }: { readonly use: NodeUsage }): JSX.Element {
   const { allocatable, pods, unknown } = use;
   const requested = sumOf(pods.map((pod) => pod.requested));
   const used = sumOf(pods.flatMap((pod) => pod.used ?? []));
@@ -78,7 +78,7 @@ function Use({ use }: { readonly use: NodeUse }): JSX.Element {
   );
 }
 
-function PodRow({ pod }: { readonly pod: PodUse }): JSX.Element {
+function PodRow({ pod }: { readonly pod: PodUsage }): JSX.Element {
   const { namespace, name, health, used, requested } = pod;
   const title = (
     <>

@@ -1,7 +1,7 @@
 /** The tree of owners that an object belongs to. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { FamilyMember, ObjectPlace } from "../../protocol/objects.js";
+import type { OwnerTreeNode, ObjectPlace } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";
 import { HealthMark } from "../health-mark.js";
 import { objectLink } from "../route.js";
@@ -24,7 +24,7 @@ export function OwnerTree({ place, version }: SectionProps): JSX.Element | null 
 const SHOWN = 20;
 
 interface MemberProps {
-  readonly member: FamilyMember;
+  readonly member: OwnerTreeNode;
   readonly current: ObjectPlace;
 }
 
@@ -57,6 +57,6 @@ function Member({ member, current }: MemberProps): JSX.Element {
   );
 }
 
-function rank({ health }: FamilyMember): number {
+function rank({ health }: OwnerTreeNode): number {
   return health === "bad" ? 0 : health === "busy" ? 1 : 2;
 }

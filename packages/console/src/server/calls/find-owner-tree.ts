@@ -1,7 +1,7 @@
 /** Finds the tree of owners that an object belongs to, such as deployment, replica set and pods. */
 import { ifFound, type KubeObject, qualifiedResource } from "@sagong/api";
 import { keyIn } from "@sagong/client/objects";
-import type { FamilyMember, ObjectPlace } from "../../protocol/objects.js";
+import type { OwnerTreeNode, ObjectPlace } from "../../protocol/objects.js";
 import { ownerTree, type OwnedObject } from "../../table/owner-tree.js";
 import { healthOf } from "../../timeline/health-periods.js";
 import type { ClusterAccess, LocatedObject } from "../cluster-access.js";
@@ -25,7 +25,7 @@ const MAX_HEIGHT = 10;
 export async function findOwnerTree(
   place: ObjectPlace,
   cluster: ClusterAccess,
-): Promise<FamilyMember> {
+): Promise<OwnerTreeNode> {
   const { resource, key, object } = await findTopOwner(place, cluster);
   const { uid = "" } = object.metadata;
   const self = {

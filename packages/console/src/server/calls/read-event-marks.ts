@@ -25,7 +25,7 @@ export interface EventRange {
 }
 
 /** The parts of events that the timeline needs. */
-interface ReadEvents {
+interface EventMarks {
   readonly warnings: readonly WarningMark[];
   readonly starts: readonly RepeatedStart[];
 }
@@ -38,7 +38,7 @@ interface RepeatedStart {
   readonly lastMs: number;
 }
 
-const NO_EVENTS: ReadEvents = { warnings: [], starts: [] };
+const NO_EVENTS: EventMarks = { warnings: [], starts: [] };
 
 /** Oldest first. */
 export async function readEventMarks(
@@ -94,7 +94,7 @@ async function readPastEvents(
   session: ObjectSession,
   atMs: number,
   namespace: string | undefined,
-): Promise<ReadEvents> {
+): Promise<EventMarks> {
   try {
     const past = await openPastSession(session, new Date(atMs).toISOString());
     return await readEvents(past, session, namespace);
@@ -109,7 +109,7 @@ async function readEvents(
   { calls }: ObjectSession,
   present: ObjectSession,
   namespace: string | undefined,
-): Promise<ReadEvents> {
+): Promise<EventMarks> {
   const list = async (fieldSelector: string): Promise<readonly Stored<Event>[]> => {
     const { items } = await calls.list(EVENTS, { namespace, fieldSelector });
     return items as readonly Stored<Event>[]; // The resource determines the type.

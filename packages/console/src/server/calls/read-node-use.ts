@@ -6,14 +6,14 @@ import { errorText } from "@sagong/base";
 import type { PodStats, StatsSummary } from "@sagong/client/agent";
 import type { ObjectSession } from "@sagong/client/objects";
 import { amountsOf, podRequests } from "@sagong/scheduler/framework";
-import type { Amounts, NodeUse, PodUse } from "../../protocol/nodes.js";
+import type { Amounts, NodeUsage, PodUsage } from "../../protocol/nodes.js";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
 export async function readNodeUse(
   { name }: ObjectPlace,
   { session }: ClusterAccess,
-): Promise<NodeUse> {
+): Promise<NodeUsage> {
   const fieldSelector = `spec.nodeName=${name},status.phase!=Succeeded,status.phase!=Failed`;
   const [node, { items }, stats] = await Promise.all([
     session.calls.get(NODES, { name }),
@@ -47,7 +47,7 @@ async function readStats(
   }
 }
 
-function podUse(pod: Pod, stats: PodStats | undefined): PodUse {
+function podUse(pod: Pod, stats: PodStats | undefined): PodUsage {
   const { namespace = "", name = "" } = pod.metadata;
   const { cpu, memory } = stats ?? {};
   return {
@@ -66,6 +66,6 @@ function inNumbers({ cpu = 0, memory = 0 }: Readonly<Record<string, number>>): A
   return { cpu, memoryBytes: memory };
 }
 
-function sizeOf({ used, requested }: PodUse): number {
+function sizeOf({ used, requested }: PodUsage): number {
   return Math.max(used?.memoryBytes ?? 0, requested.memoryBytes);
 }

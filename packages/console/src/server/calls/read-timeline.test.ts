@@ -1,7 +1,7 @@
 import { ApiError, DEPLOYMENTS } from "@sagong/api";
 import { describe, expect, it } from "vitest";
 import type { ClusterAccess } from "../cluster-access.js";
-import { LastingAnswers } from "../lasting-answers.js";
+import { AnswerCache } from "../lasting-answers.js";
 import { readTimeline } from "./read-timeline.js";
 
 const HOUR_MS = 3_600_000;
@@ -32,7 +32,7 @@ function clusterAt(wallMs: number): ClusterAccess {
     },
   };
   const cluster = {
-    lasting: new LastingAnswers(),
+    lasting: new AnswerCache(),
     session: {
       calls,
       clock: { wallMs: () => wallMs },

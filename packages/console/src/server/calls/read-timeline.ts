@@ -180,7 +180,7 @@ async function listObjects(
   }
 }
 
-interface ReadRow {
+interface CachedRow {
   readonly row: TimelineRow;
   readonly readMs: number;
   /** Whether the row stays the same until its object changes. */
@@ -207,7 +207,7 @@ async function readWholeRow(
   { resource, object }: Candidate,
   calls: ApiCalls,
   range: Range,
-): Promise<ReadRow> {
+): Promise<CachedRow> {
   const key = keyOf(object);
   const history = await historyOf(calls, resource, key, { limit: MAX_CHANGES });
   const row = {

@@ -10,7 +10,7 @@ const MAX_DOCUMENTS = 5;
 /** Cached documents expire after this time, because custom types can change. */
 const MAX_AGE_MS = 5 * 60_000;
 
-interface KeptDocument {
+interface CachedDocument {
   readonly atMs: number;
   readonly document: Promise<TypeDocument>;
 }
@@ -18,7 +18,7 @@ interface KeptDocument {
 export class TypeDocuments {
   readonly #session: Pick<ObjectSession, "calls" | "clock">;
   /** Oldest first. */
-  readonly #kept = new Map<string, KeptDocument>();
+  readonly #kept = new Map<string, CachedDocument>();
 
   constructor(session: Pick<ObjectSession, "calls" | "clock">) {
     this.#session = session;

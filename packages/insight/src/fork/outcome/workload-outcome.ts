@@ -31,7 +31,7 @@ export interface WorkloadOutcome {
   readonly ready: { readonly before: number; readonly least: number; readonly after: number };
 }
 
-export interface WorkloadsAround {
+export interface WorkloadsBeforeAndAfter {
   readonly before: readonly Workload[];
   readonly after: readonly Workload[];
 }
@@ -39,7 +39,7 @@ export interface WorkloadsAround {
 /** The workloads whose pods or requested replicas have changed, sorted by name. */
 export function workloadOutcomes(
   log: PodChanges,
-  { before, after }: WorkloadsAround,
+  { before, after }: WorkloadsBeforeAndAfter,
 ): readonly WorkloadOutcome[] {
   const [askedBefore, askedAfter] = [replicasByName(before), replicasByName(after)];
   const nameOwner = ownerNames([...before, ...after]);

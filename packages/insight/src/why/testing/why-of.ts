@@ -13,9 +13,9 @@ import type { Answer } from "../answer.js";
 import { explain } from "../explain.js";
 import {
   Facts,
-  type FactsAbout,
+  type FactsContext,
   type Listener,
-  type NodeRoom,
+  type NodeHeadroom,
   type PastChange,
   type Question,
   type Reply,
@@ -29,11 +29,11 @@ export interface GivenCluster {
   /** Changes by object name. */
   readonly changes?: Readonly<Record<string, readonly PastChange[]>>;
   /** Free resources of every node. */
-  readonly room?: NodeRoom;
+  readonly room?: NodeHeadroom;
   /** Listeners of every pod. */
   readonly listeners?: readonly Listener[];
   readonly resources?: readonly Resource[];
-  readonly profiles?: FactsAbout["profiles"];
+  readonly profiles?: FactsContext["profiles"];
 }
 
 export const NOW = "2026-01-01T00:10:00Z";

@@ -7,7 +7,7 @@ import { SnapshotFile } from "../snapshot-file.js";
 import { type BackupFiles, changesBehind, listBackup } from "./backup-folder.js";
 import { readRecords } from "./change-records.js";
 import { StateAtRevision } from "./state-at-revision.js";
-import { findRestorable, type Restorable } from "./restorable.js";
+import { findRestorable, type RestorableRange } from "./restorable.js";
 
 /** Selects the state to restore: by time or by revision. Default: the latest state. */
 export interface Wanted {
@@ -16,7 +16,7 @@ export interface Wanted {
 }
 
 /** Rejects with a readable message if there is no backup or a file of changes is damaged. */
-export async function readBackup(dir: string, atMs?: number): Promise<Restorable> {
+export async function readBackup(dir: string, atMs?: number): Promise<RestorableRange> {
   return findRestorable(await filesOf(dir), recordsOf, atMs);
 }
 
@@ -54,7 +54,7 @@ export async function withBackup<T>(
   }
 }
 
-function revisionOf(restorable: Restorable, { atMs, revision }: Wanted): number {
+function revisionOf(restorable: RestorableRange, { atMs, revision }: Wanted): number {
   const { periods, revisions, revisionAt } = restorable;
   if (atMs !== undefined) {
     if (revisionAt !== undefined) return revisionAt;

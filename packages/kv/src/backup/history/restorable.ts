@@ -14,7 +14,7 @@ export interface Period {
   readonly toRevision: number;
 }
 
-export interface Restorable {
+export interface RestorableRange {
   /**
    * Periods, in order, in which every moment can be restored. Nothing is known about the time
    * between two periods.
@@ -34,7 +34,7 @@ export function findRestorable(
   { snapshots, changes }: BackupFiles,
   records: (path: string) => Iterable<BackupRecord>,
   atMs?: number,
-): Restorable {
+): RestorableRange {
   const timeline = new Timeline(atMs);
   const revisions: { readonly from: number; to: number }[] = [];
   let waiting: readonly BackupSnapshot[] = snapshots;
@@ -115,7 +115,7 @@ class Timeline {
     this.#present = { fromMs, fromRevision, toMs, toRevision };
   }
 
-  result(): Pick<Restorable, "periods" | "revisionAt"> {
+  result(): Pick<RestorableRange, "periods" | "revisionAt"> {
     this.begin();
     return { periods: this.#periods, revisionAt: this.#revisionAt };
   }

@@ -25,7 +25,7 @@ export class ActiveConnections {
   }
 
   /** Called for each request. Returns whether its connection is selected. */
-  see(connection: SeenConnection): boolean {
+  see(connection: TrackedConnection): boolean {
     if (connection.interval === this.#interval) return false;
     connection.interval = this.#interval;
     this.#count++;
@@ -36,7 +36,7 @@ export class ActiveConnections {
   }
 }
 
-export interface SeenConnection {
+export interface TrackedConnection {
   /** The interval of the last request. 0: none yet. */
   interval: number;
 }

@@ -7,7 +7,7 @@ import type { KeyPair } from "@sagong/client/pki";
 import { encodeName, keyIdentifier, writeCertificate } from "@sagong/rpc/x509";
 import type { CertificateUse } from "../routes/certificate-use.js";
 
-interface Known {
+interface CachedCertificate {
   readonly version: string | undefined;
   /** Undefined if the secret contains no valid certificate. */
   readonly shown:
@@ -20,7 +20,7 @@ const DAY_MS = 86_400_000;
 export class Certificates {
   readonly #secretOf: (key: string) => Secret | undefined;
   readonly #logger: Logger;
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, CachedCertificate>();
   #uses: readonly CertificateUse[] = [];
 
   constructor(
@@ -55,7 +55,7 @@ export class Certificates {
     return undefined;
   }
 
-  #read(secret: string): Known["shown"] {
+  #read(secret: string): CachedCertificate["shown"] {
     const object = this.#secretOf(secret);
     const version = object?.metadata.resourceVersion;
     const known = this.#known.get(secret);
@@ -65,7 +65,7 @@ export class Certificates {
     return shown;
   }
 
-  #parse(secret: string, { data = {} }: Secret): Known["shown"] {
+  #parse(secret: string, { data = {} }: Secret): CachedCertificate["shown"] {
     try {
       const [cert, key] = [data["tls.crt"] ?? "", data["tls.key"] ?? ""].map((text) =>
         Buffer.from(text, "base64"),

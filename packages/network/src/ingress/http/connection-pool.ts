@@ -2,7 +2,7 @@
 import type { Clock } from "@sagong/base";
 import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
 import type { SocketEndpoint } from "../routes/service-endpoints.js";
-import { type Ask, mayRepeat, type UpstreamRequest } from "./endpoint-response.js";
+import { type SendRequest, mayRepeat, type UpstreamRequest } from "./endpoint-response.js";
 import { EndpointConnection } from "./endpoint-connection.js";
 
 /**
@@ -29,7 +29,7 @@ export class ConnectionPool {
    * Sends a request. The endpoint may close an idle connection at any moment. A request therefore
    * gets a new connection if it is not safe to retry, or if it is already a retry.
    */
-  readonly ask: Ask = (endpoint, request, receiver) => {
+  readonly ask: SendRequest = (endpoint, request, receiver) => {
     const head = requestText(request);
     const idle = mayRepeat(request) && !receiver.isRepeated ? this.#takeIdle(endpoint) : undefined;
     const connection = idle ?? this.#connect(endpoint);

@@ -37,7 +37,7 @@ export interface EndpointConnectionOptions {
   readonly onClose: (connection: EndpointConnection) => void;
 }
 
-interface Waiting {
+interface PendingRequest {
   readonly request: UpstreamRequest;
   readonly receiver: AttemptReceiver;
 }
@@ -56,7 +56,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
   #isConnected = false;
   #isLate = false;
   #error: Error | undefined;
-  #waiting: Waiting | undefined;
+  #waiting: PendingRequest | undefined;
   /** The head of the request, until it is sent. */
   #unsentHead: string | undefined;
   /** The body of the response, if it has not arrived completely. */
@@ -170,7 +170,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     }
   };
 
-  #readHead(waiting: Waiting, bytes: Buffer): void {
+  #readHead(waiting: PendingRequest, bytes: Buffer): void {
     const { request } = waiting;
     let text = this.#heads.read(bytes);
     let head =

@@ -73,7 +73,7 @@ export interface AttemptReceiver {
 }
 
 /** Sends a request to an endpoint. Throws if the request cannot be sent to any endpoint. */
-export type Ask = (
+export type SendRequest = (
   endpoint: SocketEndpoint,
   request: UpstreamRequest,
   receiver: AttemptReceiver,

@@ -2,7 +2,7 @@
 import { STATUS_CODES } from "node:http";
 import type { Duplex, Readable } from "node:stream";
 import type { Entry } from "../routes/route.js";
-import type { BegunBody } from "../http1/incoming-body.js";
+import type { StartedBody } from "../http1/incoming-body.js";
 import { fieldsIn } from "../http1/message/field-lines.js";
 import type { Http1RequestHead } from "../http1/message/request-head.js";
 import type { BodyFraming } from "../http1/outgoing-body.js";
@@ -38,7 +38,7 @@ export class Http1Exchange implements Exchange {
   constructor(
     connection: ExchangeConnection,
     head: Http1RequestHead,
-    begun: BegunBody | undefined,
+    begun: StartedBody | undefined,
   ) {
     const { fields } = head;
     this.#connection = connection;

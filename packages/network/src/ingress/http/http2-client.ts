@@ -8,7 +8,7 @@ import type { Clock } from "@sagong/base";
 import type { SocketEndpoint } from "../routes/service-endpoints.js";
 import {
   ANSWER_MS,
-  type Ask,
+  type SendRequest,
   AttemptError,
   CONNECT_MS,
   STREAM_MS,
@@ -29,7 +29,7 @@ export class Http2Client {
     this.#clock = clock;
   }
 
-  readonly ask: Ask = (endpoint, request, receiver) => {
+  readonly ask: SendRequest = (endpoint, request, receiver) => {
     const session = this.#sessionTo(endpoint);
     const { method, path, lines, length, body, cancellation } = request;
     const { host, ...headers } = headersOf(lines);

@@ -3,9 +3,9 @@ import { errorText, type Random, randomFraction, TaskGroup } from "@sagong/base"
 import type { Backend, ForwardAction, Mirror, Route } from "../routes/route.js";
 import { admitsClient } from "../routes/protect-route.js";
 import type { RouteTable } from "../routes/route-table.js";
-import { applyPathChange, type Doors, redirectTarget } from "../routes/change-path.js";
+import { applyPathChange, type PortPair, redirectTarget } from "../routes/change-path.js";
 import type { UpstreamAnswer, UpstreamRequest } from "./endpoint-response.js";
-import { ServiceClient, type ServiceAskerParts } from "./service-client.js";
+import { ServiceClient, type ServiceClientParts } from "./service-client.js";
 import { Cancellation } from "./cancellation.js";
 import { copyOf } from "./mirror-request.js";
 import type { Exchange } from "./exchange.js";
@@ -13,11 +13,11 @@ import { applyHeaderChange, fieldLine, requestLines } from "./forwarded-headers.
 import { type Refusal, RequestHead } from "./request-head.js";
 import { answerText, joinStreams } from "./write-response.js";
 
-export interface RequestHandlerParts extends ServiceAskerParts {
+export interface RequestHandlerParts extends ServiceClientParts {
   /** Undefined until the informers have synced. */
   readonly table: () => RouteTable | undefined;
   /** Ports through which clients connect, in addition to 80 and 443. */
-  readonly doors: () => readonly Doors[];
+  readonly doors: () => readonly PortPair[];
   readonly random: Random;
 }
 

@@ -2,7 +2,7 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { socketEndpoint } from "../routes/service-endpoints.js";
 import { Cancellation } from "./cancellation.js";
-import { type Ask, AttemptError, type UpstreamAnswer } from "./endpoint-response.js";
+import { type SendRequest, AttemptError, type UpstreamAnswer } from "./endpoint-response.js";
 import type { Refusal } from "./request-head.js";
 import { ServiceClient } from "./service-client.js";
 
@@ -20,7 +20,7 @@ function askAfterRefusal() {
     trailers: () => "",
   };
   let attempts = 0;
-  const ask: Ask = (endpoint, _request, receiver) => {
+  const ask: SendRequest = (endpoint, _request, receiver) => {
     if (attempts++ > 0) return receiver.onAnswer(answer);
     receiver.onFailure(endpoint, new AttemptError(new Error("refused"), { wasTaken: "no" }));
   };

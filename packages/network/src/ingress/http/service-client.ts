@@ -9,7 +9,7 @@ import { type Clock, errorText, hasCode, type Logger, type Timer } from "@sagong
 import type { ServicePortKey } from "../routes/route.js";
 import type { ServiceEndpoints, SocketEndpoint } from "../routes/service-endpoints.js";
 import {
-  type Ask,
+  type SendRequest,
   AttemptError,
   type AttemptReceiver,
   mayRepeat,
@@ -19,10 +19,10 @@ import {
 import { EndpointChoice } from "./endpoint-choice.js";
 import type { Refusal } from "./request-head.js";
 
-export interface ServiceAskerParts {
+export interface ServiceClientParts {
   readonly endpointsOf: (key: ServicePortKey) => ServiceEndpoints;
-  readonly askHttp1: Ask;
-  readonly askHttp2: Ask;
+  readonly askHttp1: SendRequest;
+  readonly askHttp2: SendRequest;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -57,10 +57,10 @@ export interface ServiceRequest {
 }
 
 export class ServiceClient {
-  readonly #parts: ServiceAskerParts;
+  readonly #parts: ServiceClientParts;
   readonly #choice: EndpointChoice;
 
-  constructor(parts: ServiceAskerParts) {
+  constructor(parts: ServiceClientParts) {
     this.#parts = parts;
     this.#choice = new EndpointChoice(parts);
   }
@@ -73,7 +73,7 @@ export class ServiceClient {
 /** The attempts to get a response for one request. */
 class Attempts implements AttemptReceiver {
   readonly #asked: ServiceRequest;
-  readonly #parts: ServiceAskerParts;
+  readonly #parts: ServiceClientParts;
   readonly #choice: EndpointChoice;
   #attempts = 0;
   #waits = 0;
@@ -84,7 +84,7 @@ class Attempts implements AttemptReceiver {
   #timer: Timer | undefined;
   #isLate = false;
 
-  constructor(asked: ServiceRequest, parts: ServiceAskerParts, choice: EndpointChoice) {
+  constructor(asked: ServiceRequest, parts: ServiceClientParts, choice: EndpointChoice) {
     this.#asked = asked;
     this.#parts = parts;
     this.#choice = choice;

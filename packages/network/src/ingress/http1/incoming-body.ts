@@ -18,7 +18,7 @@ export interface BodySource {
   abandonBody(): void;
 }
 
-export interface BegunBody {
+export interface StartedBody {
   readonly body: Buffer | Readable;
   /** Lines of the trailer fields. Only valid after the end of the body. */
   readonly trailers: () => string;
@@ -31,7 +31,7 @@ export interface BegunBody {
 const NO_TRAILERS = (): string => "";
 
 /** Begins a body with the bytes that were received after the head. */
-export function beginBody(bodyEnd: BodyEnd, bytes: Buffer, source: BodySource): BegunBody {
+export function beginBody(bodyEnd: BodyEnd, bytes: Buffer, source: BodySource): StartedBody {
   if (typeof bodyEnd === "number" && bytes.length >= bodyEnd) {
     const body = bytes.length === bodyEnd ? bytes : bytes.subarray(0, bodyEnd);
     return { body, trailers: NO_TRAILERS, used: bodyEnd, rest: undefined };
@@ -56,7 +56,7 @@ export function beginBody(bodyEnd: BodyEnd, bytes: Buffer, source: BodySource): 
   };
 }
 
-function beginStream(rest: IncomingBody, bytes: Buffer): BegunBody {
+function beginStream(rest: IncomingBody, bytes: Buffer): StartedBody {
   if (bytes.length > 0) rest.read(bytes);
   return { body: rest.stream, trailers: NO_TRAILERS, used: bytes.length, rest };
 }

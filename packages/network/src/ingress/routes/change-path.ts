@@ -21,12 +21,12 @@ const PORTS = { http: 80, https: 443 } as const;
  * An HTTP port and an HTTPS port that belong together. A client that can reach one can also reach
  * the other.
  */
-export type Doors = Readonly<Partial<Record<Entry, number>>>;
+export type PortPair = Readonly<Partial<Record<Entry, number>>>;
 
 export function redirectTarget(
   request: RoutedRequest & { readonly authority: string; readonly search: string },
   { scheme = request.entry, host, port, path }: RedirectAction,
-  { prefix, doors }: { readonly prefix: string; readonly doors: readonly Doors[] },
+  { prefix, doors }: { readonly prefix: string; readonly doors: readonly PortPair[] },
 ): string {
   const asked = /:(\d+)$/.exec(request.authority)?.[1];
   const own = asked === undefined ? PORTS[request.entry] : Number(asked);

@@ -20,7 +20,7 @@ import type {
   PathChange,
   PathMatch,
   RequestMatch,
-  Treatment,
+  RouteFilters,
 } from "./route.js";
 import type { Fault } from "./listeners.js";
 import type { PatternCompiler } from "./regular-expression.js";
@@ -160,7 +160,7 @@ export function actionOf(
 export function treatmentOf(
   filters: readonly HTTPRouteFilter[],
   mirrors: readonly Mirror[],
-): Treatment {
+): RouteFilters {
   if (filters.length === 0) return {};
   const find = <T>(read: (filter: HTTPRouteFilter) => T | undefined): T | undefined =>
     filters.map(read).find((found) => found !== undefined);

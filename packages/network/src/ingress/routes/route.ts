@@ -77,7 +77,7 @@ export interface RefuseAction {
   readonly text: string;
 }
 
-export interface ForwardAction extends Treatment {
+export interface ForwardAction extends RouteFilters {
   readonly type: "forward";
   /** One backend is selected for each request, in proportion to the weights. */
   readonly backends: readonly Backend[];
@@ -91,7 +91,7 @@ export interface ForwardAction extends Treatment {
 }
 
 /** Changes to requests and responses. */
-export interface Treatment {
+export interface RouteFilters {
   readonly requestHeaders?: HeaderChange | undefined;
   readonly responseHeaders?: HeaderChange | undefined;
   readonly rewrite?: Rewrite | undefined;
@@ -111,7 +111,7 @@ export interface Mirror {
 }
 
 /** A target for requests. Its changes are applied after those of the route. */
-export interface Backend extends Treatment {
+export interface Backend extends RouteFilters {
   /** Undefined if the service is not available. Its share of the requests then fails. */
   readonly service: ServicePortKey | undefined;
   readonly weight: number;

@@ -29,13 +29,13 @@ export interface EndpointTls {
   readonly isVerified: boolean;
 }
 
-interface Speech {
+interface BackendProtocol {
   readonly isHttp2: boolean;
   readonly isTls: boolean;
 }
 
 /** Protocols by `appProtocol`, with the names from KEP-3726. */
-const SPEECHES: Readonly<Record<string, Speech>> = {
+const SPEECHES: Readonly<Record<string, BackendProtocol>> = {
   "": { isHttp2: false, isTls: false },
   http: { isHttp2: false, isTls: false },
   https: { isHttp2: false, isTls: true },
@@ -46,7 +46,7 @@ const SPEECHES: Readonly<Record<string, Speech>> = {
 };
 
 /** The protocol for an `appProtocol`. Undefined if it is not supported. */
-export function speech(appProtocol = ""): Speech | undefined {
+export function speech(appProtocol = ""): BackendProtocol | undefined {
   return SPEECHES[appProtocol.toLowerCase()];
 }
 

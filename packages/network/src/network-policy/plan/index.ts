@@ -1,7 +1,7 @@
 /** The connections that network policies allow. Pure. */
 export { sharesItsNodesNetwork } from "./pod-facts.js";
 export { policyRules } from "./policy-rules.js";
-export { evaluatePolicies, type Known } from "./predict-decision.js";
+export { evaluatePolicies, type PolicyLookup } from "./predict-decision.js";
 export { TrafficPlan } from "./traffic-plan.js";
 export type {
   Peer,

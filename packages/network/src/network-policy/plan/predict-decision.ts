@@ -34,12 +34,12 @@ export type PolicyDecision =
     };
 
 /** Information about addresses and policies. `TrafficPlan` implements it. */
-export interface Known {
+export interface PolicyLookup {
   standingOf(address: string): PodPolicies | undefined;
   rulesOf(policy: string): PolicyRules | undefined;
 }
 
-export function evaluatePolicies(connection: Connection, known: Known): PolicyDecision {
+export function evaluatePolicies(connection: Connection, known: PolicyLookup): PolicyDecision {
   const { source, destination } = connection;
   if (source === destination) return { isAllowed: true }; // A pod can always connect to itself.
   const [sender, receiver] = [known.standingOf(source), known.standingOf(destination)];

@@ -38,7 +38,7 @@ export interface Probe {
   readonly port: number;
 }
 
-export interface Heard {
+export interface ReceivedMessage {
   /** Client address that the other end saw. */
   readonly from: string;
   readonly text: string;
@@ -70,7 +70,7 @@ export class PodNetwork {
   readonly #around: NetworkNamespace;
   readonly #programs: ChildProcess[] = [];
   readonly #places = new Map<string, Place>();
-  readonly #heard = new Map<number, Heard>();
+  readonly #heard = new Map<number, ReceivedMessage>();
   readonly nftables: Nftables;
   #portNext = PORT_FIRST;
   #tell: () => void = () => undefined;
@@ -104,11 +104,11 @@ export class PodNetwork {
    * Tries connections. Returns what the other end received for each one, or undefined if the filter
    * blocked it.
    */
-  async probe(probes: readonly Probe[]): Promise<readonly (Heard | undefined)[]> {
+  async probe(probes: readonly Probe[]): Promise<readonly (ReceivedMessage | undefined)[]> {
     const numbered = probes.map((probe) => ({ probe, port: this.#portNext++ }));
     for (const { probe, port } of numbered) this.sendFromPort(probe, port);
     const kept = await this.#keptOf(numbered.map(({ port }) => port));
-    const answers: (Heard | undefined)[] = [];
+    const answers: (ReceivedMessage | undefined)[] = [];
     for (const { port } of numbered)
       answers.push(kept.has(port) ? undefined : await this.heard(port));
     return answers;
@@ -128,7 +128,7 @@ export class PodNetwork {
   }
 
   /** Resolves when a message from this port was received. */
-  async heard(port: number): Promise<Heard> {
+  async heard(port: number): Promise<ReceivedMessage> {
     for (;;) {
       const heard = this.#heard.get(port);
       if (heard) return heard;
@@ -213,7 +213,10 @@ export class PodNetwork {
       child.once("exit", (code) => reject(new Error(`a pod's program ended with ${code}`)));
       createInterface({ input: child.stdout }).on("line", (line) => {
         // The programs in this folder write this type.
-        const said = JSON.parse(line) as Heard & { readonly ready?: true; readonly heard?: number };
+        const said = JSON.parse(line) as ReceivedMessage & {
+          readonly ready?: true;
+          readonly heard?: number;
+        };
         if (said.ready) resolve();
         if (said.heard === undefined) return;
         this.#heard.set(said.heard, { from: said.from.replace("::ffff:", ""), text: said.text });

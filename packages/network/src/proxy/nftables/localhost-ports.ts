@@ -7,14 +7,14 @@
 import { isLoopback } from "@sagong/api/meta";
 import type { RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
-import type { ListenPlace } from "../userspace/listen-places.js";
+import type { ListenAddress } from "../userspace/listen-places.js";
 
 /** Whether the userspace proxy must listen at this place, because the kernel cannot serve it. */
-export function isAtLocalhost({ kind, address }: ListenPlace): boolean {
+export function isAtLocalhost({ kind, address }: ListenAddress): boolean {
   return kind === "node" && isLoopback(address);
 }
 
-export class WithLocalhostPorts implements ServiceProxy {
+export class LocalhostPortsProxy implements ServiceProxy {
   readonly name: string;
   readonly #kernel: ServiceProxy;
   readonly #process: ServiceProxy;

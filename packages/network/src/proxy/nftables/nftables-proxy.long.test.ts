@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { changeTo, exampleRule, removalOf } from "../testing/rule-examples.js";
 import { serviceProxySuite } from "../testing/service-proxy-suite.js";
 import { userspaceProcess } from "../userspace/testing/userspace-process.js";
-import { WithLocalhostPorts } from "./localhost-ports.js";
+import { LocalhostPortsProxy } from "./localhost-ports.js";
 import { NftablesProxy, type NftablesProxyOptions } from "./nftables-proxy.js";
 
 const OPTIONS = {
@@ -33,7 +33,7 @@ const startBeside = userspaceProcess("localhost");
 serviceProxySuite("NftablesProxy", {
   open: async (node) => {
     const kernel = await NftablesProxy.open({ ...OPTIONS, entrance: node.entrance }, logger);
-    return new WithLocalhostPorts(kernel, startBeside(node));
+    return new LocalhostPortsProxy(kernel, startBeside(node));
   },
 });
 

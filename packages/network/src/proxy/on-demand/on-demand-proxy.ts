@@ -10,7 +10,7 @@ import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js"
 import type { ServiceRule } from "../service-rule.js";
 import { Connections } from "../userspace/connections.js";
 import { EndpointChoice } from "../userspace/endpoint-choice.js";
-import type { Chosen } from "../userspace/front.js";
+import type { ChosenEndpoints } from "../userspace/front.js";
 import { isNear, isWithin } from "../userspace/listen-places.js";
 import { openTcpFront, type TcpFront } from "../userspace/tcp-front.js";
 import type { UserspaceProxyDependencies } from "../userspace/userspace-proxy.js";
@@ -22,7 +22,7 @@ interface Gate {
   readonly front: TcpFront;
 }
 
-export class WithOnDemandServices implements ServiceProxy {
+export class OnDemandProxy implements ServiceProxy {
   readonly name: string;
   readonly #kernel: ServiceProxy;
   readonly #dependencies: UserspaceProxyDependencies;
@@ -98,7 +98,7 @@ export class WithOnDemandServices implements ServiceProxy {
     return gate;
   }
 
-  #chooseEndpoints(key: string, client: string): Chosen {
+  #chooseEndpoints(key: string, client: string): ChosenEndpoints {
     const gate = this.#gates.get(key);
     if (!gate || !mayEnter(gate.rule, { client, node: this.#node }))
       return { endpoints: [], note: () => {} };

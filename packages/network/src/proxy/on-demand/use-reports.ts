@@ -21,7 +21,7 @@ const COMPONENT = "sagong-proxy";
 /** Time between a failed report and the next attempt. */
 const RETRY_MS = 1_000;
 
-interface Written {
+interface WrittenEvent {
   readonly name: string;
   readonly firstTimestamp: string;
   count: number;
@@ -31,7 +31,7 @@ export class UseReports {
   readonly #context: ControllerContext;
   readonly #parts: UseReportsParts;
   /** The Event of each service, by the service's UID. */
-  readonly #written = new Map<string, Written>();
+  readonly #written = new Map<string, WrittenEvent>();
   readonly #tasks: TaskGroup;
   #next: { readonly atMs: number; readonly timer: Timer } | undefined;
   #lastMs = Number.NEGATIVE_INFINITY;

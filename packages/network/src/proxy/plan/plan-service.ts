@@ -17,9 +17,9 @@ import {
 import { ON_DEMAND } from "@sagong/api/types";
 import type { Protocol, ServiceRule } from "../service-rule.js";
 import { candidatesOf, canonicalIp } from "./candidate.js";
-import { endpointsByPolicy, type Place } from "./traffic-policy.js";
+import { endpointsByPolicy, type NodeTopology } from "./traffic-policy.js";
 
-export interface ProxyNode extends Place {
+export interface ProxyNode extends NodeTopology {
   readonly addresses: readonly string[];
 }
 

@@ -7,7 +7,7 @@ import type { Endpoint, ServiceRule } from "../service-rule.js";
 import type { Candidate } from "./candidate.js";
 
 /** The location of this machine, which may be several nodes. */
-export interface Place {
+export interface NodeTopology {
   readonly nodes: readonly string[];
   /** Zones of the nodes. */
   readonly zones: readonly string[];
@@ -17,7 +17,7 @@ export interface Place {
 export function endpointsByPolicy(
   spec: ServiceSpec,
   all: readonly Candidate[],
-  place: Place,
+  place: NodeTopology,
 ): Pick<ServiceRule, "endpoints" | "external" | "hasEndpoints"> {
   const anywhere = clusterEndpoints(all, place);
   const here = localEndpoints(all);
@@ -33,7 +33,7 @@ export function endpointsByPolicy(
  * The ready endpoints that are intended for this location. If no endpoint is ready in the whole
  * cluster, terminating endpoints that still serve.
  */
-function clusterEndpoints(all: readonly Candidate[], place: Place): readonly Endpoint[] {
+function clusterEndpoints(all: readonly Candidate[], place: NodeTopology): readonly Endpoint[] {
   const ready = all.filter(({ isReady }) => isReady);
   return toEndpoints(
     ready.length > 0 ? nearOf(ready, place) : all.filter((one) => one.isServingLast),
@@ -55,7 +55,7 @@ function localEndpoints(all: readonly Candidate[]): readonly Endpoint[] {
  * intended for this location. An endpoint without a hint means that the hints are just being
  * changed (KEP-2433, KEP-3015).
  */
-function nearOf(ready: readonly Candidate[], { nodes, zones }: Place): readonly Candidate[] {
+function nearOf(ready: readonly Candidate[], { nodes, zones }: NodeTopology): readonly Candidate[] {
   if (ready.every(({ forNodes }) => forNodes.length > 0)) {
     const here = ready.filter(({ forNodes }) => forNodes.some((node) => nodes.includes(node)));
     if (here.length > 0) return here;

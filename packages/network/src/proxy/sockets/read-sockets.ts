@@ -1,6 +1,6 @@
 /** Reads the socket tables of a network namespace in Linux. */
 import { readFile } from "node:fs/promises";
-import { parseConnections, parseSocketTable, type WaitingSocket } from "./socket-table.js";
+import { parseConnections, parseSocketTable, type ListeningSocket } from "./socket-table.js";
 
 /**
  * The listening sockets in the network namespace of process `of`. Empty if the system does not
@@ -9,7 +9,7 @@ import { parseConnections, parseSocketTable, type WaitingSocket } from "./socket
 export async function readSockets(
   protocol: "TCP" | "UDP",
   of: number | "self" = "self",
-): Promise<readonly WaitingSocket[]> {
+): Promise<readonly ListeningSocket[]> {
   const texts = await readTables(protocol, of);
   return texts.flatMap((text) => parseSocketTable(text, protocol));
 }

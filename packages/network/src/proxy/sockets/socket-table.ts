@@ -3,7 +3,7 @@
  * Pure. `read-sockets.ts` reads the files.
  */
 
-export interface WaitingSocket {
+export interface ListeningSocket {
   /**
    * Address of the socket. `0.0.0.0` and `::` mean all addresses. An IPv4 address of an IPv6 socket
    * is written as IPv4.
@@ -21,7 +21,7 @@ export interface WaitingSocket {
 const WAITING = { TCP: "0A", UDP: "07" } as const;
 
 /** Parses /proc/net/tcp, tcp6, udp or udp6 (proc(5)). Numbers are hexadecimal. */
-export function parseSocketTable(text: string, protocol: "TCP" | "UDP"): WaitingSocket[] {
+export function parseSocketTable(text: string, protocol: "TCP" | "UDP"): ListeningSocket[] {
   const state = WAITING[protocol];
   const form = new RegExp(
     `^ *\\d+: ([0-9A-F]+):([0-9A-F]{4}) \\S+ ${state}(?: +\\S+){5} +(\\d+)`,
@@ -51,9 +51,9 @@ export function parseConnections(text: string): string[] {
  * to exactly this address. There are several if they share the port (SO_REUSEPORT).
  */
 export function findAcceptingSockets(
-  sockets: readonly WaitingSocket[],
+  sockets: readonly ListeningSocket[],
   { address, port }: { readonly address?: string | undefined; readonly port: number },
-): readonly WaitingSocket[] {
+): readonly ListeningSocket[] {
   const there = sockets.filter((socket) => socket.port === port);
   if (address === undefined) return there;
   for (const bound of [address, "0.0.0.0", "::"]) {

@@ -5,7 +5,7 @@
  */
 import { type Clock, type Random, randomBelow } from "@sagong/base";
 import { type Endpoint, endpointKey, type ServiceRule } from "../service-rule.js";
-import type { Chosen } from "./front.js";
+import type { ChosenEndpoints } from "./front.js";
 
 /** Maximum number of remembered clients per service port. The oldest ones are dropped first. */
 const MAX_CLIENTS = 10_000;
@@ -21,7 +21,11 @@ export class EndpointChoice {
     this.#random = random;
   }
 
-  choose(client: string, endpoints: readonly Endpoint[], { affinitySeconds }: ServiceRule): Chosen {
+  choose(
+    client: string,
+    endpoints: readonly Endpoint[],
+    { affinitySeconds }: ServiceRule,
+  ): ChosenEndpoints {
     const order = [...endpoints];
     for (let i = order.length - 1; i > 0; i--) {
       const j = randomBelow(this.#random, i + 1);

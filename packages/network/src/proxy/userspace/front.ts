@@ -12,7 +12,7 @@ export interface Front {
   close(): Promise<void>;
 }
 
-export interface Chosen {
+export interface ChosenEndpoints {
   /** Endpoints in the order in which to try them. Empty if the client is refused. */
   readonly endpoints: readonly Endpoint[];
   readonly note: (taken: Endpoint) => void;
@@ -21,10 +21,10 @@ export interface Chosen {
 }
 
 /** Returns the endpoints for a client according to the current rule. */
-export type Served = (client: string) => Chosen;
+export type EndpointChooser = (client: string) => ChosenEndpoints;
 
 export interface FrontDependencies {
-  readonly served: Served;
+  readonly served: EndpointChooser;
   readonly connections: Connections;
   readonly clock: Clock;
 }

@@ -3,14 +3,14 @@
  * solution.
  */
 import { errorText, hasCode } from "@sagong/base";
-import type { ListenPlace } from "./listen-places.js";
+import type { ListenAddress } from "./listen-places.js";
 
 const PRIVILEGED_PORTS = 1_024;
 /** Suggested value for ip_unprivileged_port_start, which allows nearly all common service ports. */
 const HTTP_PORT = 80;
 
 export function listenFault(
-  { protocol, address, port, family, kind }: ListenPlace,
+  { protocol, address, port, family, kind }: ListenAddress,
   error: unknown,
   platform: NodeJS.Platform = process.platform,
 ): string {
@@ -35,7 +35,7 @@ function helpFor(
     kind,
     family,
     platform,
-  }: Pick<ListenPlace, "kind" | "family"> & { readonly platform: NodeJS.Platform },
+  }: Pick<ListenAddress, "kind" | "family"> & { readonly platform: NodeJS.Platform },
 ): string {
   if (platform === "darwin" && address.startsWith("127."))
     return `macOS has only 127.0.0.1: "sudo ifconfig lo0 alias ${address}" adds it, or use a node port`;

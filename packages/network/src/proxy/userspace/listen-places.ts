@@ -13,7 +13,7 @@ import {
 import type { NodeNetwork } from "../service-proxy.js";
 import type { Endpoint, ServiceRule } from "../service-rule.js";
 
-export interface ListenPlace {
+export interface ListenAddress {
   readonly protocol: "TCP" | "UDP";
   readonly address: string;
   readonly port: number;
@@ -22,7 +22,7 @@ export interface ListenPlace {
 }
 
 /** Unique key of a place on this machine. */
-export function placeKey({ protocol, address, port }: ListenPlace): string {
+export function placeKey({ protocol, address, port }: ListenAddress): string {
   return `${protocol} ${address} ${port}`;
 }
 
@@ -33,10 +33,10 @@ export function placeKey({ protocol, address, port }: ListenPlace): string {
 export function placesOf(
   rule: ServiceRule,
   nodePortAddresses: readonly string[],
-): readonly ListenPlace[] {
+): readonly ListenAddress[] {
   const { protocol, family, port, clusterIp, externalIps, loadBalancerIps, nodePort } = rule;
   if (protocol === "SCTP" || !(rule.hasEndpoints || rule.isOnDemand)) return [];
-  const at = (kind: ListenPlace["kind"], address: string, number = port): ListenPlace => ({
+  const at = (kind: ListenAddress["kind"], address: string, number = port): ListenAddress => ({
     protocol,
     address,
     port: number,
@@ -59,7 +59,7 @@ export function placesOf(
 /** The endpoints for a client. Empty if the client is not allowed. */
 export function endpointsFor(
   rule: ServiceRule,
-  { kind, address }: Pick<ListenPlace, "kind" | "address">,
+  { kind, address }: Pick<ListenAddress, "kind" | "address">,
   { client, node }: { readonly client: string; readonly node: NodeNetwork },
 ): readonly Endpoint[] {
   if (kind === "cluster") return rule.endpoints;

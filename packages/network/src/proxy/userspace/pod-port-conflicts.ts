@@ -6,9 +6,9 @@
  * there.
  */
 import { readConnections, readSockets } from "../sockets/read-sockets.js";
-import { findAcceptingSockets, type WaitingSocket } from "../sockets/socket-table.js";
+import { findAcceptingSockets, type ListeningSocket } from "../sockets/socket-table.js";
 import type { ServiceRule } from "../service-rule.js";
-import type { ListenPlace } from "./listen-places.js";
+import type { ListenAddress } from "./listen-places.js";
 
 const EVERYWHERE: readonly string[] = ["0.0.0.0", "::"];
 
@@ -20,7 +20,7 @@ export type PodClaim = "none" | "starting" | "everywhere";
 
 /** The machine's sockets and pods at one moment. Sockets are read on demand. */
 export class SocketSnapshot {
-  readonly #tables = new Map<ListenPlace["protocol"], Promise<readonly WaitingSocket[]>>();
+  readonly #tables = new Map<ListenAddress["protocol"], Promise<readonly ListeningSocket[]>>();
   #connections: Promise<ReadonlySet<string>> | undefined;
   /** Loopback addresses of the pods that serve a port, by protocol and port. */
   readonly #pods = new Map<string, Set<string>>();
@@ -38,7 +38,7 @@ export class SocketSnapshot {
    * Determines how a service's pods use a port. This includes their use of it for other services.
    */
   async claim(
-    { protocol, port }: Pick<ListenPlace, "protocol" | "port">,
+    { protocol, port }: Pick<ListenAddress, "protocol" | "port">,
     rule: ServiceRule,
   ): Promise<PodClaim> {
     const there = this.#pods.get(`${protocol} ${port}`);
@@ -53,12 +53,12 @@ export class SocketSnapshot {
   }
 
   /** Whether a client is or was recently connected to this place directly, bypassing the proxy. */
-  async isUsed({ address, port }: Pick<ListenPlace, "address" | "port">): Promise<boolean> {
+  async isUsed({ address, port }: Pick<ListenAddress, "address" | "port">): Promise<boolean> {
     this.#connections ??= readConnections();
     return (await this.#connections).has(`${address} ${port}`);
   }
 
-  #sockets(protocol: ListenPlace["protocol"]): Promise<readonly WaitingSocket[]> {
+  #sockets(protocol: ListenAddress["protocol"]): Promise<readonly ListeningSocket[]> {
     const table = this.#tables.get(protocol) ?? readSockets(protocol);
     this.#tables.set(protocol, table);
     return table;

@@ -6,8 +6,8 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import type { Endpoint } from "../service-rule.js";
-import type { Chosen, Front, FrontDependencies } from "./front.js";
-import type { ListenPlace } from "./listen-places.js";
+import type { ChosenEndpoints, Front, FrontDependencies } from "./front.js";
+import type { ListenAddress } from "./listen-places.js";
 
 /**
  * Timeout of a connection attempt. A closed port refuses immediately, but a missing host does not
@@ -29,7 +29,7 @@ export interface TcpFront extends Front {
 
 /** Starts to listen. Rejects with the system's error if the address is not available. */
 export async function openTcpFront(
-  { address, port, family }: ListenPlace,
+  { address, port, family }: ListenAddress,
   dependencies: FrontDependencies,
 ): Promise<TcpFront> {
   const { connections } = dependencies;
@@ -72,7 +72,7 @@ async function forward(client: Socket, dependencies: FrontDependencies): Promise
 
 /** Connects to the first endpoint that accepts. Resolves with undefined if none does. */
 async function connectToAny(
-  { endpoints, note }: Chosen,
+  { endpoints, note }: ChosenEndpoints,
   client: string,
   dependencies: FrontDependencies,
 ): Promise<Socket | undefined> {

@@ -7,8 +7,8 @@ import { once } from "node:events";
 import { type IpFamily, ipFamilyOf } from "@sagong/api/meta";
 import type { Timer } from "@sagong/base";
 import { type Endpoint, endpointKey } from "../service-rule.js";
-import type { Chosen, Front, FrontDependencies } from "./front.js";
-import type { ListenPlace } from "./listen-places.js";
+import type { ChosenEndpoints, Front, FrontDependencies } from "./front.js";
+import type { ListenAddress } from "./listen-places.js";
 
 /** Idle time after which a flow ends: the same as the kernel's nf_conntrack_udp_timeout_stream. */
 const IDLE_MS = 120_000;
@@ -23,7 +23,7 @@ const MAX_UNANSWERED = 4;
 
 /** Starts to listen. Rejects with the system's error if the address is not available. */
 export async function openUdpFront(
-  { address, port, family }: ListenPlace,
+  { address, port, family }: ListenAddress,
   dependencies: FrontDependencies,
 ): Promise<Front> {
   const socket = open(family);
@@ -118,7 +118,7 @@ interface FlowEnds {
  */
 class Flow {
   readonly client: RemoteInfo;
-  readonly #chosen: Chosen;
+  readonly #chosen: ChosenEndpoints;
   readonly #ends: FlowEnds;
   #tried = 0;
   #socket: Socket | undefined;
@@ -128,7 +128,7 @@ class Flow {
   /** Datagrams without a response so far. If this endpoint refuses them, the next one gets them. */
   #unanswered: Buffer[] = [];
 
-  constructor(client: RemoteInfo, chosen: Chosen, ends: FlowEnds) {
+  constructor(client: RemoteInfo, chosen: ChosenEndpoints, ends: FlowEnds) {
     this.client = client;
     this.#chosen = chosen;
     this.#ends = ends;

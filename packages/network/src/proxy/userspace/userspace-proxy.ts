@@ -22,9 +22,9 @@ import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js"
 import type { ServiceRule } from "../service-rule.js";
 import { Connections } from "./connections.js";
 import { EndpointChoice } from "./endpoint-choice.js";
-import type { Chosen, Front } from "./front.js";
+import type { ChosenEndpoints, Front } from "./front.js";
 import { listenFault } from "./listen-fault.js";
-import { endpointsFor, type ListenPlace, placeKey, placesOf } from "./listen-places.js";
+import { endpointsFor, type ListenAddress, placeKey, placesOf } from "./listen-places.js";
 import { LocalAddresses } from "./local-addresses.js";
 import { hostsOfNodePorts, type NodePortAddresses } from "./node-port-hosts.js";
 import { type PodClaim, SocketSnapshot } from "./pod-port-conflicts.js";
@@ -40,12 +40,12 @@ const FREE_MS = 60_000;
 
 interface ServedRule {
   readonly rule: ServiceRule;
-  readonly places: readonly ListenPlace[];
+  readonly places: readonly ListenAddress[];
   readonly choice: EndpointChoice;
 }
 
 interface Listener {
-  readonly place: ListenPlace;
+  readonly place: ListenAddress;
   /** Key of the rule that owns this place. Undefined while the place changes its owner. */
   owner: string | undefined;
   front: Front | undefined;
@@ -71,7 +71,7 @@ export interface UserspaceProxyOptions {
    * Whether this proxy must listen at a place. Default: always. Otherwise another proxy serves the
    * remaining places.
    */
-  readonly isOwn?: (place: ListenPlace) => boolean;
+  readonly isOwn?: (place: ListenAddress) => boolean;
 }
 
 export interface UserspaceProxyDependencies {
@@ -265,7 +265,7 @@ export class UserspaceProxy implements ServiceProxy {
     void this.#mutex.run(() => closeFront(listener));
   }
 
-  #chooseEndpoints(listener: Listener, client: string): Chosen {
+  #chooseEndpoints(listener: Listener, client: string): ChosenEndpoints {
     const { owner = "", place } = listener;
     const served = this.#rules.get(owner);
     if (!served) return { endpoints: [], note: () => {} };

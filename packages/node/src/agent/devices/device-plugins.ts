@@ -35,7 +35,7 @@ export interface DevicePluginsDependencies {
 }
 
 /** Amounts of a resource in the Node's status. */
-export interface PluggedResource {
+export interface PluginResource {
   readonly capacity: string;
   readonly allocatable: string;
 }
@@ -90,7 +90,7 @@ export class DevicePlugins {
     await this.#tasks.settled();
   }
 
-  get resources(): Readonly<Record<string, PluggedResource>> {
+  get resources(): Readonly<Record<string, PluginResource>> {
     const all = [...this.#plugins].map(([name, { devices, isConnected }]) => {
       const healthy = isConnected ? devices.filter(isHealthy).length : 0;
       return [name, { capacity: String(devices.length), allocatable: String(healthy) }];

@@ -12,7 +12,7 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { CDI_FOLDERS, cdiVariables } from "./cdi-variables.js";
 import { claimsWithDevices } from "./claims-of-pod.js";
-import { DevicePlugins, type PluggedResource } from "./device-plugins.js";
+import { DevicePlugins, type PluginResource } from "./device-plugins.js";
 import { DeviceRecords } from "./device-records.js";
 import { DraDrivers } from "./dra-drivers.js";
 import { PluginWatcher } from "./plugin-watcher.js";
@@ -80,7 +80,7 @@ export class NodeDevices {
   }
 
   /** Resources of device plug-ins, keyed by name. */
-  get resources(): Readonly<Record<string, PluggedResource>> {
+  get resources(): Readonly<Record<string, PluginResource>> {
     return this.#plugins.resources;
   }
 

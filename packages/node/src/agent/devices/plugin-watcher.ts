@@ -18,7 +18,7 @@ export interface PluginWatcherDependencies {
   readonly onDeregister: (plugin: PluginInfo) => void;
 }
 
-interface Seen {
+interface PluginSocket {
   /** Identifies the socket file. It changes when another process creates the socket again. */
   readonly file: string;
   readonly channel: Channel;
@@ -37,7 +37,7 @@ export class PluginWatcher {
   readonly #path: string;
   readonly #dependencies: PluginWatcherDependencies;
   /** Keyed by the socket's path. */
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = new Map<string, PluginSocket>();
   #watcher: FSWatcher | undefined;
   #timer: Timer | undefined;
   #scanning: Promise<void> | undefined;
@@ -106,7 +106,7 @@ export class PluginWatcher {
     );
   }
 
-  async #registerPlugin(path: string, seen: Seen): Promise<void> {
+  async #registerPlugin(path: string, seen: PluginSocket): Promise<void> {
     const { logger } = this.#dependencies;
     const { getInfo, notifyRegistrationStatus } = RegistrationService.methods;
     const options = { timeoutMs: ANSWER_MS };
@@ -138,7 +138,7 @@ export class PluginWatcher {
     }
   }
 
-  #forget(path: string, { channel, plugin, isRegistered }: Seen): void {
+  #forget(path: string, { channel, plugin, isRegistered }: PluginSocket): void {
     this.#seen.delete(path);
     void channel.close();
     if (!plugin || !isRegistered) return;

@@ -27,13 +27,13 @@ export async function* recordsFrom(handle: FileHandle, position: Position): Asyn
   }
 }
 
-export interface PlacedRecord {
+export interface LocatedRecord {
   readonly record: string;
   readonly offset: number;
 }
 
 /** Yields the complete records of the file, the last one first. */
-export async function* recordsBackwards(handle: FileHandle): AsyncGenerator<PlacedRecord> {
+export async function* recordsBackwards(handle: FileHandle): AsyncGenerator<LocatedRecord> {
   let { size: end } = await handle.stat();
   /** End of a record whose start has not been read yet. */
   let rest: string | undefined;

@@ -4,7 +4,7 @@
  */
 import { shellWord } from "@sagong/base";
 import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
-import { type Entrance, listIptables, runIn } from "./machine-firewall.js";
+import { type NamespacePrefix, listIptables, runIn } from "./machine-firewall.js";
 import { parseIptables, parseNftTable } from "./parse-firewall.js";
 import { BRIDGES, EXPECTED } from "./plan-firewall.js";
 import { type FirewallChain, type PodPacket, tracePacket } from "./trace-packet.js";
@@ -40,7 +40,7 @@ const EFFECTS = {
 /** `ranges` are the address ranges of pods. Rejects if the firewall cannot be read. */
 export async function findFirewallBlocks(
   ranges: readonly string[],
-  entrance: Entrance = [],
+  entrance: NamespacePrefix = [],
 ): Promise<readonly FirewallBlock[]> {
   const tables = [...(await readIptables(entrance)), ...(await readNftables(entrance))];
   return tables.flatMap((table) => {
@@ -89,7 +89,7 @@ function fixOf(
   return `nft ${shellWord(rules.join("; "))}`;
 }
 
-async function readIptables(entrance: Entrance): Promise<readonly Table[]> {
+async function readIptables(entrance: NamespacePrefix): Promise<readonly Table[]> {
   return Promise.all(
     ["iptables", "ip6tables"].map(async (name) => {
       const chains = parseIptables(await listIptables(name, [], entrance));
@@ -102,7 +102,7 @@ async function readIptables(entrance: Entrance): Promise<readonly Table[]> {
  * Reads the nftables firewall. Skips our own tables, which may be large, and the tables of
  * iptables.
  */
-async function readNftables(entrance: Entrance): Promise<readonly Table[]> {
+async function readNftables(entrance: NamespacePrefix): Promise<readonly Table[]> {
   const listed = JSON.parse(
     await runIn(entrance, "nft", "--json", "list", "chains"),
   ) as ListedChains;

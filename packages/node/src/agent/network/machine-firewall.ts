@@ -4,10 +4,13 @@ import { runTool } from "@sagong/network/nftables";
 import { CHAINS, type FirewallNeeds, planFirewall } from "./plan-firewall.js";
 
 /** Command prefix that enters another network namespace. */
-export type Entrance = readonly string[];
+export type NamespacePrefix = readonly string[];
 
 /** Adds and removes rules of iptables until they fit `needs`. Idempotent. */
-export async function openFirewall(needs: FirewallNeeds, entrance: Entrance = []): Promise<void> {
+export async function openFirewall(
+  needs: FirewallNeeds,
+  entrance: NamespacePrefix = [],
+): Promise<void> {
   for (const program of ["iptables", "ip6tables"]) {
     for (const chain of CHAINS) {
       const listing = await listIptables(program, [chain], entrance);
@@ -21,7 +24,7 @@ export async function openFirewall(needs: FirewallNeeds, entrance: Entrance = []
 export async function listIptables(
   program: string,
   chains: readonly string[],
-  entrance: Entrance,
+  entrance: NamespacePrefix,
 ): Promise<string> {
   if (findExecutable(program, toolFolders()) === undefined) return "";
   return runIn(entrance, program, "--wait", "-S", ...chains).catch((error: unknown) => {
@@ -32,7 +35,7 @@ export async function listIptables(
 
 const NO_TABLE = /does not exist|not supported|is incompatible/i;
 
-export function runIn(entrance: Entrance, ...command: readonly string[]): Promise<string> {
+export function runIn(entrance: NamespacePrefix, ...command: readonly string[]): Promise<string> {
   const [program = "", ...args] = [...entrance, ...command];
   return runTool(program, args);
 }

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { runTool } from "@sagong/network/nftables";
 import { readRecordFile, writeRecordFile } from "../record-file.js";
-import type { PodRoute, Reach } from "./plan-routes.js";
+import type { PodRoute, Reachability } from "./plan-routes.js";
 
 /**
  * Tunnel device, shared by all agents of a machine: the kernel allows only one tunnel with a given
@@ -19,8 +19,10 @@ const TUNNEL_PORT = 8472;
 const OVERHEAD = { IPv4: 50, IPv6: 70 } as const;
 
 /** Returns how this machine reaches each address. Unreachable addresses are missing in the result. */
-export async function findReach(addresses: readonly string[]): Promise<ReadonlyMap<string, Reach>> {
-  const found = new Map<string, Reach>();
+export async function findReach(
+  addresses: readonly string[],
+): Promise<ReadonlyMap<string, Reachability>> {
+  const found = new Map<string, Reachability>();
   if (addresses.length === 0) return found;
   const input = addresses.map((address) => `route get ${address}\n`).join("");
   // With -force, ip continues after an unreachable address and reports the failure in its exit

@@ -1,6 +1,6 @@
 import type { Node } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { planRoutes, type Reach } from "./plan-routes.js";
+import { planRoutes, type Reachability } from "./plan-routes.js";
 
 const node = (name: string, podCIDRs: readonly string[], ...ips: readonly string[]): Node => ({
   metadata: { name },
@@ -9,7 +9,7 @@ const node = (name: string, podCIDRs: readonly string[], ...ips: readonly string
 });
 const own = node("own", ["10.244.0.0/24", "fd00:244::/64"], "10.0.0.1", "fd00::1");
 const other = node("other", ["10.244.1.0/24", "fd00:244:0:1::/64"], "10.0.0.2", "fd00::2");
-const plan = (nodes: readonly Node[], reach: Readonly<Record<string, Reach>>) =>
+const plan = (nodes: readonly Node[], reach: Readonly<Record<string, Reachability>>) =>
   planRoutes("own", nodes, new Map(Object.entries(reach)));
 
 describe("planRoutes()", () => {

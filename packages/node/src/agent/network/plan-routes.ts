@@ -7,7 +7,7 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { parseRange, rangeText } from "@sagong/api/meta";
 
 /** The way to an address: this machine itself, a direct link, or a router. */
-export type Reach = "self" | "link" | "gateway";
+export type Reachability = "self" | "link" | "gateway";
 
 export interface PodRoute {
   /** A pod address range of another node. */
@@ -30,7 +30,7 @@ export interface PodNetworkPlan {
 export function planRoutes(
   own: string,
   nodes: readonly Node[],
-  reach: ReadonlyMap<string, Reach>,
+  reach: ReadonlyMap<string, Reachability>,
 ): PodNetworkPlan {
   const routes: PodRoute[] = [];
   const inside = new Set<string>();

@@ -18,7 +18,7 @@ import {
   nodeObject,
   nodeStatus,
   diffPluginResources,
-  type PluggedResources,
+  type PluginResources,
 } from "../node-object.js";
 import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.js";
 import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
@@ -32,7 +32,7 @@ export interface HeartbeatDependencies {
   /** Reason why pods cannot have a network yet. Default: none. */
   readonly readNetworkNotReadyReason?: () => string | undefined;
   /** Resources of device plug-ins. Default: none. */
-  readonly readPlugged?: () => PluggedResources;
+  readonly readPlugged?: () => PluginResources;
   /** Message of a failed pod check. Default: none. */
   readonly readCheckFailure?: () => string | undefined;
   /** Images on the node. Default: none. */

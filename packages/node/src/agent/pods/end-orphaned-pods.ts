@@ -21,7 +21,7 @@ import { openNodeRuntime } from "../runtime/open-runtime.js";
 import type { ContainerRuntime, ContainerState, PodSandbox } from "../runtime/runtime.js";
 import { unmountVolumes } from "./unmount-volumes.js";
 
-export interface LeftPodsOptions {
+export interface OrphanedPodsOptions {
   /** Data folder of a node agent that is not running. */
   readonly dataDir: string;
   /** Maximum grace period per pod, even if the pod asks for more. */
@@ -30,7 +30,7 @@ export interface LeftPodsOptions {
   readonly network?: PodNetworkOptions | undefined;
 }
 
-export interface LeftPodsDependencies {
+export interface OrphanedPodsDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -44,8 +44,8 @@ const POD_CIDR = "127.64.0.0/16";
  * its agent continues the pods that are still wanted and removes the others.
  */
 export async function endOrphanedPods(
-  { dataDir, graceMsMax, network }: LeftPodsOptions,
-  dependencies: LeftPodsDependencies,
+  { dataDir, graceMsMax, network }: OrphanedPodsOptions,
+  dependencies: OrphanedPodsDependencies,
 ): Promise<number> {
   const root = resolve(dataDir);
   const rootDir = join(root, "runtime");
@@ -82,7 +82,7 @@ function withGrace({ metadata, spec }: Stored<Pod>, graceMsMax: number): Stored<
 async function endPod(
   pod: Stored<Pod>,
   { podDir, sandbox }: { readonly podDir: string; readonly sandbox: PodSandbox },
-  dependencies: LeftPodsDependencies & { readonly runtime: ContainerRuntime },
+  dependencies: OrphanedPodsDependencies & { readonly runtime: ContainerRuntime },
 ): Promise<void> {
   const { runtime } = dependencies;
   const ports = new PortWatch({

@@ -28,7 +28,7 @@ import { handlerOf } from "../runtime/combined-runtime.js";
 import { removeMountedFolder } from "../runtime/mounts.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import type { AgentMetrics } from "../stats/agent-metrics.js";
-import type { PodPlace } from "../stats/pod-disks.js";
+import type { PodLocation } from "../stats/pod-disks.js";
 import type { HostProcessGate } from "./host-process-gate.js";
 import { PodAdmission } from "./pod-admission.js";
 import type { StatusManager } from "./status-manager.js";
@@ -121,7 +121,7 @@ export class NodePods {
   }
 
   /** Returns the pods that use the machine's resources, with their folders. */
-  active(): readonly PodPlace[] {
+  active(): readonly PodLocation[] {
     const active = [...this.#workers.values()].filter(
       ({ isActive, serving }) => isActive && serving,
     );

@@ -9,7 +9,7 @@ import { podRequests, priorityOf } from "@sagong/scheduler/framework";
 import type { Signal, Signals } from "../stats/signals.js";
 import { leastOf, type Threshold } from "./thresholds.js";
 
-export interface PodUse {
+export interface PodUsage {
   readonly pod: Stored<Pod>;
   /**
    * Usage of the scarce resource, keyed by container name. Entries with other keys only count
@@ -36,7 +36,7 @@ export function isCritical(pod: Pod): boolean {
  * Chooses pods that use more than their requests first, then those with lower priority, then those
  * that exceed their requests the most.
  */
-export function chooseVictim(signal: Signal, pods: readonly PodUse[]): PodUse | undefined {
+export function chooseVictim(signal: Signal, pods: readonly PodUsage[]): PodUsage | undefined {
   const judged = pods
     .filter(({ pod }) => !isCritical(pod))
     .map((use) => {
@@ -56,7 +56,7 @@ export function chooseVictim(signal: Signal, pods: readonly PodUse[]): PodUse | 
 }
 
 export function evictionMessage(
-  { pod, used }: PodUse,
+  { pod, used }: PodUsage,
   { threshold, signals }: { readonly threshold: Threshold; readonly signals: Signals },
 ): string {
   const resource = RESOURCE_OF[threshold.signal];

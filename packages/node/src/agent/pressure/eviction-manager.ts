@@ -11,13 +11,13 @@ import type { KubeletConfiguration } from "@sagong/client/agent";
 import type { Refusal } from "../pod/admit-pod.js";
 import type { PodEnd } from "../pod/pod-observation.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
-import { type LocalLimit, podDisks, type PodPlace } from "../stats/pod-disks.js";
+import { type LocalLimit, podDisks, type PodLocation } from "../stats/pod-disks.js";
 import type { Signal, Signals } from "../stats/signals.js";
 import {
   chooseVictim,
   evictionMessage,
   isCritical,
-  type PodUse,
+  type PodUsage,
   RESOURCE_OF,
 } from "./choose-victim.js";
 import { excessOf, isLimited } from "./ephemeral-storage-limits.js";
@@ -46,7 +46,7 @@ export interface EvictionDependencies {
   readonly runtime: ContainerRuntime;
   readonly readSignals: () => Signals;
   /** Returns the running pods. */
-  readonly pods: () => readonly PodPlace[];
+  readonly pods: () => readonly PodLocation[];
   readonly evict: (pod: Stored<Pod>, end: PodEnd) => void;
   /** Called with the message for an event of the Node. */
   readonly onStarved: (message: string) => void;
@@ -171,13 +171,13 @@ export class EvictionManager {
     evict(pod, { reason: REASON, ...end });
   }
 
-  async #podUsage(signal: Signal): Promise<PodUse[]> {
+  async #podUsage(signal: Signal): Promise<PodUsage[]> {
     const { pods } = this.#dependencies;
     if (signal === "pid.available") return pods().map(({ pod }) => ({ pod, used: new Map() }));
     return signal === "memory.available" ? this.#memoryUsage() : this.#diskUsage(signal);
   }
 
-  async #memoryUsage(): Promise<PodUse[]> {
+  async #memoryUsage(): Promise<PodUsage[]> {
     const { runtime, pods } = this.#dependencies;
     const sandboxes = await runtime.listPodSandboxes();
     const containers = await runtime.listContainers();
@@ -192,7 +192,7 @@ export class EvictionManager {
     });
   }
 
-  async #diskUsage(signal: "nodefs.available" | "nodefs.inodesFree"): Promise<PodUse[]> {
+  async #diskUsage(signal: "nodefs.available" | "nodefs.inodesFree"): Promise<PodUsage[]> {
     const { runtime, pods } = this.#dependencies;
     const unit = signal === "nodefs.available" ? "bytes" : "inodes";
     const places = pods();

@@ -3,7 +3,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import type { Signals } from "../stats/signals.js";
-import { chooseVictim, evictionMessage, type PodUse } from "./choose-victim.js";
+import { chooseVictim, evictionMessage, type PodUsage } from "./choose-victim.js";
 import { AT_START, evaluatePressure, type PressureFinding } from "./pressure-state.js";
 import {
   defaultThresholds,
@@ -107,12 +107,12 @@ describe("parseMinimumReclaim()", () => {
 });
 
 describe("chooseVictim()", () => {
-  const use = (name: string, used: number, asked = "0", priority = 0): PodUse => {
+  const use = (name: string, used: number, asked = "0", priority = 0): PodUsage => {
     const containers = [{ name: "main", resources: { requests: { memory: asked } } }];
     const pod: Stored<Pod> = asStored({ metadata: { name }, spec: { priority, containers } });
     return { pod, used: new Map([["main", used * MIB]]) };
   };
-  const nameOf = (pods: readonly PodUse[]): string | undefined =>
+  const nameOf = (pods: readonly PodUsage[]): string | undefined =>
     chooseVictim("memory.available", pods)?.pod.metadata.name;
 
   it("ranks by usage above request, then priority, then usage", () => {

@@ -46,5 +46,5 @@ export {
   type HostProcessPolicy,
   RUNTIME_KINDS,
   type RuntimeKind,
-  type WantedRuntime,
+  type RequestedRuntime,
 } from "./runtime-kind.js";

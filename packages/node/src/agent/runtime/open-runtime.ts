@@ -14,10 +14,10 @@ import { ociObstacle } from "./oci/requirements.js";
 import { openProcessRuntime } from "./process/process-runtime.js";
 import type { HostSecrets } from "./process/view/host-secrets.js";
 import { chooseRuntime } from "./combined-runtime.js";
-import type { WantedRuntime } from "./runtime-kind.js";
+import type { RequestedRuntime } from "./runtime-kind.js";
 import type { ContainerRuntime, ProcessUser } from "./runtime.js";
 
-export interface NodeRuntimeOptions extends WantedRuntime {
+export interface NodeRuntimeOptions extends RequestedRuntime {
   readonly rootDir: string;
   readonly podCidr?: string | undefined;
   readonly network?: PodNetworkOptions | undefined;
@@ -101,7 +101,7 @@ export async function openNodeRuntime(
 }
 
 function reasonOf(
-  { kind, prefersProcesses = false }: WantedRuntime,
+  { kind, prefersProcesses = false }: RequestedRuntime,
   obstacle: string | undefined,
 ): { readonly runtime: string; readonly why: string } {
   if (kind !== "auto") return { runtime: kind, why: "requested" };

@@ -9,7 +9,7 @@ export type RuntimeKind = (typeof RUNTIME_KINDS)[number];
 export const HOST_PROCESS_POLICIES = ["allow", "never"] as const;
 export type HostProcessPolicy = (typeof HOST_PROCESS_POLICIES)[number];
 
-export interface WantedRuntime {
+export interface RequestedRuntime {
   readonly kind: RuntimeKind;
   /** Whether pods may run as processes of the machine. Default: `allow`. */
   readonly hostProcesses?: HostProcessPolicy | undefined;

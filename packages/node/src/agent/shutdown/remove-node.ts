@@ -6,16 +6,16 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
   endOrphanedPods,
-  type LeftPodsDependencies,
-  type LeftPodsOptions,
+  type OrphanedPodsDependencies,
+  type OrphanedPodsOptions,
 } from "../pods/end-orphaned-pods.js";
 import { removeNodeNetwork } from "../network/node-network.js";
 import { CNI_BIN_DIRS } from "../runtime/network/cni-network.js";
 
 /** Resolves with the number of pods that were running. */
 export async function removeNode(
-  { dataDir, graceMsMax }: Pick<LeftPodsOptions, "dataDir" | "graceMsMax">,
-  dependencies: LeftPodsDependencies,
+  { dataDir, graceMsMax }: Pick<OrphanedPodsOptions, "dataDir" | "graceMsMax">,
+  dependencies: OrphanedPodsDependencies,
 ): Promise<number> {
   const root = resolve(dataDir);
   if (!existsSync(join(root, "runtime"))) return 0;

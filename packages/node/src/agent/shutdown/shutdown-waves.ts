@@ -15,7 +15,7 @@ export interface ShutdownGrace {
 }
 
 /** A container to stop, and its grace period. */
-export interface Ending {
+export interface ContainerStop {
   readonly containerId: string;
   readonly graceMs: number;
 }
@@ -30,7 +30,7 @@ export interface RunningContainer {
 export function shutdownWaves(
   running: readonly RunningContainer[],
   { graceMs, criticalMs }: ShutdownGrace,
-): readonly (readonly Ending[])[] {
+): readonly (readonly ContainerStop[])[] {
   const isLast = ({ pod }: RunningContainer): boolean => pod !== undefined && isCritical(pod);
   const [first, last] = [running.filter((one) => !isLast(one)), running.filter(isLast)];
   const lastMs = first.length === 0 ? graceMs : Math.min(criticalMs, graceMs);
@@ -39,7 +39,7 @@ export function shutdownWaves(
 }
 
 /** A pod never gets a longer grace period than its own. */
-function endings(running: readonly RunningContainer[], mostMs: number): Ending[] {
+function endings(running: readonly RunningContainer[], mostMs: number): ContainerStop[] {
   return running.map(({ containerId, pod }) => ({
     containerId,
     graceMs: Math.min(ownGraceMs(pod?.spec), mostMs),

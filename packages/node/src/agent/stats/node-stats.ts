@@ -8,7 +8,7 @@ import { readProcBytes } from "../runtime/proc-files.js";
 import type { ContainerRuntime, ContainerUsage } from "../runtime/runtime.js";
 import { type CadvisorInput, cadvisorMetrics } from "./cadvisor-metrics.js";
 import type { DriverUsage } from "./claim-usage.js";
-import { type PodDisk, podDisks, type PodPlace } from "./pod-disks.js";
+import { type PodDisk, podDisks, type PodLocation } from "./pod-disks.js";
 import type { Signals } from "./signals.js";
 import { statsSummary } from "./stats-summary.js";
 import { UsageSampler } from "./usage-sampler.js";
@@ -20,7 +20,7 @@ export interface NodeStatsDependencies {
   readonly runtime: ContainerRuntime;
   readonly pods: () => readonly Pod[];
   /** Returns the running pods. */
-  readonly places: () => readonly PodPlace[];
+  readonly places: () => readonly PodLocation[];
   readonly readSignals: () => Signals;
   /** Returns the usage that a storage driver reports for its volume. */
   readonly driverUsage?: DriverUsage;

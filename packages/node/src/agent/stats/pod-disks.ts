@@ -18,7 +18,7 @@ export interface PodDisk {
 }
 
 /** A pod and the folder with its volumes. */
-export interface PodPlace {
+export interface PodLocation {
   readonly pod: Stored<Pod>;
   readonly podDir: string;
 }
@@ -26,7 +26,7 @@ export interface PodPlace {
 /** Keyed by the pod's uid. */
 export async function podDisks(
   runtime: ContainerRuntime,
-  pods: readonly PodPlace[],
+  pods: readonly PodLocation[],
   claims?: { readonly driverUsage: DriverUsage | undefined },
 ): Promise<ReadonlyMap<string, PodDisk>> {
   const sandboxes = await runtime.listPodSandboxes();

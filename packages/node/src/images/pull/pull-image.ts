@@ -53,7 +53,7 @@ export interface PulledImage {
   readonly target: Descriptor;
 }
 
-interface Surroundings {
+interface PullDependencies {
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -69,7 +69,7 @@ export async function pullImage(
   store: ImageStore,
   name: string,
   options: PullOptions,
-  surroundings: Surroundings,
+  surroundings: PullDependencies,
 ): Promise<PulledImage> {
   const reference = parseImageReference(name);
   const { settings = {}, credentials: configs = [], signal, onEvent = () => undefined } = options;

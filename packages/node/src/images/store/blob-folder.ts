@@ -12,7 +12,7 @@ import { ifExists } from "../../if-exists.js";
 import { type Digest, digestOf } from "../format/digest.js";
 import { type Descriptor, MANIFEST_BYTES_MAX } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
-import { type Expected, IncomingBlob, isBeingWritten } from "./incoming-blob.js";
+import { type ExpectedBlob, IncomingBlob, isBeingWritten } from "./incoming-blob.js";
 
 export interface StoredBlob {
   readonly digest: Digest;
@@ -94,7 +94,7 @@ export class BlobFolder {
   /** Stores nothing if the content differs from `expected`, or if reading it fails. */
   async putStream(
     chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-    expected?: Expected,
+    expected?: ExpectedBlob,
   ): Promise<Pick<Descriptor, "digest" | "size">> {
     const incoming = await this.receive();
     try {

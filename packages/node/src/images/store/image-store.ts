@@ -33,7 +33,7 @@ export interface Hold {
   release(): Promise<void>;
 }
 
-export interface Collected {
+export interface CollectionResult {
   readonly names: readonly string[];
   readonly freedBytes: number;
 }
@@ -141,7 +141,7 @@ export class ImageStore {
    */
   async collect(
     options: { readonly bytesMax?: number; readonly inUse?: ReadonlySet<string> } = {},
-  ): Promise<Collected> {
+  ): Promise<CollectionResult> {
     const { bytesMax = Infinity, inUse = new Set() } = options;
     return this.#withLock(async () => {
       const blobs = new Map((await this.blobs.list()).map((blob) => [blob.digest, blob]));

@@ -10,7 +10,7 @@ import { writeAll } from "@sagong/base/real";
 import { type Digest, digestText, hashFor } from "../format/digest.js";
 import { ImageError } from "../image-error.js";
 
-export interface Expected {
+export interface ExpectedBlob {
   readonly digest: Digest;
   readonly size?: number | undefined;
 }
@@ -76,7 +76,7 @@ export class IncomingBlob {
    * Flushes the file to disk and moves it to the path that `pathOf` returns. Throws if digest or
    * size differ from `expected`. The file then still exists and must be restarted or discarded.
    */
-  async commit(pathOf: (digest: Digest) => string, expected?: Expected): Promise<Digest> {
+  async commit(pathOf: (digest: Digest) => string, expected?: ExpectedBlob): Promise<Digest> {
     const { digest: wanted, size = this.#size } = expected ?? {};
     const found = await this.#digest(wanted);
     if (this.#size !== size || (wanted !== undefined && found !== wanted)) {

@@ -12,7 +12,7 @@ import { ImageError } from "../image-error.js";
 import type { ImageStore, OpenedImage } from "../store/image-store.js";
 import { UnpackBudget, type UnpackLimits } from "./budget.js";
 import { decompress } from "./decompress.js";
-import { type LeftOut, unpackLayer, type UnpackOptions } from "./unpack-layer.js";
+import { type SkippedMetadata, unpackLayer, type UnpackOptions } from "./unpack-layer.js";
 
 export interface UnpackImageOptions {
   readonly limits?: UnpackLimits;
@@ -30,7 +30,7 @@ export async function unpackImage(
   { manifest, config }: OpenedImage,
   folder: string,
   options: UnpackImageOptions = {},
-): Promise<LeftOut> {
+): Promise<SkippedMetadata> {
   return intoFolder(folder, options, async (path, budget) => {
     const left = { owners: 0, devices: 0, attributes: 0 };
     for (const [at, layer] of manifest.layers.entries()) {
@@ -64,7 +64,7 @@ export function unpackForOverlay(
   layer: number,
   folder: string,
   options: UnpackLayerOptions,
-): Promise<LeftOut> {
+): Promise<SkippedMetadata> {
   const descriptor = manifest.layers[layer];
   if (!descriptor)
     throw new RangeError(`There is no layer ${layer}, only ${manifest.layers.length}`);
@@ -86,8 +86,8 @@ export function unpackForOverlay(
 async function intoFolder(
   folder: string,
   { limits }: UnpackImageOptions,
-  unpack: (path: string, budget: UnpackBudget) => Promise<LeftOut>,
-): Promise<LeftOut> {
+  unpack: (path: string, budget: UnpackBudget) => Promise<SkippedMetadata>,
+): Promise<SkippedMetadata> {
   const target = resolve(folder);
   if ((await ifExists(readdir(target)))?.length) {
     throw new ImageError("invalid", `Cannot unpack into ${target}: it is not empty`);
@@ -126,7 +126,7 @@ async function unpackStored(
   { layer, diffId }: StoredLayer,
   folder: string,
   options: UnpackOptions,
-): Promise<LeftOut> {
+): Promise<SkippedMetadata> {
   const hash = hashFor(diffId);
   const archive = (async function* () {
     for await (const chunk of decompress(store.blobs.stream(layer.digest))) {

@@ -19,7 +19,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { decodeFileName } from "../tar/file-name.js";
 import { type NewTarEntry, TAR_END, tarHeader, tarPadding } from "../tar/write-tar.js";
 import { UnpackBudget } from "./budget.js";
-import { type LeftOut, unpackLayer, type Whiteouts } from "./unpack-layer.js";
+import { type SkippedMetadata, unpackLayer, type Whiteouts } from "./unpack-layer.js";
 
 type File = NewTarEntry & { readonly text?: string };
 
@@ -50,7 +50,7 @@ interface Options {
   into?: string;
 }
 
-async function unpack(files: readonly File[], options: Options = {}): Promise<LeftOut> {
+async function unpack(files: readonly File[], options: Options = {}): Promise<SkippedMetadata> {
   const { whiteouts = "apply", bytes = 1e6, entries = 1000, lower = [], into = root } = options;
   const archive = (async function* () {
     for (const { text = "", ...entry } of files) {

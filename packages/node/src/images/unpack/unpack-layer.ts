@@ -58,7 +58,7 @@ export interface UnpackOptions {
 }
 
 /** Number of entries that differ from the layer because only root can create them correctly. */
-export interface LeftOut {
+export interface SkippedMetadata {
   readonly owners: number;
   readonly devices: number;
   readonly attributes: number;
@@ -75,8 +75,8 @@ export async function unpackLayer(
   archive: AsyncIterable<Uint8Array>,
   folder: string,
   options: UnpackOptions,
-): Promise<LeftOut> {
-  const unpacking = new Unpacking(folder, options);
+): Promise<SkippedMetadata> {
+  const unpacking = new LayerUnpacker(folder, options);
   const within = partsOf(options.within ?? "");
   for await (const item of readTar(archive)) {
     options.signal?.throwIfAborted();
@@ -94,7 +94,7 @@ function affectsPath(name: string, path: readonly string[]): boolean {
   return parts.every((part, at) => at >= path.length || part === path[at]);
 }
 
-class Unpacking {
+class LayerUnpacker {
   readonly #root: RootFolder;
   readonly #options: UnpackOptions;
   /** Paths of this layer with their parents. Its whiteouts only affect the layers below. */
@@ -135,7 +135,7 @@ class Unpacking {
     }
   }
 
-  async end(): Promise<LeftOut> {
+  async end(): Promise<SkippedMetadata> {
     await this.#makeSpecial();
     await this.#markHidden();
     const marks = (space: string): readonly Attribute[] =>

@@ -60,7 +60,7 @@ const SORT_TARGETS: Readonly<Record<SortKey, number>> = {
   value: SortTarget.VALUE,
 };
 
-interface Foundation<Value> {
+interface StoreClientParts<Value> {
   readonly client: EtcdClient;
   readonly clock: Clock;
   readonly codec: Codec<Value>;
@@ -70,13 +70,13 @@ interface Foundation<Value> {
 
 class ProgramStoreClient<Value> implements StoreClient<Value> {
   readonly admin: StoreAdmin;
-  readonly #foundation: Foundation<Value>;
+  readonly #foundation: StoreClientParts<Value>;
   readonly #client: EtcdClient;
   readonly #codec: Codec<Value>;
   readonly #closing = new AbortController();
   readonly #closed: AbortSignal;
 
-  constructor(foundation: Foundation<Value>) {
+  constructor(foundation: StoreClientParts<Value>) {
     this.#foundation = foundation;
     this.#client = foundation.client;
     this.#codec = foundation.codec;

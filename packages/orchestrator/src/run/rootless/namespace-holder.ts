@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket as DatagramSocket } from "node:dgram";
 import { once } from "node:events";
 import type { Server, Socket } from "node:net";
-import type { Place, Sockets } from "./sockets.js";
+import type { SocketAddress, Sockets } from "./sockets.js";
 
 /** Answers each request with a socket or an error. A connection is paused, so that it reads no data here. */
 const PROGRAM = `
@@ -77,15 +77,15 @@ export class NamespaceHolder implements Sockets {
     return this.#child.pid ?? 0;
   }
 
-  listen(place: Place): Promise<Server> {
+  listen(place: SocketAddress): Promise<Server> {
     return this.#request("listen", place);
   }
 
-  connect(place: Place): Promise<Socket> {
+  connect(place: SocketAddress): Promise<Socket> {
     return this.#request("connect", place);
   }
 
-  bind(place: Place): Promise<DatagramSocket> {
+  bind(place: SocketAddress): Promise<DatagramSocket> {
     return this.#request("bind", place);
   }
 
@@ -94,7 +94,7 @@ export class NamespaceHolder implements Sockets {
     await this.ended;
   }
 
-  async #request<T>(method: keyof Sockets, { host, port }: Place): Promise<T> {
+  async #request<T>(method: keyof Sockets, { host, port }: SocketAddress): Promise<T> {
     if (!this.#child.connected) throw new Error(ENDED);
     const id = ++this.#lastId;
     const answer = new Promise((resolve, reject) => this.#requests.set(id, { resolve, reject }));

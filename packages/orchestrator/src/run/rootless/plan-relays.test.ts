@@ -5,12 +5,12 @@ import {
   gatewayRelays,
   machineRelays,
   objectRelays,
-  type WantedRelay,
+  type DesiredRelay,
 } from "./plan-relays.js";
 
 const NODE = "192.0.2.1";
 
-function texts(relays: readonly WantedRelay[]): readonly string[] {
+function texts(relays: readonly DesiredRelay[]): readonly string[] {
   return relays.map(({ protocol, from, to }) => `${protocol} ${from.host} ${from.port} ${to.host}`);
 }
 

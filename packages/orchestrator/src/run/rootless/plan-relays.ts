@@ -7,7 +7,7 @@ import { type ClusterLayout, HOST } from "../../layout/layout.js";
 import { portsOf } from "../../layout/ports.js";
 import type { RelayRoute } from "./relay.js";
 
-export interface WantedRelay extends RelayRoute {
+export interface DesiredRelay extends RelayRoute {
   /** The object that asks for the port, for messages. Undefined: a failure is not reported. */
   readonly owner?: string | undefined;
 }
@@ -20,7 +20,7 @@ export interface Listener {
 }
 
 /** The ports of the components. The start has checked that they are free. */
-export function componentRelays(layout: ClusterLayout): readonly WantedRelay[] {
+export function componentRelays(layout: ClusterLayout): readonly DesiredRelay[] {
   const { address, dnsPort, dnsMetricsPort, ingressPorts, nodes } = layout;
   const forPods = new Set([dnsPort, dnsMetricsPort, ...nodes.map(({ port }) => port)]);
   const needed = portsOf(layout).map(({ port }) => port);
@@ -35,7 +35,7 @@ export function componentRelays(layout: ClusterLayout): readonly WantedRelay[] {
 export function objectRelays(
   { services, pods }: { readonly services: readonly Service[]; readonly pods: readonly Pod[] },
   address: string,
-): readonly WantedRelay[] {
+): readonly DesiredRelay[] {
   const ofServices = services.flatMap(({ metadata, spec }) =>
     (spec?.ports ?? []).map(({ protocol, nodePort }) => ({
       protocol,
@@ -73,7 +73,7 @@ const IPV6_LOOPBACK = "0:0:0:0:0:0:0:1";
 export function machineRelays(
   listeners: readonly Listener[],
   taken: ReadonlySet<number>,
-): readonly WantedRelay[] {
+): readonly DesiredRelay[] {
   return listeners
     .filter(({ protocol, port }) => !taken.has(port) && (protocol === "TCP" || port === DNS_PORT))
     .flatMap(({ protocol, address, port }) =>
@@ -94,7 +94,7 @@ export function gatewayRelays(
   listeners: readonly Listener[],
   taken: ReadonlySet<number>,
   { node, machine }: { readonly node: string; readonly machine: string | undefined },
-): readonly WantedRelay[] {
+): readonly DesiredRelay[] {
   if (machine === undefined) return [];
   const ports = listeners
     .filter(({ protocol, address }) => protocol === "TCP" && ["0.0.0.0", "::"].includes(address))
@@ -113,6 +113,6 @@ function loopbackHosts(address: string): readonly string[] {
   return address.startsWith("127.") || address === IPV6_LOOPBACK ? [address] : [];
 }
 
-function inward(protocol: RelayRoute["protocol"], port: number, host: string): WantedRelay {
+function inward(protocol: RelayRoute["protocol"], port: number, host: string): DesiredRelay {
   return { protocol, from: { host: HOST, port }, to: { host, port } };
 }

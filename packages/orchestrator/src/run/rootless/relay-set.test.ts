@@ -5,7 +5,7 @@ import { buffer } from "node:stream/consumers";
 import { createLogger, type LogRecord, VirtualClock } from "@sagong/base";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { NamespaceHolder } from "./namespace-holder.js";
-import type { WantedRelay } from "./plan-relays.js";
+import type { DesiredRelay } from "./plan-relays.js";
 import { RelaySet } from "./relay-set.js";
 import { MACHINE_SOCKETS } from "./sockets.js";
 
@@ -26,7 +26,7 @@ describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
   const servers: { close(): unknown }[] = [];
 
   /** Resolves with the place for clients. */
-  async function open(route: WantedRelay): Promise<typeof ANY> {
+  async function open(route: DesiredRelay): Promise<typeof ANY> {
     const [clients, server] =
       direction === "inward" ? [MACHINE_SOCKETS, holder] : [holder, MACHINE_SOCKETS];
     said = [];

@@ -1,7 +1,7 @@
 /** The relays of one direction. Those that cannot listen are tried again at each update. */
 import { type Clock, errorText, hasCode, type Logger } from "@sagong/base";
 import { substitutePort } from "../../layout/privileged-ports.js";
-import type { WantedRelay } from "./plan-relays.js";
+import type { DesiredRelay } from "./plan-relays.js";
 import { openRelay, type Relay, type RelaySides } from "./relay.js";
 
 export interface RelaySetDependencies {
@@ -33,7 +33,7 @@ export class RelaySet {
   }
 
   /** Opens and closes relays. Calls must not overlap. */
-  async update(all: readonly WantedRelay[]): Promise<void> {
+  async update(all: readonly DesiredRelay[]): Promise<void> {
     const wanted = new Map(all.map((relay) => [keyOf(relay), relay]));
     for (const key of [...this.#open.keys(), ...this.#failed]) {
       if (wanted.has(key)) continue;
@@ -54,7 +54,7 @@ export class RelaySet {
     }
   }
 
-  async #listen(wanted: WantedRelay): Promise<Relay> {
+  async #listen(wanted: DesiredRelay): Promise<Relay> {
     const onFailure = (error: unknown): void => this.#logFailure(wanted, error);
     const at = (port: number): Promise<Relay> =>
       openRelay({ ...wanted, from: { ...wanted.from, port } }, this.#sides, onFailure);
@@ -69,7 +69,7 @@ export class RelaySet {
   }
 
   /** Clients retry quickly, so the same error of a relay is logged once per interval. */
-  #logFailure(relay: WantedRelay, error: unknown): void {
+  #logFailure(relay: DesiredRelay, error: unknown): void {
     const { clock, logger } = this.#dependencies;
     const [key, text, nowMs] = [keyOf(relay), errorText(error), clock.monotonicMs()];
     const last = this.#logged.get(key);
@@ -80,11 +80,11 @@ export class RelaySet {
     logger.warn("a client could not be forwarded", fields);
   }
 
-  #report({ owner, from }: WantedRelay, what: string): void {
+  #report({ owner, from }: DesiredRelay, what: string): void {
     if (owner !== undefined) this.#dependencies.say(`${owner}: port ${from.port} ${what}`);
   }
 }
 
-function keyOf({ protocol, from, to }: WantedRelay): string {
+function keyOf({ protocol, from, to }: DesiredRelay): string {
   return `${protocol} ${from.host} ${from.port} ${to.host}`;
 }

@@ -1,13 +1,13 @@
 /** Forwards one TCP or UDP port from one network namespace to another. */
 import type { Socket as DatagramSocket, RemoteInfo } from "node:dgram";
 import type { AddressInfo, Socket } from "node:net";
-import type { Place, Sockets } from "./sockets.js";
+import type { SocketAddress, Sockets } from "./sockets.js";
 
 export interface RelayRoute {
   readonly protocol: "TCP" | "UDP";
   /** The address at which clients connect. Port 0: any free port. */
-  readonly from: Place;
-  readonly to: Place;
+  readonly from: SocketAddress;
+  readonly to: SocketAddress;
 }
 
 export interface RelaySides {
@@ -97,7 +97,7 @@ async function relayDatagrams(
 
 export interface DatagramRoute {
   /** The server for the next datagram. Undefined: the datagram is dropped. */
-  readonly target: () => Place | undefined;
+  readonly target: () => SocketAddress | undefined;
   /** Creates a socket that reaches the server. */
   readonly bind: () => Promise<DatagramSocket>;
   readonly onFailure: OnFailure;

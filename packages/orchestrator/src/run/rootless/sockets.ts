@@ -2,16 +2,16 @@ import { createSocket, type Socket as DatagramSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 
-export interface Place {
+export interface SocketAddress {
   readonly host: string;
   readonly port: number;
 }
 
 /** Creates sockets in one network namespace. All methods reject with errors that have the system's code. */
 export interface Sockets {
-  listen(place: Place): Promise<Server>;
-  connect(place: Place): Promise<Socket>;
-  bind(place: Place): Promise<DatagramSocket>;
+  listen(place: SocketAddress): Promise<Server>;
+  connect(place: SocketAddress): Promise<Socket>;
+  bind(place: SocketAddress): Promise<DatagramSocket>;
 }
 
 /** Sockets in the network of this process. */

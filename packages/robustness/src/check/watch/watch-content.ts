@@ -18,7 +18,7 @@ import { describeEvent, describePair, isSameEvent, isSamePair } from "../model/c
 import { isInRange } from "../model/key-range.js";
 import { keyOf } from "../model/versioned-store.js";
 import { rangeOfWatch } from "./watch-batches.js";
-import { type Delivered, watchFault, type WatchReading } from "./watch-reading.js";
+import { type DeliveredEvent, watchFault, type WatchReading } from "./watch-reading.js";
 
 export function checkWatchTrue(reading: WatchReading): readonly Violation[] {
   const violations: Violation[] = [];
@@ -100,7 +100,7 @@ export function checkWatchCompacted(reading: WatchReading): readonly Violation[]
 
 function mayBeCompacted(
   { compactions, context }: WatchReading,
-  { revision, batch }: Delivered,
+  { revision, batch }: DeliveredEvent,
 ): boolean {
   if (context.compactsItself === true) return true;
   return compactions.some(

@@ -16,7 +16,7 @@
 import type { Violation } from "../../history/history.js";
 import { eventRevision } from "../../history/recording.js";
 import { describeEvents } from "../model/compare-answers.js";
-import { type Expected, watchFault, type WatchReading } from "./watch-reading.js";
+import { type ExpectedEvents, watchFault, type WatchReading } from "./watch-reading.js";
 
 export function checkWatchReliable(reading: WatchReading): readonly Violation[] {
   const { delivered, expected, record, lastWritten } = reading;
@@ -99,6 +99,6 @@ export function checkWatchStart(reading: WatchReading): readonly Violation[] {
   return violations;
 }
 
-function missingText({ revision, events }: Expected): string {
+function missingText({ revision, events }: ExpectedEvents): string {
   return `revision ${revision} is missing: ${describeEvents(events)}`;
 }

@@ -92,7 +92,7 @@ export function checkWatchFragments(reading: WatchReading): readonly Violation[]
   return violations;
 }
 
-interface Place {
+interface EventPosition {
   /** The position of the event among those of its revision. An unknown event comes first. */
   readonly place: number;
   /** Whether the event has arrived more often than the store made it. */
@@ -100,7 +100,7 @@ interface Place {
 }
 
 /** The places of all delivered events. Equal events of a revision get their places in order. */
-function placesOf({ store, delivered }: WatchReading): readonly Place[] {
+function placesOf({ store, delivered }: WatchReading): readonly EventPosition[] {
   const counts = new Map<string, number>();
   return delivered.map(({ event, revision }) => {
     const name = `${revision} ${event.kind} ${keyOf(event)}`;

@@ -18,12 +18,12 @@ export interface WatchReading {
   /** The first revision that the watch must deliver; undefined if it was never created. */
   readonly first: number | undefined;
   /** The delivered events, in the order of their arrival. */
-  readonly delivered: readonly Delivered[];
+  readonly delivered: readonly DeliveredEvent[];
   /**
    * The revisions of the store with events for this watch, in order, from `first` to the last one
    * that it can be expected to deliver. Gaps are omitted.
    */
-  readonly expected: readonly Expected[];
+  readonly expected: readonly ExpectedEvents[];
   readonly store: VersionedStore;
   /** The revision of the last acknowledged write. Nobody waited for later events (of expired leases). */
   readonly lastWritten: number;
@@ -32,13 +32,13 @@ export interface WatchReading {
   readonly context: CheckContext;
 }
 
-export interface Delivered {
+export interface DeliveredEvent {
   readonly event: WatchRecord["responses"][number]["events"][number];
   readonly revision: number;
   readonly batch: WatchBatch;
 }
 
-export interface Expected {
+export interface ExpectedEvents {
   readonly revision: number;
   readonly events: readonly StoreEvent[];
 }
@@ -92,8 +92,8 @@ function expectedOf(
   record: WatchRecord,
   { first, last }: { readonly first: number; readonly last: number },
   store: VersionedStore,
-): Expected[] {
-  const expected: Expected[] = [];
+): ExpectedEvents[] {
+  const expected: ExpectedEvents[] = [];
   const end = Math.min(last, store.lastRevision);
   for (let revision = Math.max(2, first); revision <= end; revision++) {
     const events = filterWatchedEvents(record, store.eventsOf(revision) ?? []);

@@ -21,7 +21,13 @@ import { LOAD_ANNOTATION } from "../simulated-metrics.js";
 import type { SimulatedProcess } from "../simulated-process.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Verb } from "../simulated-watch.js";
-import type { Scene, UserAction, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
+import type {
+  CheckerContext,
+  UserAction,
+  Workload,
+  WorkloadChecker,
+  WorkloadPlan,
+} from "../workload.js";
 import { labelledTemplate, NAMESPACE } from "./pod-template.js";
 import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
 
@@ -105,15 +111,15 @@ function load(milli: string): UserAction {
   };
 }
 
-interface Shown {
+interface ObservedBounds {
   readonly atMs: number;
   readonly bounds: Bounds;
 }
 
 class AutoscalerChecker implements WorkloadChecker {
-  readonly #scene: Scene;
+  readonly #scene: CheckerContext;
   /** The versions of the autoscaler that each run of a program has seen. The latest is the last. */
-  readonly #shown = new Map<SimulatedProcess, Shown[]>();
+  readonly #shown = new Map<SimulatedProcess, ObservedBounds[]>();
   /** The program that requested the last change of size. */
   #asked: { readonly process: SimulatedProcess; readonly atMs: number } | undefined;
   /** Sizes that a load required. */
@@ -121,7 +127,7 @@ class AutoscalerChecker implements WorkloadChecker {
   /** Undefined while there are metrics. */
   #silentSinceMs: number | undefined = 0;
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckerContext) {
     this.#scene = scene;
   }
 

@@ -9,7 +9,7 @@ import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import { type Random, randomBelow } from "@sagong/base";
 import { filterOwnedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
-import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { NAMESPACE, templateOf } from "./pod-template.js";
 import { create, scheduleActions, patch } from "./user-actions.js";
 
@@ -56,10 +56,10 @@ function planCronJobs(random: Random, { safetyMs }: { readonly safetyMs: number 
 }
 
 class CronJobChecker implements WorkloadChecker {
-  readonly #scene: Scene;
+  readonly #scene: CheckerContext;
   readonly #made = new Set<string>();
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckerContext) {
     this.#scene = scene;
   }
 

@@ -12,7 +12,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
 import { imageOf, isActive, isServing, filterOwnedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
-import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { labelledTemplate, NAMESPACE, templateOf } from "./pod-template.js";
 import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
 
@@ -53,11 +53,11 @@ function planDaemonSets(random: Random, { safetyMs }: { readonly safetyMs: numbe
 }
 
 class DaemonSetChecker implements WorkloadChecker {
-  readonly #scene: Scene;
+  readonly #scene: CheckerContext;
   /** By a pod's uid: the time of a loss that no update caused. */
   readonly #lostMs = new Map<string, number>();
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckerContext) {
     this.#scene = scene;
   }
 

@@ -9,13 +9,18 @@ import { type Random, randomBelow } from "@sagong/base";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { RolloutChecker } from "../rollout-checker.js";
 import type { UserAction, UserStep, Workload, WorkloadPlan } from "../workload.js";
-import { labelledTemplate, NAMESPACE, type PretendedPod, templateOf } from "./pod-template.js";
+import {
+  labelledTemplate,
+  NAMESPACE,
+  type SimulatedPodBehavior,
+  templateOf,
+} from "./pod-template.js";
 
 /** Time for the cluster to start before the first rollout. */
 const FIRST_CHANGE_MS = 4_000;
 const HISTORY_LIMIT = 2;
-const FIRST_TEMPLATE: PretendedPod = { version: 1, readyMs: 500 };
-const LAST_TEMPLATE: PretendedPod = { version: 1_000, readyMs: 300 };
+const FIRST_TEMPLATE: SimulatedPodBehavior = { version: 1, readyMs: 500 };
+const LAST_TEMPLATE: SimulatedPodBehavior = { version: 1_000, readyMs: 300 };
 
 /** `Recreate`, or the limits of a rolling update. */
 type Strategy =
@@ -71,8 +76,8 @@ function planStrategy(random: Random): Strategy {
 
 function planChanges(random: Random, name: string, safetyMs: number): UserStep[] {
   const below = (limit: number): number => randomBelow(random, limit);
-  const templates: PretendedPod[] = [FIRST_TEMPLATE];
-  const newTemplate = (): PretendedPod => {
+  const templates: SimulatedPodBehavior[] = [FIRST_TEMPLATE];
+  const newTemplate = (): SimulatedPodBehavior => {
     const version = templates.length + 1;
     const kind = below(8);
     const crashes = kind === 0 ? -1 : kind === 1 ? 1 + below(2) : 0;
@@ -80,7 +85,7 @@ function planChanges(random: Random, name: string, safetyMs: number): UserStep[]
     templates.push(template);
     return template;
   };
-  const roll = (template: PretendedPod): UserAction =>
+  const roll = (template: SimulatedPodBehavior): UserAction =>
     patch("template", name, { template: templateOf(template) });
   const change = (): UserAction => {
     const kind = below(16);

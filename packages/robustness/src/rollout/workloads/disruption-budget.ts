@@ -12,7 +12,7 @@ import { type Random, randomBelow } from "@sagong/base";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { isServing } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
-import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { labelledTemplate, NAMESPACE } from "./pod-template.js";
 import { create, deletePod, scheduleActions } from "./user-actions.js";
 
@@ -55,10 +55,10 @@ function planBudgets(
 }
 
 class BudgetChecker implements WorkloadChecker {
-  readonly #scene: Scene;
+  readonly #scene: CheckerContext;
   readonly #lostMs = new Map<string, number>();
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckerContext) {
     this.#scene = scene;
   }
 

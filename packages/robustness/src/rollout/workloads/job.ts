@@ -12,7 +12,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
 import { isActive, filterOwnedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
-import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { NAMESPACE, templateOf } from "./pod-template.js";
 import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
 
@@ -64,12 +64,12 @@ function jobPodTemplate(pod: { readonly runMs: number; readonly failPercent: num
 type Outcome = "succeeded" | "failed";
 
 class JobChecker implements WorkloadChecker {
-  readonly #scene: Scene;
+  readonly #scene: CheckerContext;
   /** By a job's uid: uids of the pods that have ended this way, or were deleted before they ended. */
   readonly #ended = new Map<string, Record<Outcome, Set<string>>>();
   readonly #parallelism = new Map<string, number>();
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckerContext) {
     this.#scene = scene;
   }
 

@@ -9,7 +9,7 @@ import { type Random, randomBelow } from "@sagong/base";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { isServing } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
-import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { deploymentWithToleration } from "./deployment-with-toleration.js";
 import { create } from "./user-actions.js";
 
@@ -37,9 +37,9 @@ function planLostNode(random: Random, { nodes }: { readonly nodes: number }): Wo
 }
 
 class LostNodeChecker implements WorkloadChecker {
-  readonly #scene: Scene;
+  readonly #scene: CheckerContext;
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckerContext) {
     this.#scene = scene;
   }
 

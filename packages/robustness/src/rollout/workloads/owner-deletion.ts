@@ -18,7 +18,13 @@ import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { filterOwnedBy } from "../object-facts.js";
 import { EPOCH_MS } from "../simulated-process.js";
 import type { StoreChange } from "../simulated-store.js";
-import type { Scene, UserAction, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
+import type {
+  CheckerContext,
+  UserAction,
+  Workload,
+  WorkloadChecker,
+  WorkloadPlan,
+} from "../workload.js";
 import { labelledTemplate, NAMESPACE } from "./pod-template.js";
 import { create, scheduleActions } from "./user-actions.js";
 
@@ -68,11 +74,11 @@ function deployment(name: string, namespace: string = NAMESPACE): Deployment {
 }
 
 class OwnershipChecker implements WorkloadChecker {
-  readonly #scene: Scene;
+  readonly #scene: CheckerContext;
   /** By uid: the time at which the deletion began. */
   readonly #goingMs = new Map<string, number>();
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckerContext) {
     this.#scene = scene;
   }
 

@@ -3,7 +3,7 @@ import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 
 export const NAMESPACE = "default";
 
-export interface PretendedPod {
+export interface SimulatedPodBehavior {
   /** Different values make different templates. */
   readonly version: number;
   readonly readyMs?: number;
@@ -23,7 +23,7 @@ export const FAIL_PERCENT_ANNOTATION = "simulation/fail-percent";
 const GRACE_SECONDS = 5;
 
 /** Creates a template. Used as a merge patch over another template, it does not change the labels. */
-export function templateOf(pod: PretendedPod): PodTemplateSpec {
+export function templateOf(pod: SimulatedPodBehavior): PodTemplateSpec {
   const { version, readyMs = 300, crashes = 0, runMs, failPercent = 0 } = pod;
   const end = {
     [RUN_MS_ANNOTATION]: `${runMs}`,
@@ -47,7 +47,7 @@ export function templateOf(pod: PretendedPod): PodTemplateSpec {
 }
 
 /** Like `templateOf`, for an object that selects its pods by the label `app`. */
-export function labelledTemplate(name: string, pod: PretendedPod): PodTemplateSpec {
+export function labelledTemplate(name: string, pod: SimulatedPodBehavior): PodTemplateSpec {
   const template = templateOf(pod);
   return { ...template, metadata: { ...template.metadata, labels: { app: name } } };
 }

@@ -15,7 +15,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
 import { imageOf, isReady, isServing, filterOwnedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
-import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { labelledTemplate, NAMESPACE, templateOf } from "./pod-template.js";
 import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
 
@@ -68,13 +68,13 @@ function planStatefulSets(
 }
 
 class StatefulSetChecker implements WorkloadChecker {
-  readonly #scene: Scene;
+  readonly #scene: CheckerContext;
   /** By ordinal: the last time at which its pod was ready. */
   readonly #readyMs = new Map<number, number>();
   /** Earlier versions of the set, and the times until which they were current. The latest is the last. */
   readonly #versions: { readonly set: StatefulSet; readonly untilMs: number }[] = [];
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckerContext) {
     this.#scene = scene;
   }
 

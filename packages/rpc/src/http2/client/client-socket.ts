@@ -10,7 +10,7 @@
 import type { Socket } from "node:net";
 import { type Clock, errorText, type Timer } from "@sagong/base";
 import { SocketWriter } from "@sagong/base/real";
-import type { Patience } from "../../channel-options.js";
+import type { ChannelTimeouts } from "../../channel-options.js";
 import { RpcError, StatusCode } from "../../status.js";
 import { ClientConnection } from "../connection/client-connection.js";
 import type { ClientEvent } from "../connection/connection-event.js";
@@ -42,7 +42,7 @@ export class ClientSocket {
   readonly #writer: SocketWriter;
   readonly #owner: SocketOwner;
   readonly #clock: Clock;
-  readonly #timeouts: Patience;
+  readonly #timeouts: ChannelTimeouts;
   readonly #connection: ClientConnection;
   readonly #calls = new StreamMap<ClientCall>();
   readonly #flush = (): void => {
@@ -65,7 +65,7 @@ export class ClientSocket {
       owner,
       clock,
       patience,
-    }: { readonly owner: SocketOwner; readonly clock: Clock; readonly patience: Patience },
+    }: { readonly owner: SocketOwner; readonly clock: Clock; readonly patience: ChannelTimeouts },
   ) {
     this.#socket = socket;
     this.#writer = new SocketWriter(socket);

@@ -26,7 +26,7 @@ import {
   DEFAULT_PATIENCE,
   type Endpoint,
   parseEndpoint,
-  type Patience,
+  type ChannelTimeouts,
   RECONNECT_MAX_MS,
   RECONNECT_MIN_MS,
 } from "../../channel-options.js";
@@ -84,7 +84,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   #tlsMaterial: TlsMaterial | undefined;
   #secureContext: SecureContext | undefined;
   readonly #clock: Clock;
-  readonly #timeouts: Patience;
+  readonly #timeouts: ChannelTimeouts;
   readonly #random: Random;
   readonly #waiting = new Set<ClientCall>();
   /** Connections that accept no new calls. */

@@ -13,7 +13,7 @@ import { type CallHost, ClientCall } from "./client-call.js";
 import type { ClientSocket } from "./client-socket.js";
 import { callEndedError, RequestSender } from "./request-sender.js";
 
-export interface Settle {
+export interface PromiseCallbacks {
   readonly resolve: (response: unknown) => void;
   readonly reject: (error: RpcError) => void;
 }
@@ -57,7 +57,7 @@ export class UnaryCall extends OneResponseCall {
   readonly #reject: (error: RpcError) => void;
   #request: readonly Uint8Array[] = [];
 
-  constructor(host: CallHost, method: AnyMethod, options: CallOptions, settle: Settle) {
+  constructor(host: CallHost, method: AnyMethod, options: CallOptions, settle: PromiseCallbacks) {
     super(host, method, options);
     this.#resolve = settle.resolve;
     this.#reject = settle.reject;
@@ -92,11 +92,11 @@ export class UnaryCall extends OneResponseCall {
 }
 
 export class ClientStreamCall extends OneResponseCall {
-  readonly #settle: Settle;
+  readonly #settle: PromiseCallbacks;
   readonly #sender = new RequestSender();
   readonly #interruption = new Interruption();
 
-  constructor(host: CallHost, method: AnyMethod, options: CallOptions, settle: Settle) {
+  constructor(host: CallHost, method: AnyMethod, options: CallOptions, settle: PromiseCallbacks) {
     super(host, method, options);
     this.#settle = settle;
   }

@@ -13,7 +13,7 @@ const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
 const SENT: Promise<void> = Promise.resolve();
 
-interface Waiting {
+interface SendWaiter {
   readonly resolve: () => void;
   readonly reject: (error: RpcError) => void;
 }
@@ -24,7 +24,7 @@ export class RequestSender {
   /** All requests that were sent or wait for a stream; undefined if they are no longer kept. */
   #kept: Uint8Array[] | undefined = [];
   #keptBytes = 0;
-  #waiting: Waiting[] = [];
+  #waiting: SendWaiter[] = [];
   #waitingBytes = 0;
   #isEnded = false;
   #error: RpcError | undefined;

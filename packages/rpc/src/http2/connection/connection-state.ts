@@ -28,7 +28,7 @@ import { StreamMap } from "./stream-map.js";
 export type Phase = "open" | "announced" | "draining" | "closed";
 
 /** Kinds of frames whose number is limited; see limits.ts. */
-export type Allowed = "resets" | "settings" | "idleFrames";
+export type LimitedFrameKind = "resets" | "settings" | "idleFrames";
 
 export interface ConnectionStateOptions {
   readonly limits: ConnectionLimits;
@@ -53,7 +53,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
   /** Whether the peer has acknowledged our SETTINGS. */
   isSettingsAcked = false;
   readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #allowances: Readonly<Record<Allowed, TokenBucket>>;
+  readonly #allowances: Readonly<Record<LimitedFrameKind, TokenBucket>>;
   readonly #pings: TokenBucket | undefined;
   #events: Event[] = [];
   #nowMs: number;
@@ -120,7 +120,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
   }
 
   /** Counts a frame. Throws `ConnectionError` if the peer has sent too many of its kind. */
-  spend(allowed: Allowed, what: string): void {
+  spend(allowed: LimitedFrameKind, what: string): void {
     if (this.#allowances[allowed].spend(this.#nowMs)) return;
     throw new ConnectionError(ErrorCode.enhanceYourCalm, `Too many of: ${what}`);
   }

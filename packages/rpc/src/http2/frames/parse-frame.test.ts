@@ -6,20 +6,20 @@ import { parseFrame } from "./parse-frame.js";
 
 type TypeName = keyof typeof FrameType;
 
-interface Given {
+interface FrameInput {
   readonly type: TypeName;
   readonly flags?: number;
   readonly streamId?: number;
   readonly payload?: string;
 }
 
-function parse({ type, flags = 0, streamId = 1, payload = "" }: Given): Frame {
+function parse({ type, flags = 0, streamId = 1, payload = "" }: FrameInput): Frame {
   const bytes = fromHex(payload.replaceAll(" ", "")) ?? new Uint8Array();
   return parseFrame({ type: FrameType[type], flags, streamId }, bytes);
 }
 
 /** The code of the connection error that the frame causes. */
-function fault(given: Given): number | undefined {
+function fault(given: FrameInput): number | undefined {
   try {
     parse(given);
     return undefined;

@@ -4,14 +4,14 @@
  */
 import type { HeaderField } from "./header-field.js";
 
-interface OfName {
+interface NumbersOfName {
   /** The number of the field that was added last. */
   newest: number;
   readonly values: Map<string, number>;
 }
 
 export class FieldNumbers {
-  readonly #names = new Map<string, OfName>();
+  readonly #names = new Map<string, NumbersOfName>();
 
   of({ name, value }: HeaderField): number | undefined {
     return this.#names.get(name)?.values.get(value);

@@ -4,7 +4,7 @@
  * connection's queue, and the handler is told.
  */
 import type { PeerIdentity } from "../../handler.js";
-import type { ShownCertificate } from "../../listener/peer-identity.js";
+import type { PeerCertificateInfo } from "../../listener/peer-identity.js";
 import type { HeaderOptions, HttpRequest, HttpResponse } from "../../http/http-exchange.js";
 import { httpDate } from "../../http/http-date.js";
 import type { RpcError } from "../../status.js";
@@ -69,7 +69,7 @@ export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
     return this.#host.peerIdentity;
   }
 
-  get shownCertificate(): ShownCertificate | undefined {
+  get shownCertificate(): PeerCertificateInfo | undefined {
     return this.#host.shownCertificate;
   }
 

@@ -12,7 +12,7 @@ import type {
   ListenRequest,
   RpcServer,
   RpcServerOptions,
-  StrangerLimits,
+  UnauthenticatedLimits,
   Traffic,
 } from "../../server.js";
 import { type ConnectionTimeouts, DEFAULT_TIMES } from "./connection-timeouts.js";
@@ -45,7 +45,7 @@ class Http2Server implements RpcServer {
   readonly #limits: ConnectionLimits;
   readonly #times: ConnectionTimeouts;
   readonly #budget: ReceiveBudget;
-  readonly #strangers: (StrangerLimits & { readonly budget: ReceiveBudget }) | undefined;
+  readonly #strangers: (UnauthenticatedLimits & { readonly budget: ReceiveBudget }) | undefined;
   readonly #listener: ConnectionListener;
   readonly #connections = new Set<ServerSocket>();
   readonly #clock = realClock();

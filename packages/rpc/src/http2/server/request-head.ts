@@ -13,7 +13,7 @@ export interface RequestHead {
 }
 
 /** The HTTP status to answer with if this is not a gRPC request. */
-export interface NotGrpc {
+export interface NonGrpcRequest {
   readonly httpStatus: "405" | "415";
 }
 
@@ -35,7 +35,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 const RESERVED: ReadonlySet<string> = new Set(["content-type", "te", "host", "content-length"]);
 
 /** Parses the fields. A malformed `grpc-timeout` is ignored: the caller watches its own timeout. */
-export function parseRequestHead(fields: readonly HeaderField[]): RequestHead | NotGrpc {
+export function parseRequestHead(fields: readonly HeaderField[]): RequestHead | NonGrpcRequest {
   let [method, path, contentType, timeout] = ["", "", "", ""];
   let [encoding, accepted] = [IDENTITY, ""];
   for (const { name, value } of fields) {

@@ -4,7 +4,7 @@
  */
 import type { AnyMethod } from "../../message/method.js";
 import { RpcError, StatusCode } from "../../status.js";
-import { GZIP, IDENTITY, type NotGrpc, parseRequestHead } from "./request-head.js";
+import { GZIP, IDENTITY, type NonGrpcRequest, parseRequestHead } from "./request-head.js";
 import type { HeaderField } from "../hpack/header-field.js";
 import type { CallRequest } from "./server-call.js";
 
@@ -18,21 +18,25 @@ export interface MethodEntry {
 }
 
 /** A gRPC call, a plain HTTP request, or an error with which the request is refused. */
-export type RequestMeaning =
+export type RequestRoute =
   | { readonly kind: "call"; readonly fields: readonly HeaderField[]; readonly call: CallRequest }
-  | { readonly kind: "http"; readonly fields: readonly HeaderField[]; readonly head: NotGrpc }
+  | {
+      readonly kind: "http";
+      readonly fields: readonly HeaderField[];
+      readonly head: NonGrpcRequest;
+    }
   | { readonly kind: "refused"; readonly fields: readonly HeaderField[]; readonly error: RpcError };
 
 export class RequestMeanings {
   readonly #methods: ReadonlyMap<string, MethodEntry>;
-  readonly #known: RequestMeaning[] = [];
+  readonly #known: RequestRoute[] = [];
 
   /** `methods` is keyed by path. */
   constructor(methods: ReadonlyMap<string, MethodEntry>) {
     this.#methods = methods;
   }
 
-  of(fields: readonly HeaderField[]): RequestMeaning {
+  of(fields: readonly HeaderField[]): RequestRoute {
     for (const known of this.#known) if (known.fields === fields) return known;
     const meaning = this.#parse(fields);
     if (this.#known.length === KNOWN_MAX) this.#known.shift();
@@ -40,10 +44,10 @@ export class RequestMeanings {
     return meaning;
   }
 
-  #parse(fields: readonly HeaderField[]): RequestMeaning {
+  #parse(fields: readonly HeaderField[]): RequestRoute {
     const head = parseRequestHead(fields);
     if ("httpStatus" in head) return { kind: "http", fields, head };
-    const refusalMeaning = (text: string, trailers = {}): RequestMeaning => {
+    const refusalMeaning = (text: string, trailers = {}): RequestRoute => {
       const error = new RpcError(StatusCode.unimplemented, text, { trailers });
       return { kind: "refused", fields, error };
     };

@@ -48,7 +48,7 @@ afterEach(() => {
 });
 
 /** A TCP client that sends the given frames, and keeps those that it receives. */
-class Talker {
+class RawTcpClient {
   readonly clock = new VirtualClock();
   readonly budget = new ReceiveBudget(BUDGET_BYTES);
   readonly encoder = new HpackEncoder();
@@ -161,7 +161,7 @@ class Talker {
 
 describe("ServerSocket", () => {
   it("rejects only the request that exceeds the byte limit for unfinished requests", async () => {
-    const client = await new Talker().open();
+    const client = await new RawTcpClient().open();
     const half = prefixMessage(HealthCheckRequest.encode({ service: "x".repeat(50_000) })).subarray(
       0,
       40_000,
@@ -185,14 +185,14 @@ describe("ServerSocket", () => {
   });
 
   it("closes with SETTINGS_TIMEOUT if a client does not acknowledge SETTINGS", async () => {
-    const client = await new Talker().open({ acknowledges: false });
+    const client = await new RawTcpClient().open({ acknowledges: false });
     client.clock.advance(30_000);
     await vi.waitFor(() => expect(client.goaway).toBe(ErrorCode.settingsTimeout));
     await vi.waitFor(() => expect(client.isClosed).toBe(true));
   });
 
   it("pings a client that is silent for two hours, and keeps it if it answers", async () => {
-    const client = await new Talker().open();
+    const client = await new RawTcpClient().open();
     client.clock.advance(30_000 + 7_200_000);
     await client.until((frames) => frames.some(({ kind }) => kind === "ping"));
     client.send((writer) => writer.ping(new Uint8Array(8), { isAck: true }));
@@ -208,7 +208,7 @@ describe("ServerSocket", () => {
   });
 
   it("disconnects a client that never finishes a header section", async () => {
-    const client = await new Talker().open();
+    const client = await new RawTcpClient().open();
     // Sends HEADERS without END_HEADERS, and no CONTINUATION.
     client.send((writer) => writer.raw(Uint8Array.of(0, 0, 1, 1, 0, 0, 0, 0, 1, 0x82)));
     await vi.waitFor(() => {
@@ -218,7 +218,7 @@ describe("ServerSocket", () => {
   });
 
   it("accepts a ping every ten seconds for hours, like grpc-js and Go keepalives", async () => {
-    const client = await new Talker().open();
+    const client = await new RawTcpClient().open();
     let acks = 0;
     for (let round = 0; round < 100; round++) {
       client.frames.length = 0;
@@ -235,7 +235,7 @@ describe("ServerSocket", () => {
   });
 
   it("answers several calls in one TCP segment: known, unknown, whole and split", async () => {
-    const client = await new Talker().open();
+    const client = await new RawTcpClient().open();
     const block = (): Uint8Array => client.encoder.encode(CALL);
     const end = { endStream: false, frameBytesMax: DEFAULT_FRAME_BYTES };
     client.send((writer) => {

@@ -8,7 +8,7 @@ import { TLSSocket } from "node:tls";
 import { type Clock, EMPTY_BYTES } from "@sagong/base";
 import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
 import type { PeerIdentity } from "../../handler.js";
-import { type ShownCertificate, shownCertificateOf } from "../../listener/peer-identity.js";
+import { type PeerCertificateInfo, shownCertificateOf } from "../../listener/peer-identity.js";
 import type { HttpHandler } from "../../http/http-exchange.js";
 import type { Http2Socket } from "../../listener/connection-listener.js";
 import { RpcError, StatusCode } from "../../status.js";
@@ -23,7 +23,7 @@ import {
   type WatchedConnection,
 } from "./connection-timeouts.js";
 import { ErrorCode } from "../frames/error-code.js";
-import type { NotGrpc } from "./request-head.js";
+import type { NonGrpcRequest } from "./request-head.js";
 import { trailersOnly } from "./response-fields.js";
 import { HttpStream } from "./http-stream.js";
 import type { CallHost } from "./server-call.js";
@@ -103,7 +103,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.#timeoutWatch = new TimeoutWatch(this, { clock, times: options.times });
   }
 
-  get shownCertificate(): ShownCertificate | undefined {
+  get shownCertificate(): PeerCertificateInfo | undefined {
     return this.#socket instanceof TLSSocket ? shownCertificateOf(this.#socket) : undefined;
   }
 
@@ -235,7 +235,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     if (endStream) call.onEnd();
   }
 
-  #onPlainRequest(event: RequestEvent, { httpStatus }: NotGrpc): void {
+  #onPlainRequest(event: RequestEvent, { httpStatus }: NonGrpcRequest): void {
     const { http } = this.#options;
     if (http === undefined) {
       const status = [{ name: ":status", value: httpStatus }];

@@ -1,7 +1,7 @@
 /** The interface for code that answers a stream of a connection. It receives the stream's events. */
 import type { Clock } from "@sagong/base";
 import type { PeerIdentity } from "../../handler.js";
-import type { ShownCertificate } from "../../listener/peer-identity.js";
+import type { PeerCertificateInfo } from "../../listener/peer-identity.js";
 import type { RpcError } from "../../status.js";
 import type { ServerConnection } from "../connection/server-connection.js";
 
@@ -27,7 +27,7 @@ export interface StreamHost {
   readonly clock: Clock;
   readonly peer: string;
   readonly peerIdentity: PeerIdentity | undefined;
-  readonly shownCertificate: ShownCertificate | undefined;
+  readonly shownCertificate: PeerCertificateInfo | undefined;
   /** Must be called after data was passed to the connection. */
   wake(): void;
   /** Removes the user of a stream that has ended. It gets no more events. */

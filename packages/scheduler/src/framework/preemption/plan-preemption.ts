@@ -29,7 +29,7 @@ export type PreemptionPlan =
    */
   | { readonly kind: "not-helpful"; readonly refused: CountedReasons };
 
-export interface PreemptionQuestion {
+export interface PreemptionInput {
   readonly cluster: ClusterView;
   /** Verdicts of the checked nodes, and their victims as far as they are known. */
   readonly known: KnownNodes;
@@ -40,7 +40,7 @@ export interface PreemptionQuestion {
 
 const NOT_HELPFUL = "Preemption is not helpful for scheduling";
 
-export function planPreemption(pod: PodInfo, question: PreemptionQuestion): PreemptionPlan {
+export function planPreemption(pod: PodInfo, question: PreemptionInput): PreemptionPlan {
   const reason = ineligibility(pod, question);
   if (reason !== undefined) return { kind: "not-eligible", reason };
   const chosen = findCandidate(pod, question);
@@ -69,7 +69,7 @@ export function preemptionText(plan: PreemptionPlan, nodeCount: number): string 
 
 function ineligibility(
   { key, pod }: PodInfo,
-  { cluster, known }: PreemptionQuestion,
+  { cluster, known }: PreemptionInput,
 ): string | undefined {
   if (pod.spec?.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
   const nomination = cluster.nominations.of(key);
@@ -109,7 +109,7 @@ interface Candidate {
  */
 function findCandidate(
   pod: PodInfo,
-  { cluster, known, stages, limits, random }: PreemptionQuestion,
+  { cluster, known, stages, limits, random }: PreemptionInput,
 ): Candidate | undefined {
   const { crowdedCount } = known;
   if (crowdedCount === 0) return undefined;

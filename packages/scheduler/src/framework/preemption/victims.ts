@@ -18,7 +18,7 @@ export interface Victims {
   readonly shares: readonly BudgetShare[];
 }
 
-export interface VictimQuestion {
+export interface VictimSearchInput {
   readonly pod: PodInfo;
   readonly stages: readonly Stage[];
   /** Nominated pods for which the pod must leave room on this node. */
@@ -37,7 +37,7 @@ const NO_VICTIMS: Refusal = {
  */
 export function findVictims(
   node: CandidateNode,
-  { pod, stages, waiting, budgets }: VictimQuestion,
+  { pod, stages, waiting, budgets }: VictimSearchInput,
 ): Victims | Refusal {
   const priority = priorityOf(pod.pod);
   const lesser: PodInfo[] = [];

@@ -16,9 +16,14 @@ import type {
   DeviceConstraint,
   ResourceClaim,
 } from "@sagong/api/gen/resource-v1";
-import { allocationOf, type Chosen } from "./allocation-result.js";
+import { allocationOf, type ChosenDevice } from "./allocation-result.js";
 import type { OfferedDevice, PoolsOfNode } from "./device-pools.js";
-import { satisfiesRequest, ClaimError, type Wish, wishesOf } from "./device-request.js";
+import {
+  satisfiesRequest,
+  ClaimError,
+  type DeviceRequirement,
+  wishesOf,
+} from "./device-request.js";
 
 export interface DeviceSupply {
   readonly poolsOf: PoolsOfNode;
@@ -61,7 +66,7 @@ export function allocateDevices(
   const wanted = claims.flatMap((claim, i) =>
     wishesOf(claim, classOf).map((wishes) => ({ claim: i, wishes })),
   );
-  const chosen: (readonly Chosen[])[] = [];
+  const chosen: (readonly ChosenDevice[])[] = [];
   const used = new Set<string>();
   const fitting = new Map(
     wanted
@@ -93,13 +98,13 @@ export function allocateDevices(
       return close({ index, claim: next.claim, wish, picked: devices });
     });
   };
-  const isFree = ({ key }: OfferedDevice, { isAdmin }: Wish): boolean =>
+  const isFree = ({ key }: OfferedDevice, { isAdmin }: DeviceRequirement): boolean =>
     isAdmin || (!taken.has(key) && !used.has(key));
 
   interface Step {
     readonly index: number;
     readonly claim: number;
-    readonly wish: Wish;
+    readonly wish: DeviceRequirement;
     readonly picked: readonly OfferedDevice[];
   }
   const take = (at: Step & { devices: readonly OfferedDevice[]; from: number }): boolean => {
@@ -159,7 +164,7 @@ class PoolError extends Error {}
  */
 function satisfiesConstraint(
   { requests = [], matchAttribute, distinctAttribute }: DeviceConstraint,
-  chosen: readonly Chosen[],
+  chosen: readonly ChosenDevice[],
 ): boolean {
   const name = matchAttribute ?? distinctAttribute;
   if (name === undefined) throw new ClaimError("empty constraint (unsupported constraint type?)");

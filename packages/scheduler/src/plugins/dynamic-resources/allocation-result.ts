@@ -11,18 +11,18 @@ import type {
   ResourceClaim,
 } from "@sagong/api/gen/resource-v1";
 import type { OfferedDevice } from "./device-pools.js";
-import type { Wish } from "./device-request.js";
+import type { DeviceRequirement } from "./device-request.js";
 
-export interface Chosen {
+export interface ChosenDevice {
   /** Index of the claim among the pod's claims. */
   readonly claim: number;
-  readonly wish: Wish;
+  readonly wish: DeviceRequirement;
   readonly device: OfferedDevice;
 }
 
 export function allocationOf(
   { spec }: ResourceClaim,
-  chosen: readonly Chosen[],
+  chosen: readonly ChosenDevice[],
   node: Stored<Node>,
 ): AllocationResult {
   const results = chosen.map(({ wish, device: { driver, pool, device } }) => ({
@@ -57,7 +57,7 @@ export function allocationOf(
 
 /** Selector for the nodes that can access all of the devices. Undefined if every node can. */
 function selectorOf(
-  chosen: readonly Chosen[],
+  chosen: readonly ChosenDevice[],
   { metadata }: Stored<Node>,
 ): NodeSelector | undefined {
   const places = chosen.map(({ device }) => device.place);

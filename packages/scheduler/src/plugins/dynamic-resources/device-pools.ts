@@ -4,7 +4,7 @@ import type { Node, NodeSelector } from "@sagong/api/gen/core-v1";
 import type { AllocationResult, Device, ResourceSlice } from "@sagong/api/gen/resource-v1";
 import { matchesTerm } from "@sagong/api/selectors";
 
-export interface Place {
+export interface NodeSelection {
   readonly nodeName?: string | undefined;
   readonly nodeSelector?: NodeSelector | undefined;
   readonly allNodes?: boolean | undefined;
@@ -17,7 +17,7 @@ export interface OfferedDevice {
   readonly pool: string;
   readonly device: Device;
   /** The nodes that can access the device. */
-  readonly place: Place;
+  readonly place: NodeSelection;
 }
 
 export interface DevicePool {
@@ -94,7 +94,7 @@ function devicesOf({ spec }: ResourceSlice, node: Node): readonly OfferedDevice[
   });
 }
 
-function isReached({ nodeName, nodeSelector, allNodes }: Place, node: Node): boolean {
+function isReached({ nodeName, nodeSelector, allNodes }: NodeSelection, node: Node): boolean {
   if (nodeName) return nodeName === node.metadata.name;
   if (allNodes) return true;
   return (nodeSelector?.nodeSelectorTerms ?? []).some((term) => matchesTerm(term, node));

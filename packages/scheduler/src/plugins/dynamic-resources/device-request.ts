@@ -15,7 +15,7 @@ import type { OfferedDevice } from "./device-pools.js";
 /** A problem of the claim itself, which does not depend on the node. */
 export class ClaimError extends Error {}
 
-export interface Wish {
+export interface DeviceRequirement {
   /**
    * Name of the request, for example `gpu`. Alternatives have a second part, for example
    * `gpu/large`.
@@ -33,8 +33,8 @@ export interface Wish {
 export function wishesOf(
   claim: ResourceClaim,
   classOf: (name: string) => DeviceClass | undefined,
-): readonly (readonly Wish[])[] {
-  const wish = (name: string, wanted: ExactDeviceRequest | DeviceSubRequest): Wish => {
+): readonly (readonly DeviceRequirement[])[] {
+  const wish = (name: string, wanted: ExactDeviceRequest | DeviceSubRequest): DeviceRequirement => {
     const { deviceClassName, selectors = [], allocationMode, count = 1, tolerations = [] } = wanted;
     const deviceClass = classOf(deviceClassName);
     if (!deviceClass)
@@ -61,7 +61,10 @@ const known = new WeakMap<Device, Map<string, boolean>>();
 /**
  * Whether the device satisfies the request. Throws `ClaimError` if a condition cannot be evaluated.
  */
-export function satisfiesRequest({ driver, device }: OfferedDevice, wish: Wish): boolean {
+export function satisfiesRequest(
+  { driver, device }: OfferedDevice,
+  wish: DeviceRequirement,
+): boolean {
   // Devices that use shared counters are not supported.
   if (device.consumesCounters?.length) return false;
   const closing = (device.taints ?? []).filter(({ effect }) => CLOSING.includes(effect));
@@ -74,7 +77,11 @@ export function satisfiesRequest({ driver, device }: OfferedDevice, wish: Wish):
 
 function matchesCondition(
   condition: string,
-  { driver, device, wish }: Pick<OfferedDevice, "driver" | "device"> & { readonly wish: Wish },
+  {
+    driver,
+    device,
+    wish,
+  }: Pick<OfferedDevice, "driver" | "device"> & { readonly wish: DeviceRequirement },
 ): boolean {
   const verdicts = known.get(device) ?? new Map<string, boolean>();
   known.set(device, verdicts);

@@ -89,27 +89,30 @@ function checkSkew(
   return count + own - minimum > constraint.maxSkew ? SKEWED : undefined;
 }
 
-interface Counting {
+interface CountInput {
   readonly pod: PodInfo;
   readonly constraint: Constraint;
   readonly cluster: ClusterView;
 }
 
-interface Counted {
+interface SpreadCounts {
   readonly counts: LayeredCounts;
   /** All domains, including those without pods. */
   readonly domains: ReadonlyMap<string, unknown>;
 }
 
 /** Uses the counts that the cluster cache already has. */
-function countAll({ pod, constraint, cluster }: Counting): Counted {
+function countAll({ pod, constraint, cluster }: CountInput): SpreadCounts {
   const counts = new LayeredCounts();
   for (const one of countedClasses(pod, constraint, cluster))
     counts.add(one.pods.countsBy(constraint.topologyKey).counts);
   return { counts, domains: cluster.nodeDomains.countsBy(constraint.topologyKey).counts };
 }
 
-function countOn(nodes: readonly CandidateNode[], { pod, constraint, cluster }: Counting): Counted {
+function countOn(
+  nodes: readonly CandidateNode[],
+  { pod, constraint, cluster }: CountInput,
+): SpreadCounts {
   const domains = new Map<string, number>();
   const domainOf = new Map<string, string>();
   for (const { node } of nodes) {

@@ -16,7 +16,7 @@ import {
 /** Raw score of a node that lacks a topology label. All other scores are 0 or more. */
 const IGNORED = -1;
 
-interface Weighed {
+interface WeightedConstraint {
   readonly constraint: Constraint;
   /** Number of pods by node name for hosts, and by label value for other topology keys. */
   readonly counts: Pick<LayeredCounts, "get">;
@@ -40,7 +40,7 @@ export function spreadScorer(
   const counts = ({ node }: CandidateNode): boolean =>
     !needsAll || countsAll || hasAllDomains(node, constraints);
   const scored = countsAll ? fitting : fitting.filter(counts);
-  const weighed = constraints.map((constraint): Weighed =>
+  const weighed = constraints.map((constraint): WeightedConstraint =>
     constraint.topologyKey === HOSTNAME
       ? weighHosts(pod, { constraint, scored, cluster })
       : weighDomains(pod, { constraint, scored, cluster, counts: countsAll ? undefined : counts }),
@@ -51,7 +51,7 @@ export function spreadScorer(
   };
 }
 
-function rawScore(weighed: readonly Weighed[], { node }: CandidateNode): number {
+function rawScore(weighed: readonly WeightedConstraint[], { node }: CandidateNode): number {
   let score = 0;
   for (const { constraint, counts, weight } of weighed) {
     const value = node.metadata.labels?.[constraint.topologyKey];
@@ -63,13 +63,16 @@ function rawScore(weighed: readonly Weighed[], { node }: CandidateNode): number 
   return Math.round(score);
 }
 
-interface Weighing {
+interface WeightInput {
   readonly constraint: Constraint;
   readonly scored: readonly CandidateNode[];
   readonly cluster: ClusterView;
 }
 
-function weighHosts(pod: PodInfo, { constraint, scored, cluster }: Weighing): Weighed {
+function weighHosts(
+  pod: PodInfo,
+  { constraint, scored, cluster }: WeightInput,
+): WeightedConstraint {
   const counts = new LayeredCounts();
   for (const one of countedClasses(pod, constraint, cluster)) counts.add(one.pods.byNode);
   return { constraint, counts, weight: weightOf(scored.length) };
@@ -82,11 +85,11 @@ function weighDomains(
     scored,
     cluster,
     counts: countsNode,
-  }: Weighing & {
+  }: WeightInput & {
     /** Whether a node counts. Undefined if all nodes count. */
     readonly counts: ((node: CandidateNode) => boolean) | undefined;
   },
-): Weighed {
+): WeightedConstraint {
   const { topologyKey } = constraint;
   const domainOf = ({ node }: CandidateNode): string => node.metadata.labels?.[topologyKey] ?? "";
   const domains = new Map(scored.map((node) => [domainOf(node), 0]));

@@ -23,7 +23,7 @@ export interface ScannedFields {
   readonly hasDate: boolean;
 }
 
-type Found = { -readonly [K in keyof ScannedFields]: ScannedFields[K] };
+type MutableScannedFields = { -readonly [K in keyof ScannedFields]: ScannedFields[K] };
 
 const NAME = 1;
 const VALUE = 2;
@@ -76,7 +76,7 @@ export class FieldScanner {
  * the fields contradict each other about the end of the message.
  */
 export function scanFields(text: string, from: number, roles: FieldRoles): ScannedFields {
-  const found: Found = {
+  const found: MutableScannedFields = {
     lines: "",
     length: undefined,
     isChunked: false,
@@ -130,7 +130,7 @@ function isBlank(code: number): boolean {
 }
 
 function recordField(
-  found: Found,
+  found: MutableScannedFields,
   role: Exclude<FieldRole, "date" | "dropped">,
   value: string,
 ): void {

@@ -24,7 +24,7 @@ const GROUPS_FILE = "groups";
 /** All pods together have 16 times the CPU weight of a default group. */
 const ALL_PODS: ResourceLimits = { cpuShares: 16 * 1_024 };
 
-interface ContainerPlace {
+interface ContainerCgroupOptions {
   readonly podFolder: string;
   readonly id: string;
   readonly limits: ResourceLimits | undefined;
@@ -118,7 +118,7 @@ export function removeOtherGroups(folder: string, facts: CgroupFacts | undefined
 /** Creates the group of a container whose record is in `folder`, if its pod has a group. */
 export function addContainerGroup(
   folder: string,
-  { podFolder, id, limits = {} }: ContainerPlace,
+  { podFolder, id, limits = {} }: ContainerCgroupOptions,
 ): void {
   const group = readGroup(podFolder)?.child(id);
   if (!group) return;

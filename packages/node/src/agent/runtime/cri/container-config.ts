@@ -25,7 +25,7 @@ import { keyValues } from "./key-values.js";
 import { podLabels } from "./pod-labels.js";
 import { idMappings, namespacesOf } from "./sandbox-config.js";
 
-export interface ContainerPlace {
+export interface ContainerContext {
   /** The agent's data folder. */
   readonly agent: string;
   readonly sandbox: PodSandboxConfig;
@@ -56,7 +56,7 @@ const HOSTS = "/etc/hosts";
 
 export function criContainerConfig(
   config: ContainerConfig,
-  place: ContainerPlace,
+  place: ContainerContext,
 ): CriContainerConfig {
   const { name, attempt, stdin, tty = false, devices = [], stopSignal = "" } = config;
   const facts: ContainerFacts = { image: config.image, stdin: stdin !== undefined, tty };
@@ -128,7 +128,7 @@ const PROPAGATIONS = {
 
 function securityContext(
   { security = {}, user }: ContainerConfig,
-  { sandbox, userName = "" }: ContainerPlace,
+  { sandbox, userName = "" }: ContainerContext,
 ): LinuxContainerSecurityContext {
   const { privileged = false, capabilities, procMount = "Default" } = security;
   const isMasked = procMount === "Default" && !privileged;

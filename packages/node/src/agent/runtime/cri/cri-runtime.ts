@@ -147,7 +147,7 @@ async function cgroupDriver(connection: CriConnection): Promise<number | undefin
   }
 }
 
-interface Opened extends CriRuntimeDependencies {
+interface OpenedRuntime extends CriRuntimeDependencies {
   readonly connection: CriConnection;
   readonly status: RuntimeStatus;
   readonly version: { readonly name: string; readonly version: string };
@@ -158,7 +158,7 @@ class CriRuntime implements ContainerRuntime {
   readonly images: ImageService;
   readonly handlers: ReadonlyMap<string, RuntimeHandler>;
   readonly #options: CriRuntimeOptions;
-  readonly #opened: Opened;
+  readonly #opened: OpenedRuntime;
   readonly #connection: CriConnection;
   readonly #parents: CgroupParents;
   readonly #sandboxes: CriSandboxes;
@@ -171,7 +171,7 @@ class CriRuntime implements ContainerRuntime {
   #reported = new Map<string, KnownContainer>();
   #obstacle: string | undefined;
 
-  constructor(options: CriRuntimeOptions, opened: Opened) {
+  constructor(options: CriRuntimeOptions, opened: OpenedRuntime) {
     const rootDir = resolve(options.rootDir);
     const { connection, status, version } = opened;
     mkdirSync(rootDir, { recursive: true });

@@ -14,7 +14,7 @@ import { type IdRange, type PodSandboxConfig, RuntimeError } from "../runtime.js
 import { keyValues, valueOf } from "./key-values.js";
 import { podLabels } from "./pod-labels.js";
 
-export interface SandboxPlace {
+export interface SandboxContext {
   /** The agent's data folder. */
   readonly agent: string;
   /** Number of previous sandboxes of the pod. */
@@ -35,7 +35,10 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
 };
 type Protocol = (typeof Protocol)[keyof typeof Protocol];
 
-export function criSandboxConfig(config: PodSandboxConfig, place: SandboxPlace): CriSandboxConfig {
+export function criSandboxConfig(
+  config: PodSandboxConfig,
+  place: SandboxContext,
+): CriSandboxConfig {
   const { name, namespace, uid, dns, hostname = "", portMappings = [], sysctls = {} } = config;
   if (config.joinsNetwork !== undefined) {
     throw new RuntimeError(

@@ -33,7 +33,7 @@ import {
   NAMESPACE_FOLDER,
   openNamespaces,
 } from "./network-namespace.js";
-import type { PodNetwork, PodPlace } from "./pod-network.js";
+import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.js";
 import { requirePodNetworks } from "./requirements.js";
 
 /** Names of the pods' bridges begin with this text. */
@@ -125,7 +125,7 @@ export class CniNetwork implements PodNetwork {
     writeRecordFile(join(dataDir, OWN_LIST), nodeNetworkList(dataDir, podCidrs));
   }
 
-  async attach(pod: PodPlace): Promise<readonly string[]> {
+  async attach(pod: SandboxNetworkRequest): Promise<readonly string[]> {
     if (pod.config.hostNetwork) return [];
     const list = this.#list();
     if (!list) throw new RuntimeError("NetworkNotReady", `network is not ready: ${NOT_READY}`);
@@ -153,7 +153,7 @@ export class CniNetwork implements PodNetwork {
   }
 
   /** A failure is only logged, because few programs need the address. */
-  async #addDockerDns({ config }: PodPlace, { namespace }: Attachment): Promise<void> {
+  async #addDockerDns({ config }: SandboxNetworkRequest, { namespace }: Attachment): Promise<void> {
     const [server] = config.dns?.servers ?? [];
     if (!config.hasDockerDns || server === undefined) return;
     await redirectDockerDns(namespace, server).catch((error: unknown) => {
@@ -162,7 +162,7 @@ export class CniNetwork implements PodNetwork {
     });
   }
 
-  async resume(pod: PodPlace): Promise<boolean> {
+  async resume(pod: SandboxNetworkRequest): Promise<boolean> {
     if (pod.config.hostNetwork) return true;
     const attachment = readAttachment(pod);
     if (!attachment) return false;
@@ -182,13 +182,13 @@ export class CniNetwork implements PodNetwork {
     }
   }
 
-  async detach(pod: PodPlace): Promise<void> {
+  async detach(pod: SandboxNetworkRequest): Promise<void> {
     await this.#detach(pod, (error) => {
       throw error;
     });
   }
 
-  async #detach(pod: PodPlace, onError: (error: unknown) => void): Promise<void> {
+  async #detach(pod: SandboxNetworkRequest, onError: (error: unknown) => void): Promise<void> {
     const attachment = readAttachment(pod);
     if (attachment) {
       const { list, namespace } = attachment;
@@ -202,16 +202,16 @@ export class CniNetwork implements PodNetwork {
     this.#attached.delete(pod.id);
   }
 
-  namespace(pod: PodPlace): string | undefined {
+  namespace(pod: SandboxNetworkRequest): string | undefined {
     return readAttachment(pod)?.namespace;
   }
 
-  wrapCommand(pod: PodPlace, command: readonly string[]): readonly string[] {
+  wrapCommand(pod: SandboxNetworkRequest, command: readonly string[]): readonly string[] {
     const namespace = this.namespace(pod);
     return namespace === undefined ? command : ["nsenter", `--net=${namespace}`, "--", ...command];
   }
 
-  connect(pod: PodPlace, ips: readonly string[], port: number): Promise<Duplex> {
+  connect(pod: SandboxNetworkRequest, ips: readonly string[], port: number): Promise<Duplex> {
     return connectInNamespace({ ips, port, within: (command) => this.wrapCommand(pod, command) });
   }
 
@@ -226,7 +226,7 @@ export class CniNetwork implements PodNetwork {
    * Releases the networks of all pods that have no running containers. A pod that runs again gets a
    * new network, as after a restart of the machine.
    */
-  async close(left: readonly PodPlace[]): Promise<void> {
+  async close(left: readonly SandboxNetworkRequest[]): Promise<void> {
     const waiting = left.filter(({ id }) => this.#attached.has(id));
     const work = async (): Promise<void> => {
       for (let pod = waiting.pop(); pod; pod = waiting.pop()) {
@@ -264,7 +264,7 @@ export class CniNetwork implements PodNetwork {
     return readNetworkList(confDir) ?? readNetworkList(dataDir);
   }
 
-  async #add(pod: PodPlace, attachment: Attachment): Promise<CniResult | undefined> {
+  async #add(pod: SandboxNetworkRequest, attachment: Attachment): Promise<CniResult | undefined> {
     const { namespace, list } = attachment;
     let result: CniResult | undefined;
     for (const plugin of pluginsFor(pod, list)) {
@@ -277,7 +277,10 @@ export class CniNetwork implements PodNetwork {
   #call(
     { list, result }: Attachment,
     plugin: PluginConfig,
-    { pod, ...call }: { command: PluginCall["command"]; namespace: string; pod: PodPlace },
+    {
+      pod,
+      ...call
+    }: { command: PluginCall["command"]; namespace: string; pod: SandboxNetworkRequest },
   ): Promise<CniResult | undefined> {
     const { cniVersion, name } = list;
     const { capabilities, ...config } = plugin;
@@ -306,11 +309,14 @@ export class CniNetwork implements PodNetwork {
  * Returns the plug-ins for a pod. Without host ports, `portmap` would only return its input, so it
  * is skipped.
  */
-function pluginsFor({ config }: PodPlace, { plugins }: NetworkList): readonly PluginConfig[] {
+function pluginsFor(
+  { config }: SandboxNetworkRequest,
+  { plugins }: NetworkList,
+): readonly PluginConfig[] {
   const hasPorts = (config.portMappings ?? []).length > 0;
   return plugins.filter(({ type }) => hasPorts || type !== "portmap");
 }
 
-function readAttachment({ folder }: PodPlace): Attachment | undefined {
+function readAttachment({ folder }: SandboxNetworkRequest): Attachment | undefined {
   return readRecordFile(join(folder, RECORD));
 }

@@ -1,5 +1,5 @@
 /** Pods share the machine's own network. Each pod gets its own address on it. */
-import type { PodNetwork, PodPlace } from "./pod-network.js";
+import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.js";
 import { LoopbackAddresses } from "./loopback-addresses.js";
 
 export class LoopbackNetwork implements PodNetwork {
@@ -23,18 +23,18 @@ export class LoopbackNetwork implements PodNetwork {
     return [this.#addresses.allocate()];
   }
 
-  resume(_pod: PodPlace, ips: readonly string[]): Promise<boolean> {
+  resume(_pod: SandboxNetworkRequest, ips: readonly string[]): Promise<boolean> {
     for (const ip of ips) this.#addresses.reserve(ip);
     return Promise.resolve(true);
   }
 
   async endOthers(): Promise<void> {}
 
-  async detach(_pod: PodPlace, ips: readonly string[]): Promise<void> {
+  async detach(_pod: SandboxNetworkRequest, ips: readonly string[]): Promise<void> {
     for (const ip of ips) this.#addresses.release(ip);
   }
 
-  wrapCommand(_pod: PodPlace, command: readonly string[]): readonly string[] {
+  wrapCommand(_pod: SandboxNetworkRequest, command: readonly string[]): readonly string[] {
     return command;
   }
 

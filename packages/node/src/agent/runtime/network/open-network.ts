@@ -10,7 +10,7 @@ import type { PodNetwork } from "./pod-network.js";
  */
 export type PodNetworkOptions = Pick<CniNetworkOptions, "confDir" | "binDirs">;
 
-export interface PodNetworkPlace {
+export interface OpenNetworkOptions {
   /** Folder of the runtime. If there are several, that of the first one. */
   readonly rootDir: string;
   /** A /16 range that no other agent on this machine uses. See loopback-addresses.ts. */
@@ -25,7 +25,7 @@ export interface PodNetworkPlace {
 }
 
 export function openPodNetwork(
-  { rootDir, podCidr = "", network, hostUser }: PodNetworkPlace,
+  { rootDir, podCidr = "", network, hostUser }: OpenNetworkOptions,
   dependencies: CniNetworkDependencies,
 ): PodNetwork {
   if (!network) return new LoopbackNetwork(podCidr);

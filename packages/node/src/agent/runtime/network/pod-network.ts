@@ -5,7 +5,7 @@
 import type { Duplex } from "node:stream";
 import type { PodSandboxConfig } from "../runtime.js";
 
-export interface PodPlace {
+export interface SandboxNetworkRequest {
   /** Id of the pod's sandbox. */
   readonly id: string;
   /** Absolute path of the sandbox's folder. The next agent finds records there. */
@@ -28,22 +28,26 @@ export interface PodNetwork {
   /** Sets the node's address ranges for pods, after the cluster has assigned them. */
   useRanges(podCidrs: readonly string[]): void;
   /** Connects a pod and returns its addresses. Empty if it uses the machine's network. */
-  attach(pod: PodPlace): Promise<readonly string[]>;
+  attach(pod: SandboxNetworkRequest): Promise<readonly string[]>;
   /** Whether a pod that a previous agent has connected is still connected. */
-  resume(pod: PodPlace, ips: readonly string[]): Promise<boolean>;
+  resume(pod: SandboxNetworkRequest, ips: readonly string[]): Promise<boolean>;
   /** Removes networks of sandboxes whose folders were deleted. */
   endOthers(ids: ReadonlySet<string>): Promise<void>;
   /** Releases the network of a pod, even if it is incomplete. Idempotent. */
-  detach(pod: PodPlace, ips: readonly string[]): Promise<void>;
+  detach(pod: SandboxNetworkRequest, ips: readonly string[]): Promise<void>;
   /** Returns a command that runs `command` in the pod's network. */
-  wrapCommand(pod: PodPlace, command: readonly string[]): readonly string[];
+  wrapCommand(pod: SandboxNetworkRequest, command: readonly string[]): readonly string[];
   /** Path of the pod's network namespace. Undefined if it uses the machine's network. */
-  namespace(pod: PodPlace): string | undefined;
+  namespace(pod: SandboxNetworkRequest): string | undefined;
   /**
    * Connects to a port of a pod. Undefined if pods share the machine's network, because another pod
    * could answer there.
    */
-  readonly connect?: (pod: PodPlace, ips: readonly string[], port: number) => Promise<Duplex>;
+  readonly connect?: (
+    pod: SandboxNetworkRequest,
+    ips: readonly string[],
+    port: number,
+  ) => Promise<Duplex>;
   /** Called when the agent closes. No container of the pods in `left` is running. */
-  close(left: readonly PodPlace[]): Promise<void>;
+  close(left: readonly SandboxNetworkRequest[]): Promise<void>;
 }

@@ -3,7 +3,7 @@
  * pods, and no address is used twice.
  */
 import type { Duplex } from "node:stream";
-import type { PodNetwork, PodPlace } from "./pod-network.js";
+import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.js";
 
 /** Returns `count` views of `network`, one per runtime. */
 export function shareNetwork(network: PodNetwork, count: number): readonly PodNetwork[] {
@@ -14,7 +14,7 @@ export function shareNetwork(network: PodNetwork, count: number): readonly PodNe
     // Only all runtimes together know which networks are unused.
     if (known.length === count) await network.endOthers(new Set(known.flatMap((one) => [...one])));
   };
-  const close = (left: readonly PodPlace[]): Promise<void> => {
+  const close = (left: readonly SandboxNetworkRequest[]): Promise<void> => {
     // The runtimes close one after the other. The last one removes the shared parts.
     closing = closing.then(() => network.close(left));
     return closing;

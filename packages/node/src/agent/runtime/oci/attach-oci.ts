@@ -11,7 +11,7 @@ import { type Position, recordsFrom } from "../../logs/log-records.js";
 import { type LogFile, openNewest, openNext } from "../../logs/open-log-files.js";
 import type { ContainerStreams, TerminalSize } from "../runtime.js";
 
-export interface AttachPlace {
+export interface AttachTarget {
   readonly logPath: string;
   readonly stdin: Writable | undefined;
   readonly resize: (size: TerminalSize) => void;
@@ -23,7 +23,7 @@ export interface AttachPlace {
 /** Short interval, because people wait for the echo of their typing. */
 const POLL_MS = 15;
 
-export function attachOci(place: AttachPlace): ContainerStreams {
+export function attachOci(place: AttachTarget): ContainerStreams {
   const { logPath, stdin, resize, tty } = place;
   const stdout = new PassThrough();
   const stderr = tty ? undefined : new PassThrough();
@@ -56,7 +56,7 @@ interface Output {
 }
 
 async function follow(
-  { logPath, isRunning, clock }: AttachPlace,
+  { logPath, isRunning, clock }: AttachTarget,
   position: Position,
   { stdout, stderr, signal }: Output,
 ): Promise<void> {

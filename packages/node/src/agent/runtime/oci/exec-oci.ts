@@ -22,7 +22,7 @@ import {
 import { plainText, type Runc, TOOL_ENVIRONMENT } from "./runc.js";
 import type { ProcessSpec, RuntimeSpec } from "./spec/runtime-spec.js";
 
-export interface ExecPlace {
+export interface ExecTarget {
   readonly id: string;
   /** The container's folder, used for temporary files. */
   readonly folder: string;
@@ -34,7 +34,7 @@ export interface ExecPlace {
 const POLL_MS = 5;
 
 export async function execSyncInOci(
-  { id, folder, runc, clock }: ExecPlace,
+  { id, folder, runc, clock }: ExecTarget,
   command: readonly string[],
   { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
 ): Promise<ExecResult> {
@@ -53,7 +53,7 @@ export async function execSyncInOci(
 }
 
 export async function execInOci(
-  { id, folder, runc, user, clock }: ExecPlace,
+  { id, folder, runc, user, clock }: ExecTarget,
   { command, stdin, tty }: ExecRequest,
 ): Promise<RemoteProcess> {
   const { place, pidFile, words } = prepare({ id, folder, runc }, command, tty);
@@ -101,7 +101,7 @@ interface PreparedCommand {
 
 /** The command has the user, rights and variables of the container's own process. */
 function prepare(
-  { id, folder, runc }: Pick<ExecPlace, "id" | "folder" | "runc">,
+  { id, folder, runc }: Pick<ExecTarget, "id" | "folder" | "runc">,
   args: readonly string[],
   terminal = false,
 ): PreparedCommand {

@@ -18,7 +18,7 @@ import { sharedNamespaces } from "./shared-processes.js";
 import { containerSpec } from "./spec/container-spec.js";
 import { homeOf, imageUser } from "./spec/image-user.js";
 
-export interface BundlePlace {
+export interface BundleContext {
   readonly id: string;
   readonly sandbox: PodSandbox;
   readonly podFolder: string;
@@ -32,7 +32,7 @@ export interface BundlePlace {
 }
 
 /** Throws `RuntimeError` if the pod's spec cannot be satisfied. */
-export function makeBundle(config: ContainerConfig, place: BundlePlace): Bundle {
+export function makeBundle(config: ContainerConfig, place: BundleContext): Bundle {
   const { id, sandbox, podFolder, image, networkNamespace, userNamespace, createdAtMs } = place;
   if (config.mounts.some((mount) => mount.image !== undefined)) {
     throw new RuntimeError(

@@ -42,7 +42,7 @@ import {
   type RuntimeFeatures,
 } from "../runtime.js";
 import { loadDefaultProfile, readAppArmor } from "./app-armor.js";
-import { execInOci, type ExecPlace, execSyncInOci } from "./exec-oci.js";
+import { execInOci, type ExecTarget, execSyncInOci } from "./exec-oci.js";
 import { EMPTY_IMAGE, prepareEmptyImage } from "./images/empty-image.js";
 import { OciImages } from "./images/oci-images.js";
 import { makeBundle } from "./make-bundle.js";
@@ -322,7 +322,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     });
   }
 
-  #execPlace(containerId: string): ExecPlace {
+  #execPlace(containerId: string): ExecTarget {
     const { state, folder, config } = this.containers.get(containerId);
     if (state.phase !== "running") {
       throw new RuntimeError("NotRunning", `container ${config.name} is not running`);

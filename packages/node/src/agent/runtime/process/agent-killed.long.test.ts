@@ -6,7 +6,7 @@ import { identifyProcess, randomSeed, realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS, processesIn } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { ContainerRuntime, ContainerState } from "../runtime.js";
-import { type Doom, emitAgent, runAndKill } from "../testing/kill-agent.js";
+import { type KillPoint, emitAgent, runAndKill } from "../testing/kill-agent.js";
 import { openProcessRuntime } from "./process-runtime.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-const kill = (rootDir: string, { script, ...doom }: Doom & { readonly script: string }) =>
+const kill = (rootDir: string, { script, ...doom }: KillPoint & { readonly script: string }) =>
   runAndKill(program, { rootDir, podCidr: POD_CIDR, command: ["sh", "-c", script] }, doom);
 
 const open = (rootDir: string): Promise<ContainerRuntime> =>

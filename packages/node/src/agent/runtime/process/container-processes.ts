@@ -21,7 +21,7 @@ interface Process {
   readonly name: string;
 }
 
-export interface SocketHome {
+export interface SocketProcess {
   readonly pid: number;
   readonly program: string;
   /** Folder of the container to which the process belongs. Undefined for other programs. */
@@ -47,8 +47,8 @@ export function findWrappers(
 }
 
 /** Searches the sockets of all processes that this user may see. Returns inode → process. */
-export function findAnywhere(inodes: ReadonlySet<string>): ReadonlyMap<string, SocketHome> {
-  const homes = new Map<string, SocketHome>();
+export function findAnywhere(inodes: ReadonlySet<string>): ReadonlyMap<string, SocketProcess> {
+  const homes = new Map<string, SocketProcess>();
   const processes = readProcesses();
   const wrappers = findWrappers(processes);
   const oldest = Math.min(...[...wrappers.keys()].map((pid) => processes.get(pid)?.startedAt ?? 0));

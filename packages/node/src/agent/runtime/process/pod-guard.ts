@@ -9,7 +9,7 @@ import {
   needsRoot,
   POD_USER,
   podUser,
-  type PodUserPlace,
+  type PodUserContext,
   takeOverVolumes,
   writePasswd,
 } from "./pod-user.js";
@@ -38,7 +38,7 @@ export class PodGuard {
    */
   admit(config: ContainerConfig, podGroup: number | undefined): ProcessUser | undefined {
     const { agentDir, canChangeUser } = this.#options;
-    const place: PodUserPlace = { agentDir, home: this.#hiddenFiles(config).home?.path };
+    const place: PodUserContext = { agentDir, home: this.#hiddenFiles(config).home?.path };
     if (!canChangeUser || config.user?.uid !== undefined) return undefined;
     if (config.user?.nonRoot !== true && needsRoot(config, place)) return undefined;
     takeOverVolumes(config.mounts, place);

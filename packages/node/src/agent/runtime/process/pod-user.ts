@@ -15,7 +15,7 @@ import type { ContainerConfig, Mount, ProcessUser } from "../runtime.js";
  */
 export const POD_USER = 0x72_00_00_00;
 
-export interface PodUserPlace {
+export interface PodUserContext {
   /** Folder of the agent, which contains the volumes. */
   readonly agentDir: string;
   /** A folder that every container can enter, whatever its mode on the machine is. */
@@ -24,7 +24,7 @@ export interface PodUserPlace {
 
 export function needsRoot(
   { security, mounts, workingDir, command, args }: ContainerConfig,
-  place: PodUserPlace,
+  place: PodUserContext,
 ): boolean {
   if (security?.privileged) return true;
   const isOutside = (path: string): boolean => !path.startsWith(`${place.agentDir}/`);
@@ -42,7 +42,7 @@ export function needsRoot(
  * Gives files in the pod's volumes to the user, if root's containers have left them there. The
  * volume itself is changed last, so that this happens once.
  */
-export function takeOverVolumes(mounts: readonly Mount[], { agentDir }: PodUserPlace): void {
+export function takeOverVolumes(mounts: readonly Mount[], { agentDir }: PodUserContext): void {
   const { dev } = statSync(agentDir);
   for (const { hostPath, readOnly } of mounts) {
     const isOwn = hostPath.startsWith(`${agentDir}/`) && lstatSync(hostPath).dev === dev;

@@ -14,7 +14,7 @@ import {
 } from "../runtime.js";
 import { POD_USER } from "./pod-user.js";
 
-export interface ProcessIdentityPlace {
+export interface ProcessUserContext {
   /** User id of the agent. */
   readonly ownUid: number;
   readonly ownGid: number;
@@ -27,7 +27,7 @@ export interface ProcessIdentityPlace {
 /** Returns undefined if the process keeps the agent's own user. Throws `RuntimeError`. */
 export function processUser(
   wanted: ContainerUser | undefined,
-  place: ProcessIdentityPlace,
+  place: ProcessUserContext,
 ): ProcessUser | undefined {
   if (!wanted) return undefined;
   const { ownUid, ownGid, podGroup } = place;
@@ -63,7 +63,7 @@ export function refuseUserNames({ names }: Pick<ContainerUser, "names"> = {}): v
 export function readIdentityPlace(
   podGroup: number | undefined,
   hostUser: ProcessUser | undefined,
-): ProcessIdentityPlace {
+): ProcessUserContext {
   return {
     podGroup,
     ownUid: hostUser?.uid ?? process.getuid?.() ?? 0,

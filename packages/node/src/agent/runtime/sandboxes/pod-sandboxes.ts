@@ -14,7 +14,7 @@ import {
 } from "../runtime.js";
 import { type PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import { readIdMaps } from "@sagong/base/real";
-import type { PodNetwork, PodPlace } from "../network/pod-network.js";
+import type { PodNetwork, SandboxNetworkRequest } from "../network/pod-network.js";
 import { writeHostnameFile } from "./hostname-file.js";
 import { networkOwner } from "./network-owner.js";
 import { writeResolvConf } from "./resolv-file.js";
@@ -151,7 +151,7 @@ export class PodSandboxes {
     for (const { id } of left) await removeUserNamespace(id);
   }
 
-  async #attach(place: PodPlace): Promise<readonly string[]> {
+  async #attach(place: SandboxNetworkRequest): Promise<readonly string[]> {
     const { network } = this.#dependencies;
     const ips = await network.attach({ ...place, userNamespace: await this.userNamespace(place) });
     try {
@@ -187,12 +187,12 @@ export class PodSandboxes {
     this.#dependencies.groups()?.weigh(this.list().map(({ config }) => config));
   }
 
-  #place({ id, config }: PodSandbox): PodPlace {
+  #place({ id, config }: PodSandbox): SandboxNetworkRequest {
     return { id, folder: this.folder(id), config };
   }
 
   /** The pod in whose network the containers run. */
-  #networkPlace(sandbox: PodSandbox): PodPlace {
+  #networkPlace(sandbox: PodSandbox): SandboxNetworkRequest {
     return this.#place(networkOwner(sandbox, this.#all.values()));
   }
 

@@ -1,6 +1,6 @@
 /**
  * Test program that runs a container like an agent and prints each step, so that a test can kill it
- * there: `node doomed-agent.js OPTIONS`, with `DoomedOptions` as JSON.
+ * there: `node doomed-agent.js OPTIONS`, with `KilledAgentOptions` as JSON.
  */
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
@@ -8,10 +8,10 @@ import { randomSeed, realClock } from "@sagong/base/real";
 import { LoopbackNetwork } from "../network/loopback-network.js";
 import { openOciRuntime } from "../oci/oci-runtime.js";
 import { openProcessRuntime } from "../process/process-runtime.js";
-import type { DoomedOptions } from "./kill-agent.js";
+import type { KilledAgentOptions } from "./kill-agent.js";
 
 const [, , text = ""] = process.argv;
-const { rootDir, podCidr, images, command } = JSON.parse(text) as DoomedOptions; // A test has written this JSON.
+const { rootDir, podCidr, images, command } = JSON.parse(text) as KilledAgentOptions; // A test has written this JSON.
 const printStep = (step: string): void => void process.stdout.write(`${step}\n`);
 
 const around = { clock: realClock(), random: seededRandom(randomSeed()), logger: silentLogger };

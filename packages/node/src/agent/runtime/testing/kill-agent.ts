@@ -7,7 +7,7 @@ import { emitProgram } from "@sagong/network/testing";
 /** This folder in `src`, also when the compiled module runs. */
 const SOURCE_FOLDER = new URL("../../../../src/agent/runtime/testing/", import.meta.url);
 
-export interface DoomedOptions {
+export interface KilledAgentOptions {
   readonly rootDir: string;
   readonly podCidr: string;
   /** Set for the `oci` runtime: the machine's image store, and the container's image. */
@@ -15,7 +15,7 @@ export interface DoomedOptions {
   readonly command: readonly string[];
 }
 
-export interface Doom {
+export interface KillPoint {
   /** `sandbox`, `starting` or `started`. */
   readonly step: string;
   /** Time between the step and the kill, or a condition to wait for. */
@@ -31,8 +31,8 @@ export function emitAgent(folder: string): Promise<string> {
 /** Runs the agent, and kills it when it has reached `step`. */
 export function runAndKill(
   program: string,
-  options: DoomedOptions,
-  { step, afterMs, after }: Doom,
+  options: KilledAgentOptions,
+  { step, afterMs, after }: KillPoint,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const agent = spawn(process.execPath, [program, JSON.stringify(options)], {

@@ -163,7 +163,7 @@ function requirePort(text: string): number {
   throw new UpgradeRefusal(400, `unable to parse "${text}" as a port: expected 1 to 65535`);
 }
 
-interface Forwarded {
+interface ForwardedStreams {
   readonly data: Duplex;
   readonly error: Duplex;
   readonly port: number;
@@ -171,7 +171,7 @@ interface Forwarded {
 
 /** Resolves when the pod has ended the connection and all data is sent. Never rejects. */
 async function forward(
-  { data, error, port }: Forwarded,
+  { data, error, port }: ForwardedStreams,
   { connect, podName }: PortForwardDependencies,
 ): Promise<void> {
   const sendError = (cause: unknown): void =>

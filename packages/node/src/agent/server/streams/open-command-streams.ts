@@ -11,7 +11,7 @@ import {
   openChannels,
   SessionWatch,
   SpdyConnection,
-  type WantedStreams,
+  type RequestedStreams,
 } from "@sagong/client/streaming";
 import type { CommandStreams } from "./command-streams.js";
 import {
@@ -47,7 +47,7 @@ const OPEN_LIMIT_MS = 30_000;
 /** Rejects with `UpgradeRefusal`, or with another error if the client does not open its streams. */
 export function openCommandStreams(
   upgrade: UpgradeRequest,
-  wanted: WantedStreams,
+  wanted: RequestedStreams,
   clock: Clock,
 ): Promise<OpenCommandStreams> {
   return isWebSocket(upgrade.request)
@@ -57,7 +57,7 @@ export function openCommandStreams(
 
 async function overWebSocket(
   upgrade: UpgradeRequest,
-  wanted: WantedStreams,
+  wanted: RequestedStreams,
   clock: Clock,
 ): Promise<OpenCommandStreams> {
   const ours = { ours: WEBSOCKET_PROTOCOLS, whenNone: "channel.k8s.io" } as const;
@@ -99,7 +99,7 @@ async function overWebSocket(
 
 async function overSpdy(
   upgrade: UpgradeRequest,
-  wanted: WantedStreams,
+  wanted: RequestedStreams,
   clock: Clock,
 ): Promise<OpenCommandStreams> {
   const ours = { ours: SPDY_PROTOCOLS, whenNone: "channel.k8s.io" } as const;

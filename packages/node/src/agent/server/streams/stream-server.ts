@@ -10,7 +10,7 @@
  */
 import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { WantedStreams } from "@sagong/client/streaming";
+import type { RequestedStreams } from "@sagong/client/streaming";
 import { findPod, type PodLookup, type PodRequest } from "../../find-pod.js";
 import type {
   ContainerRuntime,
@@ -194,7 +194,7 @@ async function attachAsProcess(
 }
 
 /** Throws `UpgradeRefusal`. */
-function wantedStreams(query: URLSearchParams): WantedStreams {
+function wantedStreams(query: URLSearchParams): RequestedStreams {
   const isAsked = (name: string): boolean => query.get(name) === "1";
   const tty = isAsked("tty");
   const wanted = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ContainerConfig, ContainerSecurity } from "../../runtime.js";
-import { type ContainerPlace, containerSpec } from "./container-spec.js";
+import { type SpecContext, containerSpec } from "./container-spec.js";
 
 const config = (more: Partial<ContainerConfig> = {}): ContainerConfig => ({
   name: "c",
@@ -16,7 +16,7 @@ const config = (more: Partial<ContainerConfig> = {}): ContainerConfig => ({
   annotations: {},
   ...more,
 });
-const place = (more: Partial<ContainerPlace> = {}): ContainerPlace => ({
+const place = (more: Partial<SpecContext> = {}): SpecContext => ({
   image: {
     config: { Entrypoint: ["/run"], Cmd: ["all"], Env: ["A=1", "PATH=/bin"], WorkingDir: "/srv" },
     rootfs: { type: "layers", diff_ids: [] },

@@ -29,7 +29,7 @@ import type {
 } from "./runtime-spec.js";
 import { seccompProfile } from "./seccomp-profile.js";
 
-export interface ContainerPlace {
+export interface SpecContext {
   readonly image: ImageConfig;
   /** Number of layers in `layers/`. The topmost is `0`. */
   readonly layerCount: number;
@@ -61,7 +61,7 @@ export interface ContainerPlace {
 
 const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-export function containerSpec(config: ContainerConfig, place: ContainerPlace): RuntimeSpec {
+export function containerSpec(config: ContainerConfig, place: SpecContext): RuntimeSpec {
   const { sandbox, machine, namespaces, user } = place;
   const { security = {}, limits = {}, tty = false } = config;
   const { privileged = false } = security;
@@ -141,7 +141,7 @@ function commandOf(
 /** Merges variables. Those of the pod override those of the image. */
 function environment(
   { env, tty }: ContainerConfig,
-  { image, home }: ContainerPlace,
+  { image, home }: SpecContext,
 ): readonly string[] {
   const all = [PATH, ...(tty ? ["TERM=xterm"] : []), ...(image.config?.Env ?? [])].concat(
     env.map(({ name, value }) => `${name}=${value}`),
@@ -153,13 +153,13 @@ function environment(
 
 function namespaceSpecOf(
   type: NamespaceSpec["type"],
-  namespaces: ContainerPlace["namespaces"],
+  namespaces: SpecContext["namespaces"],
 ): NamespaceSpec {
   const path = namespaces[type];
   return path === undefined ? { type } : { type, path };
 }
 
-function mountsOf(config: ContainerConfig, place: ContainerPlace): readonly MountSpec[] {
+function mountsOf(config: ContainerConfig, place: SpecContext): readonly MountSpec[] {
   const { sandbox, resolvConfPath, layerCount } = place;
   const { privileged = false, readOnlyRootFilesystem } = config.security ?? {};
   const layers = Array.from({ length: layerCount }, (_, at) => `../layers/${at}`);
@@ -266,7 +266,7 @@ function deviceRules(
 function seccompOf(
   capabilities: readonly string[],
   { seccomp }: ContainerSecurity,
-  { localSeccomp, machine }: ContainerPlace,
+  { localSeccomp, machine }: SpecContext,
 ): object | undefined {
   if (seccomp?.type === "RuntimeDefault") return seccompProfile(capabilities, machine.processor);
   if (seccomp?.type !== "Localhost") return undefined;

@@ -9,7 +9,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { findAcceptingSockets, readSockets, type WaitingSocket } from "@sagong/network/proxy";
+import { findAcceptingSockets, readSockets, type ListeningSocket } from "@sagong/network/proxy";
 import { readRecordFile } from "../../../record-file.js";
 import type { PodNetwork } from "../../network/pod-network.js";
 import { findDescendants, hasOwnNetwork } from "../../proc-files.js";
@@ -22,7 +22,7 @@ import type {
   PortHolder,
   PortPlace,
 } from "../../runtime.js";
-import { findAnywhere, findInDescendants, type SocketHome } from "../container-processes.js";
+import { findAnywhere, findInDescendants, type SocketProcess } from "../container-processes.js";
 
 type Protocol = PortPlace["protocol"];
 
@@ -61,7 +61,7 @@ class PortHolders {
   }
 
   async find(places: readonly PortPlace[]): Promise<readonly (readonly PortHolder[])[]> {
-    const tables = new Map<Protocol, readonly WaitingSocket[]>();
+    const tables = new Map<Protocol, readonly ListeningSocket[]>();
     for (const protocol of new Set(places.map((place) => place.protocol))) {
       tables.set(protocol, await readSockets(protocol));
     }
@@ -115,7 +115,10 @@ class PortHolders {
     this.#owners = new Map([...this.#owners].filter(([inode]) => present.has(inode)));
   }
 
-  #resolveOwners(places: readonly PortPlace[], found: readonly (readonly WaitingSocket[])[]): void {
+  #resolveOwners(
+    places: readonly PortPlace[],
+    found: readonly (readonly ListeningSocket[])[],
+  ): void {
     const unknown = new Set(
       found
         .flatMap((sockets) => sockets.map(({ inode }) => inode))
@@ -138,7 +141,7 @@ class PortHolders {
     }
   }
 
-  #ownerOf({ pid, program, folder }: SocketHome): SocketOwner {
+  #ownerOf({ pid, program, folder }: SocketProcess): SocketOwner {
     const pod = folder === undefined ? undefined : podOfContainer(folder);
     if (folder === undefined || !pod) return { pod, outsider: { pid, program } };
     const rootDir = dirname(dirname(folder));

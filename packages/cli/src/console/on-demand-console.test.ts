@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { tmpdir } from "node:os";
 import { expect, it, onTestFinished } from "vitest";
 import type { Io } from "../terminal.js";
-import { awaitConsole } from "./awaited-console.js";
+import { listenForConsole } from "./on-demand-console.js";
 
 /** Stands in for `sagong console`: answers with its code, its arguments and its process id. */
 const PROGRAM = `
@@ -38,9 +38,9 @@ async function ask(address: string): Promise<[string | null, string[], number]> 
   return (await fetch(address)).json() as Promise<[string | null, string[], number]>; // The program above prints this type.
 }
 
-it("awaitConsole() starts the console on the first request, with the printed code", async () => {
+it("listenForConsole() starts the console on the first request, with the printed code", async () => {
   const { io } = ioOf(PROGRAM);
-  const awaited = await awaitConsole(PLACE, io);
+  const awaited = await listenForConsole(PLACE, io);
   onTestFinished(() => awaited.close());
   const [first, second] = await Promise.all([ask(awaited.address), ask(awaited.address)]);
   expect(first).toEqual(second);
@@ -55,12 +55,12 @@ it("awaitConsole() starts the console on the first request, with the printed cod
     .toEqual([null, words, expect.anything()]);
 });
 
-it("awaitConsole() uses another port if its own is in use, and stops with the program", async () => {
+it("listenForConsole() uses another port if its own is in use, and stops with the program", async () => {
   const other = createServer().listen(6440 + PLACE.portOffset, "127.0.0.1");
   onTestFinished(() => void other.close());
   await once(other, "listening");
   const { io, stop } = ioOf(PROGRAM);
-  const awaited = await awaitConsole(PLACE, io);
+  const awaited = await listenForConsole(PLACE, io);
   const [, , pid] = await ask(awaited.address);
   stop();
   await awaited.close();
@@ -68,9 +68,9 @@ it("awaitConsole() uses another port if its own is in use, and stops with the pr
   expect(() => process.kill(pid, 0)).toThrow("ESRCH");
 });
 
-it("awaitConsole() says why the console does not start", async () => {
+it("listenForConsole() says why the console does not start", async () => {
   const { io, said } = ioOf("console.error('no cluster'); process.exitCode = 1;");
-  const awaited = await awaitConsole(PLACE, io);
+  const awaited = await listenForConsole(PLACE, io);
   onTestFinished(() => awaited.close());
   await expect(fetch(awaited.address)).rejects.toThrow("fetch failed");
   expect(said.join("")).toContain("no cluster");

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { PlainShare } from "./plain-share.js";
+import { UnguardedQuota } from "./unguarded-quota.js";
 
 const MIB = 1024 * 1024;
 
-describe("PlainShare", () => {
+describe("UnguardedQuota", () => {
   it("rejects writes once free disk space falls to four times the reserve", () => {
-    const share = new PlainShare({ usedBytes: () => 0, limitBytes: Infinity });
+    const share = new UnguardedQuota({ usedBytes: () => 0, limitBytes: Infinity });
     const measure = (freeBytes: number): void =>
       share.beginMeasurement()({
         sizeBytes: 0,

@@ -29,7 +29,7 @@ const DISK_RESERVES = 4;
  */
 const STEP_SHARE = 1 / 8;
 
-export class PlainShare {
+export class UnguardedQuota {
   readonly #heap: HeapUse;
   #leftBytes = 0;
   #admittedBytes = 0;

@@ -16,13 +16,13 @@ export const FIRST_CODE = "SAGONG_CONSOLE_CODE";
 const HOST = "127.0.0.1";
 const CODE_BYTES = 32;
 
-export interface AwaitedConsole {
+export interface OnDemandConsole {
   /** URL that signs in one browser. */
   readonly address: string;
   close(): Promise<void>;
 }
 
-interface ConsolePlace {
+interface ConsoleLocation {
   /** Offset of the cluster's ports. */
   readonly portOffset: number;
   readonly kubeconfig: string;
@@ -31,7 +31,7 @@ interface ConsolePlace {
 /** Default port, as for `sagong console`. If another program uses it, the system chooses a port. */
 const CONSOLE_PORT = 6440;
 
-export async function awaitConsole(place: ConsolePlace, io: Io): Promise<AwaitedConsole> {
+export async function listenForConsole(place: ConsoleLocation, io: Io): Promise<OnDemandConsole> {
   const code = randomBytes(CODE_BYTES).toString("base64url");
   const started = new StartedConsole(place.kubeconfig, code, io);
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
