@@ -101,7 +101,7 @@ export interface RunOptions {
 }
 
 /** A running command. */
-export interface Running {
+export interface RunningCommand {
   /** Resolves when the output contains `text`. */
   readonly wrote: (text: string) => Promise<void>;
   readonly stop: () => void;
@@ -112,7 +112,7 @@ export interface Running {
 export function start(
   args: readonly string[],
   { input = "", env = {}, terminal }: RunOptions = {},
-): Running {
+): RunningCommand {
   const stop = new AbortController();
   let out = "";
   let err = "";

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { kvCommand } from "../src/kv/kv-command.js";
 import {
   type Outcome,
-  type Running,
+  type RunningCommand,
   type RunOptions,
   start as startAt,
   startMember,
@@ -28,7 +28,7 @@ async function putKeys(): Promise<void> {
   await sagong(["txn"], { input: '\nput a 1\nput foo bar\nput foo2 "<b&c>"\n\n\n' });
 }
 
-function start(args: readonly string[], options: RunOptions = {}): Running {
+function start(args: readonly string[], options: RunOptions = {}): RunningCommand {
   return startAt(args, { ...options, env: { ETCDCTL_ENDPOINTS: endpoint, ...options.env } });
 }
 

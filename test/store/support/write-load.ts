@@ -16,7 +16,7 @@ const WRITE_LIMIT_MS = 10_000;
 /** Pause between writes, so that the members get enough CPU time. */
 const PAUSE_MS = 15;
 
-export interface Written {
+export interface WriteResults {
   readonly acknowledged: readonly string[];
   /** Errors that the client received. These writes may exist or not. */
   readonly failures: readonly string[];
@@ -57,7 +57,7 @@ export class WriteLoad {
     }
   }
 
-  async stop(): Promise<Written> {
+  async stop(): Promise<WriteResults> {
     this.#isStopped = true;
     await this.#runs;
     await Promise.all(this.#clients.map((client) => client.close()));

@@ -5,7 +5,7 @@ import {
   type CompiledExpression,
   compileCondition,
   kubernetesEnvironment,
-  type Rules,
+  type CompileOptions,
 } from "./expression.js";
 import { type Environment, extend } from "./language/environment.js";
 import { BIND_MACRO } from "./language/macros.js";
@@ -64,7 +64,7 @@ class Domains extends MapValue {
   }
 }
 
-let rules: Rules | undefined;
+let rules: CompileOptions | undefined;
 const compiled = new Map<string, CompiledExpression>();
 
 export function compileDeviceSelector(text: string): CompiledExpression {

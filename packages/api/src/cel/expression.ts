@@ -20,7 +20,7 @@ export type CompiledExpression =
   /** Describes why the expression is invalid. */
   | { readonly error: string };
 
-export interface Rules {
+export interface CompileOptions {
   /** `kubernetesEnvironment()`, extended by the caller's variables. */
   readonly environment: Environment;
   /** Maximum estimated cost, computed from the text. Default: no estimate, only the cost at run time is limited. */
@@ -39,7 +39,7 @@ class EvaluationError extends Error {
 }
 
 /** Compiles an expression that must return a bool. */
-export function compileCondition(text: string, rules: Rules): CompiledExpression {
+export function compileCondition(text: string, rules: CompileOptions): CompiledExpression {
   return compileExpression(text, ["bool"], rules);
 }
 
@@ -47,7 +47,7 @@ export function compileCondition(text: string, rules: Rules): CompiledExpression
 export function compileExpression(
   text: string,
   types: readonly string[],
-  rules: Rules,
+  rules: CompileOptions,
 ): CompiledExpression {
   const { environment, maxCost, maxEstimate, largestValue } = rules;
   const compiled = compile(text, environment);

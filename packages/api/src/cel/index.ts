@@ -9,7 +9,7 @@ export {
   compileCondition,
   type CompiledExpression,
   compileExpression,
-  type Rules,
+  type CompileOptions,
 } from "./expression.js";
 export { jsonOf, jsonValue } from "./json-values.js";
 export { schemaTypes } from "./kind-types.js";

@@ -7,7 +7,7 @@ import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger, TaskGroup } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
 import { isLeftOut } from "./history-keys.js";
-import { Past, type PastDependencies } from "./past.js";
+import { HistoryReader, type PastDependencies } from "./past.js";
 import { Recorder } from "./recorder.js";
 import { WriteAuthors } from "./write-authors.js";
 
@@ -26,7 +26,7 @@ export interface HistoryDependencies {
 export const KEPT_MS: number = 24 * 60 * 60 * 1_000;
 
 export class History {
-  readonly past: Past;
+  readonly past: HistoryReader;
   readonly #notes: WriteAuthors;
   readonly #recorder: Recorder | undefined;
   readonly #tasks: TaskGroup;
@@ -35,7 +35,7 @@ export class History {
   constructor(keptMs: number, dependencies: HistoryDependencies) {
     this.#notes = new WriteAuthors({ ...dependencies, isRecorded: keptMs > 0 });
     const notes = this.#notes;
-    this.past = new Past({ ...dependencies, notes });
+    this.past = new HistoryReader({ ...dependencies, notes });
     this.#recorder = keptMs > 0 ? new Recorder(keptMs, { ...dependencies, notes }) : undefined;
     this.#tasks = new TaskGroup((error) =>
       dependencies.logger.warn("history does not know yet whether the store was restored", {

@@ -1,13 +1,13 @@
 /** A past state as a read-only storage. */
 import { ApiError } from "@sagong/api";
 import type { Storage, StorageEntry, StorageWatch, StoredList } from "../storage/storage.js";
-import type { Past } from "./past.js";
+import type { HistoryReader } from "./past.js";
 
 export class PastStorage implements Storage {
-  readonly #past: Pick<Past, "get" | "list">;
+  readonly #past: Pick<HistoryReader, "get" | "list">;
   readonly #revision: number;
 
-  constructor(past: Pick<Past, "get" | "list">, revision: number) {
+  constructor(past: Pick<HistoryReader, "get" | "list">, revision: number) {
     this.#past = past;
     this.#revision = revision;
   }

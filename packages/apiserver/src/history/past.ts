@@ -62,7 +62,7 @@ const KEYS_AT_ONCE = 1_000;
 /** Maximum attempts of a read. The record may grow and the store may be compacted while it runs. */
 const MAX_ATTEMPTS = 3;
 
-export class Past {
+export class HistoryReader {
   readonly #dependencies: PastDependencies;
   readonly #record: RecordReader;
 

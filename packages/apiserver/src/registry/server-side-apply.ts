@@ -2,7 +2,7 @@
 import { apiVersionOf, conflict, type KubeObject, methodNotAllowed } from "@sagong/api";
 import { timeText } from "@sagong/api/meta";
 import { type DecodedApplyConfiguration, patchTypeError } from "./read-applied-configuration.js";
-import type { WriteTarget, Written } from "./write-object.js";
+import type { WriteTarget, WriteResult } from "./write-object.js";
 import {
   authorizeCreate,
   changeAround,
@@ -16,7 +16,7 @@ export async function serverSideApply(
   subject: WriteSubject,
   { config, sent, warnings, force }: DecodedApplyConfiguration & { readonly force: boolean },
   target: WriteTarget,
-): Promise<Written> {
+): Promise<WriteResult> {
   const { registry, clock } = target;
   const { kind, key, context } = subject;
   const { access } = subject.part;
@@ -47,7 +47,7 @@ export async function serverSideApply(
       nowText,
     });
 
-  const update = async (): Promise<Written> => {
+  const update = async (): Promise<WriteResult> => {
     const next = async (live: KubeObject): Promise<KubeObject> => {
       const object = await applied(live);
       const { managedFields } = object.metadata;
@@ -58,7 +58,7 @@ export async function serverSideApply(
     return { ...changed, warnings: [...warnings, ...changed.warnings] };
   };
   if (!isWhole) return update();
-  const create = async (): Promise<Written> => {
+  const create = async (): Promise<WriteResult> => {
     if (uid !== undefined) {
       const why = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
       throw conflict(kind, key.name, why);

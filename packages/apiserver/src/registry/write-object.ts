@@ -49,7 +49,7 @@ export interface WriteRequest {
   readonly context: WriteContext;
 }
 
-export interface Written {
+export interface WriteResult {
   /** The object, the subresource, or a Status if there is no result to return. */
   readonly object: KubeObject;
   /** Whether the object did not exist before. */
@@ -66,7 +66,10 @@ export interface WriteTarget {
 }
 
 /** Rejects with `ApiError`. */
-export async function writeObject(request: WriteRequest, target: WriteTarget): Promise<Written> {
+export async function writeObject(
+  request: WriteRequest,
+  target: WriteTarget,
+): Promise<WriteResult> {
   const { kind, key, content, context } = request;
   const verb = content.verb === "apply" ? "patch" : content.verb;
   const part = subresourceAccess(kind, context.subresource, verb);

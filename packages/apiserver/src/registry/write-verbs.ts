@@ -23,7 +23,7 @@ import type { WriteContext } from "../admission/write-context.js";
 import { evictPod } from "./evict-pod.js";
 import type { SubresourceAccess } from "./subresource-access.js";
 import { MAX_ATTEMPTS } from "./write-dependencies.js";
-import type { WriteTarget, Written } from "./write-object.js";
+import type { WriteTarget, WriteResult } from "./write-object.js";
 
 export interface WriteSubject {
   readonly kind: KindDefinition;
@@ -36,7 +36,7 @@ export async function createWhole(
   subject: WriteSubject,
   { object, warnings }: DecodedObject,
   { registry }: WriteTarget,
-): Promise<Written> {
+): Promise<WriteResult> {
   const { kind, context } = subject;
   const created = await registry.create(kind, withRequestNamespace(subject, object), context);
   const ownWarnings = [
@@ -69,7 +69,7 @@ export async function createSubresource(
   subject: WriteSubject,
   { object: given, warnings }: DecodedObject,
   target: WriteTarget,
-): Promise<Written> {
+): Promise<WriteResult> {
   const { key, part } = subject;
   const { name = key.name } = given.metadata;
   if (name !== key.name)
@@ -101,13 +101,13 @@ export async function updatePart(
   subject: WriteSubject,
   { object, warnings }: DecodedObject,
   target: WriteTarget,
-): Promise<Written> {
+): Promise<WriteResult> {
   const { kind, key, part, context } = subject;
   const isWhole = part.kind.kind === kind.kind;
   if (isWhole) checkName(object, key.name);
   else checkNameAndNamespace(subject, object);
   const given = isWhole ? withRequestNamespace(subject, object) : object;
-  const update = async (): Promise<Written> => {
+  const update = async (): Promise<WriteResult> => {
     const replacement = (): KubeObject => {
       checkVersion(kind, given);
       return given;
@@ -120,7 +120,7 @@ export async function updatePart(
     kind.strategy.createsOnUpdate && context.subresource === undefined && !given.metadata.uid;
   if (!mayCreate) return update();
   const metadata = { ...given.metadata, resourceVersion: undefined };
-  const create = async (): Promise<Written> => {
+  const create = async (): Promise<WriteResult> => {
     await authorizeCreate(subject, target);
     return createWhole(subject, { object: { ...given, metadata }, warnings }, target);
   };
@@ -143,9 +143,9 @@ export async function authorizeCreate(
 /** Updates or creates the object. Retries if other clients delete or create it in between. */
 export async function updateOrCreate(
   { kind, key }: WriteSubject,
-  update: () => Promise<Written>,
-  create: () => Promise<Written>,
-): Promise<Written> {
+  update: () => Promise<WriteResult>,
+  create: () => Promise<WriteResult>,
+): Promise<WriteResult> {
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
     try {
       return await update();
@@ -165,7 +165,7 @@ export async function patchPart(
   subject: WriteSubject,
   apply: (part: KubeObject) => Promise<DecodedObject>,
   target: WriteTarget,
-): Promise<Written> {
+): Promise<WriteResult> {
   let warnings: readonly string[] = [];
   const replacement = async (before: KubeObject): Promise<KubeObject> => {
     const patched = await apply(before);
@@ -182,7 +182,7 @@ function change(
   subject: WriteSubject,
   replacement: (part: KubeObject) => KubeObject | Promise<KubeObject>,
   target: WriteTarget,
-): Promise<Written> {
+): Promise<WriteResult> {
   const nowText = timeText(target.clock.wallMs());
   const next = async (before: KubeObject, access: PartAccess<KubeObject>): Promise<KubeObject> =>
     access.write(before, await replacement(access.read(before)), { nowText });
@@ -194,7 +194,7 @@ export async function changeAround(
   { kind, key, context, part: { access } }: WriteSubject,
   next: (before: KubeObject, access: PartAccess<KubeObject>) => KubeObject | Promise<KubeObject>,
   { registry }: WriteTarget,
-): Promise<Written> {
+): Promise<WriteResult> {
   if (access.type !== "part") throw methodNotAllowed();
   let last: KubeObject | undefined;
   const object = await registry.change({

@@ -15,7 +15,7 @@ import {
 import { type KindDefinition, NAMESPACE, type Verb } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { secondText } from "../history/moment.js";
-import type { Past } from "../history/past.js";
+import type { HistoryReader } from "../history/past.js";
 import { PastStorage } from "../history/past-storage.js";
 import { selectionPredicate, selectItems } from "../registry/selection-predicate.js";
 import { subresourceAccess } from "../registry/subresource-access.js";
@@ -76,7 +76,7 @@ export async function handlePast(
  */
 async function refuseEarlierNamespace(
   { info, user }: ResourceCall,
-  past: Past,
+  past: HistoryReader,
   revision: number,
 ): Promise<void> {
   const name = info.namespace ?? info.name ?? ""; // A request without a namespace is for the namespace object itself.
@@ -108,7 +108,7 @@ export async function answerMoment(
   {
     past,
     ...exchange
-  }: Pick<ResourceCall, "request" | "response"> & { readonly past?: Past | undefined },
+  }: Pick<ResourceCall, "request" | "response"> & { readonly past?: HistoryReader | undefined },
 ): Promise<void> {
   if (asked.kind !== "at") throw notServed();
   if (!past) throw new ApiError("NotImplemented", "this server keeps no history");
@@ -117,7 +117,7 @@ export async function answerMoment(
   await sendText(exchange.response, { code: 200, body, request: exchange.request });
 }
 
-async function answerOne(call: ResourceCall, past: Past, revision: number): Promise<void> {
+async function answerOne(call: ResourceCall, past: HistoryReader, revision: number): Promise<void> {
   const { resource: kind, info } = call;
   const { access } = subresourceAccess(kind, info.subresource, "get");
   if (access.type !== "part") throw noHistoryOf(info.subresource ?? "");
@@ -136,7 +136,7 @@ async function answerOne(call: ResourceCall, past: Past, revision: number): Prom
  * Always returns the complete list. `limit` is only the maximum that a client wants per response,
  * and servers may ignore it.
  */
-async function answerAll(call: ResourceCall, past: Past, revision: number): Promise<void> {
+async function answerAll(call: ResourceCall, past: HistoryReader, revision: number): Promise<void> {
   const { resource: kind } = call;
   const query = parseListOptions(call);
   const matches = selectionPredicate(kind, query);
@@ -148,7 +148,11 @@ async function answerAll(call: ResourceCall, past: Past, revision: number): Prom
   return sendList(call, items, { resourceVersion: String(revision) });
 }
 
-async function answerChanges(call: ResourceCall, past: Past, since: number): Promise<void> {
+async function answerChanges(
+  call: ResourceCall,
+  past: HistoryReader,
+  since: number,
+): Promise<void> {
   const { resource: kind, info, request, url } = call;
   // The response contains whole objects. `status` is the only subresource whose permission covers
   // them.
@@ -178,7 +182,11 @@ async function answerChanges(call: ResourceCall, past: Past, since: number): Pro
 }
 
 /** The objects of a resource that were deleted and do not exist now, latest first. */
-async function answerDeletions(call: ResourceCall, past: Past, since: number): Promise<void> {
+async function answerDeletions(
+  call: ResourceCall,
+  past: HistoryReader,
+  since: number,
+): Promise<void> {
   const { resource: kind, info, request, url } = call;
   const limit = parseIntegerParameter(url, "limit") || SHOWN_DELETIONS;
   const prefix = resourcePrefix(kind, kind.namespaced ? info.namespace : undefined);
@@ -198,12 +206,20 @@ async function answerDeletions(call: ResourceCall, past: Past, since: number): P
 }
 
 /** The stored state of that time, converted to the current version of objects. */
-function storedAt({ resource, server }: ResourceCall, past: Past, revision: number): Storage {
+function storedAt(
+  { resource, server }: ResourceCall,
+  past: HistoryReader,
+  revision: number,
+): Storage {
   return server.registry.storedOf(resource, new PastStorage(past, revision));
 }
 
 /** Refuses a time at which the definition of a custom resource did not exist yet. */
-async function checkKind(kind: KindDefinition, past: Past, revision: number): Promise<void> {
+async function checkKind(
+  kind: KindDefinition,
+  past: HistoryReader,
+  revision: number,
+): Promise<void> {
   const { group, resource } = kind;
   if (!kind.custom) return;
   const definition = `/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;

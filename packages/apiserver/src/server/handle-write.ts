@@ -5,7 +5,7 @@ import type { ExpectedKind, ObjectSource } from "@sagong/api/kinds";
 import type { PatchType } from "@sagong/client";
 import type { WriteContext } from "../admission/write-context.js";
 import type { ObjectPatch } from "../registry/patch-object.js";
-import { type WriteContent, writeObject, type Written } from "../registry/write-object.js";
+import { type WriteContent, writeObject, type WriteResult } from "../registry/write-object.js";
 import { sendWarnings } from "./http-exchange.js";
 import { parseYamlInSteps } from "./parse-yaml.js";
 import { mediaTypeOf, parseBody, readRequestBody, unsupportedMediaType } from "./read-body.js";
@@ -74,8 +74,8 @@ async function write(call: WriteCall, context: WriteContext, content: WriteConte
 /** Sends the warnings of a write, even if it is refused. */
 export async function withWarnings(
   { notes, response }: Pick<WriteCall, "notes" | "response">,
-  written: Promise<Written>,
-): Promise<Written> {
+  written: Promise<WriteResult>,
+): Promise<WriteResult> {
   try {
     const result = await written;
     for (const warning of result.warnings) notes.warn(warning);

@@ -8,7 +8,7 @@ import type { AuthenticatorChain } from "../authentication/authenticator.js";
 import type { OpenIdOptions } from "../authentication/openid-documents.js";
 import type { ServerTokens } from "../authentication/server-tokens.js";
 import type { PriorityAndFairness } from "../fairness/priority-and-fairness.js";
-import type { Past } from "../history/past.js";
+import type { HistoryReader } from "../history/past.js";
 import type { Registry } from "../registry/registry.js";
 import type { KeySharing } from "./join-control-plane.js";
 import type { Aggregation } from "./parts/open-aggregation.js";
@@ -43,7 +43,7 @@ export interface ApiServerDependencies {
   /** Client certificate for the servers of node agents. */
   readonly nodeClient: NodeClient;
   /** Undefined if past states are not available. */
-  readonly past?: Past | undefined;
+  readonly past?: HistoryReader | undefined;
   /** Shares the keys with machines that join the control plane. Undefined: no machine may join. */
   readonly keySharing?: KeySharing | undefined;
 }

@@ -37,7 +37,7 @@ const LAST_OUTPUT_BYTES = 2_048;
 /** Exit code of a program that does not understand its command line. */
 const EXIT_USAGE = 2;
 
-interface Running {
+interface SupervisedProcess {
   readonly part: Part;
   /** The logs of the component and of the components that share its process. */
   readonly logs: readonly [LogFile, ...LogFile[]];
@@ -51,7 +51,7 @@ interface Running {
 
 export class Supervisor {
   readonly #dependencies: SupervisorDependencies;
-  readonly #parts = new Map<string, Running>();
+  readonly #parts = new Map<string, SupervisedProcess>();
   #stopping = false;
 
   constructor(dependencies: SupervisorDependencies) {
@@ -64,7 +64,7 @@ export class Supervisor {
       mkdirSync(dirname(logFile), { recursive: true });
       return new LogFile(logFile, { say: report });
     };
-    const running: Running = {
+    const running: SupervisedProcess = {
       part,
       logs: [open(part), ...(part.beside ?? []).map(open)],
       child: undefined,
@@ -167,7 +167,7 @@ export class Supervisor {
     timer.cancel();
   }
 
-  #spawn(running: Running): void {
+  #spawn(running: SupervisedProcess): void {
     const { part } = running;
     const { program: own, entrance, argsOf = ({ args }) => args } = this.#dependencies;
     const [node, ...words] = own;
@@ -214,13 +214,13 @@ export class Supervisor {
    * Starts each component of a shared process as a separate process. An earlier version of the
    * program may be reinstalled while the cluster runs, and it does not support shared processes.
    */
-  #splitSharedProcess({ part, logs }: Running): void {
+  #splitSharedProcess({ part, logs }: SupervisedProcess): void {
     for (const log of logs) void log.close();
     const { beside = [], ...first } = part;
     for (const component of [first, ...beside]) this.start(component);
   }
 
-  #handleExit(running: Running, how: string): void {
+  #handleExit(running: SupervisedProcess, how: string): void {
     const last = running.lastOutput.trimEnd().split("\n").at(-1) ?? "";
     running.restarts.onEnded(
       `${titleOf(running.part)} ended (${how})`,

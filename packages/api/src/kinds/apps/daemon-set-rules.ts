@@ -25,13 +25,15 @@ export function validateDaemonSet({ spec }: DaemonSet, errors: FieldErrors): voi
   checkNotNegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit", errors);
 }
 
-type Rolling = NonNullable<NonNullable<DaemonSet["spec"]>["updateStrategy"]>["rollingUpdate"];
+type RollingUpdateLimits = NonNullable<
+  NonNullable<DaemonSet["spec"]>["updateStrategy"]
+>["rollingUpdate"];
 
 /**
  * Exactly one of the two must be set: a node's old pod is removed either before the new one starts,
  * or after it.
  */
-function validateRolling(rolling: Rolling, errors: FieldErrors): void {
+function validateRolling(rolling: RollingUpdateLimits, errors: FieldErrors): void {
   const { maxUnavailable, maxSurge } = rolling ?? {};
   const at = "spec.updateStrategy.rollingUpdate";
   for (const [field, amount] of Object.entries({ maxUnavailable, maxSurge })) {

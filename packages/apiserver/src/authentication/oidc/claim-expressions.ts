@@ -9,7 +9,7 @@ import {
   jsonOf,
   jsonValue,
   kubernetesEnvironment,
-  type Rules,
+  type CompileOptions,
 } from "@sagong/api/cel";
 
 export type ClaimExpression =
@@ -23,7 +23,7 @@ export type ClaimExpression =
  */
 const MAX_COST = 1_000_000;
 
-const rules = new Map<string, Rules>();
+const rules = new Map<string, CompileOptions>();
 /** Cache of compiled expressions. The server's configuration limits their number. */
 const compiled = new Map<string, ClaimExpression>();
 
