@@ -122,6 +122,7 @@ function read(chunks: readonly Buffer[]): Promise<Item[] | undefined> {
  */
 function isAmbiguous(archive: Buffer): boolean {
   let flags = "";
+  let hasSizeRecord = false;
   for (let at = 0; at < archive.length; at += TAR_BLOCK) {
     const header = archive.toString("latin1", at, at + TAR_BLOCK);
     const sum = checksumOf(archive.subarray(at, at + TAR_BLOCK));
@@ -131,7 +132,9 @@ function isAmbiguous(archive: Buffer): boolean {
     if (numbers.some((field) => /^[\0\s]+\0[\0 ]*[0-7]/.test(field))) return true;
     const isFile = /[^1-6]/.test(header.charAt(156));
     const size = octal(header.slice(124, 136));
-    if (!isFile && size !== 0) return true;
+    if (!isFile && (size !== 0 || hasSizeRecord)) return true;
+    const content = archive.subarray(at + TAR_BLOCK, at + TAR_BLOCK + size);
+    hasSizeRecord = header.charAt(156) === "x" && content.includes(" size=");
     const isLongName = /[LK]/.test(header.charAt(156));
     if (isLongName && archive.indexOf(0, at + TAR_BLOCK) > at + TAR_BLOCK + size) return true;
     flags += header.charAt(156);
