@@ -18,4 +18,8 @@ describe("parseDurationMs()", () => {
   ])("parses %j as %s", (text, durationMs) => {
     expect(parseDurationMs(text)).toBe(durationMs);
   });
+
+  it("refuses a number without a unit that fills a whole annotation", () => {
+    expect(parseDurationMs("1".repeat(256 * 1_024))).toBeUndefined();
+  });
 });

@@ -14,7 +14,7 @@ const UNIT_NS: Readonly<Record<string, number>> = {
 export function parseDurationMs(text: string): number | undefined {
   const [, sign = "", amounts = ""] = /^([+-]?)(.+)$/.exec(text) ?? [];
   if (amounts === "0") return 0;
-  const part = /(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/y;
+  const part = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/y;
   let totalNs = 0;
   while (part.lastIndex < amounts.length) {
     const [, amount = "", unit = ""] = part.exec(amounts) ?? [];
