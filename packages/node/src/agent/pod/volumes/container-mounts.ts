@@ -38,7 +38,7 @@ export async function containerMounts(
       readOnly,
       propagation: PROPAGATIONS[mount.mountPropagation ?? ""],
       ...(isRecursive(mount, context) ? { isRecursivelyReadOnly: true } : {}),
-      ...(filled.includes(mount.mountPath)
+      ...(filled.has(mount.mountPath)
         ? { copyFromImage: volume.emptyDir ? "if-empty" : "once" }
         : {}),
     });
@@ -47,18 +47,19 @@ export async function containerMounts(
 }
 
 /** Returns the mount paths whose new volumes get the image's files. Throws `RuntimeError`. */
-function filledPaths(container: Container, context: VolumeContext): readonly string[] {
-  const isWritable = (path: string): boolean =>
-    (container.volumeMounts ?? []).some(
-      ({ name, mountPath }) => mountPath === path && !isReadOnly(volumeOf(context, name)),
-    );
+function filledPaths(container: Container, context: VolumeContext): ReadonlySet<string> {
   const parse = (text: string): readonly string[] => {
     const paths = parseCopyFromImage(text);
-    const other = paths.find((path) => !isWritable(path));
+    const writable = new Set(
+      (container.volumeMounts ?? [])
+        .filter(({ name }) => !isReadOnly(volumeOf(context, name)))
+        .map(({ mountPath }) => mountPath),
+    );
+    const other = paths.find((path) => !writable.has(path));
     if (other === undefined) return paths;
     throw new Error(`"${other}" is invalid, expected the mountPath of a writable volume`);
   };
-  return readContainerAnnotation(context.pod, container, COPY_FROM_IMAGE, parse) ?? [];
+  return new Set(readContainerAnnotation(context.pod, container, COPY_FROM_IMAGE, parse));
 }
 
 interface SubPathPlace {

@@ -5,12 +5,16 @@ import { errorText } from "@sagong/base";
 import { hasId, readIdMaps } from "@sagong/base/real";
 import { VolumeError } from "./volume-context.js";
 
+/** Each version of a pod is parsed once, and not for each of its volumes. */
+const PARSED = new WeakMap<Pod, ReadonlyMap<string, FileOwner> | undefined>();
+
 /**
  * Returns undefined if the files stay the agent's. An id that the agent cannot give to a file is
  * replaced by its own, because no container can run with that id either. Throws `VolumeError`.
  */
 export function volumeOwner(pod: Pod, volume: string): FileOwner | undefined {
-  const owner = readOwners(pod)?.get(volume);
+  if (!PARSED.has(pod)) PARSED.set(pod, readOwners(pod));
+  const owner = PARSED.get(pod)?.get(volume);
   if (!owner || process.geteuid?.() !== 0) return undefined;
   const ids = readIdMaps();
   if (!ids) return owner;
@@ -21,12 +25,12 @@ export function volumeOwner(pod: Pod, volume: string): FileOwner | undefined {
 function readOwners({ metadata, spec }: Pod): ReadonlyMap<string, FileOwner> | undefined {
   const text = metadata.annotations?.[VOLUME_OWNERS];
   if (text === undefined) return undefined;
-  const known = (spec?.volumes ?? []).flatMap((one) =>
-    (one.secret ?? one.configMap) ? one.name : [],
+  const known = new Set(
+    (spec?.volumes ?? []).flatMap((one) => ((one.secret ?? one.configMap) ? one.name : [])),
   );
   try {
     const owners = parseVolumeOwners(text);
-    const other = [...owners.keys()].find((name) => !known.includes(name));
+    const other = [...owners.keys()].find((name) => !known.has(name));
     if (other === undefined) return owners;
     throw new Error(`"${other}" is invalid, expected the name of a secret or configMap volume`);
   } catch (cause) {

@@ -20,6 +20,8 @@ export function imageUser(
 ): ProcessUser {
   const [name = "", groupName] = given.split(":");
   const users = linesOf(passwd);
+  const groupLines = linesOf(group);
+  const groupIds = idsByName(groupLines);
   const { names } = wanted ?? {};
   const chosen = wanted?.uid ?? names?.user;
   const text = chosen === undefined ? name || "0" : String(chosen);
@@ -33,15 +35,15 @@ export function imageUser(
   }
   // The group of the image's user only counts if the process runs as this user.
   const primary = names?.group ?? (chosen === undefined ? groupName : undefined);
-  const ownGroup = primary ? groupOf(primary, group) : undefined;
+  const ownGroup = primary ? groupOf(primary, groupIds) : undefined;
   const gid = wanted?.gid ?? ownGroup ?? Number(found?.[3] ?? 0);
   const isMember = ([, , , members = ""]: readonly string[]): boolean =>
     found !== undefined && members.split(",").includes(found[0] ?? "");
-  const own = wanted?.hasOnlyTheseGroups ? [] : linesOf(group).filter(isMember);
+  const own = wanted?.hasOnlyTheseGroups ? [] : groupLines.filter(isMember);
   const groups = [
     ...own.map((fields) => Number(fields[2])),
     ...(wanted?.groups ?? []),
-    ...(names?.groups ?? []).map((one) => groupOf(one, group)),
+    ...(names?.groups ?? []).map((one) => groupOf(one, groupIds)),
   ];
   return { uid, gid, groups: [...new Set([gid, ...groups])] };
 }
@@ -51,9 +53,15 @@ export function homeOf(uid: number, passwd: string): string {
   return linesOf(passwd).find((fields) => fields[2] === String(uid))?.[5] || "/";
 }
 
-function groupOf(text: string, group: string): number {
-  const groups = linesOf(group);
-  const gid = idOf(groups.find(([name]) => name === text)?.[2] ?? text);
+/** The first line with a name counts. */
+function idsByName(lines: readonly (readonly string[])[]): ReadonlyMap<string, string | undefined> {
+  const ids = new Map<string, string | undefined>();
+  for (const [name = "", , id] of lines) if (!ids.has(name)) ids.set(name, id);
+  return ids;
+}
+
+function groupOf(text: string, ids: ReadonlyMap<string, string | undefined>): number {
+  const gid = idOf(ids.get(text) ?? text);
   if (gid !== undefined) return gid;
   throw new RuntimeError(
     "CreateContainerError",
