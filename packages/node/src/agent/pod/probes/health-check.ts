@@ -20,6 +20,8 @@ const CHECK_ANNOTATION = "sagong.dev/complete-health-check";
 const DEFAULT_SHELL = ["/bin/sh", "-c"];
 /** Maximum length of a check's output in the pod's condition. */
 const OUTPUT_LENGTH_MAX = 1_024;
+/** Minimum time between two checks. Each costs the node a process outside of the pod's limits. */
+const DELAY_MS_MIN = 500;
 
 export interface HealthCheck extends Readonly<Record<keyof HealthSettings, number>> {
   readonly command: readonly string[];
@@ -61,9 +63,8 @@ export function healthCheckOf({ annotations }: ContainerState): HealthCheck | un
 
 /** Time between two checks. `ageMs` is the time since the container started. */
 export function checkDelayMs(check: HealthCheck, { state }: Health, ageMs: number): number {
-  return state === "starting" && ageMs < check.startPeriodMs
-    ? check.startIntervalMs
-    : check.intervalMs;
+  const isStarting = state === "starting" && ageMs < check.startPeriodMs;
+  return Math.max(DELAY_MS_MIN, isStarting ? check.startIntervalMs : check.intervalMs);
 }
 
 /** Applies the result of a check that began `ageMs` after the container had started. */

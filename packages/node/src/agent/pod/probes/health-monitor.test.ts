@@ -72,6 +72,10 @@ describe("HealthMonitor", () => {
     ]);
   });
 
+  it("waits at least half a second between two checks", async () => {
+    expect(await changesOf({ intervalMs: 1, retries: 4 }, () => false)).toEqual(["2 unhealthy"]);
+  });
+
   it("keeps the result of the previous agent", async () => {
     expect(await changesOf({}, () => false, { state: "healthy" })).toEqual([]);
   });

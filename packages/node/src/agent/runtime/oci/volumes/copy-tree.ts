@@ -10,7 +10,6 @@ import {
   fchownSync,
   futimesSync,
   lchownSync,
-  lstatSync,
   lutimesSync,
   mkdirSync,
   openSync,
@@ -19,7 +18,7 @@ import {
   type Stats,
   symlinkSync,
 } from "node:fs";
-import { copyFile } from "node:fs/promises";
+import { copyFile, lstat } from "node:fs/promises";
 import { decodeFileName, diskPath } from "../../../../images/tar/file-name.js";
 
 export interface CopyOptions {
@@ -40,7 +39,8 @@ export async function copyTree(
     options.signal.throwIfAborted();
     const from = `${source}/${name}`;
     const to = pathIn(folder, name);
-    const stats = lstatSync(diskPath(from));
+    // Asynchronous, so that an image with many folders or links does not block the agent.
+    const stats = await lstat(diskPath(from));
     if (stats.isDirectory()) {
       mkdirSync(to, 0o700);
       await withFolder(to, async (inner) => {

@@ -11,11 +11,13 @@ import {
   fsyncSync,
   lstatSync,
   mkdirSync,
+  opendirSync,
   renameSync,
   rmdirSync,
   type Stats,
   statSync,
 } from "node:fs";
+import { setImmediate } from "node:timers/promises";
 import { runTool } from "@sagong/network/nftables";
 import { diskPath } from "../../../../images/tar/file-name.js";
 import {
@@ -45,9 +47,10 @@ const TOOL_TIMEOUT_MS = 600_000;
 
 /** `interrupted`: an earlier attempt has left files. */
 export function readVolumeState(path: string, nodeMark: string): "empty" | "interrupted" | "used" {
-  const names = listNames(path);
-  if (names.includes(COPIED) || names.includes(COPYING + nodeMark)) return "interrupted";
-  return names.some(isData) ? "used" : "empty";
+  const has = (name: string): boolean =>
+    lstatSync(`${path}/${name}`, { throwIfNoEntry: false }) !== undefined;
+  if (has(COPIED) || has(COPYING + nodeMark)) return "interrupted";
+  return hasData(path) ? "used" : "empty";
 }
 
 /**
@@ -61,7 +64,7 @@ export async function fillVolume(
 ): Promise<boolean> {
   const own = COPYING + options.nodeMark;
   const needsCopy = (): boolean =>
-    options.isNew ? !hasEntry(volume, COPIED) : !listNames(pathOf(volume)).some(isData);
+    options.isNew ? !hasEntry(volume, COPIED) : !hasData(pathOf(volume));
   await removeEntry(volume, own);
   if (source !== undefined && needsCopy()) {
     const stats = statSync(diskPath(source));
@@ -91,6 +94,7 @@ async function moveCopyUp(volume: number): Promise<void> {
   await withFolder(pathIn(volume, COPIED), async (copy) => {
     const stats = fstatSync(copy);
     for (const name of listNames(pathOf(copy))) {
+      await setImmediate(); // The folder may have any number of entries.
       // A file that a container has written in the meantime stays.
       if (!hasEntry(volume, name)) renameSync(pathIn(copy, name), pathIn(volume, name));
       else await removeEntry(copy, name);
@@ -109,6 +113,18 @@ function copyTopAccess(stats: Stats, volume: number): void {
 
 function isPlainFolder({ uid, gid, mode }: Stats): boolean {
   return uid === 0 && gid === 0 && (mode & 0o7777) === 0o755;
+}
+
+/** Stops at the first entry with data: a volume may have millions. */
+function hasData(path: string): boolean {
+  const folder = opendirSync(path);
+  try {
+    for (let entry = folder.readSync(); entry; entry = folder.readSync())
+      if (isData(entry.name)) return true;
+    return false;
+  } finally {
+    folder.closeSync();
+  }
 }
 
 function isData(name: string): boolean {

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import {
   chmodSync,
   chownSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -14,13 +15,16 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ContainerConfig, Mount } from "../../runtime.js";
+import { copyTree, withFolder } from "./copy-tree.js";
 import { NewVolumes } from "./new-volumes.js";
 
 const canRun = process.getuid?.() === 0 || process.env["CI"] === "true";
 const FILES = ["index", "link", "sub"];
+const VOLUMES = ["/www/sub/", "/www/sub", "/www/missing"];
 
 describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, () => {
   let dir: string;
@@ -36,10 +40,10 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     return `${uid}:${gid} ${(mode & 0o7777).toString(8)}`;
   };
   const newVolume = (): string => mkdtempSync(join(dir, "volume-"));
-  const prepare = (mount: Mount, more: Partial<ContainerConfig> = {}) => {
+  const prepare = (mount: Mount, more: Partial<ContainerConfig> = {}, paths = VOLUMES) => {
     const config = { mounts: [mount], attempt: 0, ...more } as ContainerConfig;
     const rootfs = { type: "layers", diff_ids: [] };
-    const own = { Volumes: { "/www/sub/": {}, "/www/missing": {} } };
+    const own = { Volumes: Object.fromEntries(paths.map((path) => [path, {}])) };
     const image = {
       layers: [join(dir, "top"), join(dir, "base")],
       config: { os: "linux", architecture: "", rootfs, config: own },
@@ -128,6 +132,25 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     const volume = newVolume();
     await fill(volume, "/www", { security: { noNewPrivileges: true } });
     expect(accessOf(join(volume, "sub/program"))).toBe("0:0 755");
+  });
+
+  it("refuses an image with too many volumes", async () => {
+    const mount = { hostPath: newVolume(), containerPath: "/www", readOnly: false };
+    const paths = Array.from({ length: 65 }, (_, at) => `/www/${at}`);
+    await expect(prepare(mount, { keepsImageVolumes: true }, paths)).rejects.toThrow(
+      "the image has 65 volumes, expected at most 64",
+    );
+  });
+
+  it("lets other work run while it copies folders", async () => {
+    const [source, volume] = [newVolume(), newVolume()];
+    mkdirSync(join(source, "a/b/c/d"), { recursive: true });
+    const options = { dropsSetuid: true, signal: new AbortController().signal };
+    const copied = withFolder(volume, (folder) => copyTree(source, folder, options));
+    await setImmediate();
+    expect(existsSync(join(volume, "a/b/c/d"))).toBe(false);
+    await copied;
+    expect(existsSync(join(volume, "a/b/c/d"))).toBe(true);
   });
 
   it("keeps the files of the image's VOLUME visible below a mount", async () => {

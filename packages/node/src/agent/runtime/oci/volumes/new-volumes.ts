@@ -20,6 +20,8 @@ type Image = Pick<PreparedImage, "config" | "layers">;
 
 /** Maximum time from the first use of a volume to the creation of a pod of the same deployment. */
 const DEPLOYMENT_MS = 10_000;
+/** Maximum number of an image's own volumes. Each may need a copy. */
+const IMAGE_VOLUMES_MAX = 64;
 
 export class NewVolumes {
   readonly #dir: string;
@@ -119,8 +121,10 @@ function isNewFor(record: EmptyVolume | undefined, { podCreatedAtMs }: Container
 /** Returns the image's volumes that lie below a mount without the image's files. */
 function hiddenVolumes({ config }: Image, mounts: readonly Mount[]): readonly string[] {
   const withSlash = (path: string): string => posix.join("/", path, "/");
-  return Object.keys(config.config?.Volumes ?? {})
-    .map(withSlash)
+  const paths = Object.keys(config.config?.Volumes ?? {});
+  if (paths.length > IMAGE_VOLUMES_MAX)
+    throw new Error(`the image has ${paths.length} volumes, expected at most ${IMAGE_VOLUMES_MAX}`);
+  return [...new Set(paths.map(withSlash))]
     .filter((path) => {
       const around = mounts
         .filter(({ containerPath }) => path.startsWith(withSlash(containerPath)))
