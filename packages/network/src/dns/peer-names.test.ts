@@ -143,7 +143,7 @@ describe("DNS for pods with the annotation sagong.dev/names", () => {
     const answer = ask(`web.${late.metadata.uid}.peers.cluster.local`, NODE);
     await report(late, "10.1.2.1");
     await expect.poll(() => ask("late", WEB)).toEqual(["10.1.2.1"]);
-    await clock.advance(20);
+    clock.advance(20);
     expect(await answer).toEqual([WEB]);
   });
 

@@ -152,7 +152,7 @@ export class CsiVolumes {
     },
   ): Promise<void> {
     const { pod, volume, target, driver, described, isReadOnly, group } = request;
-    const { uid = "" } = pod.metadata;
+    const { uid } = pod.metadata;
     const isAttached = !volume.isInline && isAttachable(described);
     const publishContext = isAttached ? entriesOf(await this.#awaitAttachment(volume)) : [];
     const isStaged = !volume.isInline && (await driver.can(NodeCapability.STAGE_UNSTAGE_VOLUME));
