@@ -26,6 +26,8 @@ it("prints manifests that the API accepts for projects with odd names and values
       .map((one) => (one instanceof Error ? one : one.object));
     expect(JSON.stringify(read), `seed ${seed}`).toBe(JSON.stringify(objects));
     const names = objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
+    // The cluster's own Service counts as a duplicate.
+    names.push("Service/kubernetes");
     expect(names, `seed ${seed}`).toEqual([...new Set(names)]);
     return objects;
   });

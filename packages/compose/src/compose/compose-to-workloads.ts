@@ -44,6 +44,8 @@ export function readCompose(project: ComposeProject, choice: ComposeChoice): rea
     project,
   );
   const names = new ObjectNames();
+  // The namespace `default` already has a Service with this name.
+  names.take("kubernetes", "the API server");
   const named = chosen.map((one) => ({ ...one, label: names.take(dnsLabel(one.name), one.name) }));
   const labels = new Map(named.map(({ name, label }) => [name, label]));
   const needs = needsOf(named.map(({ service }) => service));
