@@ -14,6 +14,7 @@ await runNamed("verify", {
   "compare-compose": "generated or given Compose projects with docker-compose config and with us",
   "compare-etcd": "random calls on etcd and on our store, with restarts and restores",
   "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
+  "compare-podman": "the Compose projects of test/compose under Podman (Linux, root)",
   "compare-validation": "unusual objects on kube-apiserver and on ours",
   "import-projects":
     "the manifests of a folder of Compose projects, with kubectl on both API servers",
