@@ -58,7 +58,9 @@ describe.skipIf(!canRun).each(["as root", "without root"])(`${engineName} %s`, (
     const lines = linesOf(stdout);
     const output = `${stdout}\nMessages:\n${stderr}`;
     const isCompared = (line: string): boolean => !differing.includes(labelOf(line));
-    expect(lines.filter(isCompared), output).toEqual(project.expected.filter(isCompared));
+    expect(lines.filter(isCompared), `Output:\n${output}`).toEqual(
+      project.expected.filter(isCompared),
+    );
     const repaired = project.expected.filter((line) => !isCompared(line) && lines.includes(line));
     expect(repaired, "remove these lines from the section differences").toEqual([]);
     if (engineName === "podman") return;

@@ -65,5 +65,6 @@ watch_files() {
   eventually grep -q "Watch enabled" watch.log
   cat watch.log >&2
 }`,
-  close: (computer) => computer.must(`${PODMAN_VARIABLES}\npodman rm --all --depend --force --time=0`),
+  close: (computer) =>
+    computer.must(`${PODMAN_VARIABLES}\npodman rm --all --depend --force --time=0`),
 };

@@ -34,7 +34,10 @@ export class TestComputer {
 
   static async open({ isRoot }: { readonly isRoot: boolean }): Promise<TestComputer> {
     const machine = await Machine.open("laptop", { hasOwnProcesses: true });
-    const computer = new TestComputer(machine, isRoot ? undefined : await OrdinaryUser.add(machine));
+    const computer = new TestComputer(
+      machine,
+      isRoot ? undefined : await OrdinaryUser.add(machine),
+    );
     writeShellRoot(computer.imageRoot);
     cpSync(join(SUITE_FOLDER, "image"), join(computer.imageRoot, "bin"), { recursive: true });
     const files = ["data/note", "root/www/index.html", "root/srv/index.html"].map(
