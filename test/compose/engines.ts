@@ -61,7 +61,7 @@ until [ -S run/podman.sock ]; do kill -0 $! && sleep 0.1; done`);
   functions: () => `${PODMAN_VARIABLES}
 compose() { "${findTool("docker-compose")}" "$@"; }
 watch_files() {
-  compose watch >watch.log 2>&1 &
+  (exec >watch.log 2>&1 && compose watch) &
   eventually grep -q "Watch enabled" watch.log
   cat watch.log >&2
 }`,
