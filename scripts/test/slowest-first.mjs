@@ -7,6 +7,7 @@ import { BaseSequencer } from "vitest/node";
 const SLOWEST = [
   "test/main-job.test.ts",
   "test/package/package.test.ts",
+  "test/compose/compose.test.ts",
   "test/kubernetes/scenarios.test.ts",
   "test/matrix/matrix.test.ts",
   "test/machines/control-plane.test.ts",

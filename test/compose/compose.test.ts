@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { missingForImages } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines } from "../support/machines.js";
+import { REPEATS_ALL } from "../support/repetitions.js";
 import { findTool } from "../support/tools.js";
 import { PODMAN, SAGONG_DEV } from "./engines.js";
 import { labelOf, linesOf, type Project, readProjects, SUITE_FOLDER } from "./project-file.js";
@@ -41,7 +42,7 @@ describe.skipIf(!canRun).each(["as root", "without root"])(`${engineName} %s`, (
     }
   }, LIMIT_MS);
 
-  for (const [index, project] of readProjects().entries()) {
+  for (const [index, project] of projectsOf(user).entries()) {
     const differing = project.differences
       .filter((one) => [engineName, `${engineName} ${user}`].includes(one.engine))
       .map(({ label }) => label);
@@ -68,3 +69,10 @@ describe.skipIf(!canRun).each(["as root", "without root"])(`${engineName} %s`, (
     expect(stderr).not.toMatch(FOREIGN_WORDS);
   }
 });
+
+/** A project costs several seconds of CPU. In CI the two users therefore take turns. */
+function projectsOf(user: string): readonly Project[] {
+  const turn = user === "as root" ? 0 : 1;
+  const runsAll = REPEATS_ALL || engineName === "podman";
+  return readProjects().filter((_, index) => runsAll || index % 2 === turn);
+}

@@ -14,6 +14,10 @@ export const LIMIT_MS = 280_000;
 /** The image `shell:1`. /data belongs to the user `web`. */
 const DOCKERFILE = "FROM scratch\nCOPY root /\nCOPY --chown=101:102 data /data\n";
 
+/** Without root, `host-gateway` needs an address besides localhost. The cable leads nowhere. */
+const ADD_ADDRESS = `ip link add eth0 type veth peer name cable && ip address add 10.77.0.2/24 dev eth0 &&
+  ip link set eth0 up && ip link set cable up`;
+
 /** Gives buildah and Podman a store of their own. */
 const storage = (home: string): string =>
   `[storage]\ndriver = "overlay"\ngraphroot = "${home}/store"\nrunroot = "${home}/run/store"\n`;
@@ -34,6 +38,7 @@ export class TestComputer {
 
   static async open({ isRoot }: { readonly isRoot: boolean }): Promise<TestComputer> {
     const machine = await Machine.open("laptop", { hasOwnProcesses: true });
+    await machine.must(ADD_ADDRESS);
     const computer = new TestComputer(
       machine,
       isRoot ? undefined : await OrdinaryUser.add(machine),
