@@ -65,6 +65,7 @@ watch_files() {
   eventually grep -q "Watch enabled" watch.log
   cat watch.log >&2
 }`,
+  // The first attempt may fail to remove a container whose network another one uses.
   close: (computer) =>
-    computer.must(`${PODMAN_VARIABLES}\npodman rm --all --depend --force --time=0`),
+    computer.must(`${PODMAN_VARIABLES}\npodman rm -af --time=0 || podman rm -af --time=0`),
 };
