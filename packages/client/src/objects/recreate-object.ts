@@ -14,6 +14,8 @@ import type { ObjectSession } from "./object-session.js";
 const IMMUTABLE = /field is immutable|may not change once set/;
 /** Maximum wait for a deletion. A cloud first has to remove its load balancer. */
 const DELETION_MS = 300_000;
+/** Maximum attempts if other clients change the object between its check and its deletion. */
+const MAX_ATTEMPTS = 5;
 
 type Session = ObjectSession & { readonly signal: AbortSignal };
 
@@ -23,12 +25,18 @@ export async function applyOrRecreate(
   target: ManifestTarget,
   options: ApplyOptions,
 ): Promise<ApplyResult> {
-  try {
-    return await applyManifest(session, target, options);
-  } catch (error) {
-    const isImmutable = isApiError(error, "Invalid") && IMMUTABLE.test(error.message);
-    if (!isImmutable || !mayRecreate(target.object)) throw error;
-    return recreate(session, target, options);
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await applyManifest(session, target, options);
+    } catch (error) {
+      const isImmutable = isApiError(error, "Invalid") && IMMUTABLE.test(error.message);
+      if (!isImmutable || !mayRecreate(target.object)) throw error;
+    }
+    try {
+      return await recreate(session, target, options);
+    } catch (error) {
+      if (!isApiError(error, "Conflict") || attempt >= MAX_ATTEMPTS) throw error;
+    }
   }
 }
 
@@ -61,7 +69,9 @@ async function recreate(
     const metadata = { ...recorded.metadata, namespace: key.namespace };
     return { outcome: "recreated", object: { ...recorded, metadata } };
   }
-  await ifFound(calls.delete(resource, key, { propagationPolicy: "Background" }));
+  // Only the object that was checked may be deleted: a job may have started since.
+  const preconditions = { uid: live.metadata.uid, resourceVersion: live.metadata.resourceVersion };
+  await ifFound(calls.delete(resource, key, { propagationPolicy: "Background", preconditions }));
   await waitUntilDeleted(session, target);
   return { ...(await applyManifest(session, target, options)), outcome: "recreated" };
 }
