@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { assertDefined } from "@sagong/base";
+import { markdownTable } from "@sagong/base/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import {
   askProjectProcess,
@@ -46,9 +47,17 @@ it("passes progress, answers and errors to the calling command", async () => {
 it("serves only callers with the token, which other users cannot read", async () => {
   const handled: unknown[] = [];
   const host = await serve(async (request) => handled.push(request));
-  await expect(askProjectProcess({ ...host, token: "old" }, "up", silent)).rejects.toThrow(
-    "wrong token",
+  const page = readFileSync(
+    new URL("../../../../../docs/operate/access.md", import.meta.url),
+    "utf8",
   );
+  const rows = markdownTable(page, "A running project");
+  expect(rows.map(({ cells }) => cells["all five"])).toEqual(["no"]);
+  for (const kind of rows.flatMap(({ names }) => names))
+    for (const token of ["", "old"])
+      await expect(askProjectProcess({ ...host, token }, { kind }, silent)).rejects.toThrow(
+        "wrong token",
+      );
   expect(handled).toEqual([]);
   expect(statSync(file()).mode & 0o077).toBe(0);
 });
