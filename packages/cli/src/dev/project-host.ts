@@ -2,8 +2,7 @@
  * Runs a project in a cluster, in the foreground or in the background. Later commands send
  * requests to the same host, so that published ports and unchanged containers stay as they are.
  */
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { Manifest } from "@sagong/client/objects";
 import { Progress } from "@sagong/orchestrator/parts";
@@ -21,17 +20,12 @@ import { type ChosenServices, loadServices, type ServiceChoice } from "./chosen-
 import { deploy, ensureNamespace } from "./deploy.js";
 import type { DevCluster } from "./dev-cluster.js";
 import { LiveProject } from "./live-project.js";
-import { type DevProject, loadProject, type ProjectChoice, VOLUMES } from "./load-project.js";
+import { type DevProject, loadProject, type ProjectChoice } from "./load-project.js";
 import { templateOf } from "./pod-template.js";
 import type { App } from "./project-apps.js";
 import type { Caller } from "./projects/project-process.js";
-import {
-  describeProject,
-  listProjects,
-  type ProjectRecord,
-  volumeFolder,
-  writeProject,
-} from "./projects/project-records.js";
+import { describeProject, type ProjectRecord, writeProject } from "./projects/project-records.js";
+import { mountedVolumes, type NamedVolume, placeVolume } from "./projects/project-volumes.js";
 import { RunningApp } from "./running-app.js";
 
 /** Starts services, or brings them up to date. */
@@ -225,7 +219,8 @@ export class ProjectHost {
     const { choice, env } = request;
     const chosen = await loadServices({ ...request, kept: this.#kept }, (withAllProfiles) => {
       const profiles = withAllProfiles ? ["*"] : choice.profiles;
-      const volumeName = (name: string, isShared: boolean) => this.#placeVolume(name, isShared);
+      const volumeName = (name: string, isShared: boolean) =>
+        this.#placeVolume({ name, isShared }, choice);
       return loadProject({ ...choice, profiles, volumeName }, { ...this.#options.io, env });
     });
     this.#chosen = chosen;
@@ -242,14 +237,16 @@ export class ProjectHost {
     return this.#chosen?.project.workloads.length ? this.#chosen.started : undefined;
   }
 
-  #placeVolume(name: string, isShared: boolean): string {
+  #placeVolume(volume: NamedVolume, { projectName }: ProjectChoice): string {
     const { dataDir } = this.#options;
-    const record = this.#record;
-    const others = listProjects(dataDir).filter((one) => one.namespace !== record.namespace);
-    const hasPlainFolder = existsSync(join(dataDir, VOLUMES, name));
-    const folder = isShared ? name : volumeFolder(name, record, { others, hasPlainFolder });
-    if (record.volumes[name] !== folder)
-      this.#save({ volumes: { ...record.volumes, [name]: folder } });
+    const before = this.#record;
+    const { folder, record } = placeVolume({ dataDir, projectName }, before, volume);
+    const isInherited = ({ inherited }: ProjectRecord) => inherited?.includes(folder) === true;
+    if (isInherited(record) && !isInherited(before))
+      this.#progress.say(
+        `The volume ${volume.name} has data of an earlier release. All projects in ${dataDir} with a volume of this name share it.`,
+      );
+    if (!isDeepStrictEqual(record, before)) this.#save(record);
     return folder;
   }
 
@@ -268,6 +265,8 @@ export class ProjectHost {
       ...describeProject(dataDir, project),
       runs,
       services: running,
+      // A container of an earlier request may still run.
+      mounted: [...new Set([...(this.#record.mounted ?? []), ...mountedVolumes(dataDir, project)])],
       isCompose: services.size > 0,
     });
     const toRerun = this.#toRerun;

@@ -24,7 +24,7 @@ export async function removeApp(
   const oneOffs = await calls.list(PODS, { labelSelector: `${ONE_OFF_LABEL}=${record.label}` });
   for (const { metadata } of oneOffs.items) await ifFound(calls.delete(PODS, metadata, {}));
   await removeOwn(session, record.label);
-  writeProject(dataDir, { ...record, runs: undefined, services: [] });
+  writeProject(dataDir, { ...record, runs: undefined, services: [], mounted: [] });
   if (!waits) return;
   const serviceOf = (pod: Pod): string | undefined =>
     pod.metadata.labels?.[ONE_OFF_LABEL] === record.label

@@ -3,12 +3,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import {
-  claimProject,
-  findProject,
-  type ProjectIdentity,
-  volumeFolder,
-} from "./project-records.js";
+import { claimProject, findProject, type ProjectIdentity } from "./project-records.js";
 
 let dir: string;
 beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), "sagong-projects-"))));
@@ -57,16 +52,4 @@ it("finds a project whose folder was renamed together with its data", () => {
   const dataDir = join(dir, "store/.sagong");
   expect(findProject(dataDir, project("store"))).toEqual(record);
   expect(findProject(dataDir, project("test", "store"))).toBeUndefined();
-});
-
-it("separates the volumes of projects, and leaves data of earlier releases in its place", () => {
-  const first = { ...claim("shop"), volumes: { db: "db" } };
-  const second = claim("blog");
-  const beside = (hasPlainFolder: boolean) => ({ others: [first], hasPlainFolder });
-  expect(volumeFolder("cache", first, { others: [second], hasPlainFolder: false })).toBe("cache");
-  expect(volumeFolder("db", second, beside(true))).toBe("blog_db");
-  expect(volumeFolder("posts", second, beside(false))).toBe("blog_posts");
-  expect(volumeFolder("posts", second, beside(true))).toBe("posts");
-  const placed = { ...second, volumes: { posts: "blog_posts" } };
-  expect(volumeFolder("posts", placed, beside(true))).toBe("blog_posts");
 });

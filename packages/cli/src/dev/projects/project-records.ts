@@ -36,6 +36,12 @@ export interface ProjectRecord {
   readonly label: string;
   /** The folder of each named volume, relative to the folder of all volumes. */
   readonly volumes: Readonly<Record<string, string>>;
+  /** The volumes that have `name`. */
+  readonly shared?: readonly string[] | undefined;
+  /** The volumes whose folder was there before any project had recorded it. */
+  readonly inherited?: readonly string[] | undefined;
+  /** The folders of all volumes that were mounted since the project's start, external ones included. */
+  readonly mounted?: readonly string[] | undefined;
   /** The way the project was started. Undefined if it has no objects in the cluster. */
   readonly runs?: "foreground" | "background" | undefined;
   readonly isCompose?: boolean | undefined;
@@ -111,22 +117,6 @@ export function describeProject(
 ): Pick<ProjectRecord, "name" | "folder" | "isNamedByFolder"> {
   const folder = relative(dataDir, project.folder);
   return { name: project.name, folder, isNamedByFolder: isNamedByFolder(project) };
-}
-
-/**
- * Chooses the folder of a named volume. The first project uses the plain name. Before projects had
- * namespaces, all of them did so. Therefore a project keeps a plain folder that no other one has claimed.
- */
-export function volumeFolder(
-  volume: string,
-  { namespace, volumes }: ProjectRecord,
-  around: { readonly others: readonly ProjectRecord[]; readonly hasPlainFolder: boolean },
-): string {
-  const known = Object.hasOwn(volumes, volume) ? volumes[volume] : undefined;
-  if (known !== undefined) return known;
-  const isClaimed = around.others.some((other) => Object.values(other.volumes).includes(volume));
-  const isPlain = !isClaimed && (namespace === FIRST_NAMESPACE || around.hasPlainFolder);
-  return isPlain ? volume : `${namespace}_${volume}`;
 }
 
 /** Returns the folder of the volume that Docker would call `<project>_<volume>`. */

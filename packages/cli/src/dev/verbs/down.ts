@@ -1,20 +1,19 @@
 /** `sagong dev down`: stops an app and removes its containers. */
-import { join } from "node:path";
 import { ifFound, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
-import { removeFolder } from "@sagong/orchestrator/parts";
 import type { CommandContext } from "../../command-context.js";
 import { createProgram } from "../../command-line.js";
 import { ContainerCluster } from "../../in-container/container-cluster.js";
 import type { Session } from "../../objects/session/session.js";
 import { EXIT_OK, type Io } from "../../terminal.js";
-import { VOLUMES } from "../load-project.js";
+import type { ProjectChoice } from "../load-project.js";
 import { OWN_LABEL } from "../project-apps.js";
-import { endProjectProcess, type ProjectPlace } from "../projects/project-process.js";
-import { listProjects, readProject } from "../projects/project-records.js";
+import { endProjectProcess } from "../projects/project-process.js";
+import { readProject } from "../projects/project-records.js";
 import { withProjectSession } from "../projects/project-session.js";
 import { clusterOpener, isClusterRunning, leaveCluster } from "../projects/shared-cluster.js";
 import { removeApp } from "../remove-app.js";
 import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
+import { removeVolumes } from "./remove-volumes.js";
 import { findRecord } from "./running-project.js";
 
 interface Flags extends ProjectFlags {
@@ -32,27 +31,27 @@ export function downVerb(args: readonly string[], io: Io): Promise<number> {
     const flags = program.opts<Flags>();
     const choice = projectChoice(flags);
     const record = await findRecord(choice, io);
-    if (record)
-      await down({ dataDir: choice.dataDir, namespace: record.namespace }, flags, context);
+    if (record) await down(choice, { ...flags, namespace: record.namespace }, context);
     else context.progress.say(`The app has not run in ${choice.dataDir}.`);
     return EXIT_OK;
   });
 }
 
 async function down(
-  place: ProjectPlace,
-  { volumes }: Flags,
+  choice: ProjectChoice,
+  { volumes, namespace }: Flags & { readonly namespace: string },
   context: CommandContext,
 ): Promise<void> {
   const { io, clock, progress } = context;
-  const { dataDir, namespace } = place;
+  const { dataDir } = choice;
+  const place = { dataDir, namespace };
   await endProjectProcess(place, { clock, signal: io.signal });
   const { name, runs, label, isCompose } = readProject(dataDir, namespace);
   // The next start of a stopped cluster would bring the app back, so the cluster is started for its removal.
   const hasVolumesInCluster = !isCompose || ContainerCluster.find(dataDir, context) !== undefined;
   const needsCluster = runs !== undefined || (volumes && hasVolumesInCluster);
   if (!needsCluster && !(await isClusterRunning(dataDir, context))) {
-    if (volumes) await removeVolumes(place, context);
+    if (volumes) await removeVolumes(choice, namespace, context);
     else progress.say(`${name} does not run.`);
     return;
   }
@@ -66,7 +65,7 @@ async function down(
       );
       if (volumes) await removeClaims(session, label);
     });
-    if (volumes) await removeVolumes(place, context);
+    if (volumes) await removeVolumes(choice, namespace, context);
   } finally {
     await leaveCluster(cluster, place, context);
   }
@@ -78,25 +77,4 @@ async function removeClaims({ calls }: Session, label: string): Promise<void> {
   });
   for (const { metadata } of items)
     await ifFound(calls.delete(PERSISTENT_VOLUME_CLAIMS, metadata, {}));
-}
-
-async function removeVolumes(
-  { dataDir, namespace }: ProjectPlace,
-  context: CommandContext,
-): Promise<void> {
-  const { progress, io } = context;
-  const inContainer = ContainerCluster.find(dataDir, context);
-  const others = listProjects(dataDir).filter((one) => one.namespace !== namespace && one.runs);
-  for (const [volume, folder] of Object.entries(readProject(dataDir, namespace).volumes)) {
-    const user = others.find((one) => Object.values(one.volumes).includes(folder));
-    if (user) {
-      progress.say(`The volume ${volume} stays, because ${user.name} uses it.`);
-      continue;
-    }
-    const path = join(dataDir, VOLUMES, folder);
-    if (inContainer)
-      await inContainer.engine.run(["exec", inContainer.name, "rm", "-rf", "--", path], io);
-    else removeFolder(path);
-    progress.say(`Deleted the volume ${volume}.`);
-  }
 }

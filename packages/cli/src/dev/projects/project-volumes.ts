@@ -1,0 +1,97 @@
+/**
+ * Decides which folder a named volume has, and who may delete it. Earlier releases gave all projects
+ * the folder with the volume's plain name, and recorded no owner. Such an inherited folder stays shared.
+ */
+import { existsSync } from "node:fs";
+import { isAbsolute, join, relative, sep } from "node:path";
+import { type DevProject, type ProjectChoice, VOLUMES } from "../load-project.js";
+import { templateOf } from "../pod-template.js";
+import { FIRST_NAMESPACE, listProjects, type ProjectRecord } from "./project-records.js";
+
+export interface NamedVolume {
+  readonly name: string;
+  /** Whether the file gives it a `name`, which is the same for all projects. */
+  readonly isShared: boolean;
+}
+
+type Place = Pick<ProjectChoice, "dataDir" | "projectName">;
+
+/** Chooses the folder of a volume, and returns the record that has it. */
+export function placeVolume(
+  place: Place,
+  record: ProjectRecord,
+  { name, isShared }: NamedVolume,
+): { readonly folder: string; readonly record: ProjectRecord } {
+  const shared = withMember(record.shared, name, isShared);
+  const known = knownFolder(record, { name, isShared });
+  if (known !== undefined) return { folder: known, record: { ...record, shared } };
+  const users = otherUsers(place.dataDir, record, name);
+  const exists = existsSync(join(place.dataDir, VOLUMES, name));
+  const isOld = exists && users.every((one) => one.inherited?.includes(name));
+  const isFree = !exists && users.length === 0 && record.namespace === FIRST_NAMESPACE;
+  // Earlier releases had no `-p`, so a project with this flag has not written their data.
+  const isPlain = isShared || isFree || (isOld && place.projectName === undefined);
+  const folder = isPlain ? name : `${record.namespace}_${name}`;
+  const inherited = withMember(record.inherited, name, isOld && isPlain);
+  const volumes = { ...record.volumes, [name]: folder };
+  return { folder, record: { ...record, volumes, shared, inherited } };
+}
+
+/** Undefined if the project has never run with this volume. */
+export function knownFolder(
+  { volumes }: ProjectRecord,
+  { name, isShared }: NamedVolume,
+): string | undefined {
+  const folder = Object.hasOwn(volumes, name) ? volumes[name] : undefined;
+  return isShared && folder !== name ? undefined : folder;
+}
+
+/** The folders of all volumes that the project's containers mount, also those of other projects. */
+export function mountedVolumes(dataDir: string, { manifests }: DevProject): readonly string[] {
+  return manifests
+    .flatMap(({ object }) => templateOf(object)?.spec?.volumes ?? [])
+    .flatMap(({ hostPath }) => hostPath?.path ?? [])
+    .map((path) => relative(join(dataDir, VOLUMES), path))
+    .filter((path) => !isAbsolute(path))
+    .flatMap((path) => path.split(sep, 1))
+    .filter((folder) => folder !== "" && folder !== "..");
+}
+
+/** Undefined if the project may delete this folder of its volumes. */
+export function reasonToKeep(
+  { dataDir, projectName }: Place,
+  record: ProjectRecord,
+  folder: string,
+): string | undefined {
+  const others = listProjects(dataDir).filter((one) => one.namespace !== record.namespace);
+  const users = otherUsers(dataDir, record, folder);
+  const user =
+    others.find(
+      (one) => one.runs && (one.mounted ?? Object.values(one.volumes)).includes(folder),
+    ) ?? users.find((one) => !one.shared?.includes(folder));
+  if (user) return `${user.name} uses it`;
+  const hasDataFolder = record.folder === ".." && projectName === undefined;
+  if (!record.inherited?.includes(folder) || (hasDataFolder && users.length === 0))
+    return undefined;
+  const path = join(dataDir, VOLUMES, folder);
+  return `an earlier release has created it, perhaps for another project. Its folder is ${path}`;
+}
+
+export function withMember(
+  list: readonly string[] | undefined,
+  name: string,
+  isMember: boolean,
+): readonly string[] {
+  const others = (list ?? []).filter((one) => one !== name);
+  return (isMember ? [...others, name] : others).toSorted();
+}
+
+function otherUsers(
+  dataDir: string,
+  { namespace }: ProjectRecord,
+  folder: string,
+): readonly ProjectRecord[] {
+  return listProjects(dataDir).filter(
+    (one) => one.namespace !== namespace && Object.values(one.volumes).includes(folder),
+  );
+}

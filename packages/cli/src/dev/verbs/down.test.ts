@@ -1,0 +1,127 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import type { Io } from "../../terminal.js";
+import { loadProject } from "../load-project.js";
+import { claimProject, readProject, writeProject } from "../projects/project-records.js";
+import { mountedVolumes, placeVolume } from "../projects/project-volumes.js";
+import { downVerb } from "./down.js";
+
+let dir: string;
+let dataDir: string;
+let said: string;
+const say = (text: string): void => void (said += text);
+const io = { out: say, err: say, env: {}, signal: new AbortController().signal } as unknown as Io;
+
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "sagong-down-"));
+  [dataDir, said] = [join(dir, "data"), ""];
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+const fileOf = (project: string): string => join(dir, project, "compose.yaml");
+const exists = (folder: string): boolean => existsSync(join(dataDir, "volumes", folder));
+const create = (folder: string) => mkdirSync(join(dataDir, "volumes", folder), { recursive: true });
+const down = (project: string, ...more: string[]) =>
+  downVerb(["-v", "--data-dir", dataDir, "-f", fileOf(project), ...more], io);
+
+function write(project: string, volumes: Readonly<Record<string, object>>): void {
+  const mounts = Object.keys(volumes).map((name) => `${name}:/${name}`);
+  const services = { db: { image: "db", volumes: mounts } };
+  mkdirSync(join(dir, project), { recursive: true });
+  writeFileSync(fileOf(project), JSON.stringify({ services, volumes }));
+}
+
+/** Leaves the record and the folders of a start. Returns the folders that the project mounts. */
+async function start(
+  name: string,
+  volumes: Readonly<Record<string, object>>,
+  { runs, projectName }: { runs?: "background"; projectName?: string } = {},
+): Promise<readonly string[]> {
+  write(name, volumes);
+  const choice = { paths: [fileOf(name)], profiles: [], dataDir, projectName };
+  let record = claimProject(dataDir, await loadProject(choice, io));
+  const volumeName = (volume: string, isShared: boolean): string => {
+    const placed = placeVolume(choice, record, { name: volume, isShared });
+    record = placed.record;
+    return placed.folder;
+  };
+  const mounted = mountedVolumes(dataDir, await loadProject({ ...choice, volumeName }, io));
+  writeProject(dataDir, { ...record, isCompose: true, runs, mounted });
+  for (const folder of mounted) create(folder);
+  return mounted;
+}
+
+it("deletes only the volumes that today's files have and do not call external", async () => {
+  await start("shop", { data: {}, cache: {}, former: {} });
+  write("shop", { data: { external: true }, cache: {} });
+  expect(await down("shop")).toBe(0);
+  expect(["data", "cache", "former"].filter(exists)).toEqual(["data", "former"]);
+  expect(said).toContain("The volume data stays");
+});
+
+it("deletes no volume while the files have an error", async () => {
+  await start("shop", { data: {} });
+  writeFileSync(fileOf("shop"), "services: [");
+  expect(await down("shop")).toBe(1);
+  expect(exists("data")).toBe(true);
+  expect(said).toContain("no volume was deleted");
+});
+
+it("reads the project's own files if -p names it in another folder", async () => {
+  await start("shop", { data: {}, cache: {} });
+  write("shop", { data: { external: true }, cache: {} });
+  write("blog", { data: {} });
+  await down("blog", "-p", "shop");
+  expect(["data", "cache"].filter(exists)).toEqual(["data"]);
+});
+
+it("keeps a volume for as long as another project mounts it", async () => {
+  await start("shop", { data: {} });
+  await start("blog", { posts: { external: true, name: "shop_data" } }, { runs: "background" });
+  await down("shop");
+  expect(exists("data")).toBe(true);
+  expect(said).toContain("The volume data stays, because blog uses it.");
+  writeProject(dataDir, { ...readProject(dataDir, "blog"), runs: undefined });
+  await down("shop");
+  expect(exists("data")).toBe(false);
+});
+
+it("deletes a volume with a name, unless its folder is another project's own volume", async () => {
+  await start("shop", { data: {}, files: { name: "files" } });
+  await start("blog", { data: { name: "data" }, files: { name: "files" } });
+  await down("blog");
+  expect(["data", "files"].filter(exists)).toEqual(["data"]);
+});
+
+it("leaves an earlier release's volume to its project, if a new project runs first", async () => {
+  create("db-data");
+  await start("new", { "db-data": {} });
+  await down("new");
+  expect(exists("db-data")).toBe(true);
+  expect(said).toContain(join(dataDir, "volumes/db-data"));
+  expect(await start("old", { "db-data": {} })).toEqual(["db-data"]);
+});
+
+it("deletes an earlier release's volume only for the project that has the data folder", async () => {
+  dataDir = join(dir, "shop/.sagong");
+  create("data");
+  expect(await start("shop", { data: {} }, { projectName: "test" })).toEqual(["default_data"]);
+  await down("shop", "-p", "test");
+  expect(exists("data")).toBe(true);
+  expect(await start("shop", { data: {} })).toEqual(["data"]);
+  await down("shop");
+  expect(exists("data")).toBe(false);
+  await start("shop", { data: {} });
+  expect(await start("blog", { data: {} })).toEqual(["blog_data"]);
+});
+
+it("separates the new volumes of projects, and keeps their folders", async () => {
+  const startBoth = async () => [
+    await start("shop", { db: {} }),
+    await start("blog", { db: {}, posts: {} }),
+  ];
+  const folders = [["db"], ["blog_db", "blog_posts"]];
+  expect([await startBoth(), await startBoth()]).toEqual([folders, folders]);
+});

@@ -1,0 +1,72 @@
+/** Deletes the named volumes of a project, for `sagong dev down -v`. */
+import { join, resolve } from "node:path";
+import { errorText } from "@sagong/base";
+import { removeFolder } from "@sagong/orchestrator/parts";
+import type { CommandContext } from "../../command-context.js";
+import { ContainerCluster } from "../../in-container/container-cluster.js";
+import { CommandError } from "../../objects/session/errors.js";
+import type { Io } from "../../terminal.js";
+import { loadProject, type ProjectChoice, VOLUMES } from "../load-project.js";
+import { type ProjectRecord, readProject, writeProject } from "../projects/project-records.js";
+import { knownFolder, reasonToKeep, withMember } from "../projects/project-volumes.js";
+
+const NOT_DECLARED = "it is external, or no service of the active profiles has it";
+
+/** Names each volume that stays, with the reason. */
+export async function removeVolumes(
+  choice: ProjectChoice,
+  namespace: string,
+  context: CommandContext,
+): Promise<void> {
+  const { progress, io } = context;
+  const { dataDir } = choice;
+  let record = readProject(dataDir, namespace);
+  const volumes = Object.entries(record.volumes);
+  if (volumes.length === 0) return;
+  const declared = await declaredFolders(choice, record, io).catch((error: unknown) => {
+    throw new CommandError(
+      `no volume was deleted, because the files of ${record.name} cannot be read: ${errorText(error)}`,
+    );
+  });
+  const inContainer = ContainerCluster.find(dataDir, context);
+  for (const [volume, folder] of volumes) {
+    const reason = declared.has(folder) ? reasonToKeep(choice, record, folder) : NOT_DECLARED;
+    if (reason !== undefined) {
+      progress.say(`The volume ${volume} stays, because ${reason}.`);
+      continue;
+    }
+    const path = join(dataDir, VOLUMES, folder);
+    if (inContainer)
+      await inContainer.engine.run(["exec", inContainer.name, "rm", "-rf", "--", path], io);
+    else removeFolder(path);
+    record = { ...record, inherited: withMember(record.inherited, volume, false) };
+    writeProject(dataDir, record);
+    progress.say(`Deleted the volume ${volume}.`);
+  }
+}
+
+/** The folders of the volumes in today's files, without the external ones. */
+async function declaredFolders(
+  choice: ProjectChoice,
+  record: ProjectRecord,
+  io: Io,
+): Promise<ReadonlySet<string | undefined>> {
+  const read = async (from: ProjectChoice) => {
+    const folders = new Set<string | undefined>();
+    const volumeName = (name: string, isShared: boolean): string => {
+      folders.add(knownFolder(record, { name, isShared }));
+      return name;
+    };
+    const { folder } = await loadProject({ ...from, volumeName }, io);
+    return { folder, folders };
+  };
+  if (choice.projectName === undefined) return (await read(choice)).folders;
+  // `-p` finds a project from any folder. The files here may be missing, or those of another project.
+  const home = resolve(choice.dataDir, record.folder);
+  const here = await read(choice).catch((error: unknown) => {
+    if (choice.isCompose || resolve(".") === home) throw error;
+    return undefined;
+  });
+  if (here?.folder === home) return here.folders;
+  return (await read({ ...choice, paths: [home], isCompose: false })).folders;
+}
