@@ -53,6 +53,8 @@ export const PODMAN: Engine = {
     await computer.write("podman", new Map([["containers.conf", podmanSettings(computer.home)]]));
     await computer.must(`${PODMAN_VARIABLES}
 mkdir -p -m 700 run
+# As root, Podman keeps addresses and names in this folder, regardless of its store.
+[ "$(id -u)" != 0 ] || { mkdir -p /run/containers && mount -t tmpfs run /run/containers; }
 podman build -q -t docker.io/library/shell:1 image
 podman system service --time=0 "$DOCKER_HOST" >podman/service.log 2>&1 &
 (${RUN_HEALTH_CHECKS}) >/dev/null 2>&1 &
