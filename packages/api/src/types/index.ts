@@ -101,7 +101,7 @@ export {
 } from "./scale-to-zero.js";
 export { portsOf } from "./service-ports.js";
 export {
-  findDependencyFailure,
+  findDependencyFailures,
   hasFinished,
   hasStarted,
   type ServiceState,

@@ -9,7 +9,7 @@ import {
 } from "./health-check-annotation.js";
 import { RESTART_POLICY } from "./restart-policy-annotation.js";
 import { serviceState, serviceStateText } from "./service-state.js";
-import { WAIT_FOR } from "./wait-for-annotation.js";
+import { awaitedBy, parseWaitFor, WAIT_FOR } from "./wait-for-annotation.js";
 
 const containers = [{ name: "c" }];
 const RUNNING = { running: {} };
@@ -82,6 +82,41 @@ describe("serviceState()", () => {
       "not started: api cannot start, because db exited with code 1",
     );
     expect(textOf(web, waiting("api", "web"))).toBe("waiting for api");
+  });
+
+  it("reads each pod only a few times, however many pods wait for its service", () => {
+    let reads = 0;
+    const pods = Array.from({ length: 200 }, (): Pod => {
+      const { metadata, spec } = waiting("a", "a,a,a=started");
+      return {
+        spec,
+        get metadata() {
+          reads++;
+          return metadata;
+        },
+      };
+    });
+    expect(textOf(waiting("web", "a"), ...pods)).toBe("waiting for a");
+    expect(reads).toBeLessThan(20 * pods.length);
+  });
+
+  it("follows a chain that is longer than the call stack", () => {
+    const chain = Array.from({ length: 10_000 }, (_, at) => waiting(`s${at}`, `s${at + 1}`));
+    expect(serviceState(waiting("web", "s0"), chain).kind).toBe("waiting");
+  });
+});
+
+describe("parseWaitFor()", () => {
+  const names = (length: number) => Array.from({ length }, (_, at) => `s${at}`).join(",");
+
+  it("counts a repeated entry once", () => {
+    expect(parseWaitFor("a, ".repeat(10_000))).toHaveLength(1);
+  });
+
+  it("limits the number of different entries, also after an edit of the pod", () => {
+    expect(parseWaitFor(names(256))).toHaveLength(256);
+    expect(() => parseWaitFor(names(257))).toThrow("257 different entries, expected at most 256");
+    expect(awaitedBy(waiting("web", names(257)))).toHaveLength(256);
   });
 });
 

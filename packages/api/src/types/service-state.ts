@@ -36,9 +36,10 @@ const KILLED_CODE = 137;
 export function serviceState(pod: Pod, pods: readonly Pod[]): ServiceState {
   const awaited = awaitedBy(pod);
   if (awaited.length === 0) return ownState(pod);
-  const failure = findRequiredFailure(pod, pods, new Set());
-  if (failure) return { kind: "blocked", ...failure };
-  const open = awaited.filter((one) => !isMet(one, podsOfService(one.name, pod, pods)));
+  const services = servicesAround(pod, pods);
+  for (const [{ isOptional }, failure] of findFailures(awaited, pod, services))
+    if (!isOptional) return { kind: "blocked", ...failure };
+  const open = awaited.filter((one) => !isMet(one, services.get(one.name) ?? []));
   if (open.length === 0) return { kind: "starting", isRunning: false };
   return { kind: "waiting", services: open.map(({ name }) => name) };
 }
@@ -74,13 +75,13 @@ export function hasStarted(pod: Pod): boolean {
   return phase !== "Pending" && !isStartError(pod);
 }
 
-/** The reason why `pod` waits in vain for a service. Undefined if the condition can still be met. */
-export function findDependencyFailure(
-  awaited: AwaitedWorkload,
+/** The entries of `awaited` for which `pod` waits in vain, with the reasons. */
+export function findDependencyFailures(
+  awaited: readonly AwaitedWorkload[],
   pod: Pod,
   pods: readonly Pod[],
-): DependencyFailure | undefined {
-  return findFailure(awaited, { pod, pods, visited: new Set([pod]) });
+): ReadonlyMap<AwaitedWorkload, DependencyFailure> {
+  return findFailures(awaited, pod, servicesAround(pod, pods));
 }
 
 function ownState(pod: Pod): ServiceState {
@@ -104,52 +105,113 @@ function ownState(pod: Pod): ServiceState {
   return status?.ready ? { kind: "healthy" } : { kind: "starting", isRunning: true };
 }
 
-interface Search {
-  /** The pod that waits. */
-  readonly pod: Pod;
-  readonly pods: readonly Pod[];
-  /** Waiting pods that were already examined. Dependencies may form a cycle. */
-  readonly visited: Set<Pod>;
+/** The pods of one namespace, by service. */
+type Services = ReadonlyMap<string, readonly Pod[]>;
+
+/** Finds a failure of the service's own pods. `createdAtMs` is that of the pod that waits. */
+type FindOwnFailure = (
+  awaited: AwaitedWorkload,
+  createdAtMs: number,
+) => DependencyFailure | undefined;
+
+interface OwnFailure {
+  readonly failure: DependencyFailure;
+  /** Set if the service has recovered. Only pods from before this time keep waiting. */
+  readonly untilMs?: number;
 }
 
-function findRequiredFailure(
+function findFailures(
+  awaited: readonly AwaitedWorkload[],
   pod: Pod,
-  pods: readonly Pod[],
-  visited: Set<Pod>,
-): DependencyFailure | undefined {
-  if (visited.has(pod)) return undefined;
-  visited.add(pod);
-  for (const awaited of awaitedBy(pod)) {
-    const failure = awaited.isOptional ? undefined : findFailure(awaited, { pod, pods, visited });
-    if (failure) return failure;
-  }
-  return undefined;
+  services: Services,
+): ReadonlyMap<AwaitedWorkload, DependencyFailure> {
+  const findOwn = ownFailureFinder(services);
+  const blocked = findBlockedServices(awaited, { pod, services, findOwn });
+  return new Map(
+    awaited.flatMap((one) => {
+      const failure = findOwn(one, creationMs(pod)) ?? blocked.get(one.name);
+      return failure ? [[one, failure] as const] : [];
+    }),
+  );
 }
 
-function findFailure(awaited: AwaitedWorkload, search: Search): DependencyFailure | undefined {
-  for (const pod of podsOfService(awaited.name, search.pod, search.pods)) {
-    const inner = findRequiredFailure(pod, search.pods, search.visited);
-    const reason = inner
-      ? `cannot start, because ${inner.service} ${inner.reason}`
-      : failureReason(awaited, pod, search.pod);
-    if (reason !== undefined) return { service: awaited.name, reason, pod };
+/**
+ * Finds the services with a pod that waits in vain, among those that `awaited` leads to. Visits each
+ * service once and without recursion: dependencies may form cycles and long chains.
+ */
+function findBlockedServices(
+  awaited: readonly AwaitedWorkload[],
+  search: { readonly pod: Pod; readonly services: Services; readonly findOwn: FindOwnFailure },
+): ReadonlyMap<string, DependencyFailure> {
+  const blocked = new Map<string, DependencyFailure>();
+  const block = (service: string, pod: Pod, cause: DependencyFailure): void => {
+    if (blocked.has(service)) return;
+    const reason = `cannot start, because ${cause.service} ${cause.reason}`;
+    blocked.set(service, { service, reason, pod });
+  };
+  // For each service: the services that require it, each with one of its waiting pods.
+  const dependents = new Map(awaited.map(({ name }) => [name, new Map<string, Pod>()]));
+  // Both loops also visit the entries that they add to their map.
+  for (const service of dependents.keys()) {
+    for (const pod of search.services.get(service) ?? []) {
+      if (pod === search.pod) continue;
+      const createdAtMs = creationMs(pod);
+      for (const one of awaitedBy(pod).filter(({ isOptional }) => !isOptional)) {
+        const cause = search.findOwn(one, createdAtMs);
+        if (cause) block(service, pod, cause);
+        const known = dependents.get(one.name) ?? new Map<string, Pod>();
+        if (!known.has(service)) dependents.set(one.name, known.set(service, pod));
+      }
+    }
   }
-  return undefined;
+  for (const [name, cause] of blocked)
+    for (const [service, pod] of dependents.get(name) ?? []) block(service, pod, cause);
+  return blocked;
 }
 
-function failureReason({ condition }: AwaitedWorkload, pod: Pod, waiting: Pod): string | undefined {
+/** Examines the pods of a service once for each condition. */
+function ownFailureFinder(services: Services): FindOwnFailure {
+  const known = new Map<string, OwnFailure | undefined>();
+  return (awaited, createdAtMs) => {
+    const pods = services.get(awaited.name);
+    if (!pods) return undefined;
+    const key = `${awaited.name}=${awaited.condition}`;
+    if (!known.has(key)) known.set(key, worstFailure(awaited, pods));
+    const { failure, untilMs } = known.get(key) ?? {};
+    return untilMs === undefined || createdAtMs < untilMs ? failure : undefined;
+  };
+}
+
+/** Returns the first lasting failure, or else the one with the latest recovery. */
+function worstFailure(awaited: AwaitedWorkload, pods: readonly Pod[]): OwnFailure | undefined {
+  let worst: OwnFailure | undefined;
+  for (const pod of pods) {
+    const found = failureOf(awaited, pod);
+    if (!found) continue;
+    if (found.untilMs === undefined) return found;
+    if (found.untilMs > (worst?.untilMs ?? 0)) worst = found;
+  }
+  return worst;
+}
+
+function failureOf({ name, condition }: AwaitedWorkload, pod: Pod): OwnFailure | undefined {
+  const because = (reason: string): OwnFailure => ({ failure: { service: name, reason, pod } });
   const state = ownState(pod);
   // Without the annotation, a Job may try again with another pod.
   if (state.kind === "exited" && restartPolicyOf(pod)) {
-    if (isStartError(pod)) return "could not be started";
+    if (isStartError(pod)) return because("could not be started");
     // A Job that has succeeded also counts as ready.
     const isEnough = condition === "started" || pod.status?.phase === "Succeeded";
-    return isEnough ? undefined : serviceStateText(state);
+    return isEnough ? undefined : because(serviceStateText(state));
   }
   const health = condition === "ready" ? healthOf(pod) : undefined;
-  if (health?.state === "unhealthy") return "is unhealthy";
-  const hasWaited = Date.parse(waiting.metadata.creationTimestamp ?? "") < (health?.sinceMs ?? 0);
-  return health?.state === "late" && hasWaited ? "was unhealthy at its start" : undefined;
+  if (health?.state === "unhealthy") return because("is unhealthy");
+  if (health?.state !== "late") return undefined;
+  return { ...because("was unhealthy at its start"), untilMs: health.sinceMs ?? 0 };
+}
+
+function creationMs({ metadata }: Pod): number {
+  return Date.parse(metadata.creationTimestamp ?? "");
 }
 
 function isMet({ condition }: AwaitedWorkload, pods: readonly Pod[]): boolean {
@@ -159,14 +221,21 @@ function isMet({ condition }: AwaitedWorkload, pods: readonly Pod[]): boolean {
 }
 
 /** Leaves out pods that are being deleted or that their node has given up: others replace them. */
-function podsOfService(name: string, peer: Pod, pods: readonly Pod[]): readonly Pod[] {
-  return pods.filter(
+function servicesAround(peer: Pod, pods: readonly Pod[]): Services {
+  const current = pods.filter(
     ({ metadata, status }) =>
-      metadata.labels?.["app"] === name &&
       metadata.namespace === peer.metadata.namespace &&
       metadata.deletionTimestamp === undefined &&
       !(status?.phase === "Failed" && status.reason !== undefined),
   );
+  const services = new Map<string, Pod[]>();
+  for (const pod of current) {
+    const name = pod.metadata.labels?.["app"] ?? "";
+    const known = services.get(name);
+    if (known) known.push(pod);
+    else services.set(name, [pod]);
+  }
+  return services;
 }
 
 function isStartError({ status }: Pod): boolean {

@@ -19,10 +19,17 @@ export interface AwaitedWorkload {
 }
 
 const ENTRY = /^([a-z0-9](?:[-a-z0-9.]*[a-z0-9])?)(?:=(\w+))?(\?)?$/;
+/** Maximum number of different entries. */
+const ENTRIES_MAX = 256;
+/** Each version of a pod is parsed once. */
+const PARSED = new WeakMap<Pod, readonly AwaitedWorkload[]>();
 
-/** Throws an error that names the invalid entry. */
+/** Leaves out repeated entries. Throws an error that names the invalid entry or the limit. */
 export function parseWaitFor(text: string): readonly AwaitedWorkload[] {
-  return entriesOf(text).map((entry) => {
+  const entries = entriesOf(text);
+  if (entries.length > ENTRIES_MAX)
+    throw new Error(`has ${entries.length} different entries, expected at most ${ENTRIES_MAX}`);
+  return entries.map((entry) => {
     const awaited = parseEntry(entry);
     if (awaited) return awaited;
     throw new Error(
@@ -42,21 +49,23 @@ export function isWaitingForWorkloads({ spec }: Pod): boolean {
 }
 
 /**
- * The workloads that a pod still has to wait for. Invalid entries are skipped: admission refuses
- * them in new pods, and the controller reports those of a later edit.
+ * The workloads that a pod still has to wait for. Invalid and surplus entries are skipped:
+ * admission refuses them in new pods, and the controller reports those of a later edit.
  */
 export function awaitedBy(pod: Pod): readonly AwaitedWorkload[] {
   if (!isWaitingForWorkloads(pod)) return [];
-  return entriesOf(pod.metadata.annotations?.[WAIT_FOR] ?? "").flatMap(
-    (entry) => parseEntry(entry) ?? [],
-  );
+  const awaited =
+    PARSED.get(pod) ??
+    entriesOf(pod.metadata.annotations?.[WAIT_FOR] ?? "")
+      .slice(0, ENTRIES_MAX)
+      .flatMap((entry) => parseEntry(entry) ?? []);
+  PARSED.set(pod, awaited);
+  return awaited;
 }
 
 function entriesOf(text: string): readonly string[] {
-  return text
-    .split(",")
-    .map((entry) => entry.trim())
-    .filter((entry) => entry !== "");
+  const entries = new Set(text.split(",").map((entry) => entry.trim()));
+  return [...entries].filter((entry) => entry !== "");
 }
 
 function parseEntry(entry: string): AwaitedWorkload | undefined {

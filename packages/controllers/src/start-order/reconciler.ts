@@ -18,7 +18,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import {
   type AwaitedWorkload,
-  findDependencyFailure,
+  findDependencyFailures,
   hasStarted,
   isWaitingForWorkloads,
   parseWaitFor,
@@ -97,7 +97,10 @@ export class StartOrderController implements Controller {
     const peers = this.#pods
       .list()
       .filter(({ metadata }) => metadata.namespace === namespace && !metadata.deletionTimestamp);
-    if (!awaited.every((one) => this.#isSettled(one, pod, peers))) return;
+    const failures = findDependencyFailures(awaited, pod, peers);
+    const isOver = (one: AwaitedWorkload): boolean =>
+      failures.has(one) ? one.isOptional === true : this.#isSettled(one, pod, peers);
+    if (!awaited.every(isOver)) return;
     const schedulingGates = (pod.spec?.schedulingGates ?? []).filter(
       ({ name }) => name !== WAIT_FOR,
     );
@@ -117,7 +120,6 @@ export class StartOrderController implements Controller {
       daemonSet: this.#daemonSets.get(key),
       job: this.#jobs.get(key),
     };
-    if (findDependencyFailure(awaited, pod, peers)) return awaited.isOptional === true;
     if (awaited.isOptional && hasJobFailed(workloads)) return true;
     return isFulfilled(awaited, workloads, (selector) =>
       peers.some((peer) => hasStarted(peer) && matchesLabels(selector, peer.metadata.labels ?? {})),
