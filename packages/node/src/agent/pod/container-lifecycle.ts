@@ -46,6 +46,8 @@ export interface ContainerLifecycleOptions {
   readonly limitPod: (limits: ResourceLimits) => Promise<void>;
   /** Aborted when the agent closes. After that, nothing new is started. */
   readonly signal: AbortSignal;
+  /** Aborted when the pod is deleted or evicted. */
+  readonly ending: AbortSignal;
 }
 
 export interface ContainerLifecycleDependencies {
@@ -83,6 +85,7 @@ export class ContainerLifecycle {
     const { runtime, event, clock } = this.#dependencies;
     const { container, attempt } = action;
     const { name } = container;
+    const { ending } = this.#options;
     let containerId: string | undefined;
     try {
       const context = this.#options.context();
@@ -98,7 +101,7 @@ export class ContainerLifecycle {
       if (isEphemeral(context.pod, container)) this.#reportIgnoredFields(context.pod);
       const needsFiles = config.mounts.some((mount) => mount.copyFromImage !== undefined);
       if (needsFiles && image && !context.handler.features.fillsVolumes) event(NOT_FILLED_WARNING);
-      const id = await runtime.createContainer(context.sandboxId, config);
+      const id = await runtime.createContainer(context.sandboxId, config, ending);
       containerId = id;
       event({ container, type: "Normal", reason: "Created", message: "Container created" });
       await runtime.startContainer(id);
@@ -106,6 +109,7 @@ export class ContainerLifecycle {
       this.#failures.delete(name);
       await this.#runPostStart(container, id);
     } catch (error) {
+      if (ending.aborted && error === ending.reason) return; // The pod no longer needs the container.
       if (!(error instanceof RuntimeError) && !(error instanceof VolumeError)) throw error;
       this.#failures.set(name, {
         reason: error instanceof RuntimeError ? error.reason : "CreateContainerConfigError",

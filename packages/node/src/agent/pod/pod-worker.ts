@@ -98,6 +98,7 @@ export class PodWorker {
   readonly #containers: ContainerLifecycle;
   readonly #volumes: PodVolumes;
   readonly #closing = new AbortController();
+  readonly #ending = new AbortController();
   /** Termination messages, keyed by container id. */
   readonly #terminationMessages = new Map<string, string>();
   readonly #replaced = new Set<string>();
@@ -148,6 +149,7 @@ export class PodWorker {
         }),
         limitPod: (limits) => this.#limitPod(limits),
         signal: this.#closing.signal,
+        ending: this.#ending.signal,
       },
       { ...dependencies, event: this.#event },
     );
@@ -229,6 +231,7 @@ export class PodWorker {
     const { clock } = this.#dependencies;
     await this.#refreshSandbox();
     this.#checkDeadline();
+    if (this.#eviction || isTerminating(this.#pod)) this.#ending.abort();
     if (this.isActive) this.#allocation.tryAllocate();
     let observation = await this.#observe();
     this.#probes.keep(this.#pod, this.#running, this.#sandbox?.ip ?? "");

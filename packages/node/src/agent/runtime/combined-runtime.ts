@@ -138,9 +138,13 @@ class ChosenRuntime implements ContainerRuntime {
     });
   }
 
-  async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
+  async createContainer(
+    sandboxId: string,
+    config: ContainerConfig,
+    signal?: AbortSignal,
+  ): Promise<string> {
     const runtime = await this.#ownerOf(sandboxId);
-    const id = await runtime.createContainer(sandboxId, config);
+    const id = await runtime.createContainer(sandboxId, config, signal);
     this.#owners.set(id, runtime);
     return id;
   }

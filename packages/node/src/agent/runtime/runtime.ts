@@ -37,7 +37,12 @@ export interface ContainerRuntime extends RuntimeHandler {
   removePodSandbox(sandboxId: string): Promise<void>;
   listPodSandboxes(): Promise<readonly PodSandbox[]>;
 
-  createContainer(sandboxId: string, config: ContainerConfig): Promise<string>;
+  /** `signal` aborts the copy into new volumes. The call then rejects with its reason. */
+  createContainer(
+    sandboxId: string,
+    config: ContainerConfig,
+    signal?: AbortSignal,
+  ): Promise<string>;
   /**
    * Starts a container. Rejects with `RuntimeError` if the program cannot be started. The container
    * has then ended with `START_ERROR`.

@@ -230,7 +230,11 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     );
   }
 
-  async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
+  async createContainer(
+    sandboxId: string,
+    config: ContainerConfig,
+    signal?: AbortSignal,
+  ): Promise<string> {
     const sandbox = this.sandboxOf(sandboxId);
     const id = newRuntimeId(this.#dependencies.random);
     const folder = join(this.containersDir, id);
@@ -239,7 +243,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       config.imageId === EMPTY_IMAGE
         ? prepareEmptyImage(this.#options.rootDir)
         : await this.images.prepare(config.imageId ?? config.image);
-    const mounts = await this.#newVolumes.prepare(config, image, podFolder);
+    const mounts = await this.#newVolumes.prepare(config, image, podFolder, signal);
     const userNamespace = await this.sandboxes.userNamespace(sandbox);
     if (sandbox.config.sharedPid) await this.#shareProcesses(podFolder, userNamespace);
     const complete = { ...config, mounts };

@@ -6,10 +6,12 @@
 import {
   closeSync,
   constants,
+  createReadStream,
   fchmodSync,
   fchownSync,
   futimesSync,
   lchownSync,
+  linkSync,
   lutimesSync,
   mkdirSync,
   openSync,
@@ -17,8 +19,10 @@ import {
   readlinkSync,
   type Stats,
   symlinkSync,
+  writeFile,
 } from "node:fs";
 import { copyFile, lstat } from "node:fs/promises";
+import { promisify } from "node:util";
 import { decodeFileName, diskPath } from "../../../../images/tar/file-name.js";
 
 export interface CopyOptions {
@@ -28,15 +32,28 @@ export interface CopyOptions {
 }
 
 const SETUID_AND_SETGID = 0o6000;
+/** Larger files are copied in parts, so that the copy can be aborted and shares the thread pool. */
+const PART_BYTES = 1024 * 1024;
+
+interface Copy extends CopyOptions {
+  /** The opened folder that gets the copy. */
+  readonly top: number;
+  /** Paths below `top` of the copied files that have several names, by device and inode. */
+  readonly linked: Map<string, readonly string[]>;
+}
 
 /** Copies the content of `source` into the opened folder. Devices, pipes and sockets are left out. */
-export async function copyTree(
+export function copyTree(source: string, folder: number, options: CopyOptions): Promise<void> {
+  return copyFolder(source, { folder, path: [] }, { ...options, top: folder, linked: new Map() });
+}
+
+async function copyFolder(
   source: string,
-  folder: number,
-  options: CopyOptions,
+  { folder, path }: { readonly folder: number; readonly path: readonly string[] },
+  copy: Copy,
 ): Promise<void> {
   for (const name of listNames(source)) {
-    options.signal.throwIfAborted();
+    copy.signal.throwIfAborted();
     const from = `${source}/${name}`;
     const to = pathIn(folder, name);
     // Asynchronous, so that an image with many folders or links does not block the agent.
@@ -44,7 +61,7 @@ export async function copyTree(
     if (stats.isDirectory()) {
       mkdirSync(to, 0o700);
       await withFolder(to, async (inner) => {
-        await copyTree(from, inner, options);
+        await copyFolder(from, { folder: inner, path: [...path, name] }, copy);
         copyAccess(stats, inner);
       });
     } else if (stats.isSymbolicLink()) {
@@ -52,14 +69,52 @@ export async function copyTree(
       lchownSync(to, stats.uid, stats.gid);
       lutimesSync(to, stats.atime, stats.mtime);
     } else if (stats.isFile()) {
-      const file = openSync(to, "wx", 0o600);
-      try {
-        await copyFile(diskPath(from), pathOf(file));
-        copyAccess(stats, file, options.dropsSetuid ? SETUID_AND_SETGID : 0);
-      } finally {
-        closeSync(file);
-      }
+      const first = stats.nlink > 1 ? await findFirstName(from, [...path, name], copy) : undefined;
+      await (first ? linkFile(copy.top, first, to) : copyOneFile(from, to, { ...copy, stats }));
     }
+  }
+}
+
+/** Returns the path of an earlier copy of the file. If there is none, remembers `path` as that. */
+async function findFirstName(
+  from: string,
+  path: readonly string[],
+  { linked }: Copy,
+): Promise<readonly string[] | undefined> {
+  // An overlay's inode numbers may be too large for a `number`.
+  const { dev, ino } = await lstat(diskPath(from), { bigint: true });
+  const first = linked.get(`${dev}:${ino}`);
+  if (!first) linked.set(`${dev}:${ino}`, path);
+  return first;
+}
+
+/** Makes a hard link to the file at `path` below the opened folder. Follows no link on the way. */
+async function linkFile(
+  folder: number,
+  [name = "", ...rest]: readonly string[],
+  to: string | Buffer,
+): Promise<void> {
+  if (rest.length === 0) linkSync(pathIn(folder, name), to);
+  else await withFolder(pathIn(folder, name), (inner) => linkFile(inner, rest, to));
+}
+
+async function copyOneFile(
+  from: string,
+  to: string | Buffer,
+  { stats, signal, dropsSetuid }: CopyOptions & { readonly stats: Stats },
+): Promise<void> {
+  const file = openSync(to, "wx", 0o600);
+  try {
+    if (stats.size <= PART_BYTES) {
+      await copyFile(diskPath(from), pathOf(file));
+    } else {
+      const parts = createReadStream(diskPath(from), { highWaterMark: PART_BYTES, signal });
+      for await (const part of parts as AsyncIterable<Buffer>)
+        await promisify(writeFile)(file, part);
+    }
+    copyAccess(stats, file, dropsSetuid ? SETUID_AND_SETGID : 0);
+  } finally {
+    closeSync(file);
   }
 }
 

@@ -1,8 +1,10 @@
 import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import {
   chmodSync,
   chownSync,
   existsSync,
+  linkSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -11,16 +13,20 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  watch,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { ContainerConfig, Mount } from "../../runtime.js";
 import { copyTree, withFolder } from "./copy-tree.js";
+import { fillVolume } from "./fill-volume.js";
 import { NewVolumes } from "./new-volumes.js";
+
+vi.mock("./fill-volume.js", { spy: true });
 
 const canRun = process.getuid?.() === 0 || process.env["CI"] === "true";
 const FILES = ["index", "link", "sub"];
@@ -40,7 +46,12 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     return `${uid}:${gid} ${(mode & 0o7777).toString(8)}`;
   };
   const newVolume = (): string => mkdtempSync(join(dir, "volume-"));
-  const prepare = (mount: Mount, more: Partial<ContainerConfig> = {}, paths = VOLUMES) => {
+  const prepare = (
+    mount: Mount,
+    more: Partial<ContainerConfig> = {},
+    paths = VOLUMES,
+    signal?: AbortSignal,
+  ) => {
     const config = { mounts: [mount], attempt: 0, ...more } as ContainerConfig;
     const rootfs = { type: "layers", diff_ids: [] };
     const own = { Volumes: Object.fromEntries(paths.map((path) => [path, {}])) };
@@ -48,7 +59,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
       layers: [join(dir, "top"), join(dir, "base")],
       config: { os: "linux", architecture: "", rootfs, config: own },
     };
-    return volumes.prepare(config, image, join(dir, "pod"));
+    return volumes.prepare(config, image, join(dir, "pod"), signal);
   };
   const fill = (hostPath: string, containerPath = "/www", more: Partial<ContainerConfig> = {}) =>
     prepare({ hostPath, containerPath, readOnly: false, copyFromImage: "once" }, more);
@@ -69,6 +80,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     for (const name of ["www", "www/index", "db"]) chownSync(join(dir, "top", name), 101, 102);
     for (const name of ["www", "www/index", "db"]) chmodSync(join(dir, "top", name), 0o750);
     chmodSync(join(dir, "top/plain"), 0o755);
+    for (let at = 0; at < 1_000; at++) write(join(dir, "base/many", String(at)));
   });
   afterAll(() => rmSync(dir, { recursive: true }));
 
@@ -132,6 +144,55 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     const volume = newVolume();
     await fill(volume, "/www", { security: { noNewPrivileges: true } });
     expect(accessOf(join(volume, "sub/program"))).toBe("0:0 755");
+  });
+
+  it("keeps hard links as links", async () => {
+    const text = "0123456789".repeat(300_000);
+    const names = ["a/b/first", "c/second", "third"];
+    write(join(dir, "base/linked/file"), text);
+    for (const name of names) {
+      mkdirSync(dirname(join(dir, "base/linked", name)), { recursive: true });
+      linkSync(join(dir, "base/linked/file"), join(dir, "base/linked", name));
+    }
+    const volume = newVolume();
+    await fill(volume, "/linked");
+    expect(names.map((name) => statSync(join(volume, name)).nlink)).toEqual([4, 4, 4]);
+    expect(readFileSync(join(volume, "third"), "utf8") === text).toBe(true);
+  });
+
+  it("fills a volume while the copy into another one is still running", async () => {
+    const [slow, quick] = [newVolume(), newVolume()];
+    const hold = new AbortController();
+    const held = once(hold.signal, "abort");
+    vi.mocked(fillVolume)
+      .mockClear()
+      .mockImplementationOnce(() => held.then(() => false));
+    const copied = fill(slow);
+    try {
+      await expect.poll(() => vi.mocked(fillVolume).mock.calls.length, { timeout: 5_000 }).toBe(1);
+      const other = fill(quick);
+      await expect.poll(() => list(quick), { timeout: 5_000 }).toEqual(FILES);
+      await other;
+      // A pod that shares the slow volume stops waiting when it is deleted.
+      const mount = { hostPath: slow, containerPath: "/www", readOnly: false };
+      const deleted = AbortSignal.timeout(100);
+      const shared = prepare({ ...mount, copyFromImage: "once" }, {}, [], deleted);
+      await expect(shared).rejects.toThrow("aborted");
+    } finally {
+      hold.abort();
+      await copied;
+    }
+  });
+
+  it("aborts the copy with its pod, and leaves the volume new", async () => {
+    const [hostPath, pod] = [newVolume(), new AbortController()];
+    const watcher = watch(hostPath, () => pod.abort(new Error("deleted")));
+    const mount = { hostPath, containerPath: "/many", readOnly: false };
+    const copied = prepare({ ...mount, copyFromImage: "once" }, {}, [], pod.signal);
+    await expect(copied.finally(() => watcher.close())).rejects.toThrow(/^deleted$/);
+    expect(list(hostPath)).toEqual([]);
+    await fill(hostPath);
+    expect(list(hostPath)).toEqual(FILES);
   });
 
   it("refuses an image with too many volumes", async () => {

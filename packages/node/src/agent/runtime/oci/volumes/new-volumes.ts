@@ -1,19 +1,19 @@
 /**
  * Gives new volumes the files of a container's image, as Docker does. Owns a folder:
  *
- *   view/         see image-view.ts
+ *   views/N/      see image-view.ts
  *   records/      see volume-records.ts
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, realpathSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, posix } from "node:path";
-import { type Clock, errorText, Mutex } from "@sagong/base";
+import { type Clock, errorText, KeyMutex } from "@sagong/base";
 import { type ContainerConfig, type Mount, RuntimeError } from "../../runtime.js";
 import type { PreparedImage } from "../images/oci-images.js";
 import { listNames, withFolder } from "./copy-tree.js";
 import { fillVolume, readVolumeState } from "./fill-volume.js";
-import { withImageView } from "./image-view.js";
+import { type FindImageFolder, withImageView } from "./image-view.js";
 import { type EmptyVolume, VolumeRecords } from "./volume-records.js";
 
 type Image = Pick<PreparedImage, "config" | "layers">;
@@ -30,7 +30,9 @@ export class NewVolumes {
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
   /** Containers that share a volume must not start before its copy is complete. */
-  readonly #mutex = new Mutex();
+  readonly #mutex = new KeyMutex();
+  /** Numbers of the folders in `views` that are in use. */
+  readonly #views = new Set<number>();
 
   constructor(
     dir: string,
@@ -45,38 +47,69 @@ export class NewVolumes {
 
   /**
    * Fills the container's new volumes. Resolves with its mounts and those for the image's own
-   * volumes, which are kept in `podFolder`. Rejects with `RuntimeError`.
+   * volumes, which are kept in `podFolder`. Rejects with `RuntimeError`, or with the reason of
+   * `podSignal`, which aborts the copy.
    */
   async prepare(
     config: ContainerConfig,
     image: Image,
     podFolder: string,
+    podSignal?: AbortSignal,
   ): Promise<readonly Mount[]> {
+    const signal = podSignal ? AbortSignal.any([this.#signal, podSignal]) : this.#signal;
     const mounts = [...config.mounts];
     try {
       const hidden = config.keepsImageVolumes ? hiddenVolumes(image, config.mounts) : [];
       if (hidden.length === 0 && !mounts.some((mount) => this.#needsFiles(mount, config)))
         return mounts;
-      await this.#mutex.run(() =>
-        withImageView(image.layers, join(this.#dir, "view"), async (findFolder) => {
-          for (const path of hidden) {
-            const source = findFolder(path);
-            // An empty folder is meant for data, which is safer in the mount around it.
-            if (source !== undefined && listNames(source).length > 0)
-              mounts.push(makePodVolume(podFolder, path));
-          }
-          for (const mount of mounts) {
+      await this.#withView(image, async (findFolder) => {
+        for (const path of hidden) {
+          const source = findFolder(path);
+          // An empty folder is meant for data, which is safer in the mount around it.
+          if (source !== undefined && listNames(source).length > 0)
+            mounts.push(makePodVolume(podFolder, path));
+        }
+        for (const mount of mounts) {
+          if (!this.#needsFiles(mount, config)) continue;
+          await this.#withLock(mount.hostPath, signal, async () => {
             if (this.#needsFiles(mount, config))
-              await this.#fill(mount, findFolder(mount.containerPath), config);
-          }
-        }),
-      );
+              await this.#fill(mount, findFolder(mount.containerPath), { config, signal });
+          });
+        }
+      });
       return mounts;
     } catch (cause) {
-      this.#signal.throwIfAborted();
+      signal.throwIfAborted();
       const message = `cannot copy the image's files into a new volume: ${errorText(cause)}`;
       throw new RuntimeError("CreateContainerError", message, { cause });
     }
+  }
+
+  async #withView(image: Image, work: (find: FindImageFolder) => Promise<void>): Promise<void> {
+    let number = 0;
+    while (this.#views.has(number)) number++;
+    this.#views.add(number);
+    try {
+      await withImageView(image.layers, join(this.#dir, "views", String(number)), work);
+    } finally {
+      this.#views.delete(number);
+    }
+  }
+
+  /** Runs `work` when no other work uses the volume. `signal` ends the wait for that. */
+  #withLock(volume: string, signal: AbortSignal, work: () => Promise<void>): Promise<void> {
+    signal.throwIfAborted();
+    const { dev, ino } = statSync(volume, { bigint: true });
+    return new Promise((resolve, reject) => {
+      const giveUp = (): void => reject(signal.reason);
+      signal.addEventListener("abort", giveUp, { once: true });
+      const begin = (): Promise<void> => {
+        signal.removeEventListener("abort", giveUp);
+        signal.throwIfAborted();
+        return work();
+      };
+      this.#mutex.run(`${dev}:${ino}`, begin).then(resolve, reject);
+    });
   }
 
   #needsFiles({ hostPath, copyFromImage }: Mount, config: ContainerConfig): boolean {
@@ -88,7 +121,11 @@ export class NewVolumes {
     return record !== "filled" && (state === "empty" || isNewFor(record, config));
   }
 
-  async #fill(mount: Mount, source: string | undefined, config: ContainerConfig): Promise<void> {
+  async #fill(
+    mount: Mount,
+    source: string | undefined,
+    { config, signal }: { readonly config: ContainerConfig; readonly signal: AbortSignal },
+  ): Promise<void> {
     const { hostPath } = mount;
     const isDurable = mount.copyFromImage === "once";
     const isEmpty = readVolumeState(hostPath, this.#nodeMark) === "empty";
@@ -97,7 +134,7 @@ export class NewVolumes {
       this.#records.write(hostPath, { emptyAtMs: this.#clock.wallMs() });
     const options = {
       nodeMark: this.#nodeMark,
-      signal: this.#signal,
+      signal,
       isDurable,
       isNew: record !== "filled" && isNewFor(record, config),
       dropsSetuid: config.security?.noNewPrivileges === true,
