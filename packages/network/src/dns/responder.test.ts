@@ -1,7 +1,9 @@
+import { setImmediate } from "node:timers/promises";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { decode, encode } from "dns-packet";
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { RCODE } from "./query.js";
 import { Responder } from "./responder.js";
 import { ClusterZone } from "./zone/cluster-zone.js";
 import { PeerNames } from "./zone/peer-names.js";
@@ -56,4 +58,27 @@ it("Responder returns SERVFAIL, not NXDOMAIN, until it has synced", async () => 
   const responder = new Responder({ ...parts, isReady: () => false });
   const answer = await responder.answer(QUERY, "udp");
   expect(answer && decode(answer).flags).toBe(256 | 2);
+});
+
+it("Responder lets a new pod wait although another asker has taken all places", async () => {
+  const clock = new VirtualClock();
+  const responder = new Responder({ ...parts, clock, isReady: () => true });
+  const codes: Record<string, number[]> = { "10.1.0.1": [], "10.1.0.2": [] };
+  const ask = async (uid: string, from: string): Promise<void> => {
+    const name = `db.${uid}.peers.cluster.local`;
+    const query = encode({ id: 1, questions: [{ type: "A", name }] });
+    const answer = await responder.answer(query, "udp", from);
+    codes[from]?.push((answer?.readUInt16BE(2) ?? 0) & 15);
+  };
+  const askMany = (length: number, from: string) =>
+    Array.from({ length }, (_, at) => ask(`uid-${at}`, from));
+  const asked = [askMany(100, "10.1.0.1"), askMany(2, "10.1.0.2"), askMany(1, "10.1.0.1")];
+  clock.advance(100);
+  await setImmediate();
+  // Two queries have lost their place, and one has got none.
+  const failed = Array.from({ length: 3 }, () => RCODE.serverFailure);
+  expect(codes).toEqual({ "10.1.0.1": failed, "10.1.0.2": [] });
+  clock.advance(2_000);
+  await Promise.all(asked.flat());
+  expect(codes["10.1.0.2"]).toEqual([RCODE.nameError, RCODE.nameError]);
 });

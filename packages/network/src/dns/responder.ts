@@ -13,6 +13,7 @@ import {
   writeReply,
 } from "./query.js";
 import { type Forwarder, withId } from "./upstream/forwarder.js";
+import { WaitingPlaces } from "./waiting-places.js";
 import { addressRecord, type ClusterZone } from "./zone/cluster-zone.js";
 import type { PeerNames } from "./zone/peer-names.js";
 import type { ZoneRecord } from "./zone/record.js";
@@ -44,7 +45,7 @@ const WAITING_MAX = 100;
 
 export class Responder {
   readonly #parts: ResponderParts;
-  #waiting = 0;
+  readonly #waiting = new WaitingPlaces(WAITING_MAX);
 
   constructor(parts: ResponderParts) {
     this.#parts = parts;
@@ -76,7 +77,9 @@ export class Responder {
     if (!this.#parts.isReady()) return { rcode: RCODE.serverFailure };
     const { peers } = this.#parts;
     const name = question.name.toLowerCase();
-    if (peers.isFromUnknownPod(name)) await this.#waitForPod(name);
+    // NXDOMAIN would be final, but resolvers try again after SERVFAIL.
+    if (peers.isFromUnknownPod(name) && !(await this.#waitForPod(name, from)))
+      return { rcode: RCODE.serverFailure };
     const addresses = peers.addressesOf(name, from);
     // Other records of a headless service, such as SRV, come from the zone.
     const isOfZone = addresses?.length !== 0 && type === "SRV" && this.#parts.zone.recordsOf(name);
@@ -85,14 +88,21 @@ export class Responder {
       : this.#resolve(query, question);
   }
 
-  async #waitForPod(name: string): Promise<void> {
-    if (this.#waiting >= WAITING_MAX) return;
+  /** Resolves with false if the query had no place to wait until the end. */
+  async #waitForPod(name: string, from: string | undefined): Promise<boolean> {
+    const place = this.#waiting.take(from ?? "");
+    if (!place) return false;
     const { clock, peers } = this.#parts;
     const untilMs = clock.monotonicMs() + NEW_POD_WAIT_MS;
-    this.#waiting++;
-    while (peers.isFromUnknownPod(name) && clock.monotonicMs() < untilMs)
-      await delay(clock, NEW_POD_POLL_MS);
-    this.#waiting--;
+    try {
+      while (peers.isFromUnknownPod(name) && clock.monotonicMs() < untilMs) {
+        if (!place.isHeld()) return false;
+        await delay(clock, NEW_POD_POLL_MS);
+      }
+      return true;
+    } finally {
+      place.release();
+    }
   }
 
   /** A negative response has no SOA record, so that clients do not cache it (RFC 2308 §5). */

@@ -1,0 +1,43 @@
+/** Shares a fixed number of places among askers, so that none can keep the others out. Pure. */
+
+export interface Place {
+  /** False after another asker has taken the place. */
+  isHeld(): boolean;
+  release(): void;
+}
+
+export class WaitingPlaces {
+  readonly #max: number;
+  /** The places of each asker, oldest first. */
+  readonly #held = new Map<string, Set<Place>>();
+  #count = 0;
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  /**
+   * If no place is free, the asker with the most places loses its oldest. Returns undefined if that
+   * would not make the shares more equal.
+   */
+  take(asker: string): Place | undefined {
+    const own = this.#held.get(asker) ?? new Set<Place>();
+    if (this.#count >= this.#max) {
+      let most = own;
+      for (const places of this.#held.values()) if (places.size > most.size) most = places;
+      if (most.size <= own.size + 1) return undefined;
+      most.values().next().value?.release();
+    }
+    const place: Place = {
+      isHeld: () => own.has(place),
+      release: () => {
+        if (!own.delete(place)) return;
+        this.#count--;
+        if (own.size === 0) this.#held.delete(asker);
+      },
+    };
+    this.#held.set(asker, own.add(place));
+    this.#count++;
+    return place;
+  }
+}
