@@ -61,7 +61,9 @@ export function buildCommand(args: readonly string[], io: Io): Promise<number> {
     run: async ({ store, clock }, [context = "."], { tag, buildArg: buildArgs, ...flags }) => {
       const builder = flags.builder ?? findBuilder(io);
       const tags = tag.length > 0 ? tag : [folderName(context)];
-      const built = await runBuilder(store, builder, { ...flags, context, tags, buildArgs }, io);
+      const say = (line: string): void => io.err(`${line}\n`);
+      const request = { ...flags, context, tags, buildArgs };
+      const built = await runBuilder(store, builder, request, { ...io, say });
       if (typeof built === "number") return built;
       const name = familiarName(built.name);
       io.out(`Built ${name}, ${shortDigest(built.target.digest)}\n`);

@@ -1,6 +1,6 @@
 /** Builds an image with another program and takes the result into the image store. */
 import { spawn } from "node:child_process";
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { installCommand } from "@sagong/base/real";
@@ -17,9 +17,14 @@ import { isInstalled, waitForExit } from "../other-programs.js";
 import type { Io } from "../terminal.js";
 import { buildArguments, type BuilderName, BUILDERS, type BuildRequest } from "./builders.js";
 import { shortNameSettings } from "./short-names.js";
-import { stepIsolation } from "./step-isolation.js";
+import { sharedNetworkNotice, stepIsolation } from "./step-isolation.js";
 
 const READ_BYTES = 1024 * 1024;
+
+interface BuilderIo extends Io {
+  /** Prints a line that is not part of the builder's output. */
+  readonly say: (line: string) => void;
+}
 
 /** Finds an installed builder. Rejects with the command that installs one. */
 export function findBuilder(io: Io): BuilderName {
@@ -42,13 +47,15 @@ export function runBuilder(
   store: ImageStore,
   builder: BuilderName,
   request: BuildRequest,
-  io: Io,
+  io: BuilderIo,
 ): Promise<NamedImage | number> {
   return withBuildFolder(io, async (folder) => {
     const [idFile, archive] = [join(folder, "id"), join(folder, "image.tar")];
     const file = request.file === "-" ? join(folder, "Dockerfile") : request.file;
     if (file !== undefined && request.file === "-") await writeFile(file, io.stdin);
-    const words = buildArguments(builder, { ...request, file }, idFile);
+    const given = { ...request, file };
+    const complete = builder === "docker" ? given : withUsableNetwork(given, io);
+    const words = buildArguments(builder, complete, idFile);
     const settings = builder === "docker" ? {} : shortNameSettings(io.env, folder);
     const built = await run(builder, words, { ...io, env: { ...io.env, ...settings } });
     if (built !== 0) return built;
@@ -57,6 +64,21 @@ export function runBuilder(
     const saved = await run(builder, BUILDERS[builder].save({ id, name }, archive), io);
     return saved === 0 ? load(store, archive, request, io) : saved;
   });
+}
+
+function withUsableNetwork(request: BuildRequest, io: BuilderIo): BuildRequest {
+  const { context, file, flags = [] } = request;
+  const paths =
+    file === undefined
+      ? [join(context, "Containerfile"), join(context, "Dockerfile")]
+      : [file, join(context, file)];
+  // Reading a pipe would leave nothing for the builder.
+  const path = paths.find((one) => existsSync(one) && statSync(one).isFile());
+  const dockerfile = path === undefined ? "" : readFileSync(path, "utf8");
+  const notice = sharedNetworkNotice({ dockerfile, flags, env: builderEnvironment(io) });
+  if (notice === undefined) return request;
+  io.say(notice);
+  return { ...request, flags: [...flags, "--network", "host"] };
 }
 
 /** Runs `work` with a temporary folder that only this user can read. */

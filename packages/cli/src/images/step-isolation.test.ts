@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { stepIsolation } from "./step-isolation.js";
+import { sharedNetworkNotice, stepIsolation } from "./step-isolation.js";
 
 describe("stepIsolation()", () => {
   it("changes the isolation only if crun cannot run", () => {
@@ -10,5 +10,22 @@ describe("stepIsolation()", () => {
 
   it("keeps the user's choice", () => {
     expect(stepIsolation({ BUILDAH_ISOLATION: "oci" }, true, "hugetlb\n")).toEqual({});
+  });
+});
+
+describe("sharedNetworkNotice()", () => {
+  const build = { dockerfile: "FROM a\nrun make\n", flags: [], env: {} };
+
+  it("names the cause only if the user cannot open the device", () => {
+    expect(sharedNetworkNotice(build, true)).toContain("cannot open /dev/net/tun");
+    expect(sharedNetworkNotice(build, false)).toBeUndefined();
+  });
+
+  it.each([
+    { flags: ["--network", "none"] },
+    { env: { BUILDAH_ISOLATION: "chroot" } },
+    { dockerfile: "FROM a\nCOPY RUN /\n" },
+  ])("leaves a build with %j alone", (more) => {
+    expect(sharedNetworkNotice({ ...build, ...more }, true)).toBeUndefined();
   });
 });

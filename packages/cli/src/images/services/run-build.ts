@@ -91,7 +91,7 @@ async function buildInFolder(
     file: dockerfile === undefined ? build.dockerfile : copy,
     flags: [...flags, ...(isLocal && !isDocker ? ["--ignorefile", patterns] : [])],
   };
-  return runBuilder(store, builder, request, { ...io, env: { ...io.env, ...variables } });
+  return runBuilder(store, builder, request, { ...io, say, env: { ...io.env, ...variables } });
 }
 
 /** Replaces Git repositories by folders, because buildah accepts only some of Docker's addresses. */
