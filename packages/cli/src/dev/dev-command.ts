@@ -1,7 +1,9 @@
 /** `sagong dev`: runs the app of a folder on this machine while its author works on it. */
 import { Command as Program } from "commander";
-import type { Io } from "../terminal.js";
+import { EXIT_USAGE, type Io } from "../terminal.js";
+import { rewriteCommandHints } from "../typed-commands.js";
 import { DEV_VERBS } from "./dev-verbs.js";
+import { MISSING_VERBS } from "./verbs/missing-verbs.js";
 import { splitVerb } from "./verbs/split-verb.js";
 import { upCommand, upProgram } from "./verbs/up.js";
 
@@ -26,7 +28,14 @@ export async function devCommand(args: readonly string[], io: Io): Promise<numbe
   const visibleCommands = () =>
     [...DEV_VERBS].map(([name, { about }]) => new Program(name).description(about));
   program.configureHelp({ ...program.configureHelp(), visibleCommands });
-  const split = splitVerb(args, { verbs: [...DEV_VERBS.keys()], options: program.options });
+  const verbs = [...DEV_VERBS.keys(), ...MISSING_VERBS.keys()];
+  const split = splitVerb(args, { verbs, options: program.options });
+  const instead = split && MISSING_VERBS.get(split.verb);
+  if (split && instead) {
+    const advice = rewriteCommandHints(instead, io.env);
+    io.err(`error: sagong dev has no command "${split.verb}": use ${advice}\n`);
+    return EXIT_USAGE;
+  }
   const verb = split && (await DEV_VERBS.get(split.verb)?.load());
   return verb ? verb(split.args, io) : upCommand(program, { args, words: "paths" }, io);
 }

@@ -1,0 +1,15 @@
+import { expect, it } from "vitest";
+import { typeCommand } from "../testing/type-command.js";
+import { devCommand } from "./dev-command.js";
+
+it.each([
+  ["stop worker", "stop", "sagong dev down"],
+  ["start worker", "start", "sagong dev up -d"],
+  ["-f a.yaml build", "build", "sagong dev up -d --build"],
+  ["config --services", "config", "sagong import ."],
+])("sagong dev %s says in one line what to use", async (line, verb, advice) => {
+  const { code, out, err } = await typeCommand(devCommand, line.split(" "));
+  expect({ code, out }).toEqual({ code: 2, out: "" });
+  expect(err).toContain(`error: sagong dev has no command "${verb}": use ${advice}`);
+  expect(err.trimEnd()).not.toContain("\n");
+});
