@@ -31,6 +31,7 @@ import {
 import { type ConnectionFlags, objectCommand, type Session } from "./session/session.js";
 import { explanationText } from "./why/explanation-text.js";
 import { overviewObjects, withoutEffects } from "./why/overview-objects.js";
+import { workloadWord } from "./why/workload-words.js";
 
 interface WhyFlags extends ChoiceFlags, SchedulerFlags {
   readonly nodes: boolean;
@@ -83,14 +84,13 @@ async function why(
 ): Promise<void> {
   const { io } = session;
   const isOverview = words.length === 0 && !flags.filename;
-  const choice = { words, flags, verb: "why", bareTypeIsAll: true };
   const {
     chosen,
     parts,
     unseen: denied,
   } = isOverview
     ? await overviewObjects(session, flags)
-    : { chosen: await chooseObjects(session, choice), parts: [], unseen: [] };
+    : { chosen: await namedObjects(session, words, flags), parts: [], unseen: [] };
   const inquiry = new Inquiry(withScheduler(session, flags));
   const answers: Answer[] = [...parts];
   /** Answers by namespace. Similar pods in different namespaces have different causes. */
@@ -125,6 +125,20 @@ async function why(
   if (format.kind === "table") io.out(restText(answers));
   else printFormatted(io, format, formatValue(chosen.length === 1 ? answers[0] : answers, format));
   for (const one of unseen) io.err(`Cannot read ${one}\n`);
+}
+
+async function namedObjects(
+  session: Session,
+  words: readonly string[],
+  flags: WhyFlags,
+): Promise<readonly ChosenObject[]> {
+  const choice = { words, flags, verb: "why", bareTypeIsAll: true };
+  try {
+    return await chooseObjects(session, choice);
+  } catch (error) {
+    const word = await workloadWord(error, words, session);
+    return chooseObjects(session, { ...choice, words: [word] });
+  }
 }
 
 /** Names the namespace of each object, as a command line would. */
