@@ -100,6 +100,7 @@ export {
   USE_REPORT_MS,
 } from "./scale-to-zero.js";
 export { portsOf } from "./service-ports.js";
+export { SERVICE_REVISION } from "./service-revision.js";
 export {
   findDependencyFailures,
   hasFinished,

@@ -7,6 +7,7 @@ it.each([
   ["[spec.containers[0].env[3].valueFrom]", "[services.db.environment]"],
   ["[spec.containers[0].resources.limits.memory]", "[services.db.mem_limit]"],
   ["[spec.containers[0].resources.requests.cpu]", "[spec.containers[0].resources.requests.cpu]"],
+  ["spec.template.spec.containers[db].args[1]: a → b", "services.db.command: a → b"],
   ["[spec.nodeName]", "[spec.nodeName]"],
 ])("withComposeFields(%j) uses the Compose attribute's name", (text, expected) => {
   expect(withComposeFields(text, { name: "db", hasEntrypoint: false })).toBe(expected);

@@ -18,7 +18,8 @@ const ATTRIBUTES: Readonly<Record<string, string>> = {
   volumeMounts: "volumes",
 };
 
-const FIELD = /spec\.containers\[0\]\.(resources\.limits\.memory|\w+)(?:\.\w+|\[\d+\])*/g;
+const FIELD =
+  /(?:spec\.containers\[0\]|spec\.template\.spec\.containers\[[-\w]+\])\.(resources\.limits\.memory|\w+)(?:\.\w+|\[\d+\])*/g;
 
 export interface ComposeService {
   readonly name: string;

@@ -16,7 +16,7 @@ import {
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { loadSchema } from "@sagong/api/load-schema";
-import { configNames, serviceState } from "@sagong/api/types";
+import { configNames, SERVICE_REVISION, serviceState } from "@sagong/api/types";
 import {
   applyManifest,
   discover,
@@ -29,7 +29,7 @@ import {
 import { CommandError } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
 import { templateOf, withTemplateAnnotations } from "./pod-template.js";
-import { type App, appOf, OWN_LABEL, REVISION, SERVICE, WORKLOADS } from "./project-apps.js";
+import { type App, appOf, OWN_LABEL, SERVICE, WORKLOADS } from "./project-apps.js";
 
 const REVISION_LENGTH = 16;
 /** Number of lists at a time. Each needs a connection, whose handshake costs more than the list. */
@@ -123,7 +123,7 @@ function asService(
   const revision = createHash("sha256").update(text).digest("hex").slice(0, REVISION_LENGTH);
   const annotations = { ...object.metadata.annotations, [SERVICE]: service };
   const named = { ...object, metadata: { ...object.metadata, annotations } };
-  return { ...target, object: withTemplateAnnotations(named, { [REVISION]: revision }) };
+  return { ...target, object: withTemplateAnnotations(named, { [SERVICE_REVISION]: revision }) };
 }
 
 async function applyService(

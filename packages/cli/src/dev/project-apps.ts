@@ -3,6 +3,7 @@ import { type KubeObject, qualifiedResource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
+import { SERVICE_REVISION } from "@sagong/api/types";
 import type { ServerResource } from "@sagong/client/objects";
 import type { Session } from "../objects/session/session.js";
 import { templateOf } from "./pod-template.js";
@@ -13,8 +14,6 @@ export const OWN_LABEL = "sagong.dev/created-by";
 export const ONE_OFF_LABEL = "sagong.dev/run-by";
 /** Annotation of a workload or a one-off pod, with the name of its service in the compose file. */
 export const SERVICE = "sagong.dev/service";
-/** Annotation of a service's pods, with a digest of their settings. */
-export const REVISION = "sagong.dev/revision";
 
 export const WORKLOADS: readonly string[] = [
   "deployments.apps",
@@ -44,7 +43,7 @@ export function appOf(resource: ServerResource, object: KubeObject): App {
   const { spec } = object as { spec?: { selector?: LabelSelector } }; // Workloads have one, pods have none.
   // The selector of a Job would change with each restart.
   const selector = service === undefined ? spec?.selector : { matchLabels: { app: name } };
-  const revision = templateOf(object)?.metadata?.annotations?.[REVISION];
+  const revision = templateOf(object)?.metadata?.annotations?.[SERVICE_REVISION];
   return {
     name,
     service: service ?? name,
@@ -57,7 +56,7 @@ export function appOf(resource: ServerResource, object: KubeObject): App {
       (selector ? matchesLabels(selector, metadata.labels ?? {}) : metadata.name === name),
     isCurrent: ({ metadata, status }) =>
       metadata.deletionTimestamp === undefined &&
-      metadata.annotations?.[REVISION] === revision &&
+      metadata.annotations?.[SERVICE_REVISION] === revision &&
       // A pod that its node has given up, for example when the cluster stopped, gets a replacement.
       !(service !== undefined && status?.phase === "Failed" && status.reason !== undefined),
   };

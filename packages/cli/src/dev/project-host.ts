@@ -122,6 +122,7 @@ export class ProjectHost {
   async handle(request: UpRequest | PortsRequest, caller: Caller): Promise<UpAnswer | PortsAnswer> {
     if (request.kind === "ports") return this.#app.publishedPorts();
     this.#callers.add(caller);
+    this.#app.forgetCauses();
     try {
       return await this.up(request, caller.signal);
     } finally {

@@ -18,6 +18,7 @@ import type { PortWishes } from "./port-wishes.js";
 import type { App } from "./project-apps.js";
 import { PublishedPorts } from "./published-ports.js";
 import { serviceVerdict, settledPods, type Verdict } from "./service-verdict.js";
+import { ShownCauses } from "./shown-causes.js";
 
 export interface RunningAppOptions {
   /** Prints a sentence for the user. */
@@ -51,6 +52,7 @@ export class RunningApp {
     string,
     { readonly trouble: string; readonly end: Promise<void> }
   >();
+  readonly #causes = new ShownCauses();
   /** The last report on each service, with the service's version. */
   readonly #reported = new Map<string, string>();
   /** Published ports by workload. */
@@ -98,6 +100,11 @@ export class RunningApp {
   forgetReports(services?: readonly string[]): void {
     for (const { name, service } of this.#apps)
       if (services?.includes(service) ?? true) this.#reported.delete(name);
+  }
+
+  /** Lets known failures be explained again, for a new reader. */
+  forgetCauses(): void {
+    this.#causes.clear();
   }
 
   /** Waits for the services, and prints a line for each. Resolves with the number of failures. */
@@ -225,7 +232,7 @@ export class RunningApp {
     const { say } = this.#options;
     const around = { apps: this.#apps, pods: this.#pods };
     const end = explainApp(this.#session, app, around).then(
-      (text) => (text === undefined ? undefined : say(text)),
+      (text) => (text !== undefined && this.#causes.add(app, text) ? say(text) : undefined),
       (error: unknown) => {
         if (!this.#session.signal.aborted)
           say(`Cannot explain ${app.service}: ${errorText(error)}`);

@@ -15,7 +15,7 @@ import {
 import { compareIntegers } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { revisionOf } from "@sagong/api/types";
+import { revisionOf, SERVICE_REVISION } from "@sagong/api/types";
 import { nameOf, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 
@@ -94,9 +94,15 @@ export function podTemplate(facts: Facts, pod: Stored<Pod>): PodTemplate | undef
 export function templateHelp(facts: Facts, pod: Stored<Pod>): readonly string[] {
   const template = podTemplate(facts, pod);
   if (!template || template.isOld) return [];
+  if (isComposeService(pod)) return ["correct the Compose file"];
   return [
     `kubectl edit ${withNamespace(template.about, template.workload)}: the pod is created from its template`,
   ];
+}
+
+/** Whether `sagong dev` runs the pod for a Compose file. A change in the cluster would not last. */
+export function isComposeService({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.[SERVICE_REVISION] !== undefined;
 }
 
 /** Ordinal of a stateful set's pod. */

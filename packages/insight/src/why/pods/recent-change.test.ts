@@ -181,3 +181,19 @@ it("dates the first crash from all its events, and ignores crashes before a reco
   const recovered = [restarted[0]!, backOff("2025-12-31T23:50:00Z", "2025-12-31T23:52:00Z")];
   expect(causes({ settings: [earlier, later] }, recovered)?.[0]?.[0]).toContain("data.name");
 });
+
+it("advises to correct a Compose file, and hides the annotations that come from it", () => {
+  const template = (revision: string, image: string) => {
+    const annotations = { "sagong.dev/revision": revision, "sagong.dev/names": revision };
+    const spec = { containers: [{ name: "main", image }] };
+    return { kind: "Deployment", spec: { template: { metadata: { annotations }, spec } } };
+  };
+  const web = [change("", { fields: changedFields(template("a", "1"), template("b", "2")) })];
+  const annotations = { "sagong.dev/revision": "b" };
+  const advice = "correct the Compose file";
+  expect(causes({ web }, [], true, annotations)?.flat()).toEqual([
+    expect.stringMatching(/\(kubectl\): spec.template.spec.containers\[\w+\].image: 1 → 2$/),
+    advice,
+  ]);
+  expect(causes({ settings: [change("url")] }, [], true, annotations)?.flat()).toContain(advice);
+});

@@ -19,6 +19,7 @@ import {
   CONFIGURATION_DIGEST,
   type FileUpdate,
   parseUpdatedFiles,
+  SERVICE_REVISION,
   UPDATED_FILES,
 } from "@sagong/api/types";
 import { isRecord } from "@sagong/base";
@@ -27,7 +28,7 @@ import type { Facts, PastChange } from "../facts.js";
 import { agoText, beforeText } from "../moment-text.js";
 import { timeOf } from "./container-events.js";
 import { referencesOf } from "./missing-references.js";
-import { podTemplate } from "./pod-template.js";
+import { isComposeService, podTemplate } from "./pod-template.js";
 
 /**
  * Maximum age of a change. After an older change the container has worked for a while, so it is
@@ -55,6 +56,8 @@ interface Suspect extends SuspectedObject {
   readonly isLast: boolean;
   /** A later change of the same fields. */
   readonly correction?: PastChange | undefined;
+  /** Whether the change came from a Compose file, which an undo would leave wrong. */
+  readonly isFromCompose?: boolean;
 }
 
 export interface Failure {
@@ -158,7 +161,9 @@ function undoOf({
   key,
   change,
   isLast,
+  isFromCompose,
 }: Suspect): Pick<Answer, "help" | "change"> {
+  if (isFromCompose) return { help: ["correct the Compose file"] };
   const to = isLast ? "" : ` --to ${change.revision - 1}`;
   const { revision, ms: atMs } = change;
   return {
@@ -204,9 +209,9 @@ function references(facts: Facts, pod: Pod, failedMs: number): readonly Suspect[
     const key = { namespace, name };
     const resource = kind === "secret" ? SECRETS : CONFIG_MAPS;
     const changes = facts.changes(resource, key);
-    return suspected({ about, resource, key }, changes, { failedMs, below: "" }).filter(
-      ({ change }) => change.ms >= failedMs - RECENT_MS,
-    );
+    return suspected({ about, resource, key }, changes, { failedMs, below: "" })
+      .filter(({ change }) => change.ms >= failedMs - RECENT_MS)
+      .map((one) => ({ ...one, isFromCompose: isComposeService(pod) }));
   });
 }
 
@@ -230,6 +235,16 @@ function isRestart({ field, after }: FieldChange): boolean {
   return isRecord(after) && Object.keys(after).every((name) => OF_RESTARTS.includes(name));
 }
 
+function isRevision({ field }: FieldChange): boolean {
+  return field.endsWith(SERVICE_REVISION);
+}
+
+/** Leaves out the annotations that `sagong dev` derives from a Compose file. */
+function visibleFields({ fields }: PastChange): readonly FieldChange[] {
+  if (!fields.some(isRevision)) return fields;
+  return fields.filter(({ field }) => !field.includes(".annotations.sagong.dev/"));
+}
+
 function suspected(
   object: SuspectedObject,
   changes: readonly PastChange[],
@@ -237,17 +252,18 @@ function suspected(
 ): readonly Suspect[] {
   const matters = (one: FieldChange): boolean => one.field.startsWith(below) && !isRestart(one);
   const at = changes.findLastIndex(
-    ({ what, fields, ms }) => what === "changed" && fields.some(matters) && ms <= failedMs,
+    (one) => one.what === "changed" && visibleFields(one).some(matters) && one.ms <= failedMs,
   );
   const change = changes[at];
   if (!change) return [];
   const later = changes.slice(at + 1);
-  const fields = change.fields.filter(matters);
+  const fields = visibleFields(change).filter(matters);
   const names = new Set(fields.map(({ field }) => field));
   return [
     {
       ...object,
       change: { ...change, fields },
+      isFromCompose: change.fields.some(isRevision),
       // Undo ignores changes of the status.
       isLast: later.every((one) => one.what === "changed" && one.fields.length === 0),
       correction: later.findLast((one) => one.fields.some(({ field }) => names.has(field))),

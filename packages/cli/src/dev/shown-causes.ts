@@ -1,0 +1,27 @@
+/**
+ * Remembers the last explanation of each compose service. An edit of the file and the following
+ * `up` both deploy the service, and its failure should be explained once. Pure.
+ */
+import { SERVICE_REVISION } from "@sagong/api/types";
+import { templateOf } from "./pod-template.js";
+import type { App } from "./project-apps.js";
+
+export class ShownCauses {
+  readonly #last = new Map<string, string>();
+
+  /** Records an explanation. Returns false if the same settings have just failed in the same way. */
+  add({ name, object }: Pick<App, "name" | "object">, text: string): boolean {
+    const revision = templateOf(object)?.metadata?.annotations?.[SERVICE_REVISION];
+    if (revision === undefined) return true;
+    // Only the first line and the quoted ones count, because the others contain times.
+    const lines = text.split("\n").filter((line, at) => at === 0 || /^ *\| /.test(line));
+    const cause = [revision, ...lines].join("\n");
+    const isNew = this.#last.get(name) !== cause;
+    this.#last.set(name, cause);
+    return isNew;
+  }
+
+  clear(): void {
+    this.#last.clear();
+  }
+}
