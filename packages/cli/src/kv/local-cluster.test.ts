@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { StatusCode } from "@sagong/rpc";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { clusterEnvironment, clusterHint, wholeStoreAccess } from "./local-cluster.js";
 
 describe("clusterEnvironment()", () => {
@@ -15,6 +15,13 @@ describe("clusterEnvironment()", () => {
 describe("wholeStoreAccess()", () => {
   it("finds the certificate in the folder of the cluster that owns the endpoints", () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-access-`);
+    // The clone may have a cluster of `npm start` in ./.sagong.
+    const startFolder = process.cwd();
+    process.chdir(dir);
+    onTestFinished(() => {
+      process.chdir(startFolder);
+      rmSync(dir, { recursive: true });
+    });
     const env = { KUBECONFIG: `${dir}/kubeconfig` };
     const [own, other] = ["127.0.0.1:2379", "127.0.0.1:9"];
     writeFileSync(`${dir}/env`, `export ETCDCTL_ENDPOINTS='http://${own},http://127.0.0.1:2479'\n`);
@@ -29,7 +36,6 @@ describe("wholeStoreAccess()", () => {
     });
     expect(wholeStoreAccess([own, other], env)).toBeUndefined();
     expect(wholeStoreAccess([own], {})).toBeUndefined();
-    rmSync(dir, { recursive: true });
   });
 });
 
