@@ -12,7 +12,10 @@ const KNOWN = new Map<string, readonly AcceptedType[]>();
 const MAX_KNOWN = 64;
 const MAX_KNOWN_CHARACTERS = 512;
 
-/** Accepted types by quality. For equal quality, wildcards come last, and the others keep the client's order. */
+/**
+ * Sorts the accepted types by quality. At equal quality, wildcards come last and the other types
+ * keep the client's order.
+ */
 export function parseAcceptHeader(accept: string): readonly AcceptedType[] {
   const known = KNOWN.get(accept);
   if (known) return known;

@@ -1,6 +1,6 @@
 /**
- * Kubernetes' error body (meta/v1 Status) and the one error type that carries it, on both sides of
- * the wire. Every message that a client may match is in this file, or is passed in by the validator
+ * Kubernetes' error body (meta/v1 Status), and the error class that carries it in both client and
+ * server. Error messages that clients may match are defined here, or passed in by the validator
  * that found the error.
  */
 import type { ListMeta, Status, StatusCause, StatusDetails } from "./gen/meta-v1.js";
@@ -27,7 +27,7 @@ export const REASON_CODES = {
   Expired: 410,
   ServiceUnavailable: 503,
   NotImplemented: 501,
-  /** For errors without a reason in Kubernetes. Their Status has no `reason`. */
+  /** For errors that Kubernetes reports without a `reason` in the Status. */
   Unknown: 500,
 } as const;
 
@@ -68,7 +68,7 @@ export class ApiError extends Error {
     };
   }
 
-  /** The error that a Failure Status describes. Unknown reasons become InternalError. */
+  /** Converts a Failure Status to an error. An unknown reason becomes InternalError. */
   static fromStatus(status: Status): ApiError {
     const reason = status.reason || "Unknown";
     const known = Object.hasOwn(REASON_CODES, reason);
@@ -99,7 +99,7 @@ export async function ifFound<T>(read: Promise<T>): Promise<T | undefined> {
 const REVOKED = "CertificateRevoked";
 
 /**
- * Answer to a machine whose certificate has not expired but was revoked. The machine shows the
+ * The error for a certificate that was revoked before it expired. The rejected machine shows the
  * message to its user.
  */
 export function certificateRevoked(): ApiError {
@@ -154,8 +154,8 @@ export function noUniqueName(resource: ResourceName, name: string): ApiError {
 }
 
 /**
- * Refusal to create in a namespace that is being deleted. Controllers recognize it by its cause and
- * stop creating.
+ * The error for creating an object in a terminating namespace. Controllers recognize the error by
+ * its `cause` and stop creating objects.
  */
 export function namespaceTerminating(
   resource: ResourceName,
@@ -174,15 +174,15 @@ export function namespaceTerminating(
 }
 
 /**
- * Whether the namespace is being deleted. Callers can ignore this error: nothing can be created
- * there any more, and nothing needs to be.
+ * Whether the error says that the namespace is being deleted. Callers can ignore this error,
+ * because such a namespace needs no new objects.
  */
 export function isNamespaceTerminating(error: unknown): boolean {
   if (!isApiError(error, "Forbidden")) return false;
   return error.details?.causes?.some(({ reason }) => reason === "NamespaceTerminating") ?? false;
 }
 
-/** `pods "x" is forbidden: …`. Omit `about` for paths that belong to no resource. */
+/** Creates the error `pods "x" is forbidden: …`. Omit `about` for non-resource paths. */
 export function forbidden(
   why: string,
   about?: { readonly resource: ResourceName; readonly name: string },
@@ -204,7 +204,7 @@ export function conflict(resource: ResourceName, name: string, why?: string): Ap
   );
 }
 
-/** The stored object has another UID or resource version than the request requires. */
+/** The stored object's UID or resource version differs from the request's precondition. */
 export function preconditionFailed(
   resource: ResourceName,
   name: string,
@@ -227,8 +227,8 @@ export function badRequest(message: string): ApiError {
 }
 
 /**
- * An error that Kubernetes gives no reason, so that its status code is 500. Most errors of a
- * strategic merge patch are of this kind.
+ * An error without a `reason`, and therefore with status code 500. Kubernetes reports most
+ * strategic merge patch errors this way.
  */
 export function plainError(message: string): ApiError {
   return new ApiError("Unknown", message);
@@ -259,8 +259,8 @@ export function notServed(): ApiError {
 }
 
 /**
- * Answer during startup for a resource that may be a custom one. Clients act on a 404, so the
- * server must not send one before it knows all custom resources.
+ * The startup error for a resource that may turn out to be a custom resource. Clients act on a 404,
+ * so the server must not send 404 until it has loaded all custom resources.
  */
 export function notKnownYet(): ApiError {
   const why = "the server is starting, and does not know all custom resources yet";
@@ -301,7 +301,7 @@ export function invalid(
   });
 }
 
-/** Errors in a request's query, reported like errors in the corresponding options object. */
+/** Reports invalid query parameters as field errors of the corresponding options object. */
 export function invalidOptions(
   kind: "CreateOptions" | "DeleteOptions" | "ListOptions" | "PatchOptions" | "UpdateOptions",
   causes: readonly StatusCause[],

@@ -10,7 +10,10 @@ import { equalTrees, type Tree } from "./codec/json-tree.js";
 /** Placeholder of a value, as in `kubectl diff`. */
 export const HIDDEN = "***";
 
-/** Annotations that repeat a manifest, such as last-applied-configuration and those of other tools. */
+/**
+ * Detects annotations that contain a copy of the manifest, such as last-applied-configuration or
+ * another tool's equivalent.
+ */
 const WITH_MANIFEST = /"(?:data|stringData)"\s*:/;
 
 /** Whether the object is a secret. Objects from lists and informers may lack their kind. */
@@ -21,7 +24,7 @@ export function isSecret(object: unknown): object is Tree {
   return "stringData" in object || ("type" in object && "data" in object);
 }
 
-/** Returns a secret with placeholders instead of its values, and any other object as it is. */
+/** Replaces a secret's values with placeholders. Returns any other object unchanged. */
 export function hideSecretValues<T>(object: T): T {
   return isSecret(object) ? (withPlaceholders(object, undefined, "") as T) : object; // Only values have changed.
 }

@@ -1,10 +1,10 @@
 /**
- * Searches in lists that clients have sent, for use in loops. A long list gets an index at its first
- * search, so that a loop stays linear. The list must not change afterwards.
+ * Searches client-supplied lists from inside loops. A long list is indexed on its first search,
+ * which keeps the loop linear. The list must not change afterwards.
  */
 import { firstPositionsOf } from "./patch/element-order.js";
 
-/** A search without an index is faster in shorter lists. */
+/** Lists shorter than this are faster to search without an index. */
 const INDEX_FROM_ITEMS = 16;
 
 type Index = ReadonlyMap<unknown, number>;

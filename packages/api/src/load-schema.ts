@@ -4,8 +4,9 @@ import { Schema, type SchemaFacts } from "./schema/schema.js";
 let loaded: Schema | undefined;
 
 /**
- * The schema in this package: Kubernetes' own API, and the APIs of other projects that are served.
- * The whole process shares one instance, because it is never modified and caches derived data.
+ * Loads the bundled schema, which covers Kubernetes' own API and the other projects' APIs that
+ * Sagong serves. The whole process shares one instance, because the schema is never modified and
+ * caches derived data.
  */
 export function loadSchema(): Schema {
   return (loaded ??= readSchema());

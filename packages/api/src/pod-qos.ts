@@ -12,8 +12,8 @@ type List = Readonly<Record<string, string>> | undefined;
 const COMPUTE = ["cpu", "memory"] as const;
 
 /**
- * Guaranteed, Burstable or BestEffort. Depends on the cpu and memory of the pod, or of all its
- * containers if the pod itself has no resources.
+ * Returns Guaranteed, Burstable or BestEffort. Uses the pod-level cpu and memory if they are set,
+ * and otherwise those of all containers.
  */
 export function qosClass({ spec }: Pod): string {
   const parts: readonly Resources[] = spec?.resources

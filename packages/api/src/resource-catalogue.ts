@@ -1,6 +1,6 @@
 /**
- * The kinds that are served now. Custom resources are added and removed while the server runs, so
- * everything derived from the catalogue (discovery, OpenAPI, object caches) listens for changes.
+ * The currently served kinds. Custom resources are added and removed at run time. Discovery,
+ * OpenAPI and the object caches therefore listen for changes to the catalogue.
  */
 import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
 import type { KindDefinition, UnstoredDefinition } from "./kinds/kind-definition.js";
@@ -53,8 +53,8 @@ export class ResourceCatalogue {
   }
 
   /**
-   * Announces that more kinds will be added. When `come` resolves, the catalogue has all kinds that
-   * the server served in its last run.
+   * Announces that more kinds will be added. When `come` resolves, the catalogue has all kinds from
+   * the server's previous run.
    */
   expect(come: Promise<void>): void {
     const whole = come.then(() => {

@@ -23,8 +23,8 @@ interface StoredMeta {
 }
 
 /**
- * An object from a client that is not validated yet. Fields that the type requires may be missing.
- * Rules take this type, so that the compiler reports missing checks.
+ * An unvalidated object from a client. Required fields may be missing. Validation rules take this
+ * type, so that the compiler reports missing checks.
  */
 export type Given<T> = T extends readonly (infer Item)[]
   ? readonly Given<Item>[]
@@ -37,8 +37,8 @@ export type Given<T> = T extends readonly (infer Item)[]
     : T;
 
 /**
- * One resource of one version. The type parameter is the type of its objects. It exists only for
- * the compiler, so that `client.get(PODS, …)` returns a Pod.
+ * One resource in one version. The type parameter is the type of the resource's objects. Only the
+ * compiler uses the parameter, so that `client.get(PODS, …)` returns a Pod.
  */
 export interface Resource<T extends KubeObject = KubeObject> {
   /** Empty for the core group. */
@@ -86,7 +86,7 @@ export function keyOf(object: KubeObject): ObjectKey {
   return { namespace: object.metadata.namespace, name: object.metadata.name ?? "" };
 }
 
-/** Whether a server with the resources `served` has this resource in this version. */
+/** Whether the list `served` contains this resource in this version. */
 export function isServed(
   served: readonly Resource[],
   { group, version, resource }: Resource,

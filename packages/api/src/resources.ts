@@ -56,9 +56,9 @@ export const PODS: Resource<Pod> = core("pods", "Pod");
 export const SERVICES: Resource<Service> = core("services", "Service");
 export const ENDPOINTS: Resource<Endpoints> = core("endpoints", "Endpoints");
 export const CONFIG_MAPS: Resource<ConfigMap> = core("configmaps", "ConfigMap");
-/** Name of the config map in each namespace with the certificate authority of the API server. */
+/** The name of the config map that holds the API server's CA certificate in each namespace. */
 export const ROOT_CA_NAME = "kube-root-ca.crt";
-/** Folder in containers with the token, certificate authority and namespace of their service account. */
+/** The folder where containers find their service account's token, CA certificate and namespace. */
 export const ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
 export const SECRETS: Resource<Secret> = core("secrets", "Secret");
 export const SERVICE_ACCOUNTS: Resource<ServiceAccount> = core("serviceaccounts", "ServiceAccount");

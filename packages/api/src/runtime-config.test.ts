@@ -19,7 +19,7 @@ describe("servedKinds()", () => {
     expect(one).toHaveLength(BUILT_IN_KINDS.length + 1);
   });
 
-  it("lets a version override a set, and a resource override its version", () => {
+  it("lets a version setting override a set, and a resource setting override its version", () => {
     const few = servedKindNames(
       "api/all=false,apps/v1=true,api/v1/pods=true,apps/v1/deployments=false",
     );

@@ -22,7 +22,7 @@ const SETS: ReadonlyMap<string, (version: string) => boolean> = new Map([
   ["api/alpha", (version) => version.includes("alpha")],
 ]);
 
-/** Everything that can be served. By default, only stable versions are. */
+/** All kinds that can be served. Only stable versions are served by default. */
 const KNOWN: readonly ServedDefinition[] = [...BUILT_IN_KINDS, ...ALPHA_AND_BETA_KINDS];
 
 /** The kinds to serve with these settings. Throws `RuntimeConfigError`. */

@@ -103,8 +103,8 @@ export function nodePortsText({ first, last }: PortRange): string {
 }
 
 /**
- * The last address for a service, as an offset from the start of the range. IPv4 reserves one more,
- * the broadcast address.
+ * The offset of the last usable service address from the start of the range. IPv4 reserves the
+ * address after it for broadcast.
  */
 export function lastHostOf(range: IpRange): bigint {
   return rangeSize(range) - (range.address.family === "IPv4" ? 2n : 1n);
@@ -116,7 +116,9 @@ export function serviceIpAt(range: IpRange, host: number): string {
   return ipText({ family, value: value + BigInt(host) });
 }
 
-/** The address of the service `kubernetes`: the first one of the primary range. */
+/**
+ * The address of the `kubernetes` service, which is the first host address of the primary range.
+ */
 export function kubernetesServiceIp({ ips: [own] }: ServiceRanges): string {
   return own ? serviceIpAt(own, 1) : "";
 }

@@ -3,7 +3,7 @@
 /** Work that yields between its steps, and returns its result. */
 export type Steps<T = void> = Generator<void, T>;
 
-/** Called between steps. Undefined if the caller may continue at once. */
+/** Called between steps. Returns undefined if the caller may continue at once. */
 export type Pause = () => Promise<void> | undefined;
 
 /** Never pauses. Clusters in virtual time use it, because their work takes no time. */
@@ -11,11 +11,14 @@ export const NO_PAUSE: Pause = () => undefined;
 
 const VALUES_PER_STEP = 2_000;
 
-/** Counts the values that a recursive walk visits. A walk through a usual object never yields. */
+/**
+ * Counts the values that a recursive walk visits. A walk through a normal-sized object never
+ * yields.
+ */
 export class StepCounter {
   #values = 0;
 
-  /** Adds the values. Returns true if they complete a step, and the walk should yield. */
+  /** Adds to the count. Returns true if a step is complete and the walk should yield. */
   add(values = 1): boolean {
     this.#values += values;
     if (this.#values < VALUES_PER_STEP) return false;

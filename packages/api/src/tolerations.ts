@@ -27,8 +27,8 @@ export function includesToleration(wider: Toleration, one: Toleration): boolean 
 }
 
 /**
- * The tolerations of both lists, without those that another one includes (pkg/util/tolerations,
- * MergeTolerations).
+ * Merges two lists of tolerations, and drops each toleration that another one covers
+ * (pkg/util/tolerations, MergeTolerations).
  */
 export function mergeTolerations(
   first: readonly Toleration[],

@@ -2,17 +2,19 @@
 export interface User {
   readonly name: string;
   readonly groups: readonly string[];
-  /** Set for service accounts with a token. Certificates do not contain it. */
+  /** Set for service accounts that use a token. Certificates contain no uid. */
   readonly uid?: string | undefined;
   readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 /**
- * The operation that a user requests, in the terms of access reviews: on objects, or on a path that
- * is not a resource.
+ * The operation that a user requests, in the format of access reviews. It targets either objects or
+ * a non-resource path.
  */
 export interface AccessAttributes {
-  /** The verb. For a path that is not a resource: the HTTP method in lower case, for example `get`. */
+  /**
+   * The verb. For a non-resource path, this is the HTTP method in lower case, for example `get`.
+   */
   readonly verb: string;
   readonly group: string;
   /** Undefined for any version. */

@@ -1,14 +1,14 @@
 /**
- * Authorization: whether a user may do something. The HTTP pipeline, the object service, access
- * reviews, admission and impersonation all use this interface, whichever authorizer answers. Pure.
+ * Authorization decides whether a user may do something. The HTTP pipeline, the object service,
+ * access reviews, admission and impersonation all call authorizers through this interface. Pure.
  */
 import { type ApiError, forbidden } from "../api-status.js";
 import type { AccessAttributes, User } from "../user.js";
 
 export interface Decision {
   /**
-   * `none`: this authorizer has no opinion, and another one may allow the request. If none does,
-   * the request is refused.
+   * The verdict `none` means no opinion: another authorizer may still allow the request. A request
+   * that no authorizer allows is refused.
    */
   readonly verdict: "allow" | "deny" | "none";
   /** Shown in access reviews and at the end of a refusal. May be empty. */
@@ -16,9 +16,11 @@ export interface Decision {
 }
 
 export interface Authorizer {
-  /** Returns a promise only if a remote server must be asked, so that everyday requests do not wait. */
+  /** Returns a promise only if a remote server must be asked. Local decisions are synchronous. */
   decide(user: User, asked: AccessAttributes): Decision | Promise<Decision>;
-  /** The rules that apply to the user in the namespace, as far as they can be expressed as rules. */
+  /**
+   * Lists the user's permissions in the namespace. Only permissions that fit into rules are listed.
+   */
   rulesOf?(user: User, namespace: string): AccessRules;
 }
 
@@ -33,7 +35,7 @@ export interface AccessRules {
     readonly verbs: readonly string[];
     readonly nonResourceURLs: readonly string[];
   }[];
-  /** True if the user may be allowed more than the rules say. */
+  /** True if the user may have permissions that the rules do not list. */
   readonly incomplete: boolean;
   readonly evaluationError?: string;
 }

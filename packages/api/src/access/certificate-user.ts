@@ -1,4 +1,7 @@
-/** The user that a verified client certificate names: its common name, with its organizations as groups. Pure. */
+/**
+ * Derives a user from a verified client certificate. The common name is the user name, and the
+ * organizations are the groups. Pure.
+ */
 import type { User } from "../user.js";
 
 export interface CertificateSubject {

@@ -1,7 +1,7 @@
 /**
- * Service accounts in kube-system that the controllers act as. Their names are the ones that
+ * The controllers' service accounts in kube-system. The names match those that
  * kube-controller-manager uses with --use-service-account-credentials. `config-restart-controller`
- * and `start-order-controller` are Sagong's own. Pure.
+ * and `start-order-controller` exist only in Sagong. Pure.
  */
 export const CONTROLLER_ACCOUNTS = [
   "attachdetach-controller",

@@ -7,7 +7,7 @@ import type { Decision } from "./authorizer.js";
 
 export interface DecisionCacheTimes {
   readonly allowedMs: number;
-  /** Time for which every other decision is kept. */
+  /** The cache lifetime of decisions that do not allow the request. */
   readonly refusedMs: number;
 }
 

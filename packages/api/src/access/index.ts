@@ -1,4 +1,4 @@
-/** Authorization questions, and the users of components. */
+/** Authorization checks, and the user identities of the cluster's components. */
 export { accountUser, controllerUser } from "./account-user.js";
 export {
   type AccessRules,

@@ -5,8 +5,8 @@ const PREFIX = "system:node:";
 const GROUP = "system:nodes";
 
 /**
- * The node's name. Undefined if the user is not a node; empty if a member of the nodes' group does
- * not name its node.
+ * Returns the node's name, or undefined if the user is not a node. Returns "" if the user is in the
+ * nodes' group but the user name contains no node name.
  */
 export function nodeNameOf({ name, groups }: User): string | undefined {
   if (!groups.includes(GROUP)) return undefined;

@@ -7,8 +7,8 @@ const ALLOWED: Decision = { verdict: "allow", reason: "" };
 const UNDECIDED: Decision = { verdict: "none", reason: "" };
 
 /**
- * Cluster admins and the server itself may do everything, whichever roles exist, so that nobody can
- * be locked out.
+ * Cluster admins and the server itself may do everything, regardless of roles. This prevents a
+ * lockout.
  */
 export function isAdmin({ groups }: User): boolean {
   return groups.includes(ADMINS);
@@ -30,8 +30,8 @@ export class UnionAuthorizer implements Authorizer {
   }
 
   /**
-   * Asks the authorizers from index `start` on. If none decides, the result contains the reasons of
-   * all of them.
+   * Asks the authorizers, starting at index `start`. If no authorizer decides, the result lists all
+   * their reasons.
    */
   #decideFrom(start: number, told: string, question: AccessRequest): Decision | Promise<Decision> {
     let reasons = told;

@@ -1,6 +1,6 @@
 /**
- * Expressions about a write, in policies and in match conditions of webhooks: their variables and
- * their cost limit (k8s.io/apiserver, plugin/cel/compile.go and apis/cel/config.go).
+ * The variables and the cost limit of admission expressions, which appear in policies and in
+ * webhook match conditions (k8s.io/apiserver, plugin/cel/compile.go and apis/cel/config.go).
  */
 import { createTypeProvider } from "./declared-types.js";
 import { type CompiledExpression, compileExpression, kubernetesEnvironment } from "./expression.js";

@@ -3,7 +3,10 @@ import { NO_TYPES, type TypeProvider } from "./language/environment.js";
 import { type CelType, parseType, structType } from "./language/types.js";
 import { CelError, ObjectValue, type Value } from "./language/values.js";
 
-/** Fields by type name. Each field has a type as in function signatures, or the name of another declared type. */
+/**
+ * Maps each type name to its fields. A field's type is written as in function signatures, or names
+ * another declared type.
+ */
 export type Declarations = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 export function createTypeProvider(declarations: Declarations): TypeProvider {

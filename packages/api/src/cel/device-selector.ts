@@ -36,8 +36,8 @@ const TYPES = createTypeProvider({
 const EMPTY = new PlainMap(new Map());
 
 /**
- * Attributes or capacities by domain. Reading an unknown domain gives an empty map instead of an
- * error; `in` tells whether the device has the domain.
+ * Attributes or capacities, keyed by domain. Reading an unknown domain returns an empty map instead
+ * of an error. The `in` operator tests whether the device has the domain.
  */
 class Domains extends MapValue {
   readonly #domains: ReadonlyMap<Value, PlainMap>;

@@ -1,6 +1,6 @@
 /**
- * CEL expressions as in Kubernetes: parsed and type-checked once, with an estimated cost limit
- * before they run and a cost budget while they run.
+ * CEL expressions as in Kubernetes. An expression is parsed and type-checked once. Its estimated
+ * cost is limited before it runs, and its actual cost is limited while it runs.
  */
 import { compile, type Program } from "./language/compile.js";
 import type { Environment } from "./language/environment.js";
@@ -23,9 +23,13 @@ export type CompiledExpression =
 export interface CompileOptions {
   /** `kubernetesEnvironment()`, extended by the caller's variables. */
   readonly environment: Environment;
-  /** Maximum estimated cost, computed from the text. Default: no estimate, only the cost at run time is limited. */
+  /**
+   * Maximum estimated cost, computed from the text. By default, only the run-time cost is limited.
+   */
   readonly maxEstimate?: number;
-  /** Size assumed by the estimate for values without a limit in their schema, in entries or characters. */
+  /**
+   * The size that the cost estimate assumes if the schema sets no limit, in entries or characters.
+   */
   readonly largestValue?: number;
   /** Maximum cost of one evaluation. */
   readonly maxCost: number;

@@ -1,4 +1,7 @@
-/** JSON as values of expressions. Nothing is copied: parts that an expression does not read stay as they are. */
+/**
+ * Wraps JSON as CEL values without copying it. Only the parts that an expression reads are
+ * converted.
+ */
 import { isRecord } from "@sagong/base";
 import { integerOf, isInteger } from "../codec/integer.js";
 import type { Tree } from "../codec/json-tree.js";

@@ -1,4 +1,4 @@
-/** Kubernetes' kinds as types of expressions, so that the type checker finds misspelled fields. */
+/** Exposes Kubernetes' kinds as CEL types, so that the type checker finds misspelled fields. */
 import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
 import { NO_TYPES, type TypeProvider } from "./language/environment.js";
 import {

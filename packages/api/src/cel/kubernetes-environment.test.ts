@@ -44,7 +44,7 @@ describe("kubernetesEnvironment()", () => {
     ["[[[1], [2]], [[3]]].flatten(1) + [[[[4]]]].flatten(9)", [[1], [2], [3], 4]],
     ["[1, 2].reverse() + lists.range(2)", [2, 1, 0, 1]],
     ["lists.range(100000000000)", "error: range 100000000000 exceeds the limit of 1000000"],
-    // Fields of values that have none
+    // Field access on values without fields
     ["dyn(optional.of(false)).v.hasValue() || dyn(1).?v.hasValue()", false],
     ["dyn('a')[?0].hasValue() || has(dyn(null).v) || has(dyn(optional.of(1)).v)", false],
     ["dyn(1).v", "error: no such key: v"],

@@ -22,7 +22,9 @@ export function isBase64(text: string): boolean {
   return padding < 0 || (padding >= bare.length - 2 && !/[^=]/.test(bare.slice(padding)));
 }
 
-/** The position at which Go's decoder fails, for a text that `isBase64()` rejects. */
+/**
+ * Returns the offset at which Go's decoder fails. The text must be one that `isBase64()` rejects.
+ */
 export function base64FaultAt(text: string): number {
   /** Number of characters read in the current group of four. */
   let count = 0;
@@ -53,10 +55,10 @@ function isLineBreak(char: string): boolean {
   return char === "\n" || char === "\r";
 }
 
-/** The last character has no unused bits set. */
+/** Matches if the last character has no unused bits set. */
 const CANONICAL_END = /(?:^|[^=]|[AQgw]==|[AEIMQUYcgkosw048]=)$/;
 
-/** The text as Go encodes it again: on one line, with unused bits cleared. */
+/** Re-encodes the text as Go does: on one line, with unused bits cleared. */
 export function canonicalBase64(text: string): string {
   const isCanonical = !/[\r\n]/.test(text) && CANONICAL_END.test(text);
   return isCanonical ? text : encodeBase64(decodeBase64(text));
@@ -75,7 +77,7 @@ export function decodeBase64(text: string): Uint8Array {
   let length = 0;
   for (let i = 0; i < bare.length; i++) {
     bits = ((bits << 6) | ALPHABET.indexOf(bare.charAt(i))) & 0xffffff;
-    // In each group of four characters, every one except the first completes a byte.
+    // In each group of four characters, the last three each complete a byte.
     const spare = (6 * (i + 1)) % 8;
     if (spare < 6) bytes[length++] = (bits >> spare) & 0xff;
   }

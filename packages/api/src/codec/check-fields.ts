@@ -1,7 +1,6 @@
 /**
- * Checks a decoded JSON tree against its type. Unknown and duplicate fields are listed: strict
- * validation refuses them, Warn reports them. Wrong types are refused with the message of Go's
- * decoder.
+ * Checks a decoded JSON tree against its type. Lists unknown and duplicate fields, which Strict
+ * validation refuses and Warn reports. Refuses wrong types with the message of Go's decoder.
  */
 import { isRecord } from "@sagong/base";
 import { MAX_QUANTITY_CHARACTERS } from "../limits.js";
@@ -143,7 +142,9 @@ class Walker {
     return result;
   }
 
-  /** Null items keep their place in a list or map with the type's zero value, as in Go. Null fields are omitted. */
+  /**
+   * A null item in a list or map becomes the type's zero value, as in Go. Null fields are omitted.
+   */
   #item(type: TypeRef, value: unknown, place: FieldContext): unknown {
     return value === null ? zeroValue(this.#schema, type) : this.#ref(type, value, place);
   }
@@ -182,7 +183,7 @@ class Walker {
     if (text !== undefined) throw refusal(`number ${text}`, wanted, place);
   }
 
-  /** Checks types that are a single value in JSON and parse it themselves. */
+  /** Checks types that have their own parser and appear as a single JSON value. */
   #checkOpaque(
     facts: TypeFacts & { readonly name: string },
     value: unknown,
@@ -231,7 +232,8 @@ function isInt32(value: unknown): boolean {
 function mismatch(value: unknown, wanted: string, place: FieldContext): Error {
   const got = Array.isArray(value) ? "array" : value === null ? "null" : typeof value;
   const kind = got === "boolean" ? "bool" : got === "bigint" ? "number" : got;
-  // Like Go, omits a number that was sent for a string field. The number may be a password.
+  // Like Go, the message does not show a number that was sent for a string field. The number may be
+  // a password.
   const isQuoted = kind === "number" && wanted !== "string" && wanted !== "[]byte";
   return refusal(isQuoted ? `number ${String(value)}` : kind, wanted, place);
 }

@@ -18,14 +18,14 @@ it("counts the values of any text without parsing it", () => {
   );
 });
 
-it("refuses many values below a long key, in a text and in a value", () => {
+it("refuses many values nested under a long key, in JSON text and in parsed JSON", () => {
   const value = { ["k".repeat(100_000)]: Array(400).fill(1) };
   const why = "it exceeds the limit of 33554432 characters in the paths of all values";
   expect(() => checkJsonBytes(encodeUtf8(JSON.stringify(value)), "it")).toThrow(why);
   expect(() => checkTree(value, "it")).toThrow(why);
 });
 
-it("limits the keys of each map, and not those of all maps together", () => {
+it("limits the number of keys per map, not the total across maps", () => {
   const map = (keys: number): object =>
     Object.fromEntries(Array.from({ length: keys }, (_, i) => [`k${i}`, 1]));
   const fitting = [map(MAX_MAP_ENTRIES), map(10)];

@@ -1,6 +1,6 @@
 /**
- * Checks JSON against the limits for its size and shape: as a text before it is parsed, or as a
- * value. All functions throw `ApiError`, whose message names `subject` and the limit.
+ * Checks JSON against the size and shape limits, either as unparsed text or as a value. All
+ * functions throw an `ApiError` whose message names `subject` and the limit.
  */
 import { isRecord } from "@sagong/base";
 import {
@@ -25,9 +25,9 @@ const PATHS = "characters in the paths of all values";
 
 /** Checks UTF-8 bytes, and returns the number of values. Malformed JSON passes: the parser reports it. */
 export function checkJsonBytes(bytes: Uint8Array, subject: string): number {
-  /** The lengths of the paths of the enclosing objects and lists, except the innermost. */
+  /** The path length of each enclosing object or list, except the innermost. */
   const outer: number[] = [];
-  /** The numbers of keys of the enclosing objects and lists, except the innermost. */
+  /** The key count of each enclosing object or list, except the innermost. */
   const outerKeys: number[] = [];
   let [values, allPaths, path, keys, textLength, last] = [1, 0, 0, 0, 0, 0];
   for (let i = 0; i < bytes.length; i++) {

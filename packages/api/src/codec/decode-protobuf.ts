@@ -1,7 +1,7 @@
 /**
- * Decodes Kubernetes' protobuf bodies: `k8s\0`, then a runtime.Unknown with the kind and the
- * object's own message. Works for every type, by the schema's field numbers, and returns the same
- * tree as the object's JSON.
+ * Decodes Kubernetes' protobuf bodies. A body is `k8s\0` followed by a runtime.Unknown, which holds
+ * the kind and the object's message. The decoder uses the schema's field numbers, so it works for
+ * every type. It returns the same tree as the object's JSON.
  */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { MessageDecodeError, Reader } from "@sagong/rpc/message";
@@ -34,9 +34,8 @@ const MAGIC = [0x6b, 0x38, 0x73, 0x00];
 const MAX_DEPTH = 100;
 
 /**
- * Decodes a body. `readAs` returns the version whose message type is used if the schema does not
- * have the body's version. Throws `ApiError` BadRequest with the kind and the offset if the bytes
- * are malformed.
+ * Decodes a body. If the schema lacks the body's version, `readAs` returns the version to decode it
+ * as. Malformed bytes throw `ApiError` BadRequest with the kind and the offset.
  */
 export function decodeProtobuf(
   schema: Schema,
@@ -47,7 +46,9 @@ export function decodeProtobuf(
   return decode(schema, bytes, { readAs, isLimited: false });
 }
 
-/** Like `decodeProtobuf()`, for the body of a request. Throws `ApiError` also past a limit. */
+/**
+ * Like `decodeProtobuf()`, for a request body. Also throws `ApiError` if the body exceeds a limit.
+ */
 export function decodeProtobufBody(schema: Schema, bytes: Uint8Array): ProtobufBody {
   return decode(schema, bytes, { readAs: (type) => type.apiVersion, isLimited: true });
 }
@@ -143,7 +144,10 @@ class Decoder {
     return tree;
   }
 
-  /** Counts messages and the items of lists and maps. Scalar fields are few, and often empty. */
+  /**
+   * Counts messages, list items and map entries. Scalar fields are not counted, because they are
+   * few and often empty.
+   */
   #count(values: number): void {
     this.#values += values;
     if (this.#isLimited && this.#values > MAX_BODY_VALUES)
@@ -169,7 +173,7 @@ class Decoder {
     const { type } = facts;
     if (typeof type === "string") {
       const value = this.#value(type, tag);
-      // Go writes empty strings and zero times in protobuf that it omits in JSON.
+      // Go writes empty strings and zero times in protobuf, but omits them in JSON.
       const isMeant = value !== "" || facts.required || facts.keepsZero;
       if (value !== undefined && isMeant) tree[name] = value;
     } else if (isListType(type)) {

@@ -20,7 +20,7 @@ function roundTripProtobuf(type: (typeof KINDS)[number], object: object): unknow
   return decodeProtobuf(schema, body).value;
 }
 
-/** Creates a value of the type with all fields set, down to the level where types repeat. */
+/** Creates a value with all fields set. The recursion stops where a type repeats. */
 function createFullValue(type: TypeRef, above: readonly string[] = []): unknown {
   if (typeof type !== "string") {
     const item = createFullValue(isListType(type) ? type[0] : type["*"], above);
@@ -89,8 +89,8 @@ describe("encodeMessage()", () => {
         .filter(([field, { proto }]) => proto === undefined && !/^(kind|apiVersion)$/.test(field))
         .map(([field]) => `${name}.${field}`),
     );
-    // These types have no protobuf form in Kubernetes either: the answer to /version, and kinds
-    // that are custom resources there.
+    // These types have no protobuf form in Kubernetes either: the /version response, and kinds that
+    // Kubernetes implements as custom resources.
     const isJsonOnly = /\.pkg\.version\.Info\.|^io\.k8s\.api\.(gateway|snapshot)\./;
     expect(missing.filter((name) => !isJsonOnly.test(name))).toEqual([]);
   });

@@ -38,8 +38,8 @@ export function encodeMessage(schema: Schema, typeName: string, value: object): 
 }
 
 /**
- * Returns the bytes that turn a message of `length` bytes into a complete body: the prefix and the
- * start of the runtime.Unknown.
+ * Returns the header that turns a message of `length` bytes into a complete body. The header is the
+ * prefix plus the start of the runtime.Unknown.
  */
 export function envelopeHead({ apiVersion, kind }: ObjectType, length: number): Uint8Array {
   const writer = new Writer();

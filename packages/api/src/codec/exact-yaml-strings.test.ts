@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { stringify } from "yaml";
 import { KUBERNETES_YAML, parseKubernetesYaml } from "./kubernetes-yaml.js";
 
-// In the YAML library's default form, kubectl refused each of these strings or read another value.
+// With the YAML library's default quoting, kubectl refused or misread each of these strings.
 it.each([
   ["x\ny\u2028kind: Other\n", String.raw`"x\ny\u2028kind: Other\n"`],
   ["a\u0085b", String.raw`"a\u0085b"`],

@@ -1,7 +1,7 @@
 /**
  * Writes strings so that Kubernetes' tools read them back unchanged. The `yaml` library writes YAML
- * 1.2. Kubernetes' reader refuses control characters and ends a line at U+0085, U+2028 and U+2029.
- * The rest of such a value would become fields of the object. Pure.
+ * 1.2. Kubernetes' reader refuses control characters, and treats U+0085, U+2028 and U+2029 as line
+ * breaks. The text after such a break would be read as further fields. Pure.
  */
 import { escapeLine, escapeText } from "@sagong/base";
 import type { ScalarTag, Tags } from "yaml";

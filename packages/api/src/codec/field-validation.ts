@@ -5,8 +5,8 @@ import { MAX_LISTED_ERRORS } from "../limits.js";
 export type FieldValidation = "Ignore" | "Strict" | "Warn";
 
 /**
- * Returns the texts for `Warning` headers. Under `Strict`, any problem throws the error that
- * `refused` creates. `text` joins the problems, by default with commas.
+ * Returns the texts for `Warning` headers. Under `Strict`, throws the error from `refused` if there
+ * is any problem. `text` joins the problems, by default with commas.
  */
 export function validateFields(
   mode: FieldValidation,

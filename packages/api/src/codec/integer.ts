@@ -1,7 +1,7 @@
 /**
- * Integers in Kubernetes' objects. An int64 can have more digits than a JavaScript number can hold.
- * An integer is a `number` while that is exact, and otherwise a `bigint`. Each value has only one
- * form, so `===` compares them correctly.
+ * An integer in a Kubernetes object. An int64 can have more digits than a JavaScript number can
+ * hold. Safe integers are a `number`, and all others are a `bigint`. Each value has only one form,
+ * so `===` compares integers correctly.
  */
 export type Integer = number | bigint;
 
@@ -41,8 +41,8 @@ export function parseInteger(text: string): Integer | undefined {
 }
 
 /**
- * The integer plus one. The generated types declare these fields as `number` although they hold an
- * `Integer`, so the type is kept.
+ * Adds one to the integer. The result keeps the argument's type, because the generated types
+ * declare `Integer` fields as `number`.
  */
 export function successor<T extends Integer>(value: T): T {
   const next = value < Number.MAX_SAFE_INTEGER ? Number(value) + 1 : integerOf(BigInt(value) + 1n);

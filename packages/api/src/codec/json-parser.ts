@@ -1,18 +1,18 @@
 /**
- * Parses JSON character by character, to find what JSON.parse does not report: duplicate keys, all
- * digits of 64-bit integers, whole numbers that are written as floats, and the error messages of
- * Go's decoder, which clients know. Slower than JSON.parse, so it is used only for texts that need
- * it.
+ * Parses JSON character by character. Unlike JSON.parse, it reports duplicate keys and whole
+ * numbers written as floats, and keeps all digits of 64-bit integers. Its error messages match Go's
+ * decoder, because clients expect those. It is slower than JSON.parse, so it is used only for texts
+ * that need it.
  */
 import { MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "../limits.js";
 import { numberOf } from "./integer.js";
 
-/** For each object with a duplicate key: all its keys and values, in the order of the text. */
+/** Maps each object that has a duplicate key to all its keys and values, in source order. */
 export type Occurrences = ReadonlyMap<object, readonly (readonly [key: string, value: unknown])[]>;
 
 /**
- * Whole numbers that are written as floats, for example `1.0` or `1e3`: their text by path, such as
- * `spec.ports[0].port`. Go's decoder refuses them for integers.
+ * Maps a path such as `spec.ports[0].port` to the text of a whole number written as a float, such
+ * as `1.0` or `1e3`. Go's decoder refuses such numbers in integer fields.
  */
 export type WholeFloats = ReadonlyMap<string, string>;
 
@@ -224,8 +224,8 @@ export function pathBelow(outer: string | undefined, step: string | number): str
 }
 
 /**
- * The error for the key `__proto__`. Objects are plain JavaScript objects here, where this key has
- * a special meaning.
+ * The error for the key `__proto__`. The parser builds plain JavaScript objects, in which this key
+ * has a special meaning.
  */
 export function protoKeyError(): JsonSyntaxError {
   return new JsonSyntaxError(`the key "__proto__" is not accepted`);

@@ -12,7 +12,10 @@ export function prettyJson(value: unknown): string {
   return `${escapeHtmlCharacters(writeJson(sortFields(value), 4))}\n`;
 }
 
-/** A copy in which the fields of every object are sorted by name, by code unit as in Go. */
+/**
+ * Returns a copy with the fields of every object sorted by name. Names are compared by code unit,
+ * as in Go.
+ */
 export function sortFields(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortFields);
   if (!isRecord(value)) return value;
@@ -35,8 +38,8 @@ const ESCAPES: readonly (readonly [character: string, escape: string])[] = [
 /** Escapes the characters with a meaning in HTML, as Go does. */
 export function escapeHtmlCharacters(json: string): string {
   let text = json;
-  // Most texts contain none of them, and a search for a single character is fast. With many
-  // matches, `replaceAll()` takes several times longer than `split()` and `join()`.
+  // Most texts contain none of these characters, and searching for a single character is fast. With
+  // many matches, `replaceAll()` takes several times longer than `split()` and `join()`.
   for (const [character, escape] of ESCAPES)
     if (text.includes(character)) text = text.split(character).join(escape);
   return text;

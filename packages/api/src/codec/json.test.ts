@@ -4,7 +4,7 @@ import { readJson, writeJson } from "./json.js";
 
 const LARGE = "9007199254740993";
 
-/** Excludes numbers that read back in another form: integers that become a bigint, and -0. */
+/** Excludes numbers that change in a round trip: -0, and integers that become a bigint. */
 const isOwnForm = (value: unknown): boolean =>
   !Object.is(value, -0) && (!Number.isInteger(value) || Number.isSafeInteger(value));
 

@@ -6,8 +6,8 @@
 import { JsonParser } from "./json-parser.js";
 
 /**
- * Matches 16 digits. V8 skips most of a text with this form, but checks each character for
- * `\d{16}`.
+ * Matches 16 digits. With the digits spelled out, V8 skips most of the text. With `\d{16}`, V8
+ * checks each character.
  */
 const MANY_DIGITS = /\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d/;
 /** Matches integers outside of strings, and some strings that look like JSON. */

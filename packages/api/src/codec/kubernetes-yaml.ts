@@ -81,8 +81,8 @@ interface MergeKey {
 type MapLike = Map<unknown, unknown> | Record<string, unknown>;
 
 /**
- * Lets merged fields replace earlier ones. In the YAML specification a map's own fields always win;
- * in go-yaml 2 only the ones after `<<` do.
+ * Lets merged fields replace earlier fields. In the YAML specification, a map's own fields always
+ * win. In go-yaml 2, they win only if they come after `<<`.
  */
 function withOverridingMerge(merge: ScalarTag): ScalarTag {
   const resolve: ScalarTag["resolve"] = (...text) => {

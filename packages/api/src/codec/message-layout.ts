@@ -13,7 +13,7 @@ export interface MessageLayout {
   readonly numbers: ReadonlyMap<string, number>;
   /** Nested messages whose fields are inlined into this object in JSON, by field number. */
   readonly dissolved: ReadonlyMap<number, MessageLayout>;
-  /** For each inlined field, by JSON name: the number of the nested message that contains it. */
+  /** Maps the JSON name of each inlined field to the field number of its nested message. */
   readonly dissolvedIn: ReadonlyMap<string, number>;
 }
 
@@ -26,7 +26,7 @@ export function layoutOf(schema: Schema, typeName: string): MessageLayout | unde
   const known = layouts.get(typeName);
   if (known) return known;
   const facts = schema.typeOf(typeName);
-  // An object without fields is a message too. Its presence has a meaning.
+  // An object without fields is a message too, because its presence is meaningful.
   const fields = facts?.fields ?? (facts?.type === "object" ? {} : undefined);
   if (!fields) return undefined;
   const placed = Object.entries(fields).flatMap(([name, field]) => {

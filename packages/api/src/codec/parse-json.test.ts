@@ -72,7 +72,7 @@ describe("parseJson()", () => {
     ]);
   });
 
-  it("notes whole numbers that are written as floats, by path", () => {
+  it("records the paths of whole numbers that are written as floats", () => {
     const text =
       '{"a":[1,{"b":1.0}],"c":{"d e":1.5e1},"f":0.5,"g":1.05,"h":"2.0","i":-0,"j":15e-1}';
     const { value, wholeFloats } = parseJson(text);

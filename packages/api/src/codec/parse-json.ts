@@ -1,8 +1,8 @@
 /**
  * Parses JSON with the checks that an API server needs. JSON.parse silently drops the first of two
- * equal keys, but strict field validation must report it (KEP-2885). It also rounds large integers,
- * and does not tell `1.0` from `1`. Most texts have none of these. A scan of the text finds the
- * others, and `JsonParser` reads those and the malformed ones.
+ * equal keys, but strict field validation must report duplicates (KEP-2885). JSON.parse also rounds
+ * large integers and reads `1.0` as `1`. A quick scan finds the few texts that are affected.
+ * `JsonParser` reads those texts, and malformed ones.
  */
 import { MAX_DEPTH_LEVELS } from "../limits.js";
 import {
@@ -63,7 +63,7 @@ const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
 const LONG_DIGITS = 16;
 
 /**
- * Counts the colons outside of strings: one per key in a valid text. Undefined if JSON.parse cannot
+ * Counts the keys by counting the colons outside of strings. Returns undefined if JSON.parse cannot
  * read the text correctly.
  */
 function countKeys(text: string): number | undefined {
@@ -90,10 +90,10 @@ function countKeys(text: string): number | undefined {
 }
 
 const [DOT, LOWER_E, UPPER_E] = [0x2e, 0x65, 0x45];
-/** The rest of a float that may be a whole number: zeros after the point, or an exponent. */
+/** Matches the end of a float that may be a whole number: zeros after the point, or an exponent. */
 const WHOLE_REST = /\.0+(?![\deE])|(?:\.\d+)?[eE]/y;
 
-/** Whether a number whose first digits end here is written as a float, but may be a whole number. */
+/** Whether the text at `end` continues a number as a float that may still be a whole number. */
 function isWholeFloat(text: string, end: number): boolean {
   const code = text.charCodeAt(end);
   if (code !== DOT && code !== LOWER_E && code !== UPPER_E) return false;

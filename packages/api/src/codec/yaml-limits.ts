@@ -1,7 +1,7 @@
 /**
- * Measures a YAML text before it is parsed. The `yaml` library is recursive, and a text full of
- * brackets exhausts more than the stack: V8 ends the process if a regular expression has no stack
- * left. Its lexer does not have this problem, so the lexer's tokens are measured.
+ * Measures a YAML text before it is parsed. The `yaml` library is recursive, so a text full of
+ * brackets can exhaust the stack. If that happens inside a regular expression, V8 ends the process.
+ * The library's lexer does not have this problem, so this module measures the lexer's tokens.
  */
 import { Lexer } from "yaml";
 import { MAX_YAML_DEPTH_LEVELS } from "../limits.js";
@@ -12,7 +12,7 @@ import { MAX_YAML_DEPTH_LEVELS } from "../limits.js";
  */
 const MARKS: ReadonlySet<string> = new Set(["\u0002", "\u0018", "\u001F", "\uFEFF"]);
 
-/** Number of characters in a long text that take as long to parse as one token. */
+/** In a long text, this many characters take as long to parse as one token. */
 const CHARACTERS_PER_TOKEN = 16;
 
 export function isYamlTooDeep(text: string): boolean {
@@ -29,8 +29,8 @@ export class YamlMeasure {
   tokens = 0;
   #brackets = 0;
   /**
-   * In block style each level takes at least one column of indentation. Undefined after the
-   * indentation of the line.
+   * The indentation of the current line. In block style, each level takes at least one column.
+   * Undefined once the indentation has ended.
    */
   #columns: number | undefined = 0;
   #last = "";

@@ -1,4 +1,7 @@
-/** The discovery documents, legacy and aggregated (v2, v2beta1), from the list of served resources. */
+/**
+ * Builds the legacy and aggregated (v2, v2beta1) discovery documents from the list of served
+ * resources.
+ */
 import type { ServedKind } from "../kinds/kind-definition.js";
 import { compareVersions } from "../meta/version-order.js";
 

@@ -1,10 +1,10 @@
 /**
- * Discovery of an aggregating server: adds the group versions that other servers answer for, in the
- * order given by the APIServices' priorities (kube-aggregator, handler_discovery.go). Pure.
+ * Adds the group versions of aggregated API servers to discovery. The APIServices' priorities
+ * determine the order (kube-aggregator, handler_discovery.go). Pure.
  */
 import { compareVersions } from "../meta/version-order.js";
 
-/** The resources that another server serves in a version, from its own discovery. */
+/** The resources of one version on another server, as listed by that server's discovery. */
 export interface RemoteVersion {
   readonly group: string;
   readonly version: string;
@@ -29,7 +29,10 @@ interface Discovery {
   readonly items: readonly DiscoveryGroup[];
 }
 
-/** An APIGroupDiscoveryList with the remote versions added. They replace versions of the same name. */
+/**
+ * Adds the remote versions to an APIGroupDiscoveryList. They replace local versions of the same
+ * name.
+ */
 export function withRemoteVersions<T>(
   discovery: T,
   remote: readonly RemoteVersion[],
@@ -54,13 +57,16 @@ export function withRemoteVersions<T>(
   return { ...discovery, items: ordered };
 }
 
-/** GET /apis, from the same discovery document. */
+/** Converts an aggregated discovery document to the response for GET /apis. */
 export function groupListOf(discovery: unknown): object {
   const { items } = discovery as Discovery; // Created by `aggregated()`.
   return { kind: "APIGroupList", apiVersion: "v1", groups: items.map(groupDocument) };
 }
 
-/** GET /apis/GROUP, from the same discovery document. Undefined if the group is not served. */
+/**
+ * Converts an aggregated discovery document to the response for GET /apis/GROUP. Returns undefined
+ * if the group is not served.
+ */
 export function groupOf(discovery: unknown, name: string): object | undefined {
   const { items } = discovery as Discovery; // Created by `aggregated()`.
   const found = items.find(({ metadata }) => metadata.name === name);

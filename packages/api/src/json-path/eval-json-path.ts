@@ -12,8 +12,8 @@ import {
 } from "./parse-json-path.js";
 
 /**
- * Number of visits that are always allowed. Most templates need fewer, so the document's values
- * need not be counted.
+ * This many visits are always allowed. Most templates need fewer, which avoids counting the
+ * document's values.
  */
 const FREE_VISITS = 10_000;
 /** Additional visits allowed per value of the document. A path with `..` needs three. */
@@ -29,7 +29,7 @@ export function evaluatePath(path: JsonPath, document: unknown): readonly unknow
   return walk(path, { current: document, budget: new VisitBudget(document) });
 }
 
-/** Strings as they are, everything else as JSON. */
+/** Returns strings unchanged, and formats all other values as JSON. */
 export function valueText(value: unknown): string {
   return typeof value === "string" ? value : compactJson(value);
 }
@@ -144,7 +144,8 @@ function operandValues(operand: Operand, scope: Scope): readonly unknown[] {
 }
 
 /**
- * Limits the work of a template by the size of its document. Each `..` or union can multiply the matches.
+ * Limits a template's work in proportion to the document's size. Each `..` or union can multiply
+ * the matches.
  */
 class VisitBudget {
   readonly #document: unknown;

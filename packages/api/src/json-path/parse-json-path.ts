@@ -288,6 +288,6 @@ class Parser {
 
 /** Maximum number of steps in a path. Enough for any object, and it limits the cost of a hostile template. */
 const MAX_STEPS = 1_000;
-/** Maximum depth of ranges in ranges, and of filters in filters. Both are read recursively. */
+/** Maximum nesting depth of ranges and of filters. Both are parsed recursively. */
 const MAX_NESTING = 100;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r" };

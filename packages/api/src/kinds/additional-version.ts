@@ -1,11 +1,11 @@
-/** Serves a kind in a second version. Objects are stored only in the form of the first one. */
+/** Serves a kind in a second version. Objects are always stored in the first version. */
 import type { KubeObject } from "../resource.js";
 import type { KindDefinition } from "./kind-definition.js";
 
 interface VersionOptions<T> {
   /** The warning that every response for this version includes. */
   readonly deprecation?: string;
-  /** Conversion between the versions. Default: both have the same form. */
+  /** Converts between the two versions. By default, both versions have the same fields. */
   readonly form?: {
     /** Converts to the kind's own form. */
     toStored(object: T): T;

@@ -1,7 +1,7 @@
 /**
- * Kinds in alpha and beta versions, served only if `--runtime-config` enables them. A kind with a
- * stable version is the same kind under another version. Most others are stored as sent, and only
- * the schema is checked.
+ * Alpha and beta kinds, which are served only if `--runtime-config` enables them. A kind that also
+ * has a stable version reuses the stable definition. Most other kinds are stored as sent, after a
+ * schema check only.
  */
 import type { KubeObject, Resource } from "../resource.js";
 import { MUTATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/mutating-admission-policy-binding.js";
@@ -88,7 +88,7 @@ const STORED: readonly StoredKind[] = [
   },
 ];
 
-/** Number of minor versions of Kubernetes that still serve a beta version after its deprecation. */
+/** A deprecated beta version is still served for this many minor releases of Kubernetes. */
 const MINORS_LEFT = 3;
 
 export const ALPHA_AND_BETA_KINDS: readonly KindDefinition[] = [

@@ -32,7 +32,7 @@ describe("a pod's row", () => {
     expect(cell(POD, "Status", pod({ phase: "Pending", conditions }))).toBe(reason);
   });
 
-  it("counts restarts of init containers only while they are not done", () => {
+  it("counts init container restarts only until initialization ends", () => {
     const ended = { exitCode: 1, finishedAt: "2026-01-01T00:00:57Z" };
     const init = {
       name: "i",
@@ -157,7 +157,7 @@ describe("an event's row", () => {
     expect(source({})).toBe("");
   });
 
-  it("uses the first timestamp as last seen if there is no later one", () => {
+  it("shows the first timestamp as the last-seen time if there is no later timestamp", () => {
     const firstTimestamp = "2026-01-01T00:00:57Z";
     const metadata = { creationTimestamp: "2026-01-01T00:00:00Z" };
     expect(cell(EVENT, "Last Seen", event({ metadata, firstTimestamp }))).toBe("3s");

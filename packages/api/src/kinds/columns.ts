@@ -30,7 +30,7 @@ export const AGE: Column<KubeObject> = column("Age", ({ metadata }, nowMs) =>
   ageOf(metadata.creationTimestamp, nowMs),
 );
 
-/** The column of kinds that define no columns of their own. */
+/** The default column for kinds that define no columns. */
 export const CREATED_AT: Column<KubeObject> = {
   name: "Created At",
   type: "date",
@@ -49,7 +49,7 @@ export function labelsText(labels: Readonly<Record<string, string>> | undefined)
 
 const MAX_SHOWN = 3;
 
-/** The first three items, and the number of the others. */
+/** Shows the first three items and a count of the rest. */
 export function firstOf(items: readonly string[], none: string): string {
   if (items.length === 0) return none;
   const shown = items.slice(0, MAX_SHOWN).join(",");
@@ -76,7 +76,9 @@ interface Template {
     | undefined;
 }
 
-/** Columns of controllers: the containers and images of their pods, and the selector. */
+/**
+ * Columns for workload controllers. They show the pods' containers and images, and the selector.
+ */
 export const TEMPLATE_COLUMNS: readonly Column<WithPodTemplate>[] = [
   wideColumn("Containers", ({ spec }) =>
     listText((spec?.template?.spec?.containers ?? []).map(({ name }) => name)),

@@ -1,7 +1,7 @@
 /**
- * Everything that the API server knows about a kind, in one value. All parts are required by the
- * type, so a kind without rules or columns says so explicitly. A custom resource is such a value
- * too, created at run time (`../resource-catalogue.ts`).
+ * Everything that the API server knows about a kind, in one value. The type requires all parts, so
+ * a kind must say explicitly that it has no rules or columns. A custom resource gets such a value
+ * too, at run time (`../resource-catalogue.ts`).
  *
  * Rules for a type that several kinds use (a probe, a pod's spec, a quantity) are in `../types` and
  * apply wherever the type is used. Work that needs the store (service addresses) is declared here
@@ -47,15 +47,18 @@ export interface ServedKind<T extends KubeObject = KubeObject> extends Resource<
   readonly custom?: CustomForm;
 }
 
-/** The parts of a custom resource's kind that come from its CustomResourceDefinition instead of a Go type. */
+/**
+ * The parts of a custom kind that come from its CustomResourceDefinition. Built-in kinds get these
+ * parts from a Go type.
+ */
 export interface CustomForm {
   /** The kind of its lists. Usually the kind's name followed by `List`. */
   readonly listKind: string;
   /** Checks an object from a client against the definition. Throws `FieldTypeError`. */
   read(sent: CheckedTree): FieldCheck;
   /**
-   * OpenAPI definitions of the kind and its list, by name. The only other types that they refer to
-   * are those of metadata.
+   * Returns the OpenAPI definitions of the kind and its list, by name. Their only external
+   * references are to metadata types.
    */
   documents(dialect: "v2" | "v3"): Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
@@ -66,9 +69,9 @@ export interface KindDefinition<
 > extends ServedKind<T> {
   readonly subresources: readonly Subresource<T>[];
   /**
-   * Set if no component of Sagong acts on objects of this kind yet. Clients that create one get a
-   * warning. A text replaces the end of the warning: `… are stored, but WORDS`. With `isAttendedBy`,
-   * the warning is omitted if all nodes support the kind.
+   * Set if no Sagong component acts on this kind yet. Clients that create such an object get a
+   * warning. A custom text replaces WORDS in the warning `… are stored, but WORDS`. With
+   * `isAttendedBy`, the warning is omitted if all nodes support the kind.
    */
   readonly unattended?:
     | true
@@ -116,7 +119,10 @@ export interface TokenError {
   readonly error: string;
 }
 
-/** A kind whose creation writes a subresource of another object with the same name. */
+/**
+ * A kind that is not stored. Creating one writes a subresource of another object with the same
+ * name.
+ */
 export interface ActionDefinition<T extends KubeObject = KubeObject> extends ServedKind<T> {
   readonly actsOn: { readonly resource: Resource; readonly subresource: string };
 }
@@ -134,8 +140,8 @@ export function listKindOf({ kind, custom }: Pick<ServedKind, "custom" | "kind">
 
 export interface KindStorage<T extends KubeObject, S extends KubeObject> {
   /**
-   * Folder below the store's root. Kubernetes' own kinds have a folder with a single name (`pods`),
-   * custom resources have `group/plural`. No folder contains the objects of another kind.
+   * The folder below the store's root. Built-in kinds use a single name (`pods`), and custom
+   * resources use `group/plural`. No folder contains the objects of another kind.
    */
   readonly folder: string;
   /** The type used to complete and check stored objects. Default: the kind's type. */
@@ -157,8 +163,8 @@ export interface KindStorage<T extends KubeObject, S extends KubeObject> {
 }
 
 /**
- * For kinds whose stored objects each name their own version. Every served version has its own copy
- * of all objects (`storage/watch-cache.ts`), so that reads need no conversion.
+ * Version handling for kinds whose objects can be stored in different versions. Each served version
+ * caches its own copy of all objects (`storage/watch-cache.ts`), so reads need no conversion.
  */
 export interface StoredVersions {
   /** The version in which objects are stored from now on. */
@@ -172,7 +178,7 @@ export interface StoredVersions {
    * removes nor adds fields. Rejects with `ApiError`.
    */
   convert(objects: readonly KubeObject[], apiVersion: string): Promise<readonly KubeObject[]>;
-  /** The kind in each version of its definition, served or not. */
+  /** Returns one kind per version in the definition, including versions that are not served. */
   kinds(): readonly KindDefinition[];
 }
 
@@ -190,8 +196,8 @@ export interface Strategy<S extends KubeObject> {
   /** Whether DELETE returns the deleted object instead of a Status. */
   readonly returnsDeleted: boolean;
   /**
-   * If set, dependents are kept by default when their owner is deleted, and clients get the
-   * warning. Default: dependents are deleted too.
+   * If set, deleting an owner keeps its dependents by default, and the client gets `warning`. If
+   * not set, dependents are deleted too.
    */
   readonly orphans?: { readonly warning?: string };
   /** The part of the object whose changes increase metadata.generation. Undefined if the kind has no generation. */
@@ -200,27 +206,30 @@ export interface Strategy<S extends KubeObject> {
   prepareCreate(object: S): S;
   /** Restores fields that an update cannot change, such as the status and allocated values. */
   prepareUpdate(now: S, before: S): S;
-  /** Restores fields that a write of the status cannot change, apart from the spec. */
+  /** Restores the fields outside of the spec that a status write cannot change. */
   prepareStatus(now: S, before: S): S;
   /** Changes an object when it is marked for deletion. */
   prepareDelete(object: S): S;
   /**
-   * Seconds between the deletion mark and the removal. 0 if nothing runs that would have to be
-   * stopped. Undefined if objects of this kind never run anything.
+   * Returns the seconds between the deletion mark and the removal. Returns 0 if nothing has to be
+   * stopped, and undefined if objects of this kind never run anything.
    */
   graceSeconds(object: S, asked: number | undefined): number | undefined;
-  /** Whether a deleted object must be kept for reasons outside of its metadata. */
+  /** Whether something other than its metadata keeps a deleted object from being removed. */
   isHeld(object: S): boolean;
 }
 
 export interface Rules<S extends KubeObject> {
   /**
-   * Awaited before the rules check an object. Loads code that few processes need and does the slow
-   * checks. Awaits `nextTurn` now and then, so that other work can run.
+   * Awaited before validation. Loads rarely needed code and runs the slow checks. Awaits `nextTurn`
+   * regularly, so that other work can run.
    */
   load?(object: S, nextTurn: () => Promise<unknown>): Promise<void>;
   readonly nameForm: NameForm;
-  /** Whether metadata.finalizers may contain any text, as in kinds that are defined outside of Kubernetes. */
+  /**
+   * Whether metadata.finalizers may contain any text. This applies to kinds that are defined
+   * outside of Kubernetes.
+   */
   readonly anyFinalizer: boolean;
   /** Rules for every write, of new and of existing objects. */
   always(object: S, errors: FieldErrors): void;
@@ -243,7 +252,7 @@ export interface Column<T extends KubeObject> {
   cell(object: T, nowMs: number): string | Integer | boolean | null;
 }
 
-/** A part of an object, or an action on it, with its own URL. */
+/** A subresource is a part of an object, or an action on an object. It has its own URL. */
 export interface Subresource<T extends KubeObject = KubeObject> {
   readonly name: string;
   /** The kind of object that clients send. */
@@ -253,7 +262,10 @@ export interface Subresource<T extends KubeObject = KubeObject> {
   readonly verbs: readonly Verb[];
   /** Set if clients send a whole custom resource. */
   readonly custom?: CustomForm;
-  /** Columns of the part's own kind. Without them, the part has no Table. */
+  /**
+   * Columns for the subresource's own kind. Without columns, the subresource cannot be shown as a
+   * Table.
+   */
   readonly columns?: readonly Column<KubeObject>[];
   readonly access:
     | PartAccess<T>
@@ -267,14 +279,14 @@ export interface PartAccess<T extends KubeObject> {
   /** Throws `ApiError` if `given` is invalid for every object of the kind. */
   check?(given: KubeObject): void;
   /**
-   * Returns the object with the part written into it. The result's metadata has the expected
-   * resource version if `given` has one.
+   * Writes the part into the object and returns the result. If `given` has a resource version, the
+   * result carries it as the expected version.
    */
   write(before: T, given: KubeObject, context: PartContext): T;
   /**
-   * The rules that validate the result. `update`: the rules for an update of the whole object.
-   * `status`: the kind's status rules. `none`: `write` has already checked everything. An object
-   * value provides custom rules that replace the kind's.
+   * Selects how the result is validated. "update" uses the rules for updating the whole object.
+   * "status" uses the kind's status rules. "none" means that `write` has already checked
+   * everything. An object supplies custom rules that replace the kind's rules.
    */
   readonly rules:
     | "update"

@@ -41,7 +41,7 @@ export interface ObjectSource {
   readonly errors: readonly string[];
   /** True for protobuf. Its fields are identified by number and need no type check. */
   readonly isTyped?: boolean;
-  /** The object before the patch, if the tree is the result of one. */
+  /** If the tree results from a patch, this is the object before the patch. */
   readonly patched?: KubeObject;
 }
 
@@ -80,8 +80,8 @@ export interface InspectedObject {
 }
 
 /**
- * Checks the fields and returns the object. Throws `FieldTypeError` if a field cannot hold its
- * value, and `ApiError` for another kind.
+ * Checks the fields and returns the object. Throws `FieldTypeError` if a value does not fit its
+ * field, and `ApiError` if the object has the wrong kind.
  */
 export function inspectObject(
   source: ObjectSource,
@@ -114,7 +114,8 @@ function checkSourceFields(
     apiVersion: tree["apiVersion"] || apiVersionOf(expected),
   };
   const typeName = schema.typeNameOf(expected);
-  // An object of another kind gets an error about the kind later, not about unknown fields.
+  // An object of the wrong kind is refused later for its kind, so its unknown fields are not
+  // reported.
   if (typeName === undefined || !isOfType(named, schema, typeName))
     return { value: named, strictErrors: [] };
   const sent = {
@@ -126,7 +127,10 @@ function checkSourceFields(
   return expected.custom?.read(sent) ?? checkFields(schema, typeName, sent);
 }
 
-/** Carries the duplicate keys of the root object over to the copy that was made to set its kind. */
+/**
+ * Setting the kind copies the root object. This function transfers the root's duplicate keys to the
+ * copy.
+ */
 function copyOccurrences(
   occurrences: Occurrences,
   { from, to }: { readonly from: object; readonly to: Tree },

@@ -31,8 +31,8 @@ export function clientOwnedStrategy<S extends KubeObject>(): Strategy<S> {
 }
 
 /**
- * For objects with spec and status: a write to one does not change the other. `fresh` is the status
- * of a new object.
+ * The strategy for objects whose spec and status are written separately. `fresh` is the status of a
+ * new object.
  */
 export function specAndStatus<S extends WithSpecAndStatus>(fresh: S["status"] = {}): Strategy<S> {
   return {
@@ -43,8 +43,8 @@ export function specAndStatus<S extends WithSpecAndStatus>(fresh: S["status"] = 
 }
 
 /**
- * Restores labels, annotations, finalizers and owner references. For kinds where a write of the
- * status cannot change them.
+ * Restores labels, annotations, finalizers and owner references. Used by kinds whose status writes
+ * must not change these fields.
  */
 export function withMetadataOf<S extends KubeObject>(now: S, { metadata }: KubeObject): S {
   const { labels, annotations, finalizers, ownerReferences } = metadata;
@@ -53,8 +53,8 @@ export function withMetadataOf<S extends KubeObject>(now: S, { metadata }: KubeO
 }
 
 /**
- * Strategy for objects whose spec a controller implements. The generation lets the controller
- * report which spec it has processed.
+ * The strategy for objects that a controller reconciles. The generation lets the controller report
+ * which spec it has processed.
  */
 export function workloadStrategy<S extends WithSpecAndStatus>(
   fresh: S["status"] = {},
@@ -78,8 +78,8 @@ export function templateWarnings(
 }
 
 /**
- * Warnings for controllers that create pods: about the name when the object is created, and about
- * each new template.
+ * Warnings for controllers that create pods. The name is checked on creation, and the template is
+ * checked whenever it is new.
  */
 export function workloadWarnings(
   now: WithPodTemplate,
@@ -88,7 +88,7 @@ export function workloadWarnings(
   return [...(before ? [] : podNameWarnings(now)), ...templateWarnings(now, before)];
 }
 
-/** Warns about a controller's name that is not a valid host name, because its pods are named after it. */
+/** Warns if a controller's name is not a valid host name, because its pods are named after it. */
 export function podNameWarnings({ metadata: { name = "" } }: KubeObject): string[] {
   const error = dnsLabelError(name);
   if (error === undefined) return [];
@@ -111,7 +111,7 @@ export function historyWarnings({
 
 export const NO_WARNINGS = (): readonly string[] => [];
 
-/** No rules except those for the metadata of every object. */
+/** Rules that check only the metadata that every object has. */
 export const METADATA_ONLY: Rules<KubeObject> = {
   nameForm: "subdomain",
   anyFinalizer: false,

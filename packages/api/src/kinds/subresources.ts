@@ -9,8 +9,8 @@ import type { Column, PartAccess, Subresource } from "./kind-definition.js";
 import type { WithSpecAndStatus } from "./strategies.js";
 
 /**
- * The status subresource. Also writes labels and annotations, because controllers mark objects when
- * they report.
+ * The status subresource. It also writes labels and annotations, because controllers set them
+ * together with the status.
  */
 export function statusSubresource<S extends WithSpecAndStatus>({
   group,
@@ -58,7 +58,10 @@ interface WithSelector extends Scalable {
     | undefined;
 }
 
-/** The number of replicas. Lets clients scale an object without knowing its kind. */
+/**
+ * The scale subresource. It lets clients set the number of replicas without knowing the object's
+ * kind.
+ */
 export function scaleSubresource<S extends WithSelector>(): Subresource<S> {
   return scaleOfPods(({ spec }) => (spec?.selector ? selectorText(spec.selector) : ""));
 }

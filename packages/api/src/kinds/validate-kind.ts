@@ -1,7 +1,7 @@
 /**
- * Validates an object against the rules of its kind and its types. Objects of older releases may
- * break newer rules. An update that does not change such a part is accepted, so that the object can
- * still be labelled, repaired and deleted.
+ * Validates an object against the rules of its kind and its types. Objects from older releases may
+ * break newer rules. An update is accepted if it leaves the invalid part unchanged, so such objects
+ * can still be labelled, repaired and deleted.
  */
 import type { StatusCause } from "../gen/meta-v1.js";
 import type { KindDefinition, Rules } from "../kinds/kind-definition.js";

@@ -35,9 +35,9 @@ interface FieldContext {
 }
 
 /**
- * The owned fields below a value. Undefined if the value is owned as a whole. The applier does not
- * own a struct, map or list itself, because other managers may add to it. The applier does own its
- * list items and map entries, because it wants them to exist.
+ * Returns the owned fields below a value, or undefined if the value is owned as a whole. The
+ * applier does not own a struct, map or list itself, because other managers may add to it. The
+ * applier does own the list items and map entries that it sets.
  */
 function* fieldsBelow(
   given: FieldShape,

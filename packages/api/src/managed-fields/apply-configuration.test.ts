@@ -44,7 +44,7 @@ function apply(state: State, manager: string, config: KubeObject): Promise<Apply
   });
 }
 
-/** The value of a field follows from its name, so two appliers never set different values. */
+/** Each field's value is derived from its name, so two appliers never set different values. */
 const part = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.option(arbitrary, { nil: undefined });
 const names = fc.uniqueArray(fc.constantFrom("a", "b", "c"), { minLength: 1, maxLength: 3 });
@@ -111,7 +111,7 @@ describe("applyConfiguration()", () => {
     );
   });
 
-  it("removes a field that its applier omits only if no other manager owns it", async () => {
+  it("removes an omitted field only if no other manager owns it", async () => {
     await fc.assert(
       fc.asyncProperty(config, config, config, async (before, after, other) => {
         const state = await apply(await apply(NOTHING, "one", before), "two", other);
@@ -123,7 +123,7 @@ describe("applyConfiguration()", () => {
     );
   });
 
-  it("reports conflicts only for fields that others have set to a different value", async () => {
+  it("reports conflicts only for fields that another manager set differently", async () => {
     const first = await apply(NOTHING, "one", { metadata: { labels: { a: "1", b: "1" } } });
     const { conflicts } = await apply(first, "two", { metadata: { labels: { a: "2", b: "1" } } });
     expect(conflicts).toMatchObject([

@@ -1,6 +1,6 @@
 /**
- * Server-side apply: merges a configuration into an object. Fields that the applier applied before
- * and now omits are removed. Fields that others have set to another value are conflicts
+ * Server-side apply merges a configuration into an object. Fields that the applier set earlier and
+ * now omits are removed. A field that another manager has set to a different value is a conflict
  * (https://kubernetes.io/docs/reference/using-api/server-side-apply).
  */
 import type { KubeObject } from "../resource.js";
@@ -20,7 +20,10 @@ export interface ApplyInput {
   /** The version of the configuration. */
   readonly version: ObjectApiVersion;
   readonly findVersion: FindVersion;
-  /** The stored object. Neither it nor the configuration has `managedFields`. A new object has empty metadata. */
+  /**
+   * The stored object. This object and the configuration have no `managedFields`. A new object has
+   * empty metadata.
+   */
   readonly live: KubeObject;
   readonly config: KubeObject;
   /** The configuration as sent. Unlike the decoded one, it may contain nulls. */
@@ -37,15 +40,15 @@ export interface ApplyResult {
   readonly object: KubeObject;
   readonly entries: readonly ManagedEntry[];
   /**
-   * Fields that others have set to other values. With conflicts, the object may only be written if
-   * the client forces it.
+   * Fields that other managers have set to different values. If there are any, the write is allowed
+   * only if the client forces it.
    */
   readonly conflicts: readonly FieldConflict[];
 }
 
 /**
- * Merges the configuration. Rejects if the object cannot be converted to a version in which another
- * manager has written.
+ * Merges the configuration. Rejects if the object cannot be converted to another manager's API
+ * version.
  */
 export async function applyConfiguration(application: ApplyInput): Promise<ApplyResult> {
   const { version, findVersion, live, config, applier, nowText, pause = NO_PAUSE } = application;
@@ -79,7 +82,10 @@ export async function applyConfiguration(application: ApplyInput): Promise<Apply
   return { object, conflicts, entries: isEmptySet(fields) ? kept : [...kept, own] };
 }
 
-/** The entries of the object. If it has none, all its fields belong to one manager, `before-first-apply`. */
+/**
+ * Returns the object's managed fields entries. If there are none, the manager `before-first-apply`
+ * owns all fields.
+ */
 async function knownEntries(application: ApplyInput): Promise<readonly ManagedEntry[]> {
   const { version, findVersion, live, entries, nowText, pause = NO_PAUSE } = application;
   if (entries.length > 0) return entries;

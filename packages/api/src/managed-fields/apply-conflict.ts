@@ -1,6 +1,6 @@
 /**
- * Conflicts of server-side apply: fields that an apply would change although another manager owns
- * them, and the error for them in Kubernetes' words.
+ * Finds server-side apply conflicts and reports them with Kubernetes' message. A conflict is a
+ * change to a field that another manager owns.
  */
 import { addToGroup, compareText } from "@sagong/base";
 import { ApiError } from "../api-status.js";

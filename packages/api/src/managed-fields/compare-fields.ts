@@ -1,6 +1,6 @@
 /**
- * Finds the fields that differ between two versions of an object. Parts that both share are
- * skipped, so the cost depends on the size of the change.
+ * Finds the fields that differ between two versions of an object. Shared parts are skipped, so the
+ * cost depends on the size of the change.
  */
 import { compareText, isRecord } from "@sagong/base";
 import { equalTrees, fieldOf, isScalar, type Tree } from "../codec/json-tree.js";
@@ -143,7 +143,7 @@ class Comparison {
     for (const step of new Set([...old.keys(), ...now.keys()])) {
       const was = old.get(step) ?? EMPTY_LIST;
       const is = now.get(step) ?? EMPTY_LIST;
-      // Items with the same step cannot be distinguished and count as one field.
+      // Items with the same path step cannot be told apart, so they count as one field.
       if (was.length > 1 || is.length > 1) found.add(step, compareWhole(was, is));
       else found.add(step, yield* this.compare(shape, was[0], is[0]));
       if (this.#counter.add()) yield;

@@ -3,9 +3,9 @@
  *
  *   { "f:spec": { "f:replicas": {}, "f:selector": { ".": {}, "f:app": {} } } }
  *
- * A field without fields below it is in the set. A field with others below it is in the set only if
- * it also has a ".". `path-element.ts` defines the format of the steps. Each step has only one form,
- * so equal fields have equal texts.
+ * A field with no children is in the set. A field with children is in the set only if it also has a
+ * "." entry. `path-element.ts` defines the format of the steps. Each step has only one form, so
+ * equal fields have equal texts.
  *
  * Sets are immutable and share their parts. An operation that changes nothing returns the set that
  * it was given.
@@ -19,10 +19,10 @@ export interface FieldSet {
 /** A set under construction. */
 export type MutableFieldSet = Record<string, FieldSet>;
 
-/** A field in the set without fields below it. As a whole set: the empty set. */
+/** Marks a member field that has no members below it. At the root, it is the empty set. */
 export const LEAF: FieldSet = Object.freeze({});
 
-/** The step which says that the field itself is in the set, in addition to the fields below it. */
+/** The step that marks the field itself as a member, in addition to the fields below it. */
 export const ITSELF = ".";
 
 export function isEmptySet(set: FieldSet): boolean {
@@ -35,8 +35,8 @@ export function isEmptySet(set: FieldSet): boolean {
 }
 
 /**
- * Cache of the sets that are known to be large. V8 collects all keys of a large object before it
- * returns the first, and one set may be compared with the set of each manager.
+ * Remembers which sets are large. V8 collects all keys of a large object before it returns the
+ * first key, and one set may be compared with every manager's set.
  */
 const LARGE_SETS = new WeakSet<FieldSet>();
 const LARGE_STEPS = 100;
@@ -60,7 +60,10 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   return merged ? inOrder(merged) : a;
 }
 
-/** The union of many sets. Halves are joined, because each `union()` copies its larger set. */
+/**
+ * The union of many sets. The list is split in halves, because each `union()` copies its larger
+ * set.
+ */
 export function unionOfAll(sets: readonly FieldSet[]): FieldSet {
   if (sets.length <= 1) return sets[0] ?? LEAF;
   const half = sets.length >> 1;
@@ -111,7 +114,10 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   return commonFields(a, b, false) ?? {};
 }
 
-/** Undefined if the sets have no common fields. With `isMember`, the result starts with ".". */
+/**
+ * Returns the common fields, or undefined if there are none. With `isMember`, the result's first
+ * key is ".".
+ */
 function commonFields(a: FieldSet, b: FieldSet, isMember: boolean): FieldSet | undefined {
   if (a === LEAF || b === LEAF) return undefined;
   let both: MutableFieldSet | undefined;
@@ -126,7 +132,7 @@ function commonFields(a: FieldSet, b: FieldSet, isMember: boolean): FieldSet | u
   return both;
 }
 
-/** A new set with these steps of the set, in their order. */
+/** Returns a new set that contains only the given steps, in the given order. */
 function withSteps(set: FieldSet, steps: readonly string[]): MutableFieldSet {
   const some: MutableFieldSet = {};
   for (const step of steps) some[step] = set[step] ?? LEAF;

@@ -1,7 +1,7 @@
 /**
- * Describes which parts of a type can have different owners: the fields of a struct, the entries of
- * a map, the items of a list with keys, and the values of a set. Everything else is owned as a
- * whole. Created on demand from the markers in the schema, only as deep as the objects go.
+ * A shape describes which parts of a type can have different owners: struct fields, map entries,
+ * items of keyed lists, and set values. Everything else is owned as a whole. Shapes are built on
+ * demand from the schema's markers, only as deep as the objects go.
  */
 import { compareText, isRecord } from "@sagong/base";
 import {
@@ -20,7 +20,7 @@ export type FieldShape =
   | { readonly type: "map"; readonly items: FieldShape }
   | { readonly type: "set" }
   | { readonly type: "keyed"; readonly keys: readonly string[]; readonly items: FieldShape }
-  /** A value without a schema. The entries of a map have their own owners, a list is owned as a whole. */
+  /** A value without a schema. Each map entry has its own owner, but a list is owned as a whole. */
   | { readonly type: "any" };
 
 export interface StructShape {
@@ -29,8 +29,8 @@ export interface StructShape {
   readonly fields: readonly StructField[];
   readonly byName: ReadonlyMap<string, StructField>;
   /**
-   * The shape of a field that `fields` does not have, or undefined if it has no owner. Custom
-   * resources can have such fields (`x-kubernetes-preserve-unknown-fields`).
+   * Returns the shape of a field that is not in `fields`, or undefined if that field has no owner.
+   * Custom resources can have such fields (`x-kubernetes-preserve-unknown-fields`).
    */
   readonly unlisted?: ((name: string) => FieldShape | undefined) | undefined;
 }
@@ -40,11 +40,14 @@ export interface StructField {
   readonly step: string;
   readonly shape: FieldShape;
   /**
-   * True if Go includes this struct in every object, empty if the client omits it. Its presence
-   * therefore has no owner.
+   * True if Go includes this struct in every object, even if the client omits it. No manager owns
+   * the presence of such a struct.
    */
   readonly isAlwaysThere: boolean;
-  /** True if the schema does not have the field. Its presence has an owner, like that of a map's entry. */
+  /**
+   * True if the schema does not list the field. A manager owns the field's presence, as with a map
+   * entry.
+   */
   readonly isUnlisted?: boolean;
 }
 
@@ -53,8 +56,8 @@ const ANY: FieldShape = { type: "any" };
 const ANY_MAP: FieldShape = { type: "map", items: ANY };
 
 /**
- * The shape of a value. For types without a schema, and for fields that a type does not list, it
- * depends on the value. To compare two versions, pass the other one, too.
+ * Returns a value's shape. For schemaless types and unlisted fields, the shape depends on the
+ * value. To compare two versions, pass both values.
  */
 export function shapeOfValue(shape: FieldShape, value: unknown, other?: unknown): FieldShape {
   if (shape.type === "struct" && shape.unlisted) return withUnlisted(shape, [value, other]);
@@ -98,7 +101,10 @@ export class FieldShapes {
     this.#schema = schema;
   }
 
-  /** The shape of a kind's type. Without `typeName`: the shape of custom resources without a schema. */
+  /**
+   * Returns the shape of a kind's type. Without `typeName`, returns the shape of a schemaless
+   * custom resource.
+   */
   ofObject(typeName: string | undefined): StructShape {
     const shape = typeName === undefined ? undefined : this.ofType(typeName);
     if (shape?.type === "struct") return shape;
@@ -181,7 +187,9 @@ class Struct implements StructShape {
   }
 }
 
-/** A copy of the struct in which `change` replaces the shape of a field, or removes the field. */
+/**
+ * Returns a copy of the struct. For each field, `change` can replace the shape or remove the field.
+ */
 export function changeFieldShapes(
   struct: StructShape,
   change: (field: Pick<StructField, "name" | "shape">) => FieldShape | undefined,

@@ -1,6 +1,6 @@
 /**
  * Computes the fields of a new object, which all belong to its creator. Pods from the same template
- * have the same fields. A comparison that allocates nothing detects this, and the set is reused.
+ * have the same fields, so their field set is reused. The check for reuse allocates no memory.
  */
 import { isRecord } from "@sagong/base";
 import { fieldOf } from "../codec/json-tree.js";
@@ -9,7 +9,10 @@ import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
 import { type FieldShape, shapeOfValue, type StructShape } from "./field-shape.js";
 import { isSameItem } from "./list-items.js";
 
-/** Maximum number of sets in the cache: enough for objects of several templates that are created alternately. */
+/**
+ * Maximum number of cached sets. This is enough when objects from several templates are created in
+ * turn.
+ */
 const MAX_REMEMBERED = 8;
 
 interface CachedFields {

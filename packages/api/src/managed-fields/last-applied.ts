@@ -1,7 +1,7 @@
 /**
- * Migration from client-side to server-side apply, which `kubectl apply --server-side` relies on.
- * Fields that the annotation lists as applied by kubectl belong to kubectl, whatever the entries
- * say. The annotation is kept up to date (KEP-555).
+ * Supports the migration from client-side to server-side apply, which `kubectl apply --server-side`
+ * relies on. kubectl owns the fields in the last-applied annotation, regardless of `managedFields`.
+ * The annotation is kept up to date (KEP-555).
  */
 import { isRecord } from "@sagong/base";
 import { readJson } from "../codec/json.js";
@@ -15,12 +15,12 @@ import type { ObjectApiVersion } from "./object-api-version.js";
 
 export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
-/** The manifest with its own annotation, as client-side apply sends it. */
+/** Adds the last-applied annotation to the manifest, as client-side apply does. */
 export function withLastApplied(manifest: KubeObject): KubeObject {
   return withRecord(manifest, recordOf(manifest));
 }
 
-/** Updates the annotation to `config`, if the object has one. */
+/** Sets the annotation to `config` if the object already has the annotation. */
 export function withNewRecord(object: KubeObject, config: KubeObject): KubeObject {
   return object.metadata.annotations?.[LAST_APPLIED]
     ? withRecord(object, recordOf(config))

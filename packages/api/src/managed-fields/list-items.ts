@@ -1,4 +1,4 @@
-/** Lists whose items have their own owners. Each item is identified by a step. */
+/** Lists with per-item ownership. A path step identifies each item. */
 import { addToGroup, isRecord } from "@sagong/base";
 import { MAX_MAP_ENTRIES, tooMany } from "../limits.js";
 import type { FieldShape } from "./field-shape.js";
@@ -21,8 +21,9 @@ export function isSameItem(list: ItemList, a: unknown, b: unknown): boolean {
 }
 
 /**
- * The items by step, in their order. A step has several items if a client sent duplicates. Items
- * without a key cannot be identified, so they have no owner. Throws `ApiError` if there are too many.
+ * Groups the items by path step, in list order. A step has several items if a client sent
+ * duplicates. Items without a key cannot be identified, so they have no owner. Throws `ApiError` if
+ * the list has too many items.
  */
 export function itemsByStep(
   list: ItemList,

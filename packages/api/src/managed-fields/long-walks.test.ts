@@ -1,4 +1,7 @@
-/** Walks through large objects let other requests run. Walks through usual objects do not. */
+/**
+ * Walking a large object pauses so that other requests can run. Walking a normal object does not
+ * pause.
+ */
 import { describe, expect, it } from "vitest";
 import { MAX_DEPTH_LEVELS } from "../limits.js";
 import { loadSchema } from "../load-schema.js";
@@ -41,7 +44,7 @@ describe.each([
   });
 });
 
-it("walks through the deepest value that a body may have", async () => {
+it("walks a value of the maximum allowed depth", async () => {
   const deep = (value: number): object => {
     const levels = MAX_DEPTH_LEVELS - 1;
     return JSON.parse(`${'{"a":'.repeat(levels)}${value}${"}".repeat(levels)}`) as object;

@@ -42,7 +42,7 @@ it("isReset() recognizes an empty list and a single empty entry", () => {
   ]);
 });
 
-it("capped() merges the oldest updaters of a version, and no appliers", () => {
+it("capped() merges a version's oldest update entries, but never apply entries", () => {
   const entry = (i: number, apiVersion: string): ManagedEntry => ({
     manager: `m${i}`,
     operation: i === 0 ? "Apply" : "Update",

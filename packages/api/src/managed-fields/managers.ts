@@ -75,7 +75,7 @@ export function managedFieldsOf(
     }));
 }
 
-/** Appliers come first, then the entries are sorted by time. The format of the time allows comparing it as text. */
+/** Sorts appliers first, and then by time. The time format can be compared as text. */
 function compareEntries(a: ManagedEntry, b: ManagedEntry): number {
   return (
     compareText(a.operation, b.operation) ||
@@ -113,7 +113,10 @@ export function isReset(managedFields: readonly ManagedFieldsEntry[] | undefined
   return others.length === 0 && (!first || Object.keys(first).length === 0);
 }
 
-/** Parses entries from a client. Undefined if one is malformed; the stored entries are then kept. */
+/**
+ * Parses entries from a client. Returns undefined if any entry is malformed. The stored entries are
+ * then kept.
+ */
 export function readEntries(
   managedFields: readonly ManagedFieldsEntry[],
 ): readonly ManagedEntry[] | undefined {
@@ -160,7 +163,7 @@ function readStep(text: string): string | undefined {
  * an applier could not remove its fields.
  */
 const MAX_UPDATERS = 10;
-/** The manager that gets the fields of the oldest entries above the limit. */
+/** This manager takes over the fields of the oldest entries when the limit is exceeded. */
 const ANCIENT = "ancient-changes";
 
 export function capManagers(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {

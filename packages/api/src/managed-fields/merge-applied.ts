@@ -1,7 +1,7 @@
 /**
  * Merges an applied configuration into an object. Applied values win, and omitted fields stay.
- * Lists get the order of the configuration. Items that only the object has stay in front of the
- * next item that both have.
+ * Lists get the order of the configuration. An item that is missing from the configuration stays in
+ * front of the next shared item.
  */
 import { isRecord } from "@sagong/base";
 import { fieldOf } from "../codec/json-tree.js";

@@ -1,7 +1,7 @@
 /**
  * Fields that a configuration sets to null. The applier owns them as if they had a value. A field
- * that is owned as a whole, such as a scalar, is removed. A struct, map or list keeps what others
- * have added to it.
+ * that is owned as a whole, such as a scalar, is removed. A struct, map or list keeps the entries
+ * that other managers added.
  */
 import { isRecord } from "@sagong/base";
 import { type FieldSet, type MutableFieldSet, inOrder, isEmptySet, LEAF } from "./field-set.js";

@@ -83,12 +83,12 @@ describe("applyConfiguration() converts between API versions", () => {
     return both;
   };
 
-  it("never if nothing changes", async () => {
+  it("does not convert if nothing changes", async () => {
     await applyAs({ manager: "two", in: "v1", spec: { note: "a" } }, await shared());
     expect(asked).toEqual([]);
   });
 
-  it("once for the old and new object if something changes", async () => {
+  it("converts the old and new object in one request if something changes", async () => {
     const spec = { note: "b", size: 2 };
     const { conflicts } = await applyAs({ manager: "two", in: "v1", spec }, await shared());
     expect(conflicts).toMatchObject([
@@ -97,7 +97,7 @@ describe("applyConfiguration() converts between API versions", () => {
     expect(asked).toEqual([2]);
   });
 
-  it("also before removing a field, and back if another manager owns it", async () => {
+  it("converts before removing a field, and converts back if another manager owns it", async () => {
     const { object } = await applyAs({ manager: "two", in: "v1", spec: {} }, await shared());
     expect(object).toMatchObject({ spec: { size: 1 } });
     expect((object as Counted).spec?.note).toBeUndefined();

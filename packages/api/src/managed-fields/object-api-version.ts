@@ -14,8 +14,8 @@ export interface ObjectApiVersion {
   readonly apiVersion: string;
   readonly whole: StructShape;
   /**
-   * The shape without fields that have no owner: names, fields that the server sets, and fields
-   * outside of the written subresource.
+   * The shape of the fields that can have an owner. It excludes names, server-set fields, and
+   * fields outside of the written subresource.
    */
   readonly ownable: StructShape;
   readonly fieldsOfNew: InitialFields;
@@ -53,7 +53,10 @@ export async function convertObject(object: KubeObject, versions: Versions): Pro
   return one;
 }
 
-/** The changes of a write, as fields of an API version. Undefined if the version no longer exists. */
+/**
+ * Returns a write's changed fields in the given API version, or undefined if that version no longer
+ * exists.
+ */
 export type ChangesByVersion = (apiVersion: string) => FieldChanges | undefined;
 
 export interface WrittenObject {

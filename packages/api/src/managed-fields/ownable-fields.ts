@@ -22,13 +22,16 @@ const KEPT_BY_STATUS = new Set(["deletionTimestamp", "ownerReferences"]);
 
 export interface WrittenPart {
   readonly subresource: string | undefined;
-  /** Whether the kind has a subresource `status`, which is then the only way to write the status. */
+  /**
+   * Whether the kind has a `status` subresource. If so, the status can be written only through it.
+   */
   readonly hasStatus: boolean;
 }
 
 /**
- * The fields that a write can own. Fields that the kind's strategy restores have no owner: the
- * status in a write of the whole object, and everything else in a write of the status.
+ * Returns the fields that a write can own. A write cannot own fields that the kind's strategy
+ * restores. A normal write therefore excludes the status, and a status write excludes everything
+ * else.
  */
 export function ownableFields(
   object: StructShape,

@@ -39,7 +39,7 @@ export function keyStep(item: unknown, keys: readonly string[]): string | undefi
   return text === "" ? undefined : `k:{${text}}`;
 }
 
-/** The standard form of a step from a client. Undefined if the text is not a step. */
+/** Normalizes a step that a client sent. Returns undefined if the text is not a step. */
 export function canonicalStep(step: string): string | undefined {
   const content = step.slice(2);
   switch (step.slice(0, 2)) {
@@ -110,7 +110,10 @@ function compareSteps(a: SortedStep, b: SortedStep): number {
   );
 }
 
-/** Undefined if the steps may differ in a number. Sorting by text works for everything else. */
+/**
+ * Compares two steps as text. Returns undefined if they may differ in a number, because text order
+ * is wrong for numbers.
+ */
 function compareAsText(a: string, b: string): number | undefined {
   if (a[0] !== b[0]) return KINDS.indexOf(a.charAt(0)) - KINDS.indexOf(b.charAt(0));
   if (a[0] === "f") return compareText(a, b);

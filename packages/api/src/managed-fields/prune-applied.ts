@@ -1,7 +1,7 @@
 /**
- * Removes the fields that an applier applied last time and now omits, unless another manager owns
- * them too. A list item or map entry is removed with its contents, except for fields that others
- * have added.
+ * Removes the fields that an applier set last time and now omits, unless another manager owns them
+ * too. A list item or map entry is removed with its contents, except for fields that other managers
+ * added.
  */
 import { addToGroup } from "@sagong/base";
 import type { KubeObject } from "../resource.js";
@@ -34,7 +34,7 @@ export interface PruneOptions {
   /** The applier's previous entry. */
   readonly last: ManagedEntry;
   readonly pause: Pause;
-  /** The entries of all managers, with the applier's new one. */
+  /** The entries of all managers, including the applier's new entry. */
   readonly entries: readonly ManagedEntry[];
 }
 
@@ -87,7 +87,7 @@ interface PruneResult {
   readonly owned: FieldSet;
 }
 
-/** Returns `left` with the removed fields restored if a manager still owns them. */
+/** Returns `left`, after restoring the removed fields that a manager still owns. */
 async function withOwned(
   { object, left, owned }: PruneResult,
   { from, to }: { readonly from: ObjectApiVersion; readonly to: ObjectApiVersion },
@@ -128,8 +128,8 @@ async function fieldsOf(
 }
 
 /**
- * Adds the structs that contain the fields of the set, because structs have no owner of their own.
- * Does not add `metadata`, which every object keeps.
+ * Adds the enclosing structs to the set, because structs have no owner of their own. Does not add
+ * `metadata`, which every object keeps.
  */
 function withStructs(whole: StructShape, set: FieldSet): FieldSet {
   return difference(structsOf(whole, set), METADATA);

@@ -9,7 +9,7 @@ export function removeFields<T extends object>(shape: FieldShape, object: T, gon
   return removeFromValue(shape, object, gone) as T; // Never empty: the object's name has no owner.
 }
 
-/** The rest of the value. Undefined if a struct, map or list has become empty. */
+/** Returns what remains of the value, or undefined if a struct, map or list has become empty. */
 function removeFromValue(given: FieldShape, value: unknown, gone: FieldSet): unknown {
   const shape = shapeOfValue(given, value);
   if ((shape.type === "struct" || shape.type === "map") && isRecord(value)) {

@@ -1,7 +1,7 @@
 /**
- * Quantities in Kubernetes' canonical form (apimachinery resource.Quantity, CanonicalizeBytes): the
- * largest suffix of the given type with which the number stays whole. Equal amounts get equal
- * texts, so a controller that compares them restarts nothing.
+ * Formats quantities in Kubernetes' canonical form (apimachinery resource.Quantity,
+ * CanonicalizeBytes). That form uses the largest suffix of the same family that keeps the number
+ * whole. Equal amounts get equal texts, so a controller that compares the texts restarts nothing.
  */
 import { parseQuantity } from "./quantity.js";
 
@@ -10,11 +10,14 @@ const NANO_PER_MILLI = 1_000_000n;
 /** Maximum amount: 2^63 - 1 units. Larger ones are reduced to it, as in Kubernetes. */
 const MAX_NANO = ((1n << 63n) - 1n) * NANO_PER_UNIT;
 
-/** Decimal suffixes, in steps of 1,000 from a billionth on. */
+/** Decimal suffixes in steps of 1,000, starting at one billionth. */
 const DECIMAL = ["n", "u", "m", "", "k", "M", "G", "T", "P", "E"];
 const BINARY = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 
-/** The canonical form. An invalid quantity is returned unchanged, and the rules of its type refuse it. */
+/**
+ * Returns the canonical form. An invalid quantity is returned unchanged, and validation refuses it
+ * later.
+ */
 export function canonicalQuantity(text: string): string {
   if (isCanonical(text)) return text;
   const nano = parseQuantity(text);
@@ -75,7 +78,10 @@ function withSuffix(value: bigint, base: bigint, suffixes: readonly string[]): s
   return `${number}${suffixes[times]}`;
 }
 
-/** Divides by `base` as often as there is no remainder. Returns the result and the number of divisions. */
+/**
+ * Divides by `base` repeatedly while there is no remainder. Returns the result and the number of
+ * divisions.
+ */
 function divideWhileExact(
   value: bigint,
   base: bigint,

@@ -10,7 +10,10 @@ export interface CronSchedule {
   readonly daysOfMonth: ReadonlySet<number>;
   readonly months: ReadonlySet<number>;
   readonly daysOfWeek: ReadonlySet<number>;
-  /** If one of the two is `*`, a day must match both fields. Otherwise it must match at least one. */
+  /**
+   * If the day of the month or the day of the week is `*`, a day must match both fields. Otherwise
+   * it must match at least one.
+   */
   readonly anyDayOfMonth: boolean;
   readonly anyDayOfWeek: boolean;
 }

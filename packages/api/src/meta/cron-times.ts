@@ -1,7 +1,7 @@
 /**
- * Computes when a cron job is due. Follows robfig/cron, which Kubernetes uses, with the local time
- * of the job's zone. A time that is skipped in spring, when clocks are set forward, is not made up
- * for. A time that occurs twice in autumn counts twice.
+ * Computes when a cron job is due, in the local time of the job's zone. Follows robfig/cron, which
+ * Kubernetes uses. If a time is skipped when clocks go forward in spring, the job does not run for
+ * that time. A time that occurs twice in autumn counts twice.
  *
  * Libraries for Node behave differently. For example, croner refuses `5/15` and `@every`, makes up
  * for the missing hour in spring, and counts once in autumn.
@@ -12,7 +12,7 @@ import { type CronSchedule, parseCronSchedule, zoneIn } from "./cron-schedule.js
 export interface CronTimes {
   /** The next time after `afterMs`. Undefined if there is none within five years, for example for February 30. */
   readonly nextMs: (afterMs: number) => number | undefined;
-  /** The last time after `afterMs` and not after `untilMs`. */
+  /** Returns the last scheduled time that is later than `afterMs` and no later than `untilMs`. */
   readonly lastMs: (afterMs: number, untilMs: number) => number | undefined;
 }
 
@@ -46,7 +46,10 @@ function intervalTimes(interval: string): CronTimes {
   };
 }
 
-/** Searches in growing steps into the past, so that few times are computed even if the range covers years. */
+/**
+ * Searches backwards in growing steps. This computes few scheduled times, even if the range covers
+ * years.
+ */
 function lastOf(nextMs: CronTimes["nextMs"], afterMs: number, untilMs: number): number | undefined {
   for (let spanMs = HOUR_MS; ; spanMs *= 4) {
     const fromMs = Math.max(afterMs, untilMs - spanMs);
@@ -78,12 +81,16 @@ function isDay(schedule: CronSchedule, local: Date): boolean {
   return isBoth ? ofMonth && ofWeek : ofMonth || ofWeek;
 }
 
-/** The next midnight. On a day when clocks are set back, this can be a time shortly before it. */
+/**
+ * Returns the next midnight. On a day when clocks are set back, the result can be shortly before
+ * midnight.
+ */
 function nextMidnight(atMs: number, offsetMs: (atMs: number) => number): number {
   const beforeMs = offsetMs(atMs);
   const nextMs = atMs + DAY_MS - ((atMs + beforeMs) % DAY_MS);
   const leapMs = offsetMs(nextMs) - beforeMs;
-  // Clocks were set forward in between, so midnight is earlier, unless midnight itself is skipped.
+  // If clocks were set forward in between, midnight comes earlier. The exception is a jump that
+  // skips midnight itself.
   const isEarlier = leapMs > 0 && offsetMs(nextMs - leapMs) === offsetMs(nextMs);
   return isEarlier ? nextMs - leapMs : nextMs;
 }

@@ -64,7 +64,7 @@ export function relativePathErrors(path: string): readonly string[] {
   return path.startsWith("/") ? ["must be a relative path", ...backsteps] : backsteps;
 }
 
-/** Checks a path below a volume. Names that begin with `..` are reserved for the node agent there. */
+/** Checks a path inside a volume. Names that begin with `..` are reserved for the node agent. */
 export function volumePathErrors(path: string): readonly string[] {
   const errors = relativePathErrors(path);
   const isReserved = path.startsWith("..") && !path.startsWith("../");

@@ -1,6 +1,9 @@
 import { type Random, randomBelow } from "@sagong/base";
 
-/** Kubernetes' alphabet. It has no vowels, so that no words appear, and no characters that look alike. */
+/**
+ * Kubernetes' alphabet for generated names. It omits vowels, so that no words appear. It also omits
+ * characters that look alike.
+ */
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 const SUFFIX = 5;
 const MAX_BASE = 63 - SUFFIX;
@@ -16,14 +19,17 @@ function randomSuffix(random: Random, length: number = SUFFIX): string {
   return text;
 }
 
-/** A hash as Kubernetes writes it in names: each decimal digit becomes a letter, chosen by its character code. */
+/**
+ * Encodes a hash for use in names, as Kubernetes does. Each decimal digit's character code selects
+ * a letter.
+ */
 export function safeEncode(value: number): string {
   return encodeDigits(value, "0".charCodeAt(0));
 }
 
 /**
- * The suffix for the name of an endpoint slice. The digit 0 maps to the first letter of the
- * alphabet, because released versions name slices this way.
+ * Encodes the name suffix of an endpoint slice. The digit 0 maps to the first letter of the
+ * alphabet, to match the names from earlier releases.
  */
 export function sliceSuffix(value: number): string {
   return encodeDigits(value, 0).slice(0, SUFFIX);

@@ -45,7 +45,10 @@ const SPECIAL: readonly { readonly form: RegExp; readonly error: string }[] = [
   },
 ];
 
-/** The reason why a special address cannot belong to a host. Undefined if it can. */
+/**
+ * Explains why a special address cannot belong to a host. Returns undefined for an ordinary
+ * address.
+ */
 export function specialIpError(ip: string): string | undefined {
   if (ip === "0.0.0.0" || ip === "::") return `may not be unspecified (${ip})`;
   return SPECIAL.find(({ form }) => form.test(ip))?.error;

@@ -10,7 +10,7 @@ export interface IpAddress {
 }
 
 export interface IpRange {
-  /** The address as written. It may have bits after the prefix. */
+  /** The address as written. Bits after the prefix may be set. */
   readonly address: IpAddress;
   readonly prefix: number;
 }
@@ -102,7 +102,7 @@ export function rangeHolds(range: IpRange, { family, value }: IpAddress): boolea
   return firstOf(range) === firstOf({ address: { family, value }, prefix });
 }
 
-/** Checks an address in a field that accepts every form of an address, as all older fields do. */
+/** Checks an address in a legacy field, which also accepts non-canonical forms. */
 export function legacyIpError(text: string): string | undefined {
   const family = ipFamilyOf(text);
   if (family === undefined) return IP_ERROR;
@@ -123,7 +123,7 @@ export function ipError(text: string): string | undefined {
 
 const RANGE_ERROR = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
-/** Checks a range in a field that accepts every form of an address. */
+/** Checks a range in a legacy field, which also accepts non-canonical forms. */
 export function legacyRangeError(text: string): string | undefined {
   const range = parseRange(text);
   if (!range) return RANGE_ERROR;

@@ -1,6 +1,6 @@
 /**
- * Resolves a percentage such as `25%` of `total`, or returns the number itself. The field
- * determines how percentages are rounded.
+ * Resolves a percentage such as `25%` of `total`. A number is returned unchanged. The rounding
+ * direction depends on the field.
  */
 export function resolvePercent(
   value: string | number | undefined,

@@ -1,4 +1,4 @@
-/** The last result. Each write asks several times for the text of the current second. */
+/** The cached last result. Each write formats the current second several times. */
 let known = { second: Number.NaN, text: "" };
 
 /** A time in the format of metav1.Time: RFC 3339 with whole seconds. */
@@ -9,7 +9,10 @@ export function timeText(ms: number): string {
   return known.text;
 }
 
-/** The last result. On a busy server, the audit log asks dozens of times for the same millisecond. */
+/**
+ * The cached last result. On a busy server, the audit log formats the same millisecond dozens of
+ * times.
+ */
 let knownMicro = { ms: Number.NaN, text: "" };
 
 /**

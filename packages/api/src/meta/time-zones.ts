@@ -1,6 +1,6 @@
 /**
  * Names in the IANA time zone database, release 2025b. Go's `time.LoadLocation` accepts exactly
- * these. ICU also accepts others (`PST`), and ignores upper and lower case (`utc`).
+ * these names. ICU accepts more names (`PST`) and ignores case (`utc`).
  */
 const NAMES: Readonly<Record<string, string>> = {
   "": `
@@ -94,7 +94,10 @@ const NAMES: Readonly<Record<string, string>> = {
 /** Created on first use, because Node reads half a MiB of data to build it. */
 let known: ReadonlySet<string> | undefined;
 
-/** Whether a schedule or an expression can use the zone, and this version of Node supports it. */
+/**
+ * Whether the zone is allowed in schedules and expressions, and is supported by this version of
+ * Node.
+ */
 export function isTimeZone(name: string): boolean {
   known ??= knownZones();
   if (!known.has(name)) return false;

@@ -98,7 +98,7 @@ function isDuration(text: string): boolean {
 const ATOMS = '[^\\s()<>[\\]:;@\\\\,."]+(?:\\.[^\\s()<>[\\]:;@\\\\,."]+)*';
 const ADDRESS = `(?:${ATOMS}|"(?:[^"\\\\]|\\\\.)*")@(?:${ATOMS}|\\[[^\\]]*\\])`;
 const EMAIL = new RegExp(`^\\s*(?:${ADDRESS}|[^<>@]*<${ADDRESS}>)\\s*$`);
-/** Maximum length of an address (RFC 5321, section 4.5.3.1.3), plus space for a name before it. */
+/** The maximum address length (RFC 5321, section 4.5.3.1.3), plus room for a display name. */
 const MAX_EMAIL = 1_000;
 
 /** Accepts addresses as in RFC 5322: `anna@example.com` or `Anna <anna@example.com>`. */
@@ -116,8 +116,8 @@ function isHostname(text: string): boolean {
 }
 
 /**
- * Accepts EUI-48, EUI-64 and InfiniBand addresses (20 bytes). Separators are colons or dashes after
- * each byte, or dots after every second one.
+ * Accepts EUI-48, EUI-64 and InfiniBand addresses (20 bytes). Colons or dashes separate single
+ * bytes, or dots separate pairs of bytes.
  */
 function isMac(text: string): boolean {
   const separator = text.includes(".") ? "." : text.includes("-") ? "-" : ":";

@@ -30,7 +30,7 @@ interface GroupVersionResource {
   readonly resource: string;
 }
 
-/** Each resource once, in its preferred version. */
+/** Lists each resource once, in its preferred version. */
 export function preferredVersions<T extends GroupVersionResource>(resources: readonly T[]): T[] {
   const best = new Map<string, T>();
   for (const resource of resources) {

@@ -1,6 +1,6 @@
 /**
- * Texts of `kubectl explain` for the kinds and their most frequently used fields, one sentence
- * each. Other fields have only a name and a type.
+ * Descriptions for `kubectl explain`. Each kind and each frequently used field has one sentence.
+ * Other fields have only a name and a type.
  */
 import { METADATA } from "./descriptions/metadata.js";
 import { NETWORK } from "./descriptions/network.js";

@@ -50,7 +50,7 @@ describe("encodeOpenApiV2()", () => {
     expect([...entriesByName(firstValueAt(bytes, 8), 2).keys()]).toEqual(names("paths"));
   });
 
-  it("writes references, types and lists in the messages that have them", () => {
+  it("encodes references, types and lists in their protobuf messages", () => {
     const deployment = entriesByName(
       firstValueAt(definitions.get("io.k8s.api.apps.v1.Deployment"), 25),
     );
@@ -78,7 +78,7 @@ describe("encodeOpenApiV2()", () => {
     expect(queries).toContain("fieldValidation");
   });
 
-  it("refuses a field that it has no message for", () => {
+  it("refuses a field that has no protobuf message", () => {
     expect(() => encodeOpenApiV2({ swagger: "2.0", host: "x" })).toThrow(
       "Cannot encode the field host: expected one of OpenAPI v2's",
     );

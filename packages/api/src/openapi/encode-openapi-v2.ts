@@ -1,21 +1,21 @@
 /**
- * Encodes OpenAPI v2 in gnostic's protobuf format (openapi.v2.Document), the only one that kubectl
- * requests. Supports the messages and fields that our own document uses. Values without a message
- * (extensions) are embedded as YAML, and JSON is valid YAML.
+ * Encodes OpenAPI v2 in gnostic's protobuf format (openapi.v2.Document), the only format that
+ * kubectl requests. Supports the messages and fields that our own document uses. Extensions have no
+ * message and are embedded as YAML. JSON is used for them, because JSON is valid YAML.
  */
 import { writeJson } from "../codec/json.js";
 import { Writer } from "@sagong/rpc/message";
 import type { Document } from "./type-definitions.js";
 
-/** Wire types of protobuf. Booleans and integers have 0. */
+/** Protobuf wire types. Booleans and integers use wire type 0. */
 const DOUBLE = 1;
 const LENGTH = 2;
 
 type Write = (writer: Writer, field: number, value: unknown) => void;
 
 /**
- * The layout of a message: number and encoding of each field by its JSON name, and the number of
- * the field for extensions.
+ * A message layout. It maps each JSON field name to a number and an encoding, and gives the field
+ * number for extensions.
  */
 interface Message {
   readonly fields: () => Readonly<Record<string, readonly [number, Write]>>;
@@ -72,7 +72,7 @@ function wrapperWriter(inner: number, write: Write): Write {
   return (writer, field, value) => writeNested(writer, field, () => write(writer, inner, value));
 }
 
-/** Encodes a JSON object as a message whose field `inner` repeats pairs of name and value. */
+/** Encodes a JSON object as a message. The repeated field `inner` holds the name-value pairs. */
 function mapWriter(inner: number, write: Write): Write {
   return (writer, field, value) =>
     writeNested(writer, field, () => {
@@ -192,7 +192,10 @@ const SCHEMA: Message = {
   extensions: 31,
 };
 
-/** Writes the fields of a message. Throws if the layout lacks one: the document is our own, so this is a bug. */
+/**
+ * Writes the fields of a message. Throws if the layout lacks a field. That would be a bug, because
+ * we generate the document.
+ */
 function writeFields(writer: Writer, message: Message, value: Document): void {
   const fields = message.fields();
   for (const [name, item] of Object.entries(value)) {

@@ -1,6 +1,6 @@
 /**
- * OpenAPI v2 of everything that is served. Clients use it if version 3 has no answer. For example,
- * kubectl looks up unknown kinds here before it reports that they do not exist.
+ * Builds the OpenAPI v2 document for all served kinds. Clients fall back to it from version 3. For
+ * example, kubectl looks up unknown kinds here before it reports that they do not exist.
  */
 import type { Schema } from "../schema/schema.js";
 import type { ServedKind } from "../kinds/kind-definition.js";

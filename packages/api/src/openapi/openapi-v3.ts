@@ -1,6 +1,7 @@
 /**
- * OpenAPI v3 of one group version, created from the schema. Has what kubectl needs for apply, diff
- * and explain, including the query parameters that kubectl looks for.
+ * Builds the OpenAPI v3 document of one group version from the schema. The document has everything
+ * that kubectl needs for apply, diff and explain, including the query parameters that kubectl looks
+ * for.
  */
 import type { Schema } from "../schema/schema.js";
 import type { ServedKind } from "../kinds/kind-definition.js";

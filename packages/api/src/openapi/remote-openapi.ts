@@ -1,6 +1,6 @@
 /**
- * Merges the OpenAPI v2 documents of other servers into our own. Keeps what clients use: the kind
- * of each path, and the fields of the types, as far as `encode-openapi-v2.ts` supports them. Pure.
+ * Merges other servers' OpenAPI v2 documents into our own. Keeps only what clients use: each path's
+ * kind, and the type fields that `encode-openapi-v2.ts` supports. Pure.
  */
 import { isRecord } from "@sagong/base";
 import type { Document } from "./type-definitions.js";

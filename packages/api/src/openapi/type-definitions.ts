@@ -1,6 +1,6 @@
 /**
- * The schema's types as OpenAPI definitions of version 2 or 3. Kubernetes' extensions say which
- * kind a type is, and how its lists and maps are merged.
+ * Converts the schema's types to OpenAPI definitions of version 2 or 3. Kubernetes' extensions name
+ * each type's kind, and say how its lists and maps are merged.
  */
 import type { ServedKind } from "../kinds/kind-definition.js";
 import {

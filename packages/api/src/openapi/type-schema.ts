@@ -47,7 +47,10 @@ function referenceOf({ $ref, allOf }: TypeSchema): string | undefined {
   return ($ref ?? allOf?.find((one) => one.$ref !== undefined)?.$ref)?.replace(REFERENCE, "");
 }
 
-/** The schema with its reference resolved. Its own description has priority over that of the referenced type. */
+/**
+ * Resolves the schema's reference. The schema's own description overrides the referenced type's
+ * description.
+ */
 export function resolveReference(document: TypeDocument, schema: TypeSchema): TypeSchema {
   const name = referenceOf(schema);
   const target = name === undefined ? undefined : document.components?.schemas?.[name];

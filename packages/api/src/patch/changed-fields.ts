@@ -30,7 +30,7 @@ const OF_THE_SERVER = [
 export function changedFields(before: unknown, after: unknown): readonly FieldChange[] {
   if (!isSecret(before) && !isSecret(after)) return [...changes("", before, after)];
   const hidden = hideChangedValues(before, after);
-  // With `data` on both sides, each key gets a change of its own.
+  // If both versions have `data`, each key is reported as a separate change.
   const [was, is] = [hidden.before, hidden.after].map((one) => ({ data: {}, ...Object(one) }));
   return [...changes("", was, is)].map((change) =>
     change.field.startsWith("data.") ? { ...change, isHidden: true } : change,
@@ -78,8 +78,8 @@ function pairs(before: Tree, after: Tree, label: (key: string) => string): reado
 }
 
 /**
- * Converts a list whose items all have names (containers, volumes, variables) to an object with
- * these names as keys.
+ * Converts a list of named items, such as containers, volumes or variables, to an object keyed by
+ * name.
  */
 function keyByName(value: unknown): Tree | undefined {
   if (!Array.isArray(value) || value.length === 0) return undefined;

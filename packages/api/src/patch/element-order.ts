@@ -8,9 +8,9 @@ export interface Orders {
 }
 
 /**
- * Sorts a merged list. Items that the patch names are in the patch's order, all others in the live
- * order. An item that the patch does not name comes before the first patch item that followed it in
- * the live list (KEP "preserve order in strategic merge patch").
+ * Sorts a merged list. Patched items follow the patch's order, and other items follow the live
+ * order. An unpatched item comes before the first patched item that followed it in the live list
+ * (KEP "preserve order in strategic merge patch").
  */
 export function inOrder<T>(
   items: readonly T[],

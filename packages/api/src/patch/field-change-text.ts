@@ -7,7 +7,7 @@ import { type TextDifference, textDifferences, type TextRange } from "./text-dif
 const MAX_LENGTH = 60;
 /** Number of equal characters that are shown on each side of a difference between long values. */
 const CONTEXT_LENGTH = 15;
-/** Maximum number of differences that are shown. The others are counted. */
+/** Maximum number of differences to show. The remaining differences are only counted. */
 const MAX_DIFFERENCES = 4;
 
 /**

@@ -13,7 +13,7 @@ type Container = unknown[] | Record<string, unknown>;
 /** All methods throw `ApiError` Invalid if the path does not exist. */
 export class JsonDraft {
   #root: unknown;
-  /** The copies, which may be changed in place. Each is at only one place in the document. */
+  /** The copies that may be changed in place. Each copy appears only once in the document. */
   readonly #copies = new Set<unknown>();
 
   constructor(document: unknown) {
@@ -65,7 +65,9 @@ export class JsonDraft {
     return value;
   }
 
-  /** The object or list that contains the last step. It may be changed in place. */
+  /**
+   * Returns the object or list that holds the path's last step. The result may be changed in place.
+   */
   #parentOf(path: JsonPath): Container {
     let parent = this.#copyOf(this.#root, path);
     this.#root = parent;
@@ -99,7 +101,10 @@ function setChild(parent: Container, step: string, value: unknown): void {
   else setField(parent, step, value);
 }
 
-/** An assignment to `__proto__` would change the prototype. This sets a field like any other. */
+/**
+ * Sets a field, even one named `__proto__`. A plain assignment to that name would change the
+ * prototype.
+ */
 function setField(parent: Record<string, unknown>, name: string, value: unknown): void {
   if (name !== "__proto__") parent[name] = value;
   else Object.defineProperty(parent, name, { value, ...ORDINARY });

@@ -8,7 +8,7 @@ it("reads each field of the document a fixed number of times, however long the p
   const get = (): string => String(++reads);
   const data = Object.defineProperty({}, "counted", { get, enumerable: true });
   for (let i = 0; i < 15_000; i++) Object.assign(data, { [`old${i}`]: "" });
-  // A copy of the map for each operation would copy 150 million fields.
+  // Copying the map for each operation would copy 150 million fields.
   const patch = Array.from({ length: MAX_PATCH_OPERATIONS }, (_, i) =>
     i % 2 === 0
       ? { op: "add", path: `/data/new${i}`, value: "" }

@@ -1,4 +1,7 @@
-/** JSON patch (RFC 6902), with limits on its size. The time is linear in the patch and the document. */
+/**
+ * JSON patch (RFC 6902), with size limits. The run time is linear in the sizes of the patch and the
+ * document.
+ */
 import { isRecord } from "@sagong/base";
 import { ApiError, badRequest } from "../api-status.js";
 import { checkTree } from "../codec/check-size.js";

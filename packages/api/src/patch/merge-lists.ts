@@ -20,7 +20,7 @@ export interface KeyedMerge {
   readonly counter: StepCounter;
   /** Creates an item that is not in the live list yet. */
   readonly added: (patch: unknown) => unknown;
-  /** Called before the patch merges into an item that it has already named. */
+  /** Called before the patch merges into the same item again. */
   readonly onRepeated: (item: unknown) => void;
 }
 
@@ -63,8 +63,8 @@ export function* mergeKeyed(
 }
 
 /**
- * The keys that determine the live order of a merged list. Keys that the patch deletes are missing,
- * and new keys fill their places at the end. This matches kube-apiserver.
+ * Returns the keys that define a merged list's live order. Keys that the patch deletes are removed,
+ * and new keys fill the freed places at the end. This matches kube-apiserver.
  */
 export function liveOrder(
   live: readonly unknown[],
@@ -79,7 +79,10 @@ export function liveOrder(
   return [...kept, ...items.filter((key) => !known.has(key))].slice(0, live.length);
 }
 
-/** The value of an item's merge key. Items of lists without a merge key are scalars and are their own keys. */
+/**
+ * Returns the value of an item's merge key. In a list without a merge key, each item is a scalar
+ * and serves as its own key.
+ */
 export function keyOfItem(item: unknown, mergeKey: string | undefined): unknown {
   if (mergeKey === undefined) return item;
   if (isRecord(item) && item[mergeKey] !== undefined) return item[mergeKey];

@@ -6,7 +6,9 @@ export interface PatchField {
   readonly type: TypeRef | undefined;
   /** Default: maps are merged, lists are replaced. */
   readonly strategy: "merge" | "replace" | undefined;
-  /** True if a patch must list all fields that stay. This lets one member of a union replace another. */
+  /**
+   * True if a patch must list all fields to keep. This lets one member of a union replace another.
+   */
   readonly retainsKeys: boolean;
   /** The field that identifies the items of a merged list. Undefined for lists of scalars. */
   readonly mergeKey: string | undefined;

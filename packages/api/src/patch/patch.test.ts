@@ -14,7 +14,7 @@ it("mergePatch() removes fields set to null, and replaces lists", () => {
   });
 });
 
-it("mergePatch() keeps null in lists but not in their objects, as kube-apiserver does", () => {
+it("mergePatch() keeps null items but drops null fields in items, like kube-apiserver", () => {
   const merged = mergePatch({ a: [1] }, { a: [null, 2, { b: null, c: 3 }] });
   expect(merged).toEqual({ a: [null, 2, { c: 3 }] });
 });
@@ -22,7 +22,7 @@ it("mergePatch() keeps null in lists but not in their objects, as kube-apiserver
 describe("a field named like an Object.prototype property", () => {
   const [without, withField] = [{ data: {} }, { data: { constructor: "x" } }];
 
-  it("jsonPatch() finds it only if the document has it", () => {
+  it("jsonPatch() finds the field only if the document has it", () => {
     const remove = [{ op: "remove", path: "/data/constructor" }];
     expect(jsonPatch(withField, remove)).toEqual(without);
     expect(() => jsonPatch(without, remove)).toThrow("does not exist");
@@ -30,12 +30,12 @@ describe("a field named like an Object.prototype property", () => {
     expect(() => jsonPatch(without, copy)).toThrow("does not exist");
   });
 
-  it("mergePatchBetween() adds and removes it", () => {
+  it("mergePatchBetween() adds and removes the field", () => {
     expect(mergePatchBetween(without, withField)).toEqual(withField);
     expect(mergePatchBetween(withField, without)).toEqual({ data: { constructor: null } });
   });
 
-  it("compareFields() sees that it was added and removed", () => {
+  it("compareFields() detects that the field was added or removed", () => {
     const map = { type: "map", items: { type: "whole" } } as const;
     const step = { "f:constructor": {} };
     expect(compareFields(map, without.data, withField.data).written).toEqual(step);

@@ -42,7 +42,7 @@ describe("strategicMergePatch() of lists", () => {
     ).toEqual({ containers: itemsNamed("x", "b", "a", "y", "c") });
   });
 
-  it("appends an item that replaces a deleted one to the end of the list", () => {
+  it("appends a replacement for a deleted item at the end of the list", () => {
     expect(
       pod(
         { containers: itemsNamed("old", "injected") },
@@ -70,7 +70,7 @@ describe("strategicMergePatch() of lists", () => {
     expect(document.containers[0]?.env).toEqual([{ name: "X", value: "1" }]);
   });
 
-  it("deletes all items that share the key, and all items at once", () => {
+  it("deletes all items with a given key, and can clear the whole list", () => {
     const service = patcherFor("core.v1.ServiceSpec");
     const ports = [{ port: 53, protocol: "TCP" }, { port: 53, protocol: "UDP" }, { port: 80 }];
     expect(service({ ports }, { ports: [{ port: 53, $patch: "delete" }] })).toEqual({
@@ -116,7 +116,7 @@ describe("strategicMergePatch() of maps", () => {
     });
   });
 
-  it("replaces and empties a map by $patch", () => {
+  it("replaces or empties a map with a $patch directive", () => {
     const document = { nodeSelector: { a: "1" } };
     expect(pod(document, { nodeSelector: { $patch: "replace", b: "2" } })).toEqual({
       nodeSelector: { b: "2" },
@@ -138,7 +138,7 @@ describe("strategicMergePatch() of maps", () => {
   });
 });
 
-it("adds an item whose merge key is null, without the key", () => {
+it("adds an item whose merge key is null, and drops that key", () => {
   const patch = {
     containers: [
       { name: null, image: "x" },

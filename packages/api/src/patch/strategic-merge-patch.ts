@@ -90,7 +90,10 @@ class Merger {
       throw tooMany("the patch", MAX_REMERGED_VALUES, "values in list entries that it names again");
   }
 
-  /** The field after `value` is merged into it. Undefined if it is removed. */
+  /**
+   * Merges `value` into the field and returns the result. Returns undefined if the field is
+   * removed.
+   */
   *#mergeField(field: PatchField, live: unknown, value: unknown): Steps<unknown> {
     if (value === null) return undefined;
     if (isRecord(live) && isRecord(value)) {
@@ -148,7 +151,7 @@ function applyPatchDirective({ $patch: directive, ...rest }: Tree): Tree {
   throw plainError(`unknown patch type: ${writeJson(directive)} in map: ${writeJson(rest)}`);
 }
 
-/** A copy of the document. With `$retainKeys`, only these fields are copied. */
+/** Copies the document. If the patch has `$retainKeys`, only the listed fields are copied. */
 function copyRetainedKeys(document: Tree, patch: Tree): Record<string, unknown> {
   const keys = patch[RETAIN];
   if (keys === undefined) return { ...document };
@@ -163,7 +166,7 @@ function copyRetainedKeys(document: Tree, patch: Tree): Record<string, unknown> 
   return Object.fromEntries(Object.entries(document).filter(([key]) => isRetained(key)));
 }
 
-/** The value for a field that did not exist, without nulls and directives. */
+/** Strips nulls and directives from the value of a newly added field. */
 function withoutNullsAndDirectives(value: unknown): unknown {
   if (Array.isArray(value))
     return value.map(withoutNullsAndDirectives).filter((item) => item !== undefined);

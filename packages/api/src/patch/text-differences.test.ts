@@ -1,7 +1,10 @@
 import { expect, it } from "vitest";
 import { textDifferences } from "./text-differences.js";
 
-/** The text with `[old|new]` for each difference, which must lead from one text to the other. */
+/**
+ * Marks each difference in the text as `[old|new]`. The differences must turn the old text into the
+ * new text.
+ */
 function markDifferences(before: string, after: string): string {
   let text = "";
   let [atBefore, atAfter] = [0, 0];
@@ -27,7 +30,7 @@ it.each([
   expect(markDifferences(before, after)).toBe(text);
 });
 
-it("textDifferences() reports the rest as one difference for very different texts", () => {
+it("textDifferences() reports the remainder of very different texts as one difference", () => {
   const words = (prefix: string): string =>
     Array.from({ length: 5_000 }, (_, index) => `${prefix}${index}`).join(" ");
   const differences = textDifferences(`${words("a")}.`, `${words("b")}.`);

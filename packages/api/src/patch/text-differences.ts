@@ -33,7 +33,10 @@ export function textDifferences(before: string, after: string): readonly TextDif
   const now = wordsOf(after.slice(start, after.length - same));
   const found: TextDifference[] = [];
   let [atOld, atNow] = [start, start];
-  /** Adds the difference from the current positions to these ends, or extends the one that ends there. */
+  /**
+   * Adds a difference from the current positions to the given ends. If the previous difference is
+   * adjacent, extends it instead.
+   */
   const add = (oldEnd: number, nowEnd: number): void => {
     const last = found.at(-1)?.before.end === atOld ? found.pop() : undefined;
     found.push({

@@ -1,7 +1,7 @@
 /**
- * Tracks whole numbers that a JSON patch writes as floats, for example `1.0`, into the patched
- * object. Go's decoder refuses them in integer fields. During the patch, a symbol replaces each of
- * these numbers.
+ * Tracks whole numbers written as floats, such as `1.0`, from a JSON patch into the patched object.
+ * Go's decoder refuses them in integer fields. During the patch, a symbol stands in for each such
+ * number.
  */
 import { isRecord } from "@sagong/base";
 import { numberOf } from "../codec/integer.js";
@@ -30,7 +30,7 @@ export function findWholeFloats(tree: unknown): {
   return { value, wholeFloats };
 }
 
-/** Replaces values that are neither objects nor lists. A part without a change remains the same object. */
+/** Replaces the values that are neither objects nor lists. Unchanged parts keep their identity. */
 function mapLeaves(
   value: unknown,
   replace: (leaf: unknown, path: string) => unknown,

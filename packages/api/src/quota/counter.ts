@@ -1,6 +1,6 @@
 /**
- * Computes how much of a quota an object uses (pkg/quota/v1/evaluator). The API server needs it
- * before it stores an object, and the quota controller to count all objects. Pure.
+ * Computes how much of a quota an object uses (pkg/quota/v1/evaluator). The API server needs the
+ * usage before it stores an object. The quota controller needs it to count all objects. Pure.
  *
  * The counter of a kind is beside the kind (`kinds/core/pod-quota.ts`). This file selects it by name
  * and does not import the kinds' definitions, which would cost the controller manager 4 MB of memory.
@@ -15,13 +15,16 @@ import { RESOURCE_CLAIM_COUNTER } from "./resource-claim-quota.js";
 import { SERVICE_COUNTER } from "./service-quota.js";
 
 export interface QuotaCounter<T extends KubeObject = KubeObject> {
-  /** Whether a quota's `hard` can limit objects of this kind under this name. */
+  /** Whether this name in a quota's `hard` limits applies to objects of this kind. */
   counts(name: string): boolean;
   usageOf(object: T, nowMs: number): ResourceList;
   isInScope(scope: ScopedResourceSelectorRequirement, object: T): boolean;
-  /** Returns the reason why the object cannot be counted: it does not specify one of these resources. */
+  /**
+   * Returns an error text if the object cannot be counted because it does not specify one of these
+   * resources.
+   */
   whyUncountable?(names: readonly string[], object: T): string | undefined;
-  /** Whether an update can increase the usage. Default: no update can. */
+  /** Whether an update can increase the usage. By default, updates never increase it. */
   mayGrow?(update: QuotaUpdate<T>): boolean;
 }
 
@@ -33,9 +36,12 @@ export interface QuotaUpdate<T extends KubeObject = KubeObject> {
 
 type GroupResource = Pick<Resource, "group" | "resource">;
 
-/** Kinds that are not stored like others, or only temporarily. */
+/** Quotas do not count these kinds, because they are stored differently or only temporarily. */
 const UNCOUNTED = ["events", "events.events.k8s.io", "bindings", "componentstatuses"];
-/** Kinds that also have a plain name, from the time before `count/…` existed. New kinds get none. */
+/**
+ * Kinds that also have a plain quota name, which predates `count/…`. New kinds do not get a plain
+ * name.
+ */
 const PLAIN_NAMES = ["configmaps", "replicationcontrollers", "resourcequotas", "secrets"];
 
 const COUNTERS: Readonly<Record<string, QuotaCounter>> = {

@@ -5,7 +5,10 @@ import { amountOf } from "../types/resource-requirements.js";
 import { classNameOf } from "../types/storage-class-name.js";
 import type { QuotaCounter } from "./counter.js";
 
-/** Part of the names for a single storage class: `gold.storageclass.storage.k8s.io/requests.storage`. */
+/**
+ * The infix of quota names for one storage class:
+ * `gold.storageclass.storage.k8s.io/requests.storage`.
+ */
 const OF_CLASS = ".storageclass.storage.k8s.io/";
 const COUNT = "persistentvolumeclaims";
 const STORAGE = "requests.storage";
@@ -39,7 +42,10 @@ export const CLAIM_COUNTER: QuotaCounter<PersistentVolumeClaim> = {
   mayGrow: ({ subresource }) => subresource === undefined,
 };
 
-/** The requested storage in whole bytes. While a volume is resized, the larger of the old and new sizes. */
+/**
+ * The requested storage in whole bytes. During a resize, the larger of the old and new sizes
+ * counts.
+ */
 function storageOf({ spec, status }: PersistentVolumeClaim): string | undefined {
   const asked = spec?.resources?.requests?.["storage"];
   const allocated = status?.allocatedResources?.["storage"];

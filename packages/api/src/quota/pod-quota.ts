@@ -77,14 +77,14 @@ export const POD_COUNTER: QuotaCounter<Pod> = {
     });
     return missing.length > 0 ? `must specify ${missing.join("; ")}` : undefined;
   },
-  // An update of the deadline moves the pod to quotas with another scope.
+  // Updating the deadline can move the pod to quotas with another scope.
   mayGrow: ({ object, before, subresource }) =>
     subresource === "resize" ||
     (subresource === undefined &&
       hasDeadline(object) !== (before !== undefined && hasDeadline(before))),
 };
 
-/** The usage under all names that quotas can have for it. */
+/** Lists the usage under every name that a quota can use for it. */
 function usageOf(requests: ResourceList = {}, limits: ResourceList = {}): ResourceList {
   const usage: Record<string, string> = {};
   for (const [name, text] of Object.entries(requests)) {
@@ -121,7 +121,9 @@ function containerUsageReader(
   };
 }
 
-/** Whether a deleted pod should be gone: twice its grace period has passed since the request. */
+/**
+ * Whether a deleted pod is overdue: twice its grace period has passed since the deletion request.
+ */
 function isOverdue({ metadata }: Pod, nowMs: number): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
   if (deletionTimestamp === undefined) return false;

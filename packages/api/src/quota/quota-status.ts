@@ -27,6 +27,6 @@ export function quotaStatus(
     const none = Object.fromEntries(own.map((name) => [name, "0"]));
     return [none, ...inScope.map((object) => partOf(counter.usageOf(object, nowMs), own))];
   });
-  // Resources without a counter here keep the usage that another component has written.
+  // A resource without a counter keeps the usage that another component wrote.
   return { hard, used: { ...partOf(status?.used ?? {}, names), ...sumOf(usages) } };
 }

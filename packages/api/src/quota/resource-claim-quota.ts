@@ -16,7 +16,10 @@ export const RESOURCE_CLAIM_COUNTER: QuotaCounter<ResourceClaim> = {
   isInScope: () => false,
 };
 
-/** The devices per class. If a request has alternatives, the largest number of each class counts. */
+/**
+ * Counts the devices per class. If a request has alternatives, each class counts with its largest
+ * number.
+ */
 function devicesOf({ exactly, firstAvailable = [] }: DeviceRequest): ResourceList {
   const choices = exactly ? [exactly] : firstAvailable;
   return largestOf(

@@ -9,7 +9,10 @@ export function scopesOf(
   return [...plain, ...(spec?.scopeSelector?.matchExpressions ?? [])];
 }
 
-/** Whether a quota applies to the object: it limits the kind, and all its scopes match. */
+/**
+ * Whether a quota applies to the object. The quota must limit the object's kind, and all of the
+ * quota's scopes must match.
+ */
 export function quotaAppliesTo(
   { spec, status }: ResourceQuota,
   counter: QuotaCounter,

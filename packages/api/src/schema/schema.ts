@@ -18,11 +18,13 @@ export interface FieldFacts {
   readonly keepsZero?: boolean;
   /** True for an optional field that Go always writes, because it is a struct and not a pointer. */
   readonly isStruct?: boolean;
-  /** Whether OpenAPI lists the field as required, if that differs from `required`. */
+  /**
+   * Whether OpenAPI lists the field as required. Set only if the answer differs from `required`.
+   */
   readonly openapi?: "optional" | "required";
   /**
-   * The field's number in protobuf. A list if the field is in nested messages that JSON inlines:
-   * the numbers from the outermost message to the field.
+   * The protobuf field number. If the field is in nested messages that JSON inlines, this is a list
+   * of numbers, starting at the outermost message.
    */
   readonly proto?: number | readonly number[];
   readonly listType?: "atomic" | "set" | "map";
@@ -98,8 +100,8 @@ export class Schema {
   }
 
   /**
-   * The fields of a type that lead to one of the `wanted` types, or to any named type by default.
-   * Lets code that walks through objects skip all other fields, which are mostly plain text.
+   * Returns the fields of a type that lead to one of the `wanted` types. By default, every named
+   * type is wanted. Object walkers can skip all other fields, which are mostly plain text.
    */
   fieldsTowards(typeName: string, wanted?: ReadonlySet<string>): FieldTypes {
     const known = this.#towards.get(wanted) ?? new Map<string, FieldTypes>();

@@ -1,6 +1,6 @@
 /**
- * The types of one server: Kubernetes' own, shared by all servers of a process, and those of custom
- * resources, which are added and removed at run time.
+ * The types of one server. Built-in types are shared by all servers in a process. Custom resource
+ * types are added and removed at run time.
  */
 import { type FieldTypes, Schema, type TypeFacts } from "./schema.js";
 

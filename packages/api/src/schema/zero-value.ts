@@ -7,7 +7,10 @@ const SCALARS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ["boolean", false],
 ]);
 
-/** Go's value for a missing field of the type. Null for times and for types that can hold any value. */
+/**
+ * Returns Go's zero value for the type. Times and types that can hold any value have the zero value
+ * null.
+ */
 export function zeroValue(schema: Schema, type: TypeRef): unknown {
   if (typeof type !== "string") return isListType(type) ? [] : {};
   const facts = schema.typeOf(type);

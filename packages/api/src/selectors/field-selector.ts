@@ -62,7 +62,7 @@ export function fieldTerms(text: string): readonly Term[] {
   return terms.map((term) => parseTerm(term, text));
 }
 
-/** A term: everything up to a comma without a backslash. */
+/** Matches one term, which ends at the next unescaped comma. */
 const TERMS = /(?:\\.|[^\\,]|\\$)+/gs;
 
 export interface Term {

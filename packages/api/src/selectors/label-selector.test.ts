@@ -13,7 +13,7 @@ describe("parseLabelSelector()", () => {
     ["!a", {}, true],
     ["! a", { a: "" }, false],
     ["example.com/x=y", { "example.com/x": "y" }, true],
-    // Greater and less compare numbers, not text
+    // The operators > and < compare numbers, not text
     ["ver>4", { ver: "10" }, true],
     ["ver > 4 , ver < 10", { ver: "10" }, false],
     ["ver<4", { ver: "3" }, true],
@@ -27,7 +27,7 @@ describe("parseLabelSelector()", () => {
     ["a in (b,)", { a: "" }, true],
     ["a in (,b)", { a: "b" }, true],
     ["a notin ()", { a: "b" }, true],
-    // Operators can be keys or values
+    // Operator words can be used as keys or values
     ["in in (notin,in)", { in: "in" }, true],
     ["notin=in", { notin: "in" }, true],
     // Four characters count as spaces

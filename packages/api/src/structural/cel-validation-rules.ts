@@ -35,7 +35,10 @@ interface RuleNode {
 export class ValidationRules {
   readonly #root: RuleNode | undefined;
 
-  /** `isObject`: the value has `apiVersion`, `kind` and `metadata`, even if the schema does not name them. */
+  /**
+   * If `isObject` is true, the value has `apiVersion`, `kind` and `metadata`, even if the schema
+   * omits them.
+   */
   constructor(root: StructuralNode, isObject: boolean = true) {
     const schema = root.hasRules ? declaredSchema(root, "selfType", isObject) : undefined;
     this.#root = schema && ruleNode(schema, schemaTypeProvider(schema));
@@ -77,7 +80,7 @@ function ruleNode(schema: DeclaredSchema, types: TypeProvider): RuleNode | undef
   };
   return {
     schema,
-    // Compiled on demand, because most objects have few of the possible fields.
+    // Compiled on demand, because most objects use only a few of their possible fields.
     get rules() {
       return (compiled ??= compile());
     },
@@ -152,7 +155,7 @@ class Evaluation {
     const oldSelf = was === undefined ? undefined : schemaValue(was, schema);
     for (const compiled of rules) {
       const isOptional = compiled.rule.optionalOldSelf === true;
-      // A rule that compares with the previous value is skipped if there is none.
+      // A rule that uses the previous value is skipped if there is no previous value.
       if (compiled.usesOldSelf && oldSelf === undefined && !isOptional) continue;
       const old = isOptional
         ? oldSelf === undefined
@@ -201,7 +204,7 @@ class Evaluation {
         : `${result.message} evaluating rule: ${name}`;
       return this.#errors.invalid(path, type, why);
     }
-    // An unchanged value may keep breaking a rule, unless the rule is about the change itself.
+    // An unchanged value may keep violating a rule, unless the rule is a transition rule.
     const known = place.match ?? place.above;
     if (!compiled.usesOldSelf && known && equalTrees(known.now, known.before)) return undefined;
     const message =
@@ -215,7 +218,7 @@ class Evaluation {
     return value;
   }
 
-  /** The result of `messageExpression`. Undefined if it is not a text that can be shown. */
+  /** Evaluates `messageExpression`. Returns undefined if the result is not displayable text. */
   #message({ message }: CompiledRule, inputs: Inputs): string | undefined {
     if (!message?.program) return undefined;
     try {

@@ -1,6 +1,6 @@
 /**
- * Validates each default against its own schema. Otherwise nobody could create an object with an
- * invalid default.
+ * Validates each default against its own schema. An invalid default would block the creation of
+ * every object that uses it.
  */
 import { equalTrees } from "../codec/json-tree.js";
 import { FieldErrors } from "../validation/field-errors.js";

@@ -22,7 +22,7 @@ describe("checkInTurns()", () => {
     expect(await turnsOf(largeSchema({ ...size, rules: 81 }))).toBeGreaterThan(10);
   });
 
-  it("leaves reporting errors to each validation of the definition", async () => {
+  it("still reports a schema's errors in every later validation", async () => {
     const props: JSONSchemaProps = { type: "object", properties: { spec: {} } };
     for (const at of ["a", "b"]) {
       await turnsOf(props);

@@ -89,7 +89,7 @@ describe("checkCustomSchema()", () => {
     expect(rule(nested, bounded)).toEqual([]);
   });
 
-  it("rules may match the keys of a map, whose length no schema can limit", () => {
+  it("rules may match map keys, although a schema cannot limit their length", () => {
     const labels = {
       type: "object",
       maxProperties: 8,

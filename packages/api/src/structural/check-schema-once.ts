@@ -9,9 +9,9 @@ import type { JSONSchemaProps } from "./json-schema-props.js";
 import { schemaRules } from "./load-schema-rules.js";
 
 const sound = new WeakSet<JSONSchemaProps>();
-/** The last valid schemas, to recognize an equal one. */
+/** The most recent valid schemas. An equal schema is not checked again. */
 let latest: readonly JSONSchemaProps[] = [];
-/** Maximum number of remembered schemas. Each can have megabytes. */
+/** Maximum number of cached schemas. One schema can be megabytes in size. */
 const MAX_LATEST = 4;
 
 /** Checks the schema. `path` is its place: `spec.versions[0].schema.openAPIV3Schema`. */

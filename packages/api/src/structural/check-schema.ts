@@ -25,7 +25,7 @@ export function* checkSchema(
   yield;
   checkSchemaRules(props, { path, errors, isRoot: true });
   yield;
-  // Expressions need types, which only a valid schema has.
+  // Expressions are checked only if the schema is valid, because they need its types.
   if (isSound()) yield* new RuleCosts(errors).check(root, path);
   yield;
   if (isSound()) checkDefaultsByRules(root, path, errors);

@@ -121,7 +121,8 @@ function checkValues(
   const isUnion = (list: readonly JSONSchemaProps[] | undefined): boolean =>
     equalTrees(list, INT_OR_STRING);
   for (const [i, one] of (values.allOf ?? []).entries()) {
-    // The only types allowed here are the two alternatives of an int-or-string, which other tools need.
+    // A type is allowed here only for the two alternatives of an int-or-string. Other tools need
+    // that form.
     const isForm = i === 0 && schema["x-kubernetes-int-or-string"] && isUnion(one.anyOf);
     const { anyOf: _, ...bare } = one;
     checkNested(isForm ? bare : one, schema, { path, at: `${at}.allOf[${i}]`, errors });
@@ -191,8 +192,8 @@ function checkNested(
 }
 
 /**
- * The schema for all items. Undefined for a list of schemas, which another rule refuses, and for a
- * scalar, which counts as no schema.
+ * Returns the schema of a list's items. Returns undefined for a list of schemas, which another rule
+ * refuses. A scalar counts as no schema.
  */
 export function schemaOf(items: JSONSchemaProps["items"]): JSONSchemaProps | undefined {
   return isRecord(items) ? items : undefined;

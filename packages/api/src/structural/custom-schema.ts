@@ -19,9 +19,10 @@ export interface CustomSchema {
   prune(object: KubeObject): { readonly object: KubeObject; readonly unknown: readonly string[] };
   fillDefaults(object: KubeObject): KubeObject;
   /**
-   * Checks types, formats, ranges, lists, embedded objects and `x-kubernetes-validations`. `before`
-   * is the stored object of an update. Transition rules compare with it, and existing errors do not
-   * block the update. Call `loadSchemaRules()` first. Nothing is checked until the steps are run.
+   * Checks types, formats, ranges, lists, embedded objects and `x-kubernetes-validations`. In an
+   * update, `before` is the stored object. Transition rules compare against `before`, and errors
+   * that it already had do not block the update. Call `loadSchemaRules()` first. Nothing is checked
+   * until the steps are run.
    */
   validate(object: KubeObject, before: KubeObject | undefined, errors: FieldErrors): Steps;
   /** Type tables in the form of `api/schema/schema.ts`, for server-side apply, patches and OpenAPI. */
@@ -41,7 +42,7 @@ export function compileCustomSchema(props: JSONSchemaProps, kind: CustomKind): C
     },
     fillDefaults: (object) => fillDefaults(object, root) as KubeObject, // Defaults only add fields.
     validate: (object, before, errors) => {
-      // Compiled at the first write, because most servers only read most kinds.
+      // Compiled on the first write, because a server never writes most of its kinds.
       rules ??= new (schemaRules().ObjectRules)(root);
       return rules.check(object, before, errors);
     },

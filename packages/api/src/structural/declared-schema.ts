@@ -1,6 +1,6 @@
 /**
- * A schema as CEL types with maximum sizes. Expressions can therefore be type-checked, and their
- * cost estimated, before any object exists (k8s.io/apiserver/pkg/cel/common/schemas.go).
+ * Converts a schema to CEL types with maximum sizes. This allows type checks and cost estimates
+ * before any object exists (k8s.io/apiserver/pkg/cel/common/schemas.go).
  */
 import { NO_TYPES, type Shape, type TypeProvider } from "../cel/language/environment.js";
 import {
@@ -52,8 +52,8 @@ const MAX_TEXT = MAX_REQUEST_BYTES - 2;
 const NO_FIELDS: ReadonlyMap<string, DeclaredField> = new Map();
 
 /**
- * The schema as CEL types, or undefined if expressions cannot see such values. `name` is the name
- * of its type, and the prefix for the types of its fields.
+ * Converts the schema to CEL types. Returns undefined if expressions cannot see such values. `name`
+ * names the type and prefixes the names of its fields' types.
  */
 export function declaredSchema(
   node: StructuralNode,
@@ -124,8 +124,8 @@ function declaredList(node: StructuralNode, name: string): DeclaredSchema | unde
 }
 
 /**
- * Keys cost nothing in an estimate, as in Kubernetes, since a schema cannot limit their length.
- * Otherwise no rule could match them.
+ * Map keys cost nothing in an estimate, as in Kubernetes. A schema cannot limit their length, so
+ * any rule that matches keys would otherwise be too expensive.
  */
 const KEYS: Shape = { maxSize: 0, field: () => undefined };
 

@@ -1,13 +1,16 @@
 /**
- * Sets a schema's defaults (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting) for
- * fields that are missing, or are null although the schema does not allow it. A default is itself
- * completed only by the defaults of its own schema.
+ * Fills in a schema's defaults (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting). A
+ * default replaces a missing field, or a null that the schema does not allow. A default value is
+ * itself completed only with defaults from its own schema.
  */
 import { isRecord } from "@sagong/base";
 import type { Tree } from "../codec/json-tree.js";
 import { hasDefault, type StructuralNode } from "./structural-node.js";
 
-/** Returns the completed value. Unchanged parts are not copied, and all uses of a default share it. */
+/**
+ * Returns the completed value. Unchanged parts are not copied, and each default value is shared by
+ * all its uses.
+ */
 export function fillDefaults(value: unknown, node: StructuralNode | undefined): unknown {
   if (!node?.hasDefaults) return value;
   if (isRecord(value)) return fillFields(value, node);
@@ -41,7 +44,7 @@ function filledField(value: unknown, node: StructuralNode | undefined): unknown 
 
 const DEFAULTS = new WeakMap<StructuralNode, unknown>();
 
-/** The default, completed once by the defaults below it. */
+/** Returns the default value, with its nested defaults filled in once. */
 function defaultOf(node: StructuralNode): unknown {
   if (!DEFAULTS.has(node)) DEFAULTS.set(node, fillDefaults(node.props.default, node));
   return DEFAULTS.get(node);

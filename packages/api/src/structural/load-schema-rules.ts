@@ -1,7 +1,7 @@
 /**
- * Loads the schema rules on demand. Loading the libraries for patterns and expressions takes a
- * third as long as everything else in a process. A process that may need them calls
- * `loadSchemaRules()` first and validates synchronously afterwards.
+ * Loads the schema rules on demand. The pattern and expression libraries would add a third to a
+ * process's load time. A process that may need them calls `loadSchemaRules()` first, and then
+ * validates synchronously.
  */
 import { assert } from "@sagong/base";
 import type { checkSchema } from "./check-schema.js";

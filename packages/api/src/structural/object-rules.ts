@@ -36,7 +36,7 @@ export class ObjectRules {
   }
 }
 
-/** Types of errors that make the check skip the validation rules. */
+/** Errors of these types cause the validation rules to be skipped. */
 const BLOCKING: ReadonlySet<string> = new Set([
   "FieldValueNotSupported",
   "FieldValueRequired",

@@ -4,8 +4,8 @@ import { writeJson } from "../codec/json.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 
 /**
- * The value before an update, or undefined if it cannot be determined. Errors that this value
- * already had are allowed.
+ * The value before an update, or undefined if it cannot be determined. The update may keep errors
+ * that this value already had.
  */
 export type PreviousValue = { readonly value: unknown } | undefined;
 

@@ -7,7 +7,7 @@ import type { Tree } from "../codec/json-tree.js";
 import { OBJECT_META } from "./object-meta.js";
 import { hasDefault, META_FIELDS, type StructuralNode } from "./structural-node.js";
 
-/** The schema of values that have none. Such values can be scalars, but keep no fields. */
+/** The fallback for values without a schema. It keeps scalars and removes all fields. */
 const NOTHING: StructuralNode = {
   props: {},
   properties: new Map(),
@@ -42,7 +42,7 @@ function pruneValue(value: unknown, node: StructuralNode, place: PruneContext): 
   const isKept = place.isKept || node.keepsUnknown;
   if (isRecord(value)) return pruneFields(value, node, { ...place, isKept });
   if (!Array.isArray(value)) return value;
-  // Where unknown fields are kept, a list without a schema for its items stays as it is.
+  // If unknown fields are kept, a list without an item schema stays unchanged.
   if (isKept && !node.items) return value;
   const items = node.items ?? NOTHING;
   const { path, unknown } = place;

@@ -1,6 +1,6 @@
 /**
- * Compiles the rules of a schema and refuses those that could cost too much. The cost of a rule is
- * multiplied by the number of times that its value can occur in an object
+ * Compiles a schema's rules and refuses rules that could cost too much. A rule's cost is multiplied
+ * by how often its value can occur in an object
  * (k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/cel_validation.go).
  */
 import { MAX_COST } from "../cel/language/estimate.js";
@@ -19,7 +19,7 @@ import type { StructuralNode } from "./structural-node.js";
 const MAX_RULE_COST = 10_000_000;
 /** Maximum cost of all rules of a schema (StaticEstimatedCRDCostLimit). */
 const MAX_TOTAL_COST = 100_000_000;
-/** Number of the most expensive rules that the message names. */
+/** The error message names this many of the most expensive rules. */
 const NAMED = 4;
 
 /** Number of rules that are compiled before other work can run. */

@@ -1,7 +1,6 @@
 /**
- * Rules for schemas of custom resources: keywords of OpenAPI that are not allowed, and the
- * declaration of lists and maps
- * (k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go).
+ * Checks custom resource schemas for forbidden OpenAPI keywords and for invalid list and map
+ * declarations (k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go).
  */
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { JSONSchemaProps, ValidationRule } from "./json-schema-props.js";

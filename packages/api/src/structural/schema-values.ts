@@ -1,4 +1,4 @@
-/** JSON as values of expressions, with the types of a schema (schema/cel/values.go). */
+/** Wraps JSON as CEL values, typed by a schema (schema/cel/values.go). */
 import { isRecord } from "@sagong/base";
 import { jsonValue } from "../cel/json-values.js";
 import type { CelType } from "../cel/language/types.js";

@@ -1,10 +1,12 @@
-/** A schema prepared for walking through objects: finds the schema of each field directly. */
+/** A schema that is prepared for walking objects. Each field's schema can be looked up directly. */
 import type { JSONSchemaProps } from "./json-schema-props.js";
 
 export interface StructuralNode {
   readonly props: JSONSchemaProps;
   readonly properties: ReadonlyMap<string, StructuralNode>;
-  /** The schema of fields that `properties` does not name. Undefined if no others are allowed. */
+  /**
+   * The schema for fields that are not in `properties`. Undefined if such fields are not allowed.
+   */
   readonly additional: StructuralNode | undefined;
   readonly items: StructuralNode | undefined;
   readonly keepsUnknown: boolean;

@@ -1,6 +1,6 @@
 /**
- * Converts a schema to type tables in the same form as those of Kubernetes' own types, for
- * server-side apply, patches and OpenAPI.
+ * Converts a schema to type tables for server-side apply, patches and OpenAPI. The tables have the
+ * same format as the tables of built-in types.
  */
 import type { FieldFacts, TypeFacts, TypeRef } from "../schema/schema.js";
 import { META_FIELDS, type StructuralNode } from "./structural-node.js";

@@ -1,4 +1,4 @@
-/** Checks that sets have no duplicate values, and lists with keys no duplicate keys. */
+/** Checks for duplicate values in sets and for duplicate keys in keyed lists. */
 import { isRecord } from "@sagong/base";
 import { writeJson } from "../codec/json.js";
 import { sortFields } from "../codec/json-text.js";

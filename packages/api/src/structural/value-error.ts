@@ -9,14 +9,15 @@ export interface ValueError {
   addTo(errors: FieldErrors): void;
 }
 
-/** The result of a check. `matches` tells which of several schemas fits best. */
+/** The result of a check. `matches` ranks alternative schemas by how well they fit. */
 export class ValueResult {
   readonly errors: ValueError[] = [];
   matches = 0;
   #texts: Set<string> | undefined;
 
   add(error: ValueError): void {
-    // Keeps one error more than a response lists, so that the response can say that there are more.
+    // Keeps one more error than a response can list, so that the response can mention further
+    // errors.
     if (this.errors.length > MAX_LISTED_ERRORS || this.#texts?.has(error.text)) return;
     (this.#texts ??= new Set()).add(error.text);
     this.errors.push(error);

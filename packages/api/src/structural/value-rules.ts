@@ -22,8 +22,8 @@ import {
 } from "./value-error.js";
 
 /**
- * The prepared rules of a schema. Rules for parts are created on demand, because most objects have
- * few of the possible fields.
+ * A schema's prepared rules. Rules for nested fields are created on demand, because most objects
+ * use only a few of their possible fields.
  */
 export class ValueRules {
   readonly props: JSONSchemaProps;

@@ -1,4 +1,4 @@
-/** Creates large schemas of custom resources. Those of real operators may have a megabyte. */
+/** Creates large custom resource schemas. A real operator's schema can reach a megabyte. */
 import type { JSONSchemaProps } from "../structural/json-schema-props.js";
 
 export interface SchemaSize {

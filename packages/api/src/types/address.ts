@@ -18,8 +18,8 @@ export const checkHostName: Check<string> = (host, at, errors) => {
 };
 
 /**
- * Checks the address of an endpoint. Kubernetes refuses loopback addresses. Sagong accepts them,
- * because pods without their own network are processes that listen there.
+ * Checks an endpoint's address. Unlike Kubernetes, Sagong accepts loopback addresses. Pods without
+ * their own network are host processes that listen on loopback.
  */
 export const checkEndpointIp: Check<string> = (ip, at, errors) => {
   const error = isLoopback(ip) ? undefined : specialIpError(ip);

@@ -38,7 +38,9 @@ function checkNodeLabel(
   checkFormat(qualifiedNameErrors)(key, `${at}.key`, errors);
 }
 
-/** Checks the values of a required term. A preferred term may have values that no node can have. */
+/**
+ * Checks the values of a required term. Only preferred terms may use values that no node can have.
+ */
 function checkRequiredLabel(one: NodeSelectorRequirement, at: string, errors: FieldErrors): void {
   checkNodeLabel(one, at, errors);
   checkEach(checkFormat(labelValueErrors))(one.values ?? [], `${at}.values`, errors);

@@ -1,4 +1,7 @@
-/** Defaults and checks of Kubernetes' types, by full type name, and their application to whole objects. */
+/**
+ * Lists the defaults and checks of Kubernetes' types by full type name, and applies them to whole
+ * objects.
+ */
 import type { PodFailurePolicyOnPodConditionsPattern } from "../gen/batch-v1.js";
 import type { EndpointPort } from "../gen/discovery-v1.js";
 import { canonicalQuantity, canonicalResource } from "../meta/canonical-quantity.js";
@@ -89,7 +92,10 @@ const TYPES: ReadonlyMap<string, TypeDefinition<unknown>> = new Map<
 const COMPLETED = namesOf("complete");
 const CHECKED = namesOf("check");
 
-/** The types that define `part`. A map of quantities is found by the type of its values. */
+/**
+ * Returns the names of the types that define `part`. A map of quantities is identified by its value
+ * type.
+ */
 function namesOf(part: keyof TypeDefinition<unknown>): ReadonlySet<string> {
   return new Set([...TYPES].flatMap(([name, definition]) => (definition[part] ? name : [])));
 }
@@ -114,7 +120,7 @@ export function completeTypes<T extends object>(
   });
 }
 
-/** Adds the errors of all parts that the rules of the object's kind have not checked themselves. */
+/** Checks every part that the kind's rules have not already checked, and adds the errors. */
 export function checkTypes({ object, ...type }: TypedObject<object>, errors: FieldErrors): void {
   mapTypes({ ...type, wanted: CHECKED }, object, (typeName, value, at) => {
     TYPES.get(typeName)?.check?.(value, pathText(at), errors);

@@ -8,8 +8,8 @@ import type { ClusterRole, PolicyRule } from "../gen/rbac-v1.js";
 import { matchesLabels } from "../selectors/label-selector.js";
 
 /**
- * The rules without duplicates, in the order of the selectors and of the roles' names. Undefined if
- * the role is not aggregated.
+ * Returns the rules without duplicates, ordered by selector and then by role name. Returns
+ * undefined if the role is not aggregated.
  */
 export function aggregateRules(
   { metadata, aggregationRule }: ClusterRole,

@@ -1,5 +1,5 @@
 /**
- * The annotation with the digest of the ConfigMaps and Secrets that a workload's pods have. A new
- * digest in the pod template restarts them.
+ * This annotation holds a digest of the ConfigMaps and Secrets that a workload's pods use. A new
+ * digest in the pod template restarts the pods.
  */
 export const CONFIGURATION_DIGEST = "sagong.dev/configuration";

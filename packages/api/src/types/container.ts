@@ -48,8 +48,9 @@ function imageForm(): RegExp {
 }
 
 /**
- * The default pull policy. `Always` for `:latest` and for images without a tag, because the name
- * may refer to another image later. An invalid name counts as having another tag.
+ * Returns the default pull policy. The policy is `Always` for `:latest` and for untagged images,
+ * because such a name may later refer to another image. An invalid name is treated like an image
+ * with a fixed tag.
  */
 export function defaultPullPolicy(image: string): string {
   const name = image.slice(image.lastIndexOf("/") + 1);
@@ -141,7 +142,10 @@ export function checkRunning(container: Container, at: string, { errors, spec }:
   }
 }
 
-/** Lifecycle hooks and probes are not allowed for init containers, which end before they would be used. */
+/**
+ * Refuses lifecycle hooks and probes in init containers, because such containers end before either
+ * would be used.
+ */
 export function checkEnding(container: Container, at: string, { errors }: PodContext): void {
   for (const name of ["lifecycle", ...PROBE_NAMES] as const) {
     const why = "may not be set for init containers without restartPolicy=Always";
@@ -168,7 +172,7 @@ const RULES: Check<readonly ContainerRestartRule[]> = checkEach(
   }),
 );
 
-/** Whether the end of this container can restart all containers of its pod (KEP-5532). */
+/** Whether this container's exit can restart all containers in its pod (KEP-5532). */
 export function mayRestartAll({ restartPolicyRules = [] }: Container): boolean {
   return restartPolicyRules.some(({ action }) => action === "RestartAllContainers");
 }

@@ -1,6 +1,6 @@
 /**
- * The parameters of a CSI volume for the driver's node service. They have the same form for
- * persistent volumes and for inline volumes in a pod (pkg/volume/csi). Pure.
+ * Builds the parameters that a CSI driver's node service needs for a volume. Persistent volumes and
+ * inline volumes use the same format (pkg/volume/csi). Pure.
  */
 import type { CSIVolumeSource, PersistentVolume, Pod, SecretReference } from "../gen/core-v1.js";
 import type { CSIDriver } from "../gen/storage-v1.js";
@@ -79,8 +79,9 @@ export function inlineVolumeOf(
 }
 
 /**
- * CSI access modes for drivers without and with the capability SINGLE_NODE_MULTI_WRITER. Without
- * it, the first two modes cannot be distinguished (KEP-2485).
+ * Each entry has two CSI access modes. The second is for drivers with the capability
+ * SINGLE_NODE_MULTI_WRITER. Other drivers cannot tell ReadWriteOnce from ReadWriteOncePod
+ * (KEP-2485).
  */
 const MODES: Readonly<Record<string, readonly [plain: number, exact: number]>> = {
   ReadWriteOnce: [AccessModeKind.SINGLE_NODE_WRITER, AccessModeKind.MANY_WRITERS_ON_SINGLE_NODE],

@@ -5,7 +5,10 @@ import { type Check, isEmpty } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
 const ANYWHERE = ["metadata.name", "metadata.namespace", "metadata.uid"];
-/** Only for variables, which keep the value from the container's start and hold a single text. */
+/**
+ * These fields are available only in variables. A variable holds a single text and is fixed when
+ * the container starts.
+ */
 const OF_VARIABLES = [
   ...ANYWHERE,
   "spec.nodeName",
@@ -16,7 +19,7 @@ const OF_VARIABLES = [
   "status.podIPs",
 ];
 const OF_FILES = ["metadata.annotations", "metadata.labels", ...ANYWHERE];
-/** Existing fields. Neither variables nor files can refer to all of them. */
+/** All known fields. Variables and files can each use only some of them. */
 const KNOWN = new Set([
   ...OF_VARIABLES,
   ...OF_FILES,

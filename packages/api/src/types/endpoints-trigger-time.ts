@@ -1,7 +1,7 @@
 /**
- * The annotation with the time of the change that led to the current endpoints of a slice. Programs
- * that apply slices measure their delay from it (Kubernetes' objective for network programming
- * latency; pkg/endpointslice/trigger_time_tracker.go). Pure.
+ * This annotation records when the change behind a slice's current endpoints happened. Programs
+ * that apply slices measure their delay from that time (Kubernetes' objective for network
+ * programming latency; pkg/endpointslice/trigger_time_tracker.go). Pure.
  */
 import { equalTrees } from "../codec/json-tree.js";
 import type { Pod, Service } from "../gen/core-v1.js";
@@ -22,7 +22,7 @@ export function withTriggerTime(
   const times = slice.endpoints
     .filter(isChanged)
     .flatMap(({ targetRef }) => readySince(pods.find((pod) => pod.metadata.uid === targetRef?.uid)))
-    // For a pod that is older than the service, the creation of the service was the change.
+    // If the pod is older than the service, the service's creation is the triggering change.
     .map((time) => (time > creationTimestamp ? time : creationTimestamp));
   const [first = old ? "" : creationTimestamp] = times.toSorted();
   const annotations = first === "" ? others : { ...others, [TRIGGER_TIME]: first };

@@ -1,16 +1,17 @@
 /**
- * The annotation with which the first container of a pod is checked by Docker's rules:
- * `interval=5s,retries=10`, or `default`. The command is that of the container's readiness probe, or
- * else the image's HEALTHCHECK. The result is a condition of the pod. Pure.
+ * This annotation enables Docker-style health checks for a pod's first container. The value is
+ * `default`, or settings such as `interval=5s,retries=10`. The command comes from the container's
+ * readiness probe, or else from the image's HEALTHCHECK. The result is reported as a pod condition.
+ * Pure.
  */
 import { parseDurationMs } from "@sagong/base";
 import type { Pod, PodCondition } from "../gen/core-v1.js";
 
 export const HEALTH_CHECK = "sagong.dev/health-check";
-/** Type of the condition. It exists while a container with a check runs. */
+/** The condition's type. The condition exists while a container with a health check runs. */
 export const HEALTH_CONDITION = "sagong.dev/Healthy";
 
-/** Missing settings have the image's value, or else Docker's default. */
+/** A missing setting falls back to the image's value, and then to Docker's default. */
 export interface HealthSettings {
   readonly intervalMs?: number | undefined;
   readonly timeoutMs?: number | undefined;
@@ -29,7 +30,7 @@ export const HEALTH_DEFAULTS: Readonly<Record<keyof HealthSettings, number>> = {
 };
 
 export interface Health {
-  /** `late`: healthy, but the container was unhealthy before its first success. */
+  /** The state "late" means healthy now, but unhealthy before the first successful check. */
   readonly state: "starting" | "healthy" | "late" | "unhealthy";
   /** Output of the check that made the container unhealthy. */
   readonly output?: string | undefined;

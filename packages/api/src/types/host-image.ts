@@ -1,6 +1,6 @@
 /**
- * Whether an image is the name `host`, perhaps with a tag. Containers with this image run as
- * processes of the machine, and nothing is downloaded.
+ * Whether the image is named `host`, with or without a tag. Such containers run as host processes,
+ * and nothing is downloaded.
  */
 export function isHostImage(image: string): boolean {
   return /^host(?::[\w.-]+)?$/.test(image);

@@ -1,7 +1,7 @@
 /**
- * Walks through an object by its schema and calls `change` for every typed part: structs and maps
- * before their contents, and scalars with their own type, such as quantities. Unchanged parts are
- * not copied.
+ * Walks an object along its schema and calls `change` for every typed part. Structs and maps are
+ * visited before their contents. Scalars with a named type, such as quantities, are visited too.
+ * Unchanged parts are not copied.
  */
 import { isRecord } from "@sagong/base";
 import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
@@ -32,7 +32,7 @@ export function mapTypes<T extends object>(walk: TypeWalk, object: T, change: Ty
   return new Walk(walk, change).part(typeName, object, { at: undefined, done }) as T; // `change` keeps the type.
 }
 
-/** The type name that `change` gets for a map from strings to this type. */
+/** Returns the type name that is passed to `change` for a map with values of this type. */
 export function mapOf(typeName: string): string {
   return `map of ${typeName}`;
 }

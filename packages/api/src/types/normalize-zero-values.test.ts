@@ -43,7 +43,7 @@ describe("normalizeZeroValues()", () => {
     expect(strip("apps.v1.Deployment", deployment)).toMatchObject(deployment);
   });
 
-  it("adds required fields that are missing, as Go's struct has them", () => {
+  it("adds missing required fields, because a Go struct always has them", () => {
     const preferredDuringSchedulingIgnoredDuringExecution = [{}];
     const podAffinity = { preferredDuringSchedulingIgnoredDuringExecution };
     const container = { name: "c", livenessProbe: { httpGet: { httpHeaders: [{ value: "x" }] } } };
@@ -70,7 +70,7 @@ describe("normalizeZeroValues()", () => {
     });
   });
 
-  it("leaves out required fields that are pointers in Go, and those of custom resources", () => {
+  it("does not add required fields that are Go pointers or belong to custom resources", () => {
     const webhooks = [{ name: "a" }];
     expect(strip("admissionregistration.v1.ValidatingWebhookConfiguration", { webhooks })).toEqual({
       webhooks: [{ name: "a", clientConfig: {}, admissionReviewVersions: [] }],

@@ -1,5 +1,5 @@
 /**
- * The result of a node's pod check: the node starts a container of its own, which resolves a name and
+ * The result of a node's pod check. The node starts a test container, which resolves a name and
  * connects to a service and to another pod.
  */
 export type PodCheckStepName = "container" | "name" | "service" | "pod";
@@ -17,11 +17,14 @@ export interface PodCheckResult {
   readonly causes: readonly { readonly cause: string; readonly fix: string }[];
 }
 
-/** Path of the agent's server. It answers with the last result, or with a new one after `?fresh=true`. */
+/**
+ * The check's path on the agent's server. It returns the last result, or runs a new check with
+ * `?fresh=true`.
+ */
 export const POD_CHECK_PATH = "podcheck";
 /** A Node has this condition only while its check fails. */
 export const POD_CHECK_CONDITION = "PodCheckFailed";
-/** Begins the lines of the condition's message that contain a command. */
+/** The prefix of lines that contain a command in the condition's message. */
 export const FIX_PREFIX = "Fix: ";
 
 /** The message of the condition: one line per failed step, cause and fix. Undefined if no step has failed. */

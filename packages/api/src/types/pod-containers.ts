@@ -62,7 +62,7 @@ function checkInit(container: Container, at: string, pod: PodContext): void {
 }
 
 /**
- * Refuses a restart on resize for init containers other than sidecars, which would repeat their
+ * Refuses a restart on resize for non-sidecar init containers, because a restart would repeat their
  * work.
  */
 function checkResizeOfInit(
@@ -76,7 +76,9 @@ function checkResizeOfInit(
       errors.invalid(`${at}.resizePolicy[${i}].restartPolicy`, restartPolicy, why);
 }
 
-/** Fields that ephemeral containers cannot have, because the pod cannot rely on them. */
+/**
+ * Ephemeral containers cannot have these fields, because the pod cannot rely on such containers.
+ */
 const NOT_EPHEMERAL = [
   "ports",
   "resources",

@@ -1,26 +1,29 @@
 /**
- * The annotations that give a pod the names and the network of a container in Docker. The cluster's DNS answers
- * `names` and `links`. The node applies the others. Pure.
+ * Annotations that give a pod Docker-style names and networking. The cluster's DNS serves `names`
+ * and `links`. The node applies the other annotations. Pure.
  */
 import { errorText } from "@sagong/base";
 import type { Pod } from "../gen/core-v1.js";
 
-/** The pod's networks, each with the pod's names in it: `front=web,www; back=web`. */
+/** Lists the pod's networks and the pod's names in each network: `front=web,www; back=web`. */
 export const NAMES = "sagong.dev/names";
-/** Aliases that only this pod resolves, each with the name that it stands for: `database=db`. */
+/** Aliases that only this pod can resolve, written as alias=target: `database=db`. */
 export const LINKS = "sagong.dev/links";
-/** A host name that `spec.hostname` does not allow, or that a StatefulSet would replace. */
+/** Sets a host name that `spec.hostname` does not allow, or that a StatefulSet would overwrite. */
 export const HOSTNAME = "sagong.dev/hostname";
 /** Names for the node's address in the pod's /etc/hosts: `host.docker.internal`. */
 export const HOST_GATEWAY = "sagong.dev/host-gateway";
-/** Lets other pods of the namespace run in this pod's network, under this name. */
+/** Offers this pod's network under the given name. Other pods in the namespace can join it. */
 export const OFFER_NETWORK = "sagong.dev/offer-network";
 /** Runs the pod's containers in the network that another pod offers under this name. */
 export const JOIN_NETWORK = "sagong.dev/join-network";
 
 /** A name that ends in this text stands for numbered names: `web-#` is `web-1`, `web-2`, … */
 export const REPLICA_SUFFIX = "-#";
-/** Subdomain of the cluster's domain. `NAME.UID.peers` is NAME as the pod with this uid sees it. */
+/**
+ * A subdomain of the cluster's domain. `NAME.UID.peers` resolves NAME from the viewpoint of the pod
+ * with that uid.
+ */
 export const PEERS_SUBDOMAIN = "peers";
 
 /** Names by network. */
@@ -88,7 +91,10 @@ export function annotatedHostname({ metadata }: Pod): string | undefined {
   return text !== undefined && isHostname(text) ? text : undefined;
 }
 
-/** Returns the mistake in one of these annotations. Undefined for other annotations. */
+/**
+ * Validates one of these annotations and returns the error, if any. Other annotations return
+ * undefined.
+ */
 export function namesAnnotationError(key: string, text: string): string | undefined {
   if (key === HOSTNAME && !isHostname(text))
     return `expected ${PEER_NAME_FORM}, and ${HOSTNAME_CHARACTERS_MAX} in all`;

@@ -12,7 +12,7 @@ const MAX_CONSUMERS = 256;
 export const CLAIM_FINALIZER = "resource.kubernetes.io/delete-protection";
 
 export type ClaimName =
-  /** `isMade`: created from a template, for this pod only. */
+  /** `isMade` is true if the claim was created from a template for this pod alone. */
   | { readonly kind: "named"; readonly name: string; readonly isMade: boolean }
   /** The controller has decided that the pod needs no claim. */
   | { readonly kind: "not-needed" }
@@ -32,7 +32,7 @@ export function isMadeFor(claim: ResourceClaim, pod: Pod): boolean {
   return owner !== undefined && owner.uid === pod.metadata.uid;
 }
 
-/** All claims of the pod in the order of its spec, or the first problem with one of them. */
+/** Returns the pod's claims in spec order, or the first problem with a claim. */
 export function claimsOfPod<Claim extends ResourceClaim>(
   pod: Pod,
   find: (name: string) => Claim | undefined,

@@ -1,4 +1,4 @@
-/** Resources for a whole pod must be enough for all its containers together (KEP-2837). */
+/** Checks that pod-level resources cover all of the pod's containers together (KEP-2837). */
 import type { PodSpec } from "../gen/core-v1.js";
 import { quantityLike } from "../meta/canonical-quantity.js";
 import type { Check } from "../validation/checks.js";
@@ -17,8 +17,8 @@ export const checkPodResources: Check<PodSpec> = (spec, field, errors) => {
   for (const list of ["requests", "limits"] as const) {
     const totals = podTotals({ ...spec, resources: {} }, list);
     for (const [name, text] of Object.entries(resources[list] ?? {})) {
-      // Among limits, only those for huge pages are compared. Others may add up to more than the
-      // pod's limit, because containers do not reach them all at the same time.
+      // Only huge page limits are compared. Other container limits may add up to more than the
+      // pod's limit, because containers do not all reach their limits at the same time.
       if (list === "limits" && !isHugePages(name)) continue;
       const together = amountOf(Object.hasOwn(totals, name) ? totals[name] : undefined);
       if (together <= amountOf(text)) continue;

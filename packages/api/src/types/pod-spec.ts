@@ -198,7 +198,7 @@ function checkGates(
   }
 }
 
-/** A pod cannot both share a namespace with the host and have its own. */
+/** A pod cannot share a Linux namespace with the host and also ask for a private one. */
 function checkNamespaces(spec: PodSpec, at: string, errors: FieldErrors): void {
   if (spec.shareProcessNamespace && spec.hostPID) {
     const why = "ShareProcessNamespace and HostPID cannot both be enabled";

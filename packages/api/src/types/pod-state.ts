@@ -1,7 +1,7 @@
 /** The state of a pod, derived from its metadata and status. Pure. */
 import type { Node, Pod } from "../gen/core-v1.js";
 
-/** Whether the pod counts as a replica: it has neither ended nor is it being deleted. */
+/** Whether the pod counts as a replica. It must not have ended or be marked for deletion. */
 export function isActive(pod: Pod): boolean {
   return pod.metadata.deletionTimestamp === undefined && !hasEnded(pod);
 }
@@ -22,13 +22,13 @@ export function isReady(object: Pod | Node | undefined): boolean {
   return conditions?.some((one) => one.type === "Ready" && one.status === "True") ?? false;
 }
 
-/** The time since when the pod is ready. Undefined if it is not ready. */
+/** The time when the pod became ready. Undefined if it is not ready. */
 export function readyText({ status }: Pod): string | undefined {
   const condition = status?.conditions?.find(({ type }) => type === "Ready");
   return condition?.status === "True" ? condition.lastTransitionTime : undefined;
 }
 
-/** The time from which on the pod counts as available. Undefined if it is not ready. */
+/** The time when the pod starts to count as available. Undefined if it is not ready. */
 function availableAtMs(pod: Pod, minReadyMs: number): number | undefined {
   if (!isReady(pod)) return undefined;
   if (minReadyMs === 0) return Number.NEGATIVE_INFINITY;

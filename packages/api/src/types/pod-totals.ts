@@ -7,8 +7,8 @@ import { amountOf } from "./resource-requirements.js";
 export type ResourceList = Readonly<Record<string, string>>;
 
 /**
- * The maximum that the pod uses at any time, by resource. An amount for the whole pod (KEP-2837)
- * replaces the sum of its containers.
+ * The pod's peak usage of each resource. A pod-level amount (KEP-2837) replaces the sum of the
+ * containers' amounts.
  */
 export function podTotals(
   spec: PodSpec,
@@ -16,7 +16,7 @@ export function podTotals(
   listOf: (container: Container) => ResourceList = ({ resources }) => resources?.[list] ?? {},
 ): ResourceList {
   const totals: Record<string, string> = {};
-  // Each resource is summed over the containers that name it, so that the time is linear.
+  // Each resource is summed only over the containers that name it, which keeps the run time linear.
   const users = new Map<string, { containers: Container[]; initContainers: Container[] }>();
   const lists = new Map<Container, ResourceList>();
   for (const part of ["containers", "initContainers"] as const) {

@@ -13,7 +13,10 @@ interface PodParts {
   readonly spec?: PodSpec | undefined;
 }
 
-/** The warnings for a pod. `prefix` is the path of its template, ending with a dot, or empty for a pod. */
+/**
+ * Returns the warnings for a pod or template. `prefix` is the template's path with a trailing dot,
+ * or empty for a pod.
+ */
 export function podWarnings({ metadata, spec }: PodParts, prefix = ""): string[] {
   if (!spec) return [];
   const at = `${prefix}spec`;
@@ -99,7 +102,10 @@ const DEPRECATED_VOLUMES: readonly (readonly [source: keyof Volume, why: string]
   ["rbd", "deprecated in v1.28, non-functional in v1.31+"],
 ];
 
-/** Warnings for a volume of a pod, or for the spec of a persistent volume, whose fields have the same names. */
+/**
+ * Returns the warnings for a pod's volume or a persistent volume's spec. Both use the same field
+ * names.
+ */
 export function volumeWarnings(volume: Partial<Volume>, at: string): string[] {
   return DEPRECATED_VOLUMES.filter(([source]) => volume[source] !== undefined).map(
     ([source, why]) => `${at}.${source}: ${why}`,

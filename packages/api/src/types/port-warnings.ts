@@ -15,7 +15,10 @@ export function portWarnings(spec: PodSpec, at: string): string[] {
   return [...allNumberWarnings(ports), ...nameWarnings(ports)];
 }
 
-/** Each port is compared with this many earlier ones of its number, so that the time is linear. */
+/**
+ * Each port is compared with at most this many earlier ports of the same number, which keeps the
+ * run time linear.
+ */
 const MAX_COMPARED_PORTS = 10;
 
 function allNumberWarnings(ports: readonly DeclaredPort[]): string[] {

@@ -32,7 +32,7 @@ export const GRPC_ACTION: TypeDefinition<GRPCAction> = defineDefaults<GRPCAction
 
 const PORT = evenIfMissing<number | string>(checkPortReference);
 
-/** Kubernetes reports errors at the list, not at the single header. */
+/** Kubernetes reports header errors at the path of the list, not of the individual header. */
 const HEADERS: Check<readonly HTTPHeader[]> = (headers, at, errors) => {
   for (const { name } of headers) checkFormat(headerNameErrors)(name, at, errors);
 };

@@ -1,6 +1,6 @@
 /**
- * With the value `true`, `sagong apply` deletes a Service or a finished Job and creates it again, if
- * its manifest changes an immutable field.
+ * If this annotation is "true" and a manifest changes an immutable field, `sagong apply` deletes
+ * and recreates the object. This works for Services and finished Jobs.
  */
 export const RECREATE = "sagong.dev/recreate";
 

@@ -1,4 +1,7 @@
-/** Names of resources, depending on where they are used (pkg/apis/core/helper, validateResourceName). */
+/**
+ * Validates resource names. The allowed names depend on where they are used (pkg/apis/core/helper,
+ * validateResourceName).
+ */
 import { qualifiedNameErrors } from "../meta/names.js";
 import type { Check } from "../validation/checks.js";
 
@@ -54,7 +57,7 @@ export function isHugePages(name: string): boolean {
   return name.startsWith("hugepages-");
 }
 
-/** Whether the name belongs to Kubernetes: it has no domain or one of Kubernetes' own. */
+/** Whether the name belongs to Kubernetes. Such names have no domain or a Kubernetes domain. */
 function isNative(name: string): boolean {
   return !name.includes("/") || name.includes("kubernetes.io/");
 }
@@ -65,7 +68,10 @@ export function isExtended(name: string): boolean {
   return qualifiedNameErrors(`requests.${name}`).length === 0;
 }
 
-/** Whether the sum of all limits for the resource may exceed what exists. */
+/**
+ * Whether the resource can be overcommitted, which means that its limits may add up to more than
+ * the capacity.
+ */
 export function isOvercommitted(name: string): boolean {
   return isNative(name) && !isHugePages(name);
 }

@@ -5,16 +5,16 @@
  */
 import { parseDurationMs } from "@sagong/base";
 
-/** Annotation of an autoscaler: time without traffic before the last pod stops, such as `10m`. */
+/** An autoscaler annotation that sets how long the last pod runs without traffic, such as `10m`. */
 export const IDLE_TIMEOUT = "sagong.dev/idle-timeout";
 /**
- * Annotation of a Service, written by the controller: the autoscaler of its pods. Proxies report the
- * use of such a Service, and hold connections to it while it has no endpoint.
+ * A Service annotation that names the autoscaler of the Service's pods. The controller writes it.
+ * Proxies report the use of such a Service, and hold its connections while it has no endpoint.
  */
 export const ON_DEMAND = "sagong.dev/on-demand";
 /** Reason of the Events about a Service that is in use. */
 export const SERVICE_IN_USE = "ServiceInUse";
-/** Time between two reports of a proxy about a Service that stays in use. */
+/** The interval at which a proxy reports that a Service is still in use. */
 export const USE_REPORT_MS = 5_000;
 
 const DEFAULT_IDLE_MS = 300_000;

@@ -2,7 +2,7 @@
 import type { Container, Pod, Service } from "../gen/core-v1.js";
 import type { EndpointSlice } from "../gen/discovery-v1.js";
 
-/** The ports for an endpoint slice whose pods are like `pod`. */
+/** Returns the ports for an endpoint slice, using `pod` as a representative of the slice's pods. */
 export function portsOf(
   service: Service,
   pod: Pod | undefined,

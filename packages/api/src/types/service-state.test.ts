@@ -70,13 +70,13 @@ describe("serviceState()", () => {
     expect(textOf(waiting("web", awaited), dependency)).toBe(text);
   });
 
-  it("lets a pod start that was created after its dependency had recovered", () => {
+  it("lets a pod start if it was created after its dependency recovered", () => {
     expect(textOf(waiting("web", "db", "2026-01-01T00:02:00Z"), db(RUNNING, "late"))).toBe(
       "starting",
     );
   });
 
-  it("follows a chain of dependencies, and ends in a cycle", () => {
+  it("follows a chain of dependencies, and terminates if they form a cycle", () => {
     const web = waiting("web", "api=started");
     expect(textOf(web, waiting("api", "db"), db(exited(1)))).toBe(
       "not started: api cannot start, because db exited with code 1",
@@ -113,7 +113,7 @@ describe("parseWaitFor()", () => {
     expect(parseWaitFor("a, ".repeat(10_000))).toHaveLength(1);
   });
 
-  it("limits the number of different entries, also after an edit of the pod", () => {
+  it("limits the number of distinct entries, even after the pod is edited", () => {
     expect(parseWaitFor(names(256))).toHaveLength(256);
     expect(() => parseWaitFor(names(257))).toThrow("257 different entries, expected at most 256");
     expect(awaitedBy(waiting("web", names(257)))).toHaveLength(256);

@@ -1,6 +1,6 @@
 /**
- * The state of a pod in the terms of Compose. The pods of a service are those of its namespace
- * whose label `app` is the service's name. Pure.
+ * Describes a pod's state in Compose terms. A service's pods are the pods in its namespace whose
+ * `app` label is the service's name. Pure.
  */
 import type { Pod } from "../gen/core-v1.js";
 import { healthOf } from "./health-check-annotation.js";
@@ -8,7 +8,10 @@ import { hasEnded, isReady } from "./pod-state.js";
 import { restartPolicyOf } from "./restart-policy-annotation.js";
 import { awaitedBy, type AwaitedWorkload } from "./wait-for-annotation.js";
 
-/** `blocked` and `exited` are final: only a new pod, of the service or its dependency, ends them. */
+/**
+ * The states "blocked" and "exited" are final. They end only when the service or its dependency
+ * gets a new pod.
+ */
 export type ServiceState =
   | { readonly kind: "waiting"; readonly services: readonly string[] }
   | ({ readonly kind: "blocked" } & DependencyFailure)
@@ -23,13 +26,15 @@ export type ServiceState =
 
 export interface DependencyFailure {
   readonly service: string;
-  /** Rest of a sentence that begins with the service: `exited with code 1`. */
+  /** Completes a sentence whose subject is the service, for example `exited with code 1`. */
   readonly reason: string;
   /** The pod that has failed. */
   readonly pod: Pod;
 }
 
-/** Exit code for a pod that has failed without a container, as for a killed process. */
+/**
+ * The exit code for a pod that failed without a container. It matches the code of a killed process.
+ */
 const KILLED_CODE = 137;
 
 /** `pods` must include the pods of the services that `pod` depends on. */
@@ -63,7 +68,7 @@ export function serviceStateText(state: ServiceState): string {
   }
 }
 
-/** Whether the pod's program has ended with code 0, and its restart policy leaves it ended. */
+/** Whether the pod's program has exited with code 0 and will not be restarted. */
 export function hasFinished(pod: Pod): boolean {
   const state = ownState(pod);
   return restartPolicyOf(pod) !== undefined && state.kind === "exited" && state.exitCode === 0;
@@ -75,7 +80,7 @@ export function hasStarted(pod: Pod): boolean {
   return phase !== "Pending" && !isStartError(pod);
 }
 
-/** The entries of `awaited` for which `pod` waits in vain, with the reasons. */
+/** Returns the entries of `awaited` that will never be satisfied for `pod`, with the reasons. */
 export function findDependencyFailures(
   awaited: readonly AwaitedWorkload[],
   pod: Pod,
@@ -108,7 +113,9 @@ function ownState(pod: Pod): ServiceState {
 /** The pods of one namespace, by service. */
 type Services = ReadonlyMap<string, readonly Pod[]>;
 
-/** Finds a failure of the service's own pods. `createdAtMs` is that of the pod that waits. */
+/**
+ * Finds a failure among the service's own pods. `createdAtMs` is the waiting pod's creation time.
+ */
 type FindOwnFailure = (
   awaited: AwaitedWorkload,
   createdAtMs: number,
@@ -116,7 +123,10 @@ type FindOwnFailure = (
 
 interface OwnFailure {
   readonly failure: DependencyFailure;
-  /** Set if the service has recovered. Only pods from before this time keep waiting. */
+  /**
+   * The time when the service recovered, if it has. Only pods created before this time keep
+   * waiting.
+   */
   readonly untilMs?: number;
 }
 
@@ -136,8 +146,9 @@ function findFailures(
 }
 
 /**
- * Finds the services with a pod that waits in vain, among those that `awaited` leads to. Visits each
- * service once and without recursion: dependencies may form cycles and long chains.
+ * Follows the dependencies from `awaited` and finds the services that have a permanently blocked
+ * pod. Visits each service once and without recursion, because dependencies may form cycles and
+ * long chains.
  */
 function findBlockedServices(
   awaited: readonly AwaitedWorkload[],
@@ -149,7 +160,8 @@ function findBlockedServices(
     const reason = `cannot start, because ${cause.service} ${cause.reason}`;
     blocked.set(service, { service, reason, pod });
   };
-  // For each service: the services that require it, each with one of its waiting pods.
+  // Maps each service to the services that require it. Each dependent comes with one of its waiting
+  // pods.
   const dependents = new Map(awaited.map(({ name }) => [name, new Map<string, Pod>()]));
   // Both loops also visit the entries that they add to their map.
   for (const service of dependents.keys()) {
@@ -182,7 +194,9 @@ function ownFailureFinder(services: Services): FindOwnFailure {
   };
 }
 
-/** Returns the first lasting failure, or else the one with the latest recovery. */
+/**
+ * Returns the first permanent failure. If there is none, returns the failure that recovered last.
+ */
 function worstFailure(awaited: AwaitedWorkload, pods: readonly Pod[]): OwnFailure | undefined {
   let worst: OwnFailure | undefined;
   for (const pod of pods) {
@@ -220,7 +234,10 @@ function isMet({ condition }: AwaitedWorkload, pods: readonly Pod[]): boolean {
   return condition === "ready" && pods.length > 0 && pods.every(isReady);
 }
 
-/** Leaves out pods that are being deleted or that their node has given up: others replace them. */
+/**
+ * Skips pods that are being deleted or that their node has given up, because other pods replace
+ * them.
+ */
 function servicesAround(peer: Pod, pods: readonly Pod[]): Services {
   const current = pods.filter(
     ({ metadata, status }) =>

@@ -1,6 +1,6 @@
 /**
- * Synchronizes a list with the older single-value field next to it, such as `podCIDRs` and
- * `podCIDR`. Old clients know only the single value. If it differs from the first item, it replaces
+ * Synchronizes a list with its older single-value field, such as `podCIDRs` and `podCIDR`. Old
+ * clients know only the single value. If the single value differs from the first item, it replaces
  * the whole list.
  */
 export function singularAndPlural<T>(

@@ -1,6 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.js";
 
-/** The annotation for a storage class, from the time before it was a field. */
+/** The legacy storage class annotation, which predates the field. */
 const OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
 
 export function classNameOf({

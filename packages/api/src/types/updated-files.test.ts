@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseUpdatedFiles, updatedFilesText } from "./updated-files.js";
 
-it("updatedFilesText() keeps the latest updates, which parseUpdatedFiles() reads", () => {
+it("updatedFilesText() keeps the latest updates, and parseUpdatedFiles() reads them back", () => {
   const updates = Array.from({ length: 7 }, (_, at) => ({
     atMs: at * 1_000,
     files: `a b${at}.js`,

@@ -1,6 +1,6 @@
 /**
- * The annotation with which `sagong dev` records the files that it has copied into a pod. `sagong
- * why` names them if a container fails afterwards. Pure.
+ * `sagong dev` records in this annotation the files that it copied into a pod. `sagong why` names
+ * these files if a container fails afterwards. Pure.
  */
 export const UPDATED_FILES = "sagong.dev/updated-files";
 

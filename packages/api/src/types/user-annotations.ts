@@ -1,4 +1,4 @@
-/** The annotations that give the user and groups of a pod's first container by name. Pure. */
+/** Annotations that set the user and groups of a pod's first container by name. Pure. */
 
 /** `USER` or `USER:GROUP`, like `docker run --user`. */
 export const RUN_AS = "sagong.dev/user";
@@ -13,7 +13,7 @@ export interface UserAndGroup {
 
 const ID_MAX = 2 ** 31 - 1;
 
-/** Throws an error with the value and the expectation. */
+/** Throws an error that shows the value and the expected format. */
 export function parseRunAs(text: string): UserAndGroup {
   const [user, group, ...rest] = text.split(":").map(parseIdOrName);
   if (user !== undefined && rest.length === 0 && (group !== undefined || !text.includes(":")))

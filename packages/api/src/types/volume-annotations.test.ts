@@ -6,7 +6,7 @@ it("splits mount paths only at a comma before a slash", () => {
   expect(() => parseCopyFromImage("data")).toThrow('"data" is invalid, expected mount paths');
 });
 
-it("reads the owners that it writes, and refuses names and ids that are too large", () => {
+it("parses the owners that it formats, and refuses names and oversized ids", () => {
   expect(volumeOwnersText(parseVolumeOwners("a=1:2, b-2=0:3"))).toBe("a=1:2,b-2=0:3");
   for (const text of ["a=web:2", "a=1", "a=4294967295:0"])
     expect(() => parseVolumeOwners(text)).toThrow(`"${text}" is invalid, expected VOLUME=UID:GID`);

@@ -1,9 +1,12 @@
-/** The annotations that give a pod's volumes their first files and their owners. Pure. */
+/** Annotations that set the initial files and the owners of a pod's volumes. Pure. */
 import { parseIdOrName } from "./user-annotations.js";
 
-/** Mounts of the first container whose new volumes begin with the image's files: `/data,/www`. */
+/**
+ * Lists mount paths of the first container, such as `/data,/www`. New volumes at these paths start
+ * with the image's files.
+ */
 export const COPY_FROM_IMAGE = "sagong.dev/copy-from-image";
-/** `true`: the files in a `VOLUME` of the first container's image stay visible below a mount. */
+/** If "true", the files in a `VOLUME` of the first container's image stay visible below a mount. */
 export const IMAGE_VOLUMES = "sagong.dev/image-volumes";
 /** Owners of the files in configMap and secret volumes, by volume name: `key=101:102`. */
 export const VOLUME_OWNERS = "sagong.dev/volume-owners";

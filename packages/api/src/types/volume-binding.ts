@@ -9,20 +9,22 @@ import { amountOf } from "./resource-requirements.js";
 import { classNameOf } from "./storage-class-name.js";
 import { matchesTerm } from "../selectors/node-selector.js";
 
-/** Provisioner that creates a volume as a folder on the node of its first pod. */
+/**
+ * The provisioner that creates each volume as a folder, on the node of the first pod that uses it.
+ */
 export const LOCAL_PROVISIONER = "sagong.dev/local";
-/** Annotation of a claim: the node of its first pod. */
+/** A claim annotation that names the node of the claim's first pod. */
 export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
 /**
- * Annotation of a claim: the nodes on which its driver had no room for the volume, separated by
- * commas. The scheduler avoids them until the provisioner removes the annotation.
+ * A claim annotation that lists, separated by commas, the nodes where the driver had no room for
+ * the volume. The scheduler avoids these nodes until the provisioner removes the annotation.
  */
 export const NODES_WITHOUT_ROOM = "sagong.dev/nodes-without-room";
 /** Annotation of a volume: the provisioner that created it and will delete it. */
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 /**
- * Annotations of a claim: the provisioner that must create its volume. Provisioners watch for
- * claims with their own name.
+ * Claim annotations that name the provisioner for the claim's volume. Each provisioner watches for
+ * claims that name it.
  */
 export const STORAGE_PROVISIONER = [
   "volume.kubernetes.io/storage-provisioner",
@@ -62,7 +64,10 @@ export function isHeldBy(volume: PersistentVolume, { metadata }: PersistentVolum
   return uid !== undefined && uid === metadata.uid;
 }
 
-/** Whether the volume is reserved for this claim: by name, and also by uid if the volume has one. */
+/**
+ * Whether the volume is reserved for this claim. The name must match. If the reservation has a uid,
+ * the uid must match too.
+ */
 export function isVolumeReservedFor(
   { spec }: PersistentVolume,
   { metadata }: PersistentVolumeClaim,

@@ -19,8 +19,8 @@ export function volumeClaimNames(pod: Pod): readonly string[] {
 }
 
 /**
- * The reason why the pod cannot use this claim for its ephemeral volume: the claim belongs to another owner.
- * Undefined if it can.
+ * Returns an error text if the claim belongs to another owner, so that the pod cannot use it for
+ * its ephemeral volume. Otherwise returns undefined.
  */
 export function notForPod(claim: PersistentVolumeClaim, pod: Pod): string | undefined {
   const owner = claim.metadata.ownerReferences?.find(({ controller }) => controller === true);

@@ -43,7 +43,7 @@ const FILE = checkFields<DownwardAPIVolumeFile>({
   resourceFieldRef: checkFileResource,
 });
 
-/** Kubernetes reports errors at the volume, not at the single file. */
+/** Kubernetes reports file errors at the path of the volume, not of the individual file. */
 const FILES: Check<readonly DownwardAPIVolumeFile[]> = (files, items, errors) => {
   const at = items.slice(0, -".items".length);
   for (const file of files) {
@@ -141,7 +141,7 @@ export const checkProjected: Check<ProjectedVolumeSource> = (projected, at, erro
   for (const [i, source] of (projected.sources ?? []).entries()) {
     const field = `${at}.sources[${i}]`;
     PROJECTION(source, field, errors);
-    // For tokens, Kubernetes also reports errors of the path at the volume itself.
+    // Kubernetes also reports an invalid token path as an error of the volume itself.
     const { serviceAccountToken: token } = source;
     if (token && isEmpty(token.path)) errors.required(`${at}.path`);
     else if (token) PATH(token.path, `${at}.path`, errors);

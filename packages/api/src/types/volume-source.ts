@@ -177,7 +177,7 @@ export const checkCsiDriver: Check<string> = (driver, at, errors) => {
   for (const why of dnsSubdomainErrors(driver.toLowerCase())) errors.invalid(at, driver, why);
 };
 
-/** In Kubernetes' order: the first source is checked, and any other is reported as one too many. */
+/** Checks the first source, in Kubernetes' order. Every further source is reported as an error. */
 export const checkVolumeSource: Check<Volume> = checkExactlyOne<Volume>(
   {
     emptyDir: ({ sizeLimit }: EmptyDirVolumeSource, at, errors) => {

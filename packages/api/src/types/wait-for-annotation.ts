@@ -11,10 +11,12 @@ const WAIT_CONDITIONS = ["started", "ready", "complete"] as const;
 export type WaitCondition = (typeof WAIT_CONDITIONS)[number];
 
 export interface AwaitedWorkload {
-  /** Name of Deployments, StatefulSets, DaemonSets and Jobs in the pod's namespace. */
+  /**
+   * Matches Deployments, StatefulSets, DaemonSets and Jobs with this name in the pod's namespace.
+   */
   readonly name: string;
   readonly condition: WaitCondition;
-  /** Whether the pod also starts if the workload has failed. Written as a final `?`. */
+  /** Whether the pod starts even if the workload has failed. Written as a trailing `?`. */
   readonly isOptional?: boolean | undefined;
 }
 
@@ -49,8 +51,9 @@ export function isWaitingForWorkloads({ spec }: Pod): boolean {
 }
 
 /**
- * The workloads that a pod still has to wait for. Invalid and surplus entries are skipped:
- * admission refuses them in new pods, and the controller reports those of a later edit.
+ * Returns the workloads that a pod still has to wait for. Skips invalid entries and entries above
+ * the limit. Admission refuses such entries in new pods, and the controller reports them if an edit
+ * adds them.
  */
 export function awaitedBy(pod: Pod): readonly AwaitedWorkload[] {
   if (!isWaitingForWorkloads(pod)) return [];

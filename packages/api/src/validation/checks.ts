@@ -109,8 +109,8 @@ interface SourceTexts {
 }
 
 /**
- * Checks that exactly one of several fields is set, for example the source of a volume or the
- * handler of a probe. Without the text `none`, all of them may be missing.
+ * Checks that exactly one of several fields is set, for example a volume's source or a probe's
+ * handler. If the error text `none` is not given, all of the fields may be missing.
  */
 export function checkExactlyOne<T extends object>(
   checks: { readonly [K in keyof T]?: Check<NonNullable<T[K]>> },

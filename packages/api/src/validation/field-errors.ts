@@ -5,15 +5,15 @@ import { writeJson } from "../codec/json.js";
 import type { StatusCause } from "../gen/meta-v1.js";
 import { MAX_BODY_BYTES, MAX_LISTED_ERRORS } from "../limits.js";
 
-/** The methods that add an error throw `ApiError` Invalid if there are too many to list. */
+/** Adding an error throws `ApiError` Invalid once there are too many errors to list. */
 export class FieldErrors {
   readonly causes: StatusCause[] = [];
   #characters = 0;
   readonly #begun = new WeakSet<object>();
 
   /**
-   * Marks a part as checked. Returns false if it was already checked, because its errors are then
-   * already reported.
+   * Marks a part as checked. Returns false if the part was checked before, so that its errors are
+   * not reported twice.
    */
   begin(part: object): boolean {
     if (this.#begun.has(part)) return false;

@@ -6,14 +6,14 @@ import type { FieldErrors } from "../validation/field-errors.js";
 
 export interface TypeDefinition<T> {
   /**
-   * Sets defaults and converts to the canonical form. Must be idempotent, and return a complete
-   * value unchanged. Also runs for stored objects, so that objects of older releases look like new
-   * ones.
+   * Sets defaults and converts to the canonical form. Must be idempotent, and must return an
+   * already complete value unchanged. Also runs on stored objects, so that objects from older
+   * releases look like new objects.
    */
   complete?(value: T): T;
   /**
-   * Reports errors. The rules of a kind may call this themselves, at the place where Kubernetes
-   * reports the error. Begins with `FieldErrors.begin`, so that each part is checked once.
+   * Reports errors. A kind's rules may call this directly, to report errors in Kubernetes' order.
+   * Starts with `FieldErrors.begin`, so that each part is checked once.
    */
   check?(value: T, at: string, errors: FieldErrors): void;
 }
@@ -23,7 +23,7 @@ export function withDefaults<T extends object>(value: T, defaults: Partial<T>): 
   let complete: T | undefined;
   for (const key of Object.keys(defaults) as (keyof T)[]) {
     if (value[key] !== undefined) continue;
-    // V8 adds fields to a plain `{ ...value }` many times slower than to this copy.
+    // V8 adds fields to this copy many times faster than to a plain `{ ...value }`.
     complete ??= { ...NO_FIELDS, ...value };
     complete[key] = defaults[key] as T[typeof key]; // One of the given defaults.
   }

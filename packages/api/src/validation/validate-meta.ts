@@ -18,7 +18,10 @@ import { validateAnnotations } from "./validate-annotations.js";
 export interface MetaRules {
   readonly namespaced: boolean;
   readonly nameForm: NameForm;
-  /** Whether a finalizer can be any text. Otherwise one without a domain must be one of Kubernetes' own. */
+  /**
+   * Whether a finalizer can be any text. If false, only Kubernetes' own finalizers may lack a
+   * domain.
+   */
   readonly anyFinalizer: boolean;
 }
 

@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { errorOf } from "./conformance-case.js";
 import { DEPARTURES } from "./departures.js";
 
-/** Each case with the difference from its expected result. */
+/** Returns each case together with how its result differs from the expected result. */
 function errorsOf(
   suite: IncrementalTestSuite,
   path: readonly string[],

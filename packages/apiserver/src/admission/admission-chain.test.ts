@@ -13,7 +13,7 @@ const CREATION: AdmissionRequest = {
   before: undefined,
 };
 
-/** A plug-in that adds its name to the object's. */
+/** Creates a plug-in that appends its own name to the object's name. */
 function nameAppendingPlugin(name: string, more: Partial<AdmissionPlugin> = {}): AdmissionPlugin {
   return {
     name,
@@ -24,7 +24,7 @@ function nameAppendingPlugin(name: string, more: Partial<AdmissionPlugin> = {}):
 }
 
 describe("AdmissionChain.admit()", () => {
-  it("passes the object through the plug-ins, and skips those that do not apply", async () => {
+  it("passes the object through the plug-ins, and skips plug-ins that do not apply", async () => {
     const chain = new AdmissionChain([
       nameAppendingPlugin("a"),
       nameAppendingPlugin("b", { operations: ["update"] }),

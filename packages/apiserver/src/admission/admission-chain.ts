@@ -1,5 +1,5 @@
 /**
- * Runs the admission plug-ins for writes, one after the other. The relevant plug-ins are determined
+ * Runs the admission plug-ins on a write, one after the other. The relevant plug-ins are selected
  * once per kind of write. A plug-in that has nothing to check costs only a function call.
  */
 import { type KubeObject, qualifiedResource } from "@sagong/api";

@@ -34,7 +34,7 @@ export function parsePluginNames(flag: string, text: string): readonly string[] 
   return names;
 }
 
-/** Plug-in names for the help of the flags. */
+/** Returns plug-in names for the flags' help text. */
 export function pluginNames(isDefault: boolean): readonly string[] {
   return PLUGIN_TABLE.flatMap((one) => (one.isDefault === isDefault && one.make ? one.name : []));
 }

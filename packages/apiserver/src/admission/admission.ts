@@ -1,7 +1,6 @@
 /**
- * Admission: checks and changes of a write that depend on other objects or on the user. All kinds
- * share one chain of plug-ins. `admit` runs after defaults and before the kind's strategy and
- * rules, `validate` after them.
+ * Admission checks and changes a write, based on other objects or on the user. All kinds share one
+ * chain of plug-ins. The order is: defaults, `admit`, the kind's strategy and rules, `validate`.
  */
 import type {
   KubeObject,
@@ -18,7 +17,7 @@ import type { Clock, Random } from "@sagong/base";
 import type { StorageCondition } from "../storage/storage.js";
 import type { DeleteOptions, WriteContext } from "./write-context.js";
 
-/** `connect`: a stream or a proxied request, which changes no object. */
+/** The operation "connect" is a stream or a proxied request. It changes no object. */
 export type AdmittedOperation = "connect" | "create" | "delete" | "update";
 
 export interface AdmissionRequest {
@@ -27,7 +26,7 @@ export interface AdmissionRequest {
   /** User and subresource of the request, and whether it is a dry run. */
   readonly context: WriteContext;
   /**
-   * The new object with its defaults. For a deletion, the current object. An object with
+   * The new object with its defaults. For a deletion, this is the current object. An object with
    * generateName has no name yet.
    */
   readonly object: KubeObject;
@@ -41,7 +40,7 @@ export interface AdmissionRequest {
   readonly key?: ObjectKey;
   /** Options of a deletion. */
   readonly deletion?: DeleteOptions;
-  /** State of this write's rounds through the chain. */
+  /** Tracks this write's passes through the admission chain. */
   readonly rounds?: AdmissionRounds;
 }
 
@@ -51,7 +50,7 @@ export interface AdmissionRequest {
  */
 export interface AdmissionRounds {
   readonly isSecond: boolean;
-  /** Requests a second round. There is no third one. */
+  /** Requests a second round. There is never a third round. */
   readonly requestReinvocation: () => void;
   /** Data that plug-ins keep for the second round, by plug-in name. */
   readonly kept: Map<string, unknown>;
@@ -67,12 +66,11 @@ export interface AdmissionPlugin {
   /** Subresources that the plug-in handles. Default: only writes of whole objects. */
   readonly subresources?: readonly string[] | "all";
   /**
-   * Returns the object, possibly changed, or throws a refusal (`ApiError`). The comment of each
-   * plug-in names the fields that it may change. Reads use the server's rights, not those of the
-   * user.
+   * Returns the object, possibly changed, or throws `ApiError` to refuse it. Each plug-in's comment
+   * names the fields that it may change. Reads use the server's permissions, not the user's.
    */
   admit?(request: AdmissionRequest, reader: AdmissionReader): KubeObject | Promise<KubeObject>;
-  /** Throws or rejects with a refusal of the object to be stored. Changes nothing. */
+  /** Checks the object that will be stored, and throws or rejects to refuse it. Changes nothing. */
   validate?(request: AdmissionRequest, reader: AdmissionReader): void | Promise<void>;
 }
 
@@ -81,7 +79,7 @@ export interface CachedLookup<T extends KubeObject> extends StorageCondition {
   readonly object: T | undefined;
 }
 
-/** Access to other objects, and random numbers for generated names. */
+/** Gives plug-ins access to other objects, and to random numbers for generated names. */
 export interface AdmissionReader {
   /** Lets other requests run between the steps of a long check. Default: checks never pause. */
   readonly pause?: Pause;
@@ -106,8 +104,8 @@ export interface AdmissionReader {
     namespace?: string,
   ): Promise<readonly Stored<T>[]>;
   /**
-   * Lists a whole resource like `list()`, but without a promise if it is already loaded. Returns
-   * the same array until an object changes, so derived data can be cached per array.
+   * Lists a whole resource like `list()`, but synchronously if the resource is already loaded.
+   * Returns the same array until an object changes, so derived data can be cached per array.
    */
   all<T extends KubeObject>(
     resource: Resource<T>,

@@ -1,6 +1,6 @@
 /**
- * AlwaysPullImages: forces pods to pull their images, so that users need the right to do so even if
- * an image is already on the node. Sets `imagePullPolicy` of containers.
+ * AlwaysPullImages forces pods to pull their images. Users then need pull permission even for an
+ * image that is already on the node. Sets `imagePullPolicy` of containers.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { AdmissionPlugin } from "./admission.js";

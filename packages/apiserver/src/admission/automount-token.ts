@@ -1,6 +1,7 @@
 /**
- * Access of pods to the API server. Adds a volume with a token of the pod's service account, the CA
- * certificate and the namespace, and mounts it in each container where clients expect it. Pure.
+ * Gives pods access to the API server. Adds a volume with the service account token, the CA
+ * certificate and the namespace. Mounts the volume in each container at the path that clients
+ * expect. Pure.
  */
 import { ACCOUNT_FOLDER, ROOT_CA_NAME } from "@sagong/api";
 import type { Container, Pod, ServiceAccount, Volume } from "@sagong/api/gen/core-v1";

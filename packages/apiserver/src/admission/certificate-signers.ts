@@ -64,7 +64,10 @@ interface SignerUse {
   readonly signer: string;
 }
 
-/** Whether the user has the right for this signer, or for all signers of its domain (`kubernetes.io/*`). */
+/**
+ * Whether the user has permission for this signer, or for all signers in its domain
+ * (`kubernetes.io/*`).
+ */
 async function mayUseSigner(
   { context: { user } }: AdmissionRequest,
   { verb, signer }: SignerUse,

@@ -38,7 +38,10 @@ export const CERTIFICATE_SUBJECT_RESTRICTION: AdmissionPlugin = {
   },
 };
 
-/** Parses the request. Undefined if it is invalid, which the kind's validation reports. */
+/**
+ * Parses the request. Returns undefined for an invalid request, which the kind's validation
+ * reports.
+ */
 export function certificateContent(
   { kind, object }: AdmissionRequest,
   request: string,

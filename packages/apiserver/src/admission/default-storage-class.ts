@@ -1,6 +1,6 @@
 /**
- * DefaultStorageClass: sets the default class for a claim without one, before quotas for classes
- * are checked. May set `spec.storageClassName`.
+ * DefaultStorageClass gives the default class to a claim that has no class. It runs before
+ * per-class quotas are checked. May set `spec.storageClassName`.
  */
 import { STORAGE_CLASSES } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";

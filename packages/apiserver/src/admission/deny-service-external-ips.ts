@@ -1,6 +1,6 @@
 /**
- * DenyServiceExternalIPs: refuses new external IPs, which could belong to someone else. Existing
- * ones are kept. Changes nothing.
+ * DenyServiceExternalIPs refuses new external IPs, because they could belong to someone else.
+ * Existing external IPs are kept. Changes nothing.
  */
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { AdmissionPlugin } from "./admission.js";

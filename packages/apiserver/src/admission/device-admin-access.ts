@@ -1,6 +1,6 @@
 /**
- * Admin access to devices, for example for monitoring, works even if a device is in use. Claims may
- * request it only in namespaces that an administrator has labelled for that (k8s.io/kubernetes
+ * Admin access reaches devices even while they are in use, for example to monitor them. Claims may
+ * request it only in namespaces that an administrator has labelled to allow it (k8s.io/kubernetes
  * pkg/registry/resource, AuthorizedForAdmin). Changes nothing.
  */
 import { invalid, NAMESPACES } from "@sagong/api";

@@ -26,7 +26,10 @@ const KEYS = {
 
 const CACHE_SIZE = 4_096;
 
-/** One token bucket per key, with at most `burst` tokens and `qps` new ones per second. */
+/**
+ * Keeps one token bucket per key. A bucket holds at most `burst` tokens and gains `qps` tokens per
+ * second.
+ */
 class Limiter {
   readonly #limit: Limit;
   readonly #buckets = new Map<string, { tokens: number; atMs: number }>();

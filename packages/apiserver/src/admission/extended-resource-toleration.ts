@@ -1,6 +1,6 @@
 /**
- * ExtendedResourceToleration: pods that request a device may run on nodes that are reserved for it.
- * Adds tolerations.
+ * ExtendedResourceToleration adds tolerations, so that pods that request a device can run on nodes
+ * reserved for that device.
  */
 import { mergeTolerations } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";

@@ -1,6 +1,6 @@
 /**
- * LimitPodHardAntiAffinityTopology: required anti-affinity may only apply to single nodes, so that
- * a pod cannot keep others away from a whole zone. Changes nothing.
+ * LimitPodHardAntiAffinityTopology limits required anti-affinity to single nodes, so that one pod
+ * cannot keep other pods out of a whole zone. Changes nothing.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { AdmissionPlugin } from "./admission.js";

@@ -1,7 +1,7 @@
 /**
- * LimitRanger: limits the resources of single pods and claims in a namespace, and sets defaults for
- * containers without requests or limits. May add to `resources` of containers, and records that in
- * an annotation.
+ * LimitRanger limits the resources of individual pods and claims in a namespace. It also sets
+ * default requests and limits in the containers' `resources`, and records these defaults in an
+ * annotation.
  */
 import { LIMIT_RANGES } from "@sagong/api";
 import type { Container, LimitRange, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";

@@ -1,6 +1,6 @@
 /**
- * Limits the secrets that pods of a service account may use. If the account requests it, only the
- * secrets in its list are allowed, for every kind of use (k8s.io/kubernetes
+ * Limits the secrets that a service account's pods may use. If the account enables the limit, pods
+ * may use only the account's listed secrets, for any purpose (k8s.io/kubernetes
  * plugin/pkg/admission/serviceaccount). Pure.
  */
 import type { Container, Pod, ServiceAccount, Volume } from "@sagong/api/gen/core-v1";
@@ -40,7 +40,7 @@ export function ephemeralSecretError({ spec }: Pod, account: ServiceAccount): st
 
 interface UsedSecret {
   readonly name: string;
-  /** Describes how the secret is used. The error has this text before the secret's name. */
+  /** Describes how the secret is used. This text precedes the secret's name in the error. */
   readonly where: string;
 }
 

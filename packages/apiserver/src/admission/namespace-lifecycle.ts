@@ -1,6 +1,6 @@
 /**
- * NamespaceLifecycle: refuses new objects in a namespace that is missing or being deleted, and the
- * deletion of system namespaces. Changes nothing.
+ * NamespaceLifecycle refuses new objects in a namespace that is missing or being deleted. It also
+ * refuses the deletion of system namespaces. Changes nothing.
  */
 import { type KubeObject, NAMESPACES, namespaceTerminating, notFound } from "@sagong/api";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";

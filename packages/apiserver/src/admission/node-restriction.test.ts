@@ -65,7 +65,7 @@ it("a node cannot set restricted labels, taints or owners on itself", async () =
   await patch({ metadata: { labels: { "example.com/disk": "slow" } } });
 });
 
-it("a node can create only mirror pods, and none that give it access to other objects", async () => {
+it("a node can create only mirror pods, and they must not reference other objects", async () => {
   await clientOf("d").create(NODES, { metadata: { name: "d" } });
   const containers = [{ name: "main", image: "a" }];
   const owner = { apiVersion: "v1", kind: "Node", name: "d", uid: "1", controller: true };
@@ -79,7 +79,7 @@ it("a node can create only mirror pods, and none that give it access to other ob
   const own = { annotations: mirror, ownerReferences: [owner] };
   await expect(make(own, { nodeName: "a" })).rejects.toThrow("spec.nodeName set to itself");
   await expect(make({ annotations: mirror }, {})).rejects.toThrow("owner reference set to itself");
-  // CVE-2025-4563: references to resource claims must be refused like those to secrets.
+  // CVE-2025-4563: resource claim references must be refused, just like secret references.
   for (const [spec, why] of [
     [
       { volumes: [{ name: "s", secret: { secretName: "s" } }] },

@@ -169,7 +169,10 @@ function nodeError(node: string, { object, before, operation }: AdmissionRequest
   return changed === "" ? undefined : `is not allowed to modify labels: ${changed}`;
 }
 
-/** Sagong's nodes create volumes and bind claims to them. In the status, a node may only write sizes. */
+/**
+ * Checks a node's write to a claim. Sagong's nodes create volumes and bind claims to them. In the
+ * claim's status, a node may write only sizes.
+ */
 function claimError(
   node: string,
   { operation, object, before, context: { subresource } }: AdmissionRequest,

@@ -1,7 +1,7 @@
 /**
- * OwnerReferencesPermissionEnforcement: a user who changes owner references must have the right to
- * delete the object. To block the deletion of an owner, the user must be allowed to set the owner's
- * finalizers. Changes nothing.
+ * OwnerReferencesPermissionEnforcement requires delete permission on an object to change its owner
+ * references. Blocking an owner's deletion also requires permission to set the owner's finalizers.
+ * Changes nothing.
  */
 import { equalTrees } from "@sagong/api/codec";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";

@@ -95,7 +95,7 @@ describe("default plug-ins", () => {
     expect(metadata.labels).toEqual({ "topology.kubernetes.io/zone": "a" });
   });
 
-  it("StartOrder gates a pod that waits for others, and reports a typo", async () => {
+  it("StartOrder gates a pod that waits for other workloads, and reports a typo", async () => {
     const { create } = await openCluster();
     const pod = (text: string): Promise<Pod> =>
       create(PODS, {

@@ -44,7 +44,7 @@ import { mutatingWebhooks, validatingWebhooks } from "./webhooks/call-webhooks.j
 
 export interface PluginDependencies {
   readonly logger: Logger;
-  /** Undefined if no external servers may be called: in simulations. */
+  /** Undefined in simulations, which must not call external servers. */
   readonly webhooks?: WebhookClient;
 }
 
@@ -53,9 +53,10 @@ export interface PluginEntry {
   /** Whether the plug-in is enabled by default. */
   readonly isDefault: boolean;
   /**
-   * Creates the plug-in. Returns undefined if it cannot work in this environment. `configuration`
-   * is its part of the configuration file. Throws `AdmissionSettingsError` if that is invalid.
-   * Undefined: Sagong does not implement the plug-in.
+   * Creates the plug-in, or returns undefined if the plug-in cannot work in this environment.
+   * `configuration` is the plug-in's part of the configuration file. Throws
+   * `AdmissionSettingsError` if the configuration is invalid. This function is missing if Sagong
+   * does not implement the plug-in.
    */
   readonly make?: (
     dependencies: PluginDependencies,
@@ -85,7 +86,8 @@ export const PLUGIN_TABLE: readonly PluginEntry[] = [
   onDemand(LIMIT_POD_HARD_ANTI_AFFINITY_TOPOLOGY),
   always(LIMIT_RANGER),
   always(SERVICE_ACCOUNT),
-  // Off by default in Kubernetes, but needed here, because any machine with a token may join.
+  // Kubernetes disables this plug-in by default. Sagong needs it, because any machine with a token
+  // may join.
   always(NODE_RESTRICTION),
   always(TAINT_NODES_BY_CONDITION),
   onDemand(ALWAYS_PULL_IMAGES),

@@ -78,7 +78,10 @@ function missingResources({ spec }: Pod, { status }: Node): readonly string[] {
   });
 }
 
-/** The features that the node's agent needs for the change, with the names of Kubernetes' feature gates. */
+/**
+ * Returns the features that the node's agent needs for the change. They are named after Kubernetes'
+ * feature gates.
+ */
 function neededFeatures({ spec: now }: Pod, { spec: before }: Pod): readonly string[] {
   const isInitResized = (now?.initContainers ?? []).some(
     ({ restartPolicy, resources }, i) =>

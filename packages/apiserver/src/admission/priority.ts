@@ -62,7 +62,9 @@ async function classOf(
   return found;
 }
 
-/** The default class. If several were created at the same time, the one with the lowest value. */
+/**
+ * Returns the default class. If concurrent writes created several defaults, the lowest value wins.
+ */
 async function defaultClass(reader: AdmissionReader): Promise<PriorityClass | undefined> {
   const classes = await reader.list(PRIORITY_CLASSES);
   return classes

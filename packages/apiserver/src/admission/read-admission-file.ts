@@ -1,6 +1,6 @@
 /**
- * Reads kube-apiserver's `--admission-control-config-file`: an AdmissionConfiguration that contains
- * the configuration of each plug-in, or the name of a file with it.
+ * Reads kube-apiserver's `--admission-control-config-file`. The file is an AdmissionConfiguration,
+ * which holds each plug-in's configuration inline or as a file name.
  */
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";

@@ -1,8 +1,8 @@
 /**
- * Rights for the parts of a claim's status, in addition to the right to write the status
- * (k8s.io/kubernetes pkg/registry/resource, AuthorizedForBinding and AuthorizedForDeviceStatus).
- * Schedulers write the allocation and reservations. Each driver reports its own devices, on its own
- * node or on all. Changes nothing.
+ * Requires extra permissions for parts of a claim's status, beyond the permission to write the
+ * status (k8s.io/kubernetes pkg/registry/resource, AuthorizedForBinding and
+ * AuthorizedForDeviceStatus). Schedulers write the allocation and reservations. Each driver reports
+ * its own devices, either on its own node or on all nodes. Changes nothing.
  */
 import { invalid, type KubeObject, type User } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";

@@ -29,7 +29,7 @@ interface Write {
   readonly subresource?: string;
 }
 
-/** The usage after the write, or the error. */
+/** Returns the quota usage after the write, or the error. */
 function chargeFor(kind: unknown, object: object, { quota, before, subresource }: Write): unknown {
   const named = (one: object): KubeObject => ({ metadata: { name: "web" }, ...one });
   const request = {

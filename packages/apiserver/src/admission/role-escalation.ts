@@ -1,7 +1,7 @@
 /**
- * Prevents escalation of rights. A user who writes or binds a role must have all rights in it, or
- * the right to `escalate` or `bind` it (k8s.io/kubernetes pkg/registry/rbac, policybased). Part of
- * every chain. Changes nothing.
+ * Prevents privilege escalation. To write or bind a role, a user needs every permission in the
+ * role, or the `escalate` or `bind` permission for the role (k8s.io/kubernetes pkg/registry/rbac,
+ * policybased). This plug-in is part of every chain. Changes nothing.
  */
 import {
   CLUSTER_ROLES,
@@ -78,8 +78,8 @@ export const BINDING_ESCALATION: AdmissionPlugin = {
 };
 
 /**
- * Whether no check is needed: for admins, who have all rights, and for writes that change only
- * owners or finalizers.
+ * Whether the check can be skipped. It is skipped for admins, who have all permissions, and for
+ * writes that change only owners or finalizers.
  */
 function skipsEscalationCheck({ context, object, before }: AdmissionRequest): boolean {
   if (isAdmin(context.user)) return true;

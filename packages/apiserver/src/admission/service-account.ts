@@ -16,7 +16,10 @@ import { admissionForbidden } from "./admission-forbidden.js";
 import { wantsToken, withToken } from "./automount-token.js";
 import { ephemeralSecretError, limitsSecrets, secretError } from "./mountable-secrets.js";
 
-/** A controller creates this account in every namespace. The first pods may be created before it. */
+/**
+ * A controller creates this account in every namespace. The first pods may be created before the
+ * account exists.
+ */
 const DEFAULT_ACCOUNT = "default";
 
 export const SERVICE_ACCOUNT: AdmissionPlugin = {
@@ -55,7 +58,10 @@ async function admitNew(request: AdmissionRequest, reader: AdmissionReader): Pro
   return { ...pod, spec: secrets ? { ...spec, imagePullSecrets: secrets } : spec };
 }
 
-/** Whether the object mirrors a pod that the node runs from a file. It must equal that file. */
+/**
+ * Whether the pod mirrors a static pod that the node runs from a file. A mirror pod must match that
+ * file.
+ */
 function isMirror({ metadata }: Pod): boolean {
   return metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 }

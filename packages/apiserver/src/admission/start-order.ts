@@ -1,6 +1,7 @@
 /**
- * StartOrder: a pod with the annotation `sagong.dev/wait-for` gets a scheduling gate of that name.
- * The controller manager removes it when the other workloads have started.
+ * StartOrder adds a scheduling gate to each pod with the annotation `sagong.dev/wait-for`. The gate
+ * has the annotation's name. The controller manager removes the gate when the awaited workloads
+ * have started.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { parseWaitFor, WAIT_FOR } from "@sagong/api/types";

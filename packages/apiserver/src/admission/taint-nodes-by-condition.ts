@@ -1,6 +1,6 @@
 /**
- * TaintNodesByCondition: prevents pods on a new node before it is ready. The node lifecycle
- * controller removes the taint. May add to a new node's `spec.taints`.
+ * TaintNodesByCondition taints a new node, so that no pods are placed on it before it is ready. The
+ * node lifecycle controller removes the taint. May add to a new node's `spec.taints`.
  */
 import type { Node, Taint } from "@sagong/api/gen/core-v1";
 import type { AdmissionPlugin } from "./admission.js";

@@ -1,9 +1,8 @@
 const NONE: ReadonlyMap<string, string> = new Map();
 
 /**
- * Collects additional information about a write: warnings for the client, and annotations for the
- * audit log. The collections are created on demand, because the audit log reads them for each
- * request and most are empty.
+ * Collects a write's client warnings and audit annotations. The collections are created on demand,
+ * because the audit log reads them for every request and most requests have none.
  */
 export class WriteNotes {
   #warnings: Set<string> | undefined;

@@ -20,12 +20,12 @@ export interface WriteContext {
   readonly notes?: WriteNotes;
 }
 
-/** The server itself. The name is that of kube-apiserver's own client. */
+/** The server's own user. It has the same name as kube-apiserver's own client. */
 export const SERVER_USER: User = { name: "system:apiserver", groups: ["system:masters"] };
 
 /**
- * The field manager of a component. User names look like `system:kube-scheduler`; field managers
- * have the program's name.
+ * Derives a component's field manager from its user. User names look like `system:kube-scheduler`,
+ * while field managers are named after the program.
  */
 export function managerOfUser({ name }: User): string {
   if (name.startsWith("system:node:")) return "kubelet";

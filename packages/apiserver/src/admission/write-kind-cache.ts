@@ -1,4 +1,7 @@
-/** Caches data per kind of write: an operation on objects of one kind or on one of their subresources. */
+/**
+ * Caches data per kind of write. A kind of write is one operation on one kind of object, or on one
+ * of its subresources.
+ */
 import type { KindDefinition } from "@sagong/api/kinds";
 
 export interface KindOfWrite {

@@ -1,8 +1,8 @@
 /**
  * Tracks the APIs that other servers provide
  * (https://kubernetes.io/docs/concepts/extend-kubernetes/api-extension/apiserver-aggregation/). For
- * each APIService with a service, checks regularly whether its server answers and what it serves.
- * Without such APIServices, the only cost is one watch.
+ * each APIService that names a service, it regularly checks whether the server answers and what the
+ * server serves. Without such APIServices, the only cost is one watch.
  */
 import { isApiError, type Stored } from "@sagong/api";
 import type { ApiPriorities, RemoteVersion } from "@sagong/api/discovery";
@@ -57,7 +57,7 @@ interface AggregatedApiState {
 }
 
 const API_PATH = /^(?:\/openapi\/v3)?\/apis\/([^/]+)\/([^/]+)/;
-/** Priority of groups of custom resources. */
+/** The priority of custom resource groups. */
 const OTHER_PRIORITY = 1_000;
 /** Interval of checks, equal to kube-aggregator's resync. */
 const CHECK_MS = 30_000;
@@ -154,7 +154,7 @@ export class AggregatedApis {
       versions.set(`${group}/${version}`, versionPriority);
     }
     return {
-      // The group of APIService itself has no registration and comes first.
+      // The API group that contains APIService has no registration, and comes first.
       ofGroup: (group) =>
         groups.get(group) ?? (group === API_SERVICES.group ? Infinity : OTHER_PRIORITY),
       ofVersion: (group, version) => versions.get(`${group}/${version}`) ?? 0,
@@ -198,7 +198,10 @@ export class AggregatedApis {
     }
   }
 
-  /** Resolves with whether the server answers. Its documents are loaded before it is reported as available. */
+  /**
+   * Resolves with true if the server answers. The server's documents are loaded before it is
+   * reported as available.
+   */
   async #checkAvailability(found: AggregatedApiState): Promise<boolean> {
     const { api, end } = found;
     const availability = await checkAvailability(api, this.#dependencies);

@@ -1,6 +1,6 @@
 /**
- * The identity of this server towards aggregated API servers: a client certificate, and the
- * settings with which they verify it.
+ * The client certificate that this server presents to aggregated API servers, and the settings that
+ * they use to verify it.
  */
 import { join } from "node:path";
 import type { Clock } from "@sagong/base";

@@ -1,6 +1,6 @@
 /**
- * Reads the served resources of an aggregated server: from one document for all its groups, or for
- * older and simpler servers from one list per version.
+ * Reads the resources that an aggregated server serves. Uses one document for all groups. Older and
+ * simpler servers are asked for one list per version instead.
  */
 import type { APIResource, APIResourceList } from "@sagong/api/gen/meta-v1";
 import type { RemoteApi } from "./remote-api.js";

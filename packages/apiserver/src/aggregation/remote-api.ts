@@ -1,4 +1,7 @@
-/** An APIService that another server provides, with the data that requests to it need. Pure. */
+/**
+ * An APIService that another server provides, with the data needed to send requests to that server.
+ * Pure.
+ */
 import type { Stored } from "@sagong/api";
 import type { APIService } from "@sagong/api/gen/apiregistration-v1";
 import type { ServicePort } from "../webhook/service-agent.js";
@@ -14,7 +17,7 @@ export interface RemoteApi {
     readonly ca?: string;
     readonly rejectUnauthorized: boolean;
   };
-  /** Taken from the APIService's condition, which all API servers of the cluster use. */
+  /** Comes from the APIService's condition, which all API servers in the cluster share. */
   readonly isAvailable: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Sends requests to aggregated API servers over HTTPS. The endpoints of their services are reached
- * directly, without the service's address. The client certificate identifies this server.
+ * Sends requests to aggregated API servers over HTTPS. Connects directly to a service's endpoints
+ * instead of using the service's address. The client certificate identifies this server.
  */
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { request as httpsRequest } from "node:https";

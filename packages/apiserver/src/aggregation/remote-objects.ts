@@ -1,6 +1,6 @@
 /**
- * Objects of aggregated API servers for Sagong's components, so that they can use the same client
- * for all objects.
+ * Lets Sagong's components access objects on aggregated API servers, so that they can use one
+ * client for all objects.
  */
 import { ApiError, type KubeObject, type ObjectList, type Resource, type User } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";

@@ -13,7 +13,8 @@ export interface AuditFileSettings {
 }
 
 /**
- * Time to collect lines for one write. One write per line would make events a third more expensive.
+ * Lines are batched for this long before a write. Writing each line separately would make events a
+ * third more expensive.
  */
 const TOGETHER_MS = 10;
 /**

@@ -1,5 +1,5 @@
 /**
- * The audit log: who requested what, and with which result. Events are encoded once and sent to a
+ * The audit log records who requested what, and the result. Events are encoded once and sent to a
  * file, a webhook, or both. Requests never wait for these sinks. If a sink cannot accept an event,
  * the event is dropped and counted.
  */
@@ -23,8 +23,8 @@ export interface AuditTrailOptions {
 }
 
 /**
- * Maximum size of an event. Larger ones are recorded without the objects in them, like in
- * kube-apiserver's truncation.
+ * Maximum size of an event. Larger events are recorded without their objects, as kube-apiserver
+ * does.
  */
 const MAX_EVENT_CHARACTERS = 10 * 1024 * 1024;
 const EVENTS = {

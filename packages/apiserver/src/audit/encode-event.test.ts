@@ -8,7 +8,7 @@ import { encodeEvent } from "./encode-event.js";
 const time = fc.integer({ min: 0, max: 4e12 }).map(microTimeText);
 const optionalOf = (one: fc.Arbitrary<unknown>) => fc.option(one, { nil: undefined });
 
-/** Generates events. The order of their fields matters, and is that of `AuditEvent`. */
+/** Generates events. The field order matters and matches `AuditEvent`. */
 function eventsOf(text: fc.Arbitrary<string>) {
   const notes = optionalOf(fc.dictionary(text, text));
   const user = fc.record({

@@ -1,7 +1,7 @@
 /**
- * Encodes an audit event as one line of JSON, several times faster than `JSON.stringify`, because
- * every request needs it. The text about the client is cached, since it is the same in many events.
- * The other texts are checked for characters that JSON must escape. If there are any,
+ * Encodes an audit event as one line of JSON. Every request needs this, so it is several times
+ * faster than `JSON.stringify`. The client's fields are cached as text, because many events share
+ * them. The other strings are checked for characters that need escaping. If any are found,
  * `JSON.stringify` encodes the event.
  */
 import type { User } from "@sagong/api";

@@ -23,8 +23,9 @@ export function readAuditPolicy(path: string): AuditPolicy {
 }
 
 /**
- * Undefined if there is no policy or no destination. Like in kube-apiserver, nothing is recorded
- * then, and the server's log says so. Throws the system's error if the file cannot be opened.
+ * Returns undefined if there is no policy or no destination. Nothing is recorded in that case, as
+ * in kube-apiserver, and the server logs this. Throws the system's error if the file cannot be
+ * opened.
  */
 export function openAudit(
   { policy, file, webhook }: AuditSettings,

@@ -32,8 +32,8 @@ export interface AuditListener {
 type Tree = Readonly<Record<string, unknown>>;
 
 /**
- * Audit data of one request. Every request creates one, so its allocations are a large part of an
- * event's cost.
+ * The audit data of one request. Every request creates an instance, so its allocations are a large
+ * part of an event's cost.
  */
 export class RequestAudit implements DecisionListener {
   readonly #start: AuditStart;
@@ -42,7 +42,7 @@ export class RequestAudit implements DecisionListener {
   readonly #received: string;
   readonly #sourceIPs: readonly string[] | undefined;
   readonly #annotations: Record<string, string> = {};
-  /** Annotations of admission, which may be extended until the end of the request. */
+  /** Annotations from admission plug-ins. More may be added until the request ends. */
   #notes: { readonly annotations: ReadonlyMap<string, string> } | undefined;
   #impersonated: User | undefined;
   #constraint: AuditEvent["authenticationMetadata"];
@@ -172,7 +172,7 @@ function objectOf(info: AuditStart["about"]["info"]): AuditedObject | undefined 
   return { resource, namespace, name, apiGroup, apiVersion: version, subresource };
 }
 
-/** The Status without its kind, and with the code that was actually sent. */
+/** Returns the Status without its `kind`, and with the HTTP code that was actually sent. */
 function statusOf(told: Status | undefined, code: number): Status {
   if (!told) return { metadata: {}, code };
   const { status, message, reason, details } = told;
@@ -180,8 +180,8 @@ function statusOf(told: Status | undefined, code: number): Status {
 }
 
 /**
- * Addresses of the client: those reported by proxies, and that of the connection. Only the last one
- * is trustworthy.
+ * Lists the client addresses that proxies reported, followed by the connection's address. Only the
+ * connection's address is trustworthy.
  */
 function sourcesOf({ headers, peer }: AuditStart["request"]): readonly string[] | undefined {
   if (peer === "") return undefined;

@@ -1,4 +1,7 @@
-/** Tokens without an audience. They are valid for any audience of the API itself. */
+/**
+ * Authenticates tokens that have no audience. Such tokens are valid for all of the API server's own
+ * audiences.
+ */
 import type { User } from "@sagong/api";
 import type { TokenUser } from "@sagong/api/kinds";
 import type { TokenAuthenticator } from "./authenticator.js";

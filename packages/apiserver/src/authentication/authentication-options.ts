@@ -9,14 +9,14 @@ export interface AuthenticationOptions {
   readonly apiAudiences?: readonly string[] | undefined;
   /** Whether requests without credentials are treated as an anonymous user. Default: true. */
   readonly anonymous?: boolean | undefined;
-  /** Whether bootstrap tokens are accepted, with which machines join. Default: true. */
+  /** Whether to accept bootstrap tokens, which machines use to join. Default: true. */
   readonly bootstrapTokens?: boolean | undefined;
   /** CA whose client certificates are accepted, in addition to the cluster's own. */
   readonly clientCa?: string | undefined;
   readonly requestHeader?: RequestHeaderSettings | undefined;
   /**
-   * Client certificate for aggregated API servers, from a CA of `requestHeader`. Default: created
-   * automatically.
+   * The client certificate for aggregated API servers. A CA in `requestHeader` must have issued it.
+   * By default, one is created automatically.
    */
   readonly proxyClient?: KeyPair | undefined;
   readonly serviceAccounts?: ServiceAccountOptions | undefined;
@@ -40,7 +40,7 @@ export interface ServiceAccountOptions {
   readonly keys?: readonly string[] | undefined;
   /** Key for signing new tokens. Default: the cluster's own key. */
   readonly signingKey?: string | undefined;
-  /** URL of the public keys for other programs, if it is not this server. */
+  /** The URL where other programs find the public keys, if this server does not serve them. */
   readonly jwksUri?: string | undefined;
   readonly maxTokenSeconds?: number | undefined;
   readonly extendsTokens?: boolean | undefined;

@@ -21,9 +21,9 @@ export type SentRequest = Pick<
 
 export interface Authenticator {
   /**
-   * Undefined if the request contains no credentials of this type. A promise only if an external
-   * request is necessary. Throws or rejects with `AuthenticationError` if the credentials are
-   * invalid.
+   * Returns undefined if the request has no credentials of this type. Returns a promise only if an
+   * external request is necessary. Throws or rejects with `AuthenticationError` if the credentials
+   * are invalid.
    */
   authenticate(request: SentRequest): User | undefined | Promise<User | undefined>;
 }
@@ -31,20 +31,24 @@ export interface Authenticator {
 /** Determines the user of a token. */
 export interface TokenAuthenticator {
   /**
-   * Undefined if the token has another type or other audiences. Empty `audiences` mean those of the
-   * API itself. Rejects with `AuthenticationError` if the token is invalid.
+   * Returns undefined if the token has another type or other audiences. An empty `audiences` list
+   * means the API server's own audiences. Rejects with `AuthenticationError` if the token is
+   * invalid.
    */
   authenticate(token: string, audiences: readonly string[]): Promise<TokenUser | undefined>;
 }
 
-/** The reason why credentials are invalid. Clients only get `Unauthorized`; the reason is in the log. */
+/**
+ * Explains why credentials are invalid. The reason goes to the log, and clients get only
+ * `Unauthorized`.
+ */
 export class AuthenticationError extends Error {
   override readonly name: string = "AuthenticationError";
 }
 
 export interface AuthenticatorChainOptions {
   readonly links: readonly Authenticator[];
-  /** Handles requests without credentials. Undefined: they are refused. */
+  /** Handles requests without credentials. If undefined, such requests are refused. */
   readonly anonymous?: Authenticator | undefined;
   /** Called with the reason when a request is refused. */
   readonly onRefused?: (why: string) => void;
@@ -91,8 +95,8 @@ export class TokenAuthenticators implements TokenAuthenticator {
   }
 
   /**
-   * Rejects with a combined `AuthenticationError` if no authenticator recognizes the token and some
-   * have failed.
+   * Rejects with a combined `AuthenticationError` if no authenticator recognizes the token and at
+   * least one has failed.
    */
   async authenticate(token: string, audiences: readonly string[]): Promise<TokenUser | undefined> {
     const mistakes: string[] = [];

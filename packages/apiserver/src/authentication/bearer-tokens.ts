@@ -58,7 +58,10 @@ function readWebSocketToken({ headers, takeConnection }: SentRequest): string | 
   return token.toString("utf8");
 }
 
-/** The requested subprotocols without the token. Only this text may be passed on. */
+/**
+ * Returns the requested subprotocols without the token. Forward only this text, never the original
+ * header.
+ */
 export function protocolsWithoutToken(header: string): string {
   return headerValues(header)
     .filter((one) => !one.startsWith(PROTOCOL))

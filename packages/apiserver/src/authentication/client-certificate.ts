@@ -1,4 +1,7 @@
-/** Authenticates by verified client certificates: CN is the user, O are the groups. */
+/**
+ * Authenticates by verified client certificates. The CN field is the user, and the O fields are the
+ * groups.
+ */
 import { createHash } from "node:crypto";
 import type { User } from "@sagong/api";
 import { userOfIdentity } from "@sagong/api/access";
@@ -6,11 +9,11 @@ import type { CertificateAuthorities } from "@sagong/client/pki";
 import type { PeerIdentity } from "@sagong/rpc";
 import { AuthenticationError, type Authenticator, type SentRequest } from "./authenticator.js";
 
-/** Kubernetes' key for the id of the certificate or token with which the user authenticated. */
+/** Kubernetes' key for the credential id, which identifies the user's certificate or token. */
 export const CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
 
 export class ClientCertificates implements Authenticator {
-  /** The CAs whose certificates identify users, if connections also trust others. */
+  /** The CAs whose certificates identify users. Set if connections also trust other CAs. */
   readonly #authorities: CertificateAuthorities | undefined;
   /** Users by connection, because all requests of a connection have the same certificate. */
   readonly #users = new WeakMap<PeerIdentity, User>();

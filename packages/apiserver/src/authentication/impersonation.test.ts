@@ -28,7 +28,7 @@ describe("impersonate()", () => {
       },
     ],
     [
-      // UTF-8 with one character per byte, like node:http provides headers.
+      // UTF-8 bytes as one character each, which is how node:http provides headers.
       { "impersonate-user": "\u00c3\u00a5da", "impersonate-group": "\u00c3\u00a4rzte" },
       { name: "åda", groups: ["ärzte", "system:authenticated"] },
     ],

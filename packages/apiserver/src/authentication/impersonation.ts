@@ -30,11 +30,13 @@ export interface Impersonation {
 
 export interface ImpersonationContext {
   readonly authorizer: Authorizer;
-  /** The request that is sent as the other user. Undefined: only legacy rights count. */
+  /**
+   * The request to perform as the impersonated user. If undefined, only legacy permissions count.
+   */
   readonly attributes?: AccessAttributes | undefined;
 }
 
-/** Undefined if the request acts for its sender. Throws or rejects with `ApiError`. */
+/** Returns undefined if the request impersonates nobody. Throws or rejects with `ApiError`. */
 export function impersonate(
   sender: User,
   headers: Headers,
@@ -207,7 +209,7 @@ function identityOf(name: string, verb: string): Omit<AccessAttributes, "verb" |
   if (namespace !== undefined) return { resource: "serviceaccounts", namespace, name: account };
   const node = verb === LEGACY ? undefined : nodeOf(name);
   if (node === undefined) return { resource: "users", name };
-  // The right to impersonate the sender's own node does not name the node.
+  // The permission to impersonate the sender's own node is checked without a node name.
   return { resource: "nodes", name: verb.endsWith(":associated-node") ? "*" : node };
 }
 
@@ -230,13 +232,13 @@ function nodeOf(name: string): string | undefined {
 
 const NODE_KEY = "authentication.kubernetes.io/node-name";
 
-/** The node of the pod whose service account sends the request. */
+/** Returns the node that hosts the sending service account's pod. */
 function nodeOfAccount({ name, extra }: User): string | undefined {
   const nodes = extra?.[NODE_KEY] ?? [];
   return SERVICE_ACCOUNT.test(name) && nodes.length === 1 ? nodes[0] : undefined;
 }
 
-/** Removes the node's name from the user, so that the decision is equal on all nodes. */
+/** Removes the node's name from the user, so that every node gets the same decision. */
 function withoutNode({ extra = {}, ...user }: User): User {
   const keys = Object.keys(extra).toSorted();
   return { ...user, extra: { "authentication.kubernetes.io/associated-node-keys": keys } };

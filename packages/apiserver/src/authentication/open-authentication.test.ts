@@ -157,7 +157,7 @@ describe("openAuthentication()", () => {
     );
   });
 
-  it("reloads its configuration file, and keeps the old one while the file is invalid", async () => {
+  it("reloads its configuration, and keeps the old one while the file is invalid", async () => {
     const configurationFile = join(pkiDir, "changing.yaml");
     const write = (text: string) =>
       writeFileSync(

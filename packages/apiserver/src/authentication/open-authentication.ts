@@ -41,7 +41,7 @@ export interface Authentication {
   readonly tokens: ServerTokens;
   /** Settings for the OpenID documents about the issued tokens. */
   readonly openId: Omit<OpenIdOptions, "address">;
-  /** All CAs whose client certificates connections accept, in PEM. */
+  /** All CAs that connections trust for client certificates, in PEM. */
   readonly trustedCa: string;
   /** Stops watching the configuration file. */
   close(): void;
@@ -68,7 +68,8 @@ export async function openAuthentication(
   links.push(accounts);
   if (options.bootstrapTokens !== false)
     links.push(forAudiences(new BootstrapTokens({ client, clock }), apiAudiences));
-  // After the cluster's own tokens, because external requests may be necessary.
+  // These authenticators come after the cluster's own tokens, because they may need external
+  // requests.
   const hasJwt = options.jwt !== undefined || options.configurationFile !== undefined;
   const { openJwt } = hasJwt ? await import("./oidc/open-jwt.js") : {};
   // Called again when the configuration file changes.

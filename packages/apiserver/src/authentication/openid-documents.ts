@@ -1,7 +1,7 @@
 /**
- * Documents with which other programs can verify service account tokens themselves (OpenID Connect
- * Discovery 1.0): the issuer and the public keys. They only exist if the issuer is an https URL,
- * because other programs use it to find them.
+ * Documents that publish the issuer and public keys, so that other programs can verify service
+ * account tokens themselves (OpenID Connect Discovery 1.0). The documents exist only if the issuer
+ * is an https URL, because other programs find them through that URL.
  */
 import { createHash } from "node:crypto";
 import type { ServiceAccountKey } from "@sagong/client/pki";
@@ -25,7 +25,7 @@ export interface OpenIdDocument {
 
 export const OPENID_CONFIGURATION_PATH = "/.well-known/openid-configuration";
 export const JWKS_PATH = "/openid/v1/jwks";
-/** Other programs may use a document for an hour, so they learn of new keys within that time. */
+/** Other programs may cache a document for an hour, so they see new keys within an hour. */
 const CACHE_CONTROL = "public, max-age=3600";
 
 export function openIdDocument(path: string, options: OpenIdOptions): OpenIdDocument | undefined {

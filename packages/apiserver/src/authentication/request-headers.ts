@@ -1,6 +1,6 @@
 /**
- * Users that a front proxy has authenticated and passes in headers (`--requestheader-…`). The
- * headers are only accepted from proxies with a certificate of the CA for proxies (apiserver,
+ * Authenticates users that a front proxy names in request headers (`--requestheader-…`). The
+ * headers are accepted only if the proxy's certificate comes from the proxy CA (apiserver,
  * pkg/authentication/request/headerrequest).
  */
 import type { User } from "@sagong/api";
@@ -16,8 +16,8 @@ import {
 
 export interface RequestHeaderNames {
   /**
-   * Header names, not case-sensitive. The first existing header for the name and the uid counts.
-   * All headers for groups and extra values count.
+   * Header names are not case-sensitive. For the user name and the uid, the first header that is
+   * present wins. For groups and extra values, all headers are used.
    */
   readonly usernameHeaders: readonly string[];
   readonly uidHeaders: readonly string[];
@@ -27,7 +27,7 @@ export interface RequestHeaderNames {
 
 export interface RequestHeaderOptions extends RequestHeaderNames {
   readonly authorities: CertificateAuthorities;
-  /** Accepted common names of proxies. Empty: every certificate of the CA. */
+  /** The accepted common names of proxies. An empty list accepts every certificate from the CA. */
   readonly allowedNames: readonly string[];
 }
 

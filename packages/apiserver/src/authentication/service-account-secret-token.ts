@@ -59,7 +59,7 @@ export async function authenticateSecretToken(
   );
 }
 
-/** Writes the day into the secret, once a day. A token stays valid if that fails. */
+/** Records the day of use in the secret, once per day. The token stays valid if the write fails. */
 async function recordLastUse(
   secret: Secret,
   { client, clock, logger }: SecretTokenDependencies,

@@ -1,6 +1,6 @@
 /**
  * Service account tokens, issued through `serviceaccounts/token`. A token is valid for its audience
- * until it expires, or until its account or its bound object is gone (k8s.io/kubernetes
+ * until the token expires, or its account or bound object is gone (k8s.io/kubernetes
  * pkg/registry/core/serviceaccount, pkg/serviceaccount). Also handles tokens in secrets.
  */
 import type { KeyObject } from "node:crypto";
@@ -45,8 +45,9 @@ const DEFAULT_SECONDS = 3_600;
 const MIN_SECONDS = 600;
 const MAX_SECONDS = 2 ** 32;
 /**
- * Token lifetime that admission requests for pods by default. Older programs may read their token
- * only once. Such a token therefore lasts a year, as long as its pod exists (KEP-1205).
+ * The token lifetime that admission requests for pods by default. Older programs may read their
+ * token only once. Such a token is therefore extended to a year, but stays valid only while its pod
+ * exists (KEP-1205).
  */
 const EXTENDED_SECONDS = 3_607;
 const EXTENSION_SECONDS = 31_536_000;
@@ -77,7 +78,7 @@ export interface ServiceAccountSettings {
   readonly looksUp: boolean;
 }
 
-/** Kinds that a token may be bound to, by claim. */
+/** Maps each token claim to the kind of object that it binds the token to. */
 const BOUND = { pod: PODS, secret: SECRETS, node: NODES } as const;
 type BoundClaim = keyof typeof BOUND;
 type BoundClaims = Pick<TokenClaims["kubernetes.io"], BoundClaim>;
@@ -110,7 +111,10 @@ export class ServiceAccountTokens implements TokenAuthenticator {
     return this.#settings;
   }
 
-  /** Issues a token, and resolves with the request that contains it. Rejects with `ApiError`. */
+  /**
+   * Issues a token. Resolves with the TokenRequest that contains the token, or rejects with
+   * `ApiError`.
+   */
   async issue(key: ObjectKey, request: Given<TokenRequest>): Promise<TokenRequest> {
     const { client, clock, newUid } = this.#dependencies;
     const { name, namespace = "" } = key;
@@ -215,7 +219,9 @@ export class ServiceAccountTokens implements TokenAuthenticator {
     return { user: { ...accountUser({ namespace, name }), uid, extra }, audiences: known };
   }
 
-  /** Verifies the signature only once per token, because that costs more than most requests. */
+  /**
+   * Verifies the signature only once per token, because verification costs more than most requests.
+   */
   #verify(token: string): SecretTokenClaims | TokenClaims | undefined {
     const known = this.#verified.get(token);
     if (known) return known;

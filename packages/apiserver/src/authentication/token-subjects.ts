@@ -1,6 +1,6 @@
 /**
- * Checks the objects that a service account token depends on. The token is valid as long as its
- * account and the object that it is bound to exist and have the same uids (k8s.io/kubernetes
+ * Checks the objects that a service account token depends on. The token stays valid while its
+ * account and its bound object exist and keep their uids (k8s.io/kubernetes
  * pkg/serviceaccount/claims.go).
  */
 import {
@@ -17,7 +17,7 @@ import type { NamedUid, TokenClaims } from "@sagong/client/pki";
 import { AuthenticationError } from "./authenticator.js";
 
 /**
- * Time for which tokens stay valid after their object's deletion timestamp. A pod can then finish
+ * Tokens stay valid for this long after their object's deletion timestamp, so that a pod can finish
  * its work.
  */
 const LEEWAY_MS = 60_000;

@@ -63,7 +63,8 @@ export class WebhookTokens implements TokenAuthenticator {
       if (status?.error) throw new AuthenticationError(status.error);
       return undefined;
     }
-    // A webhook that returns no audiences has checked the token for the API's own.
+    // If the webhook returns no audiences, it has checked the token for the API server's own
+    // audiences.
     const theirs = status.audiences?.length ? status.audiences : this.#options.apiAudiences;
     const known = audiences.filter((one) => theirs.includes(one));
     const { username: name = "", uid, groups = [], extra } = status.user ?? {};

@@ -1,4 +1,7 @@
-/** Settings of the authorizers, with the names of kube-apiserver's authorization modes. They are asked in order. */
+/**
+ * Authorizer settings, named after kube-apiserver's authorization modes. The authorizers are asked
+ * in order.
+ */
 import type { Kubeconfig } from "@sagong/client/rest";
 
 export const AUTHORIZATION_MODES = [
@@ -25,7 +28,10 @@ export interface WebhookAuthorizerSettings {
   readonly refusedMs: number;
   /** Result if the webhook is unreachable: `NoOpinion` leaves the decision to the other authorizers. */
   readonly failurePolicy: "Deny" | "NoOpinion";
-  /** Expressions about the review's spec, in the variable `request`. The webhook is only asked if all are true. */
+  /**
+   * Expressions over the review's spec, which is in the variable `request`. The webhook is asked
+   * only if all expressions are true.
+   */
   readonly matchConditions: readonly string[];
 }
 

@@ -20,7 +20,7 @@ function write(...types: readonly string[]): void {
   );
 }
 
-it("reloads the authorizers from the file, and keeps the old ones while it is invalid", async () => {
+it("reloads the authorizers, and keeps the old ones while the file is invalid", async () => {
   const clock = new VirtualClock();
   const errors: unknown[] = [];
   const logger = {

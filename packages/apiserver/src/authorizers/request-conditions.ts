@@ -1,4 +1,4 @@
-// CEL conditions for authorization webhooks. Loaded only if a webhook has some.
+// CEL conditions for authorization webhooks. Loaded only if a webhook has conditions.
 import {
   compileCondition,
   type CompiledExpression,
@@ -17,7 +17,10 @@ import { AuthorizationSettingsError } from "./authorizer-settings.js";
  */
 const MAX_COST = 1_000_000;
 
-/** Whether the webhook is asked. Throws if no condition is false but one has failed. */
+/**
+ * Whether to ask the webhook. Throws if a condition fails to evaluate and no other condition is
+ * false.
+ */
 export type RequestConditions = (request: SubjectAccessReviewSpec) => boolean;
 
 /** Throws `AuthorizationSettingsError`. */

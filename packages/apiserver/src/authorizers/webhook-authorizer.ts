@@ -22,7 +22,7 @@ import type { RequestConditions } from "./request-conditions.js";
 export interface WebhookAuthorizerDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Undefined: the webhook is asked about every request. */
+  /** If undefined, the webhook is asked about every request. */
   readonly conditions: RequestConditions | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Converts objects by a webhook. The webhook gets a ConversionReview and returns the objects in the
- * wanted version. In their metadata it may only change labels and annotations.
+ * Converts objects through a webhook. The webhook gets a ConversionReview and returns the objects
+ * in the wanted version. Within the metadata, the webhook may change only labels and annotations.
  */
 import { ApiError, type KubeObject } from "@sagong/api";
 import { type Tree, writeJson } from "@sagong/api/codec";
@@ -19,8 +19,8 @@ export interface ConversionWebhookDependencies {
 /** kube-apiserver's timeout for webhooks without their own setting. */
 const TIMEOUT_MS = 30_000;
 /**
- * Maximum number of objects per request. A resource may have any number, and a webhook must hold
- * all of them in memory.
+ * Maximum number of objects per request. A resource may have any number of objects, and the webhook
+ * must hold a whole request in memory.
  */
 const MAX_OBJECTS = 500;
 const GROUP = "apiextensions.k8s.io";

@@ -1,7 +1,7 @@
 /**
- * Serves custom resources on one API server. Like every API server of the cluster, it follows the
- * definitions: it accepts their names, serves their resources, and deletes their objects before a
- * definition is removed.
+ * Serves custom resources on one API server. Every API server in the cluster watches the
+ * definitions. The server accepts each definition's names and serves its resource. Before a
+ * definition is removed, the server deletes the definition's objects.
  *
  * CR1 A definition is served by this server before its condition "Established" is set, so that clients
  *     that wait for it can use the resource.
@@ -52,7 +52,10 @@ export class CustomResources {
   readonly #dependencies: CustomResourcesDependencies;
   readonly #definitions: Informer<CustomResourceDefinition>;
   readonly #served: ServedDefinitions;
-  /** Processes one definition at a time. If two want the same name, the first one gets it. */
+  /**
+   * Processes one definition at a time. If two definitions want the same name, the first one gets
+   * the name.
+   */
   readonly #queue: WorkQueue;
 
   constructor(dependencies: CustomResourcesDependencies) {
@@ -87,7 +90,10 @@ export class CustomResources {
       if (other.spec.group === (now ?? before)?.spec.group) this.#queue.add(other.metadata.name);
   }
 
-  /** Returns false if the definition is invalid. Another server may have stored it with other rules. */
+  /**
+   * Returns false if the definition is invalid. A server with different validation rules may have
+   * stored it.
+   */
   #serve(definition: Stored<CustomResourceDefinition>): boolean {
     try {
       this.#served.serve(definition);
@@ -153,8 +159,8 @@ export class CustomResources {
   }
 
   /**
-   * Writes the status of this version of the definition. If another server has changed it, the
-   * informer reports the new version.
+   * Writes the status based on this version of the definition. If another server has changed the
+   * definition, the informer reports the new version.
    */
   async #write(definition: CustomResourceDefinition): Promise<void> {
     try {

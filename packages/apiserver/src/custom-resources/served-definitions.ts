@@ -1,6 +1,6 @@
 /**
  * Adds the kinds of custom resource definitions to the server's catalogue. If a definition changes,
- * its kinds are replaced. The watches of the former kinds end, and clients start new ones.
+ * its kinds are replaced. Watches on the old kinds end, and clients start new watches.
  */
 import type { ResourceCatalogue, Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
@@ -49,8 +49,8 @@ export class ServedDefinitions {
   }
 
   /**
-   * Whether the server already has this resource without a definition. Some manifests contain such
-   * definitions; the built-in kinds serve the objects then.
+   * Whether the resource is already built into the server. Some manifests still contain a
+   * definition for such a resource. The built-in kind then serves the objects.
    */
   isBuiltIn({ spec: { group, names } }: CustomResourceDefinition): boolean {
     return this.#dependencies.catalogue.all.some(
@@ -132,7 +132,10 @@ function formOf(
   return { apiVersion: `${group}/${version}`, kind, compiled };
 }
 
-/** Schema for a definition that has none. Only another server can have stored such a definition. */
+/**
+ * The fallback for a definition without a schema. Only another server can have stored such a
+ * definition.
+ */
 const ANYTHING: JSONSchemaProps = {
   type: "object",
   "x-kubernetes-preserve-unknown-fields": true,

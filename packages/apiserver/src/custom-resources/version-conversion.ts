@@ -1,6 +1,6 @@
 /**
- * Converts custom resources between the storage version and the version that a client requests, and
- * removes fields that the target version's schema does not have.
+ * Converts custom resources between the storage version and the version that a client requests.
+ * Also removes fields that are not in the target version's schema.
  */
 import type { KubeObject } from "@sagong/api";
 import type { StoredVersions } from "@sagong/api/kinds";
@@ -78,7 +78,7 @@ async function inVersion(
   );
 }
 
-/** The object in the form of this version, without its kind. */
+/** Prunes the object and fills in this version's defaults. The result has no `kind`. */
 function pruneAndDefault(object: KubeObject, { compiled }: VersionForm): KubeObject {
   const { kind: _kind, apiVersion: _apiVersion, ...rest } = compiled.prune(object).object;
   return compiled.fillDefaults(rest);

@@ -1,7 +1,7 @@
 /**
  * Stores the default flow schemas and priority levels, so that administrators can read and change
- * them. Deleted mandatory objects are created again. Also updates the condition of each schema that
- * tells whether its level exists.
+ * them. Recreates mandatory objects that were deleted. Also updates each schema's condition, which
+ * says whether the schema's priority level exists.
  */
 import { isApiError, type KubeObject, type Resource } from "@sagong/api";
 import type { FlowSchema, FlowSchemaCondition } from "@sagong/api/gen/flowcontrol-v1";

@@ -1,4 +1,6 @@
-/** Finds the flow schema of a request: the first matching one, ordered by precedence and name. Pure. */
+/**
+ * Finds a request's flow schema. The first match wins, in order of precedence and then name. Pure.
+ */
 import type { User } from "@sagong/api";
 import type {
   FlowSchema,
@@ -36,7 +38,10 @@ export function isAbout({ spec }: FlowSchema, request: FlowRequest): boolean {
   return (spec?.rules ?? []).some((rule) => matchesRule(rule, request));
 }
 
-/** Identifies the flow. Requests of the same schema with equal texts form one flow. */
+/**
+ * Returns the flow's distinguisher. Requests with the same schema and the same distinguisher form
+ * one flow.
+ */
 export function distinguisherOf({ spec }: FlowSchema, { user, info }: FlowRequest): string {
   const type = spec?.distinguisherMethod?.type;
   if (type === "ByUser") return user.name;

@@ -17,7 +17,7 @@ export interface OpenedFairness {
 
 const NONE: readonly never[] = [];
 
-/** `seats` is the total number for all requests. */
+/** `seats` is the total number of seats that all requests share. */
 export function openFairness(
   seats: number,
   {

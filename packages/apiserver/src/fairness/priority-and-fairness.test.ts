@@ -31,7 +31,7 @@ function flowRequest(
   return { user, verb: "list", path: "/api/v1/pods", info, ...given };
 }
 
-/** Two levels, `a` and `b`, each with half of the seats, for users with the same names. */
+/** The levels `a` and `b` each have half of the seats. They serve the users `a` and `b`. */
 const level = (name: string, lendablePercent: number): PriorityLevelConfiguration => ({
   metadata: { name },
   spec: {
@@ -125,7 +125,7 @@ describe("PriorityAndFairness", () => {
     expect(enter(fairness, flowRequest("b", []))).toBeTypeOf("function");
   });
 
-  it("serves flows in turn, however many requests one of them has", async () => {
+  it("serves flows in turn, even if one flow has many more requests", async () => {
     const { fairness } = openFairness(
       2,
       [level("a", 0), level("b", 0)],
@@ -174,7 +174,7 @@ describe("PriorityAndFairness", () => {
 });
 
 describe("handOf()", () => {
-  it("deals distinct queues, and always the same ones for a flow", () => {
+  it("assigns distinct queues to a flow, and always the same ones", () => {
     const hands = Array.from({ length: 200 }, (_, i) => handOf(`flow ${i}`, 6, 64));
     for (const hand of hands) {
       expect(new Set(hand).size).toBe(6);

@@ -1,7 +1,7 @@
 /**
- * API priority and fairness: decides which requests run immediately, wait, or are refused, so that
- * one client's load cannot block the others. Flow schemas assign requests to priority levels, which
- * have a number of seats.
+ * API priority and fairness decides which requests run immediately, wait, or are refused. This
+ * keeps one client's load from blocking other clients. Flow schemas assign requests to priority
+ * levels, and each level has a number of seats.
  */
 import { ApiError, type User } from "@sagong/api";
 import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
@@ -14,7 +14,7 @@ import { PriorityLevel, type Refusal, type QueuedRequest } from "./priority-leve
 export interface PriorityAndFairnessDependencies {
   readonly clock: Clock;
   readonly metrics: MetricsRegistry;
-  /** The stored objects. The arrays must remain the same values until an object changes. */
+  /** The stored objects. Each function must return the same array until an object changes. */
   readonly schemas: () => readonly FlowSchema[];
   readonly levels: () => readonly PriorityLevelConfiguration[];
 }
@@ -42,8 +42,8 @@ export class PriorityAndFairness {
   readonly #levels = new Map<string, PriorityLevel>();
   #schemas: readonly Flow[] = [];
   /**
-   * Possible flows by user. All requests of a connection have the same user object, and most
-   * schemas apply to other users.
+   * Caches the candidate flows per user. All requests on a connection share one user object, and
+   * most schemas apply only to other users.
    */
   #flowsOf = new WeakMap<User, readonly Flow[]>();
   #known: { readonly schemas: unknown; readonly levels: unknown } | undefined;
@@ -71,18 +71,18 @@ export class PriorityAndFairness {
     }
     const flow = flows.find(({ schema }) => isAbout(schema, request));
     if (flow) return flow;
-    // Only possible for a user without any group, because the last schema applies to all others.
+    // This happens only for a user without any group, because the last schema matches all other
+    // users.
     throw new ApiError("TooManyRequests", "no flow schema is about the request");
   }
 
   /**
-   * Acquires seats for a request, and returns the function that releases them, which must be called
-   * once. Returns a promise only if the request has to wait. Throws or rejects with `ApiError`
-   * TooManyRequests.
+   * Acquires seats for a request and returns a release function, which must be called once. Returns
+   * a promise only if the request has to wait. Throws or rejects with `ApiError` TooManyRequests.
    */
   enter(flow: Flow, request: SeatRequest): (() => void) | Promise<() => void> {
     const { level } = flow;
-    // A request cannot need more seats than its level has, because it would wait forever.
+    // A request takes at most as many seats as its level has. Otherwise it would wait forever.
     const seats = Math.max(
       1,
       Math.min(request.seats, level.isExempt ? Infinity : level.nominalSeats),

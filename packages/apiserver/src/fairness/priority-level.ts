@@ -1,6 +1,6 @@
 /**
- * One priority level: seats for running requests, and queues for waiting ones. If no request is
- * waiting and a seat is free, the cost is only two additions.
+ * One priority level, with seats for running requests and queues for waiting requests. If no
+ * request is waiting and a seat is free, admitting a request costs only two additions.
  *
  * F1 The next request comes from the queue that has received the fewest seats since it began to wait.
  * F2 A level can always use its nominal seats. In addition it may borrow unused lendable seats of other
@@ -21,8 +21,8 @@ export interface QueuedRequest {
 interface Queue {
   readonly requests: QueuedRequest[];
   /**
-   * Number of seats that this queue has received. A queue that starts waiting begins at the count
-   * of the other queues.
+   * The number of seats that this queue has received. When a queue starts waiting, its count is set
+   * to match the other queues.
    */
   given: number;
 }
@@ -78,7 +78,7 @@ export class PriorityLevel {
     return this.#queues;
   }
 
-  /** Adds the request to the shortest queue of its flow's hand. */
+  /** Adds the request to the shortest of the queues that are assigned to its flow. */
   enqueue(request: QueuedRequest): Refusal | undefined {
     const queuing = this.configuration.spec?.limited?.limitResponse?.queuing;
     if (!queuing) return "concurrency-limit";

@@ -1,7 +1,7 @@
 /**
  * Finds objects that were deleted and not created again. A day of history may be large, so it is
- * read in two passes. The first finds the deleted objects. The second reads only the changes of the
- * most recent ones.
+ * read in two passes. The first pass finds the deleted objects. The second pass reads only the
+ * changes of the most recently deleted objects.
  */
 import type { KubeObject } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
@@ -28,7 +28,7 @@ export interface DeletionQuery {
   readonly prefix: string;
   /** Maximum number of deletions. */
   readonly limit: number;
-  /** Earlier deletions are omitted. Default: no lower limit. */
+  /** Deletions before this revision are omitted. By default, there is no lower limit. */
   readonly since?: number;
   /** Selects objects by their last state. Default: all. */
   readonly matches?: ((object: KubeObject) => boolean) | undefined;
@@ -99,7 +99,9 @@ export async function findDeletions(
     : describeDeletions(new Map(latest), record, { ...dependencies, prefix });
 }
 
-/** Builds a `Deletion` for each key in `ends`, which has the last revision of each object. */
+/**
+ * Builds a `Deletion` for each key in `ends`. `ends` maps each key to the object's last revision.
+ */
 async function describeDeletions(
   ends: ReadonlyMap<string, number>,
   { reader, parts, recorded }: HistoryRecord,

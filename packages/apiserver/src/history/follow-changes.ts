@@ -11,7 +11,7 @@ import type { RecordedChange } from "./record-codec.js";
 
 const PROGRESS_POLL_MS = 20;
 const TIMEOUT_MS = 10_000;
-/** Wait for late events with etcd versions that report progress too early. */
+/** The time to wait for late events if the etcd version reports progress too early. */
 const LATE_EVENTS_MS = 250;
 
 export type FollowedKeys =
@@ -20,11 +20,14 @@ export type FollowedKeys =
   | { readonly deletedBelow: string };
 
 export interface RevisionRange {
-  /** Revision before the first change. If the store has compacted it, the changes begin later. */
+  /**
+   * The revision before the first change. If the store has compacted this revision, the changes
+   * begin later.
+   */
   readonly after: number;
-  /** Revision of the last change, or a later one that the store has reached. */
+  /** The revision of the last change, or any later revision that the store has reached. */
   readonly to: number;
-  /** Drops changes that the caller does not need, while they arrive. Default: all are kept. */
+  /** Filters the changes as they arrive. By default, all changes are kept. */
   readonly keep?: (changes: readonly RecordedChange[]) => RecordedChange[];
 }
 

@@ -1,14 +1,14 @@
 /**
- * Store keys of the recorded history. They are below Kubernetes' root, which only control plane
- * certificates can access. No resource uses their folder.
+ * The store keys of the recorded history. They are below Kubernetes' root key, which only control
+ * plane certificates can access. No resource uses the history's folder.
  */
 
 /** Folder below `/registry/`. */
 const HISTORY_FOLDER = "history.sagong.dev";
 
 /**
- * Folders that are not recorded. Leases change every few seconds and only show who is alive; the
- * others contain no objects.
+ * Folders that are not recorded. Leases change every few seconds and only show who is alive. The
+ * other folders contain no objects.
  */
 const LEFT_OUT: ReadonlySet<string> = new Set([
   HISTORY_FOLDER,
@@ -25,7 +25,7 @@ export function isLeftOut(folder: string): boolean {
 
 const ROOT = `/registry/${HISTORY_FOLDER}`;
 
-/** Key of the record's range: first and last revision, with their times. */
+/** The key that holds the recorded history's first and last revision, with their times. */
 export const STATE_KEY: string = `${ROOT}/state`;
 /**
  * Key that the recorder writes at the start of each run. Once a watch reports this write, it has
@@ -35,16 +35,19 @@ export const TURN_KEY: string = `${ROOT}/turn`;
 export const CHANGES_PREFIX: string = `${ROOT}/changes/`;
 export const NOTES_PREFIX: string = `${ROOT}/notes/`;
 
-/** A part of the record: all changes after the previous part, up to revision `to`. */
+/**
+ * One part of the recorded history. It holds all changes after the previous part, up to revision
+ * `to`.
+ */
 export interface PartName {
   readonly to: number;
-  /** Time at which `to` was the store's revision. */
+  /** The time when the store was at revision `to`. */
   readonly ms: number;
   /** Index of the piece. A part may be too large for a single value. */
   readonly piece: number;
 }
 
-/** Keys have the same order as their revisions. */
+/** Returns a part's key. Keys sort in the same order as their revisions. */
 export function partKey({ to, ms, piece }: PartName): string {
   return `${CHANGES_PREFIX}${padded(to)}/${padded(ms)}/${padded(piece, PIECE_DIGITS)}`;
 }
@@ -59,7 +62,10 @@ export function parsePartKey(key: string): PartName {
   return { to: to ?? 0, ms: ms ?? 0, piece: piece ?? 0 };
 }
 
-/** Key of a server's notes. `to` is the revision of the last noted write. */
+/**
+ * Returns the key for a server's author notes. `to` is the revision of the last write in those
+ * notes.
+ */
 export function notesKey(to: number, server: string): string {
   return `${NOTES_PREFIX}${padded(to)}/${server}`;
 }

@@ -25,7 +25,7 @@ it("returns each change once across all pages", () => {
   );
 });
 
-it("finds the same page while it keeps only that page and its two neighbours", () => {
+it("finds the same page after dropping all changes except the page and its two neighbours", () => {
   fc.assert(
     fc.property(changes, sizes, fc.nat(35), (all, size, before) => {
       const query = { ...size, before };

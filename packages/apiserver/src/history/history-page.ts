@@ -22,7 +22,10 @@ export interface PageSteps {
   readonly newer: RecordedChange | undefined;
 }
 
-/** The latest changes that fit. `changes` are those of one key, oldest first, one per revision. */
+/**
+ * Selects the latest changes that fit on the page. `changes` must belong to one key, oldest first,
+ * with one change per revision.
+ */
 export function pageOf(changes: readonly RecordedChange[], query: PageQuery): PageSteps {
   const end = changes.findLastIndex(({ version }) => version < query.before) + 1;
   let [start, bytes] = [end, 0];
@@ -33,7 +36,7 @@ export function pageOf(changes: readonly RecordedChange[], query: PageQuery): Pa
   return { older: changes[start - 1], steps: changes.slice(start, end), newer: changes[end] };
 }
 
-/** Drops the changes that the page cannot need, even if more changes are added later. */
+/** Drops the changes that the page will never need, even if more changes are added later. */
 export function keepChangesForPage(
   changes: readonly RecordedChange[],
   query: PageQuery,

@@ -1,6 +1,6 @@
 /**
- * The history of an API server: records the authors of writes and the changes that compaction will
- * delete, and reads past states.
+ * The API server's history. It records the author of each write, archives the changes that
+ * compaction will delete, and reads past states.
  */
 import type { User } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
@@ -31,7 +31,7 @@ export class History {
   readonly #recorder: Recorder | undefined;
   readonly #tasks: TaskGroup;
 
-  /** `keptMs` is the length of the history. 0: only as long as the store keeps its own. */
+  /** `keptMs` is the retention time. With 0, only the store's own history is available. */
   constructor(keptMs: number, dependencies: HistoryDependencies) {
     this.#notes = new WriteAuthors({ ...dependencies, isRecorded: keptMs > 0 });
     const notes = this.#notes;

@@ -15,12 +15,12 @@ describe("NoteTable", () => {
     for (const version of [0, 6, 8, 10]) expect(notes.find(version)).toBeUndefined();
   });
 
-  it("prefers a note with a user to an earlier one without", () => {
+  it("prefers a note that names a user to an earlier note that does not", () => {
     const own = { version: 7, ms: 700, user: "ann" };
     expect(new NoteTable([{ version: 7, ms: 700 }, own]).find(7)).toEqual(own);
   });
 
-  it("finds the last revision up to a time, and the time of a revision", () => {
+  it("looks up the last revision at a given time, and the time of a given revision", () => {
     expect([499, 500, 705, 1_000].map((ms) => notes.versionAt(ms))).toEqual([0, 5, 7, 9]);
     expect([4, 5, 8, 9].map((version) => notes.timeOf(version))).toEqual([0, 500, 710, 900]);
     expect(notes.firstMs).toBe(500);

@@ -1,6 +1,6 @@
 /**
- * A compact table of the authors and times of writes. A busy cluster has hundreds of thousands of
- * these notes, and a timeline reads them again for each object.
+ * A compact table of notes. A note holds the author and time of one write. A busy cluster has
+ * hundreds of thousands of notes, and a timeline reads them again for each object.
  */
 import type { WriteNote } from "./record-codec.js";
 
@@ -48,7 +48,7 @@ export class NoteTable {
     return 0;
   }
 
-  /** The latest time of the revisions up to `version`; 0 if there is none. */
+  /** The latest recorded time among the revisions up to `version`, or 0 if there is none. */
   timeOf(version: number): number {
     const until = this.#times.subarray(0, this.#firstFrom(version + 1));
     return until.reduce((latest, ms) => Math.max(latest, ms), 0);
@@ -66,7 +66,7 @@ export class NoteTable {
   }
 }
 
-/** The note of a revision in the first table that has one. */
+/** Searches the tables in order and returns the first note for the revision. */
 export function findNote(tables: readonly NoteTable[], version: number): WriteNote | undefined {
   for (const table of tables) {
     const found = table.find(version);

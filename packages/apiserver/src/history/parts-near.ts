@@ -1,15 +1,15 @@
 import type { PartName } from "./history-keys.js";
 
 /**
- * Number of later recorder runs that may hold a write's note. A server stores its notes a few
- * seconds after the write, and at the latest in its own next run.
+ * A write's note may end up this many recorder runs after the write. A server stores its notes a
+ * few seconds after the write, and at the latest in its own next run.
  */
 const LATER_TURNS = 2;
 
 /**
- * The parts that may contain the notes for the changes in `own`, most likely first. A recorder run
- * takes all notes that are in the store, even those for other changes. All parts of one run have
- * the same time. `own` is undefined for changes that are not recorded yet.
+ * Returns the parts that may contain the author notes for the changes in `own`, most likely first.
+ * A recorder run takes all notes in the store, even notes for other changes. All parts of one run
+ * have the same time. `own` is undefined for changes that are not recorded yet.
  */
 export function partsNear(
   parts: readonly PartName[],

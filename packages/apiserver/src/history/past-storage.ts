@@ -1,4 +1,4 @@
-/** A past state as a read-only storage. */
+/** Presents a past state as a read-only storage. */
 import { ApiError } from "@sagong/api";
 import type { Storage, StorageEntry, StorageWatch, StoredList } from "../storage/storage.js";
 import type { HistoryReader } from "./past.js";

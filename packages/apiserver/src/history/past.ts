@@ -1,6 +1,7 @@
 /**
- * Reads past states of the cluster. Revisions that the store still has are read from it. For older
- * ones, the recorded changes are reverted, starting with the state at the last recorded revision.
+ * Reads past states of the cluster. Revisions that are still in the store are read directly. An
+ * older state is rebuilt by starting at the last recorded revision and reverting the recorded
+ * changes.
  */
 import { type ApiError, badRequest, expired, type Pause } from "@sagong/api";
 import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
@@ -24,11 +25,13 @@ import type { WriteAuthors } from "./write-authors.js";
 export interface PastDependencies {
   readonly store: Pick<EtcdClient, "range" | "watch">;
   readonly clock: Clock;
-  /** Notes of this server that are not in the store yet. */
+  /** This server's author notes that are not in the store yet. */
   readonly notes: Pick<WriteAuthors, "pending">;
-  /** Decodes a value like the storage. */
+  /** Decodes a value in the same way as the storage does. */
   readonly read: (kv: KeyValue) => StorageEntry;
-  /** Comes from the storage. Older versions of etcd report the progress of a watch too early. */
+  /**
+   * The storage provides this check. Older versions of etcd report a watch's progress too early.
+   */
   readonly supportsProgressRequests: () => Promise<boolean>;
   /** Lets other requests run between objects. Default: reads never pause. */
   readonly pause?: Pause | undefined;
@@ -52,14 +55,20 @@ export interface ObjectHistory {
   readonly first: StorageEntry | undefined;
   /** Oldest first. */
   readonly changes: readonly ObjectChange[];
-  /** The value of `before` for the page of older changes. Undefined if there are none. */
+  /**
+   * Pass this as `before` to get the next page of older changes. Undefined if there are no older
+   * changes.
+   */
   readonly next?: number | undefined;
   /** Whether the size limit ended the page before it reached `limit` changes. */
   readonly isFull?: boolean;
 }
 
 const KEYS_AT_ONCE = 1_000;
-/** Maximum attempts of a read. The record may grow and the store may be compacted while it runs. */
+/**
+ * Maximum attempts of a read. During a read, the recorded history may grow and the store may be
+ * compacted.
+ */
 const MAX_ATTEMPTS = 3;
 
 export class HistoryReader {
@@ -121,7 +130,7 @@ export class HistoryReader {
     return (await this.#dependencies.store.range(range)).kvs[0]?.createRevision;
   }
 
-  /** The recorded changes of one object. Only those of the page are kept in memory. */
+  /** Returns one object's recorded changes. Only the requested page is kept in memory. */
   async changes(key: string, page: PageQuery = ALL_CHANGES): Promise<ObjectHistory> {
     for (let attempt = 1; ; attempt++) {
       const known = await this.#continuedRecord();
@@ -142,8 +151,8 @@ export class HistoryReader {
   }
 
   /**
-   * The state of the record. Undefined if the store has compacted unrecorded changes: the record
-   * then has a gap, and the next recorder run deletes it.
+   * Returns the state of the recorded history. Returns undefined if the store has compacted
+   * unrecorded changes. The history then has a gap, and the next recorder run deletes the history.
    */
   async #continuedRecord(): Promise<StoredState | undefined> {
     const stored = await readState(this.#dependencies.store);
@@ -188,7 +197,7 @@ export class HistoryReader {
     return { first, changes, next: older && steps[0]?.version, isFull };
   }
 
-  /** The changes after a revision that the store still has, and the current state. */
+  /** Reads the current state, and the changes since a revision that is still in the store. */
   async #readLatestChanges(key: string, range: Omit<RevisionRange, "to">): Promise<LatestSteps> {
     const { kvs, header } = await this.#dependencies.store.range({
       key: encodeUtf8(`${STORE_ROOT}${key}`),
@@ -276,7 +285,7 @@ export class HistoryReader {
     return revision;
   }
 
-  /** The time of a revision, from its own note or else from the last earlier note. */
+  /** Returns a revision's time. If the revision has no note, the closest earlier note is used. */
   async #timeOf(revision: number, state: RecordState | undefined): Promise<number> {
     const { notes, clock } = this.#dependencies;
     const names = await this.#record.names();
@@ -288,8 +297,8 @@ export class HistoryReader {
   }
 
   /**
-   * The notes in these parts, plus the notes that are in no part yet. Servers store notes shortly
-   * after the write.
+   * Returns the author notes in these parts, plus the notes that are not in any part yet. Servers
+   * store notes shortly after the write.
    */
   async #notesAround(parts: readonly PartName[]): Promise<readonly NoteTable[]> {
     const loose = await this.#record.looseNotes();

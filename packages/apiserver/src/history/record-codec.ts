@@ -1,8 +1,8 @@
 /**
- * Encodes the record of the history. For each change, a part contains the previous value of the
- * object. Thus the state at any revision results from the current one by reverting the changes
- * since. Values are stored as they were in the store, including their encryption. Versions of the
- * same object are adjacent and compressed together.
+ * Encodes the recorded history. For each change, a part contains the object's previous value. Any
+ * past state can therefore be rebuilt by reverting changes from the current state. Values keep
+ * their stored form, including encryption. Versions of the same object are adjacent and compressed
+ * together.
  */
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompress, constants } from "node:zlib";
@@ -55,7 +55,10 @@ const packr = new Packr({ useRecords: false, variableMapSize: true });
 const compress = promisify(brotliCompress);
 const decompress = promisify(brotliDecompress);
 
-/** Brotli quality. Twice as fast as the next level, and its output is a tenth larger. */
+/**
+ * The Brotli quality level. It is twice as fast as the next level, and its output is a tenth
+ * larger.
+ */
 const QUALITY = 5;
 /** Brotli window sizes, as powers of two. The smaller window needs a fifth of the memory. */
 const WINDOW_BITS_MIN = 16;

@@ -1,4 +1,7 @@
-/** Reads the record of the history from the store. Its entries never change, so recently read ones are kept. */
+/**
+ * Reads the recorded history from the store. Entries never change, so recently read entries are
+ * cached.
+ */
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import type { KeyValue, EtcdClient } from "@sagong/kv/client";
 import {
@@ -25,7 +28,10 @@ import {
 import { SharedReads } from "./shared-reads.js";
 
 const CALL_LIMIT_MS = 10_000;
-/** Number of pieces per read. A piece has at most 1 MiB, and objects rarely more than 100 KiB. */
+/**
+ * The number of pieces per read. A piece is at most 1 MiB, and objects are rarely larger than 100
+ * KiB.
+ */
 const PIECES_AT_ONCE = 8;
 const KEYS_AT_ONCE = 500;
 /** Size limits of the caches. One day of a normal cluster has a few MiB of parts. */
@@ -50,7 +56,7 @@ export class RecordReader {
     return kvs.map(({ key }) => parsePartKey(decodeUtf8(key))).filter(({ piece }) => piece === 0);
   }
 
-  /** The changes in a part of keys that begin with `prefix`, sorted by key and version. */
+  /** Returns a part's changes to keys that begin with `prefix`, sorted by key and version. */
   async changesIn(name: PartName, prefix: string): Promise<readonly RecordedChange[]> {
     const folder = folderOf(prefix);
     const found = await this.#folders.get(`${partKey(name)}/${folder}`, async () =>
@@ -76,7 +82,7 @@ export class RecordReader {
     });
   }
 
-  /** Notes of API servers that are in no part yet. */
+  /** The API servers' author notes that are not in any part yet. */
   async looseNotes(): Promise<readonly NoteTable[]> {
     const rangeEnd = prefixEnd(encodeUtf8(NOTES_PREFIX));
     const kvs = await this.#range(NOTES_PREFIX, { rangeEnd, keysOnly: true, limit: KEYS_AT_ONCE });
@@ -88,7 +94,9 @@ export class RecordReader {
     );
   }
 
-  /** Reads the notes at a key. The table is empty if they were moved to a part in the meantime. */
+  /**
+   * Reads the notes at a key. The table is empty if the notes were moved to a part in the meantime.
+   */
   async #readNotes(key: Uint8Array): Promise<NoteTable> {
     const { kvs } = await this.#store.range({ key }, { timeoutMs: CALL_LIMIT_MS });
     return new NoteTable(kvs[0] ? await decodeNotes(kvs[0].value) : []);

@@ -1,4 +1,7 @@
-/** The range of the recorded history. It is a single value in the store that changes together with the record. */
+/**
+ * The revision range of the recorded history. It is a single value in the store, and is updated
+ * together with the history.
+ */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
 import { STATE_KEY } from "./history-keys.js";

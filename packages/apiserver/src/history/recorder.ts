@@ -1,8 +1,8 @@
 /**
- * Records the changes that a compaction will delete. etcd's own history contains all keys and needs
- * memory for each change, and most of it are renewals of leases. Therefore the store is compacted
- * like by kube-apiserver. Before that, the changes of objects are compressed and written to it as
- * ordinary keys. This works with any etcd.
+ * Records the changes that a compaction will delete. etcd's own history covers all keys and needs
+ * memory for each change, and most changes are lease renewals. The store is therefore compacted, as
+ * kube-apiserver does it. Before each compaction, the object changes are compressed and written to
+ * the store as ordinary keys. This works with any etcd.
  *
  * R1 The record has no gaps: each part begins where the previous one ended, and `state` is updated in
  *    the same transaction. If another client compacts changes that are not recorded yet, the record
@@ -52,11 +52,14 @@ export interface RecorderDependencies {
   readonly notes: WriteAuthors;
 }
 
-/** Size of changes that are written together, so that memory is limited and parts compress well. */
+/**
+ * Changes are written in batches of this size. This limits memory use and still lets parts compress
+ * well.
+ */
 const PART_BYTES = 4 * 1024 * 1024;
-/** Below etcd's default of --max-request-bytes, including additional data. */
+/** Stays below etcd's default --max-request-bytes, with room for additional data. */
 const PIECE_BYTES = 1024 * 1024;
-/** Below etcd's default of --max-txn-ops, including other operations. */
+/** Stays below etcd's default --max-txn-ops, with room for other operations. */
 const MAX_NOTES_KEYS = 100;
 /** Revision of an empty store. */
 const FIRST_REVISION = 1;
@@ -74,9 +77,9 @@ export class Recorder {
   }
 
   /**
-   * Call this at the start. After a restore, the store lacks the changes that should be recorded
-   * next. Then the record starts again immediately, because it would otherwise claim to cover
-   * unknown times.
+   * Call this at startup. After a restore, the store lacks the changes that should be recorded
+   * next. The history then restarts immediately, because it would otherwise claim to cover a period
+   * that it knows nothing about.
    */
   async resume(): Promise<void> {
     const { store } = this.#dependencies;
@@ -180,7 +183,7 @@ export class Recorder {
       pieces.push(PutRequest.create({ key, value }));
     }
     const [first, ...others] = pieces;
-    // These pieces are not part of the record until the first one is written.
+    // These pieces join the recorded history only when the first piece is written.
     for (const piece of others) await store.put(piece, { timeoutMs: CALL_LIMIT_MS });
     const ops = first ? [{ request: { kind: "requestPut", value: first } } as const] : [];
     return this.#commitWithState(known, state, [...ops, ...noted.keys.map((key) => deleteOp(key))]);

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { decodeNotes, type WriteNote } from "./record-codec.js";
 import { WriteAuthors } from "./write-authors.js";
 
-it("lists notes as pending while they are being stored", async () => {
+it("lists author notes as pending while they are being stored", async () => {
   const { store, authors, flushed } = await startFlush("ann");
   authors.note(2, "bob");
   expect(usersOf(authors.pending)).toEqual(["ann", "bob"]);
@@ -13,7 +13,7 @@ it("lists notes as pending while they are being stored", async () => {
   expect(usersOf(authors.pending)).toEqual(["bob"]);
 });
 
-it("has stored all notes once a second flush is done", async () => {
+it("has stored all author notes when a second flush completes", async () => {
   const { store, authors, flushed } = await startFlush("ann");
   let isDone = false;
   const second = authors.flush().then(() => (isDone = true));
@@ -24,7 +24,7 @@ it("has stored all notes once a second flush is done", async () => {
   expect(usersOf(await decodeNotes(store.values[0] ?? new Uint8Array()))).toEqual(["ann"]);
 });
 
-it("keeps notes that the store rejected", async () => {
+it("keeps author notes pending if the store rejects them", async () => {
   const { store, authors, flushed } = await startFlush("ann");
   authors.note(2, "bob");
   store.answer(new Error("no room"));

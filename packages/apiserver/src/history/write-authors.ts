@@ -1,8 +1,8 @@
 /**
- * Records the authors and times of writes, because the store knows neither. Each API server keeps
- * notes of its own writes in memory, which is cheap. Every few seconds it stores them for the other
- * servers. A killed server loses its latest notes, but the managed fields still name the writing
- * program.
+ * Records the author and time of each write, because the store knows neither. Each API server keeps
+ * these notes for its own writes in memory, which is cheap. Every few seconds, the server stores
+ * its notes for the other servers. A killed server loses its latest notes, but the managed fields
+ * still name the writing program.
  */
 import {
   type Clock,
@@ -26,14 +26,17 @@ export interface WriteAuthorsDependencies {
   readonly isRecorded: boolean;
 }
 
-/** Interval of storing. Until then, other servers do not know the author of a write. */
+/**
+ * The interval at which notes are stored. Other servers do not know a write's author until its note
+ * is stored.
+ */
 const FLUSH_MS = 15_000;
 /**
- * Minimum interval of notes without a user. Lease renewals are frequent, and one note per second is
- * sufficient to know the time.
+ * The minimum interval between notes that have no user. Lease renewals are frequent, and one note
+ * per second is enough to date a revision.
  */
 const MARK_MS = 1_000;
-/** Maximum number of notes in memory. Beyond it, the older half is dropped. */
+/** Maximum number of notes in memory. Above this limit, the older half is dropped. */
 const MAX_NOTES = 100_000;
 const CALL_LIMIT_MS = 5_000;
 const CLOSE_LIMIT_MS = 500;

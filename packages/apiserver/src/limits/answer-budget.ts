@@ -5,7 +5,7 @@ import { MAX_ANSWER_BYTES, tooLarge } from "@sagong/api/limits";
 export class AnswerBudget {
   #bytes = 0;
 
-  /** Counts the bytes. Returns false if the answer is then past the limit. */
+  /** Adds the bytes to the count. Returns false if the answer now exceeds the limit. */
   take(bytes: number): boolean {
     this.#bytes += bytes;
     return this.#bytes <= MAX_ANSWER_BYTES;

@@ -1,4 +1,4 @@
-/** Routes must read and answer through the functions that apply the limits. */
+/** Routes must read requests and send responses through the functions that enforce the limits. */
 import { readdirSync, readFileSync } from "node:fs";
 import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
 import type { HttpRequest } from "@sagong/rpc";
@@ -15,7 +15,7 @@ function filesWith(pattern: RegExp): readonly string[] {
     .toSorted();
 }
 
-it("routes get their body from readRequestBody(), and the object service from jsonOf()", () => {
+it("routes read bodies with readRequestBody(), and the object service uses jsonOf()", () => {
   const readsBody =
     /(?<!objectOf\()\brequest\.body\b|\bbody\b[^}]*\}(?:: HttpRequest| = request)\b/;
   expect(filesWith(readsBody)).toEqual(["server/read-body.ts"]);

@@ -37,7 +37,7 @@ it("lets short requests run without a pause", async () => {
   expect(await run({ a: [1, 1, 1], b: [1, 1] })).toBe("aaabb");
 });
 
-it("runs one long step per turn, and the requests alternate", async () => {
+it("runs one long step per event loop turn, and alternates between requests", async () => {
   expect(await run({ a: [50, 50, 50], b: [15, 15] })).toBe("a|a|b|a|b");
 });
 
@@ -45,7 +45,7 @@ it("resumes many short requests in one turn", async () => {
   expect(await run({ a: [50], b: [1], c: [1], d: [1] })).toBe("a|bcd");
 });
 
-it("does not count the time in which other programs have the CPU", async () => {
+it("does not count time that the CPU spends on other programs", async () => {
   expect(await run({ a: [16, 16, 16, 16] }, 0.25)).toBe("aaa|a");
 });
 

@@ -1,10 +1,10 @@
 /**
- * Lets long requests take turns with all others. Code calls `pause()` between the steps of its
- * work. The call costs almost nothing until the current callback of the event loop has run for a
- * slice. Then the caller waits in a queue, and the server handles its connections first.
+ * Lets long requests take turns with all other requests. Code calls `pause()` between the steps of
+ * its work. The call costs almost nothing until the current event loop callback has used up its
+ * time slice. The caller then waits in a queue, and the server handles its connections first.
  *
- * A slice counts CPU time. On a busy machine, wall time would send usual requests to the queue. There
- * they run one by one and share no write to a socket, which costs even more CPU.
+ * A slice is measured in CPU time. On a busy machine, wall time would send ordinary requests to the
+ * queue. Queued requests run one by one and cannot share socket writes, which costs even more CPU.
  */
 import type { Pause } from "@sagong/api";
 import type { Clock } from "@sagong/base";
@@ -16,8 +16,8 @@ import type { Clock } from "@sagong/base";
 const SLICE_MS = 10;
 
 /**
- * After a step of this length, the queue pauses for a tenth of the step's duration. Other requests
- * can then receive their store responses, so they wait for only one step.
+ * After a step that takes this long, the queue pauses for a tenth of the step's duration. Other
+ * requests can then receive their store responses, so they wait for only one step.
  */
 const LONG_STEP_MS = 30;
 const REST_SHARE = 0.1;
@@ -57,7 +57,8 @@ export class TurnScheduler {
     if (this.#startMs === undefined) return 0;
     const nowMs = this.#clock.monotonicMs();
     const wallMs = nowMs - this.#startMs;
-    // Reading the CPU time is a system call, so it is only read when the slice seems to be spent.
+    // Reading the CPU time needs a system call, so it is read only after the slice has passed in
+    // wall time.
     if (wallMs < SLICE_MS) return wallMs;
     const spentMs = Math.min(wallMs, this.#cpuMs() - this.#startCpuMs);
     this.#startMs = nowMs - spentMs;
@@ -79,7 +80,7 @@ export class TurnScheduler {
       this.#clock.schedule(Math.min(spentMs * REST_SHARE, LONG_STEP_MS), () => setImmediate(start));
   }
 
-  /** Resumes one waiter after another, until the slice is spent. */
+  /** Resumes one waiter after another until the time slice is used up. */
   #resume(): void {
     this.#waiters.shift()?.();
     afterPromises(() => {
@@ -92,7 +93,8 @@ export class TurnScheduler {
 }
 
 /**
- * CPU time of the process. Includes all threads, so it is never less than that of the main thread.
+ * The process's CPU time. It includes all threads, so it is never less than the main thread's CPU
+ * time.
  */
 function processCpuMs(): number {
   const { user, system } = process.cpuUsage();

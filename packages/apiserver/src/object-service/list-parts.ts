@@ -3,7 +3,10 @@ import type { ObjectList } from "@sagong/api";
 import { ListObjectsPart } from "@sagong/api/gen/grpc/object";
 import { toJsonBytes, toObjectBytes } from "@sagong/client/grpc";
 
-/** Size at which a part is full. The object that exceeds it is still included, so each part has at least one. */
+/**
+ * A part is full at this size. The object that crosses the limit is still included, so every part
+ * has at least one object.
+ */
 const PART_BYTES = 1024 * 1024;
 
 /** Returns at least one part. The last one contains the list's metadata. */

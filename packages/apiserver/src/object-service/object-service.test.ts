@@ -205,7 +205,10 @@ describe("a call with many writes", () => {
       writes: Array.from({ length }, () => ObjectWrite.create({ write: one })),
     });
 
-  /** A service over a stored object, whose writes are only counted. Each takes one turn of the event loop. */
+  /**
+   * Creates a service with one stored object. Writes are only counted, and each write takes one
+   * event loop turn.
+   */
   async function setup(storedBytes: number | undefined) {
     const cluster = await openMemoryCluster({ clock });
     onTestFinished(() => cluster.close());
@@ -245,7 +248,7 @@ describe("a call with many writes", () => {
     expect(counts.mostRunning).toBe(together);
   });
 
-  it("stops the writes of clients that do not read, and serves others meanwhile", async () => {
+  it("pauses the writes of clients that do not read, and keeps serving other clients", async () => {
     const { counts, channel } = await setup(LARGE_BYTES);
     const ended = new AbortController();
     setMaxListeners(0, ended.signal);

@@ -3,7 +3,8 @@
  * It is responsible for authentication, limits and encoding. The operations themselves are done by
  * the client of the back end.
  *
- * Each call acts for the subject of the client certificate, or for a user whom that one may impersonate.
+ * Each call acts as the user in the client certificate, or as another user whom that user may
+ * impersonate.
  */
 import {
   ApiError,
@@ -74,18 +75,21 @@ export interface ObjectServiceOptions {
    * to impersonate. Throws or rejects with `ApiError` if that is not allowed.
    */
   readonly clientFor: (user: User, metadata: Metadata) => ObjectClient | Promise<ObjectClient>;
-  /** The size of a stored object, or undefined if it is not known without a read. */
+  /** The size of a stored object. Undefined if finding the size would require a read. */
   readonly storedBytesOf?: (resource: Resource, key: ObjectKey) => number | undefined;
 }
 
 /**
  * The limit for concurrent calls is the same as in the REST API. Watches have their own limit,
- * because they last long.
+ * because they are long-running.
  */
 const MAX_CALLS_IN_FLIGHT = 400;
 const MAX_WATCHES = 10_000;
 const RETRY_AFTER_SECONDS = 1;
-/** Assumed size of an object that is not cached. It lets about 16 such writes of a call run together. */
+/**
+ * The size assumed for an object that is not cached. About 16 such writes can run concurrently in
+ * one call.
+ */
 const UNKNOWN_OBJECT_BYTES = 64 * 1024;
 
 export function createObjectService(
@@ -400,8 +404,8 @@ function userOfCall({ peerIdentity }: ServerCall): User {
 }
 
 /**
- * Writes of leases are exempt from the limit. Otherwise a leader could lose its lease because of
- * the load that it causes itself.
+ * Lease writes are exempt from the limit. Otherwise a leader's own load could make it lose its
+ * lease.
  */
 function isUrgent({ resource }: { readonly resource: ResourceName | undefined }): boolean {
   return resource?.group === LEASES.group;

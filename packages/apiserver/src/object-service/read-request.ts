@@ -22,7 +22,7 @@ export function keyOf(key: ObjectName | undefined): ObjectKey {
   return { namespace: key.namespace || undefined, name: key.name };
 }
 
-/** Parses a field with JSON. The limits are those of a body in the REST API. */
+/** Parses a field that contains JSON. The REST API's body limits apply. */
 export function jsonOf(bytes: Uint8Array, field: string): unknown {
   checkJsonBytes(bytes, field);
   return fromJsonBytes(bytes, field);

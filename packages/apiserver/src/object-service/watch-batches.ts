@@ -1,7 +1,7 @@
 /**
- * Sends a watch of the back end in batches: events that are ready at the same time form one
- * message. The buffer is limited, and the back end's watch waits while it is full. Thus the back
- * end notices slow clients and can disconnect them.
+ * Sends a back-end watch in batches. Events that are ready at the same time form one message. The
+ * buffer is limited, and the back-end watch waits while the buffer is full. This lets the back end
+ * notice slow clients and disconnect them.
  */
 import type { WatchEvent } from "@sagong/api";
 import { ObjectEvent, ObjectEventType, WatchObjectsBatch } from "@sagong/api/gen/grpc/object";

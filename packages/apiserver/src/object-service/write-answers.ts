@@ -4,7 +4,10 @@ import { type WriteObjectAnswer, WriteObjectsAnswers } from "@sagong/api/gen/grp
 /** Size at which a message is full. The answer that exceeds it is still included. */
 const MESSAGE_BYTES = 1024 * 1024;
 
-/** `writes` never reject: errors are answers, too. `onSent` is called when the stream has taken an answer. */
+/**
+ * The promises in `writes` never reject, because errors are returned as answers. `onSent` is called
+ * when the stream has taken an answer.
+ */
 export async function* answersAsReady(
   writes: readonly Promise<WriteObjectAnswer>[],
   onSent: (answer: WriteObjectAnswer) => void,

@@ -1,6 +1,7 @@
 /**
- * Limits the bytes of one call's writes that run together. Small writes all start at once, so the
- * store can commit them together. Large ones wait, in order, until the client has read earlier answers.
+ * Limits the total size of one call's concurrent writes. Small writes all start at once, so the
+ * store can commit them together. Large writes wait, in order, until the client has read earlier
+ * answers.
  */
 import { ApiError } from "@sagong/api";
 import { MAX_RUNNING_BATCH_BYTES } from "@sagong/api/limits";
@@ -25,7 +26,7 @@ export class WriteWindow {
   /** The bytes that each write holds, by its index. */
   readonly #held: number[] = [];
   #heldBytes = 0;
-  /** Number of writes that have not ended and do not wait. */
+  /** The number of writes that are neither finished nor waiting. */
   #running: number;
   #isListening = false;
 
@@ -34,7 +35,10 @@ export class WriteWindow {
     this.#running = options.writes;
   }
 
-  /** Undefined if the write may start at once. Rejects with `ApiError` if the call ends first. */
+  /**
+   * Returns undefined if the write may start at once. Otherwise returns a promise, which rejects
+   * with `ApiError` if the call ends first.
+   */
   enter(index: number, bytes: number): Promise<void> | undefined {
     if (this.#waiters.length === 0 && this.#tryHold(index, bytes)) return undefined;
     return new Promise((resolve, reject) => {

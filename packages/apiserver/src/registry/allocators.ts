@@ -1,6 +1,6 @@
 /**
- * Allocates scarce values (addresses, ports) right before an object is stored. They are released
- * when the object is deleted or could not be stored.
+ * Allocates scarce values (addresses, ports) right before an object is stored. The values are
+ * released when the object is deleted or storing it fails.
  */
 import type { KubeObject, ServiceRanges } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
@@ -23,7 +23,7 @@ export interface Allocator {
     context: AllocationContext,
     before?: KubeObject,
   ): Promise<KubeObject>;
-  /** Releases the values of `object` that `kept` does not have. */
+  /** Releases the values that `object` has and `kept` does not have. */
   release(object: KubeObject, context: AllocationContext, kept?: KubeObject): Promise<void>;
 }
 

@@ -18,7 +18,7 @@ import { SERVER_CONTEXT } from "../admission/write-context.js";
 import { type WriteContent, writeObject } from "./write-object.js";
 
 const RUNS_PER_KIND = 10;
-/** The port of a probe in a cron job's template has this depth. */
+/** Deep enough to reach a probe's port in a cron job's template. */
 const MAX_DEPTH = 14;
 const MAX_FIELDS = 4;
 

@@ -1,7 +1,7 @@
 /**
- * Lists of whole resources from the cache, for the few objects that every write is checked against.
- * A list remains the same value until an object changes, so derived data such as compiled rules can
- * be cached per list.
+ * Cached lists of whole resources, for the few resources that every write is checked against. A
+ * list keeps its identity until an object changes, so derived data such as compiled rules can be
+ * cached per list.
  */
 import type { KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";

@@ -11,14 +11,17 @@ export type EvictionCondition =
   | { readonly type: "free" }
   /** The pod must be unchanged. If it became ready, a budget would apply. */
   | { readonly type: "unchanged" }
-  /** A disruption must first be taken from the budget with `takeDisruption`. */
+  /** The caller must first use up one of the budget's disruptions with `takeDisruption`. */
   | { readonly type: "budget"; readonly budget: PodDisruptionBudget };
 
-/** Maximum number of evictions that the controller has not confirmed. Beyond it, a budget allows no evictions. */
+/**
+ * Maximum number of evictions that the controller has not confirmed yet. Above this number, a
+ * budget allows no evictions.
+ */
 const MAX_OPEN = 2_000;
 const RETRY_SECONDS = 10;
 
-/** `budgets` are those of the pod's namespace. Throws `ApiError`. */
+/** `budgets` are the budgets in the pod's namespace. Throws `ApiError`. */
 export function checkDisruptionBudget(
   pod: Pod,
   budgets: readonly PodDisruptionBudget[],
@@ -33,12 +36,13 @@ export function checkDisruptionBudget(
   const { currentHealthy = 0, desiredHealthy = 0 } = budget.status ?? {};
   const isEnough = desiredHealthy > 0 && currentHealthy >= desiredHealthy;
   const mayAlways = budget.spec?.unhealthyPodEvictionPolicy === "AlwaysAllow";
-  // A pod that is not ready does not count as healthy, so its eviction does not reduce their number.
+  // A pod that is not ready does not count as healthy, so evicting it does not reduce the number of
+  // healthy pods.
   if (!isReady(pod) && (mayAlways || isEnough)) return { type: "unchanged" };
   return { type: "budget", budget };
 }
 
-/** The budget after one more disruption, for this pod. Throws `ApiError`. */
+/** Returns the budget after recording this pod's disruption. Throws `ApiError`. */
 export function takeDisruption(
   budget: PodDisruptionBudget,
   podName: string,

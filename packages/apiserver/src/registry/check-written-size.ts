@@ -3,9 +3,9 @@ import { isApiError, type KubeObject } from "@sagong/api";
 import { checkManagedSize, checkObjectSize } from "@sagong/api/codec";
 
 /**
- * Checks the size of an object without its managed fields, or of the managed fields alone. Throws
- * `ApiError`, unless the stored object also exceeds a limit. Earlier releases stored such objects,
- * and users must be able to remove their finalizers.
+ * Checks the size of either an object without its managed fields, or the managed fields alone.
+ * Throws `ApiError` if a limit is exceeded, unless the stored object also exceeds a limit. Earlier
+ * releases stored such objects, and users must be able to remove their finalizers.
  */
 export function checkWrittenSize(
   part: "object" | "managedFields",

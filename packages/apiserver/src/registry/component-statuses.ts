@@ -1,7 +1,7 @@
 /**
- * `kubectl get componentstatuses`. The objects are not stored but computed for each request. The
- * store is healthy if it answers and accepts writes; the scheduler and the controllers are healthy if one of them
- * holds their lease.
+ * Serves `kubectl get componentstatuses`. The objects are computed for each request and never
+ * stored. The store is healthy if it answers and accepts writes. The scheduler and the controller
+ * manager are each healthy if an instance holds their lease.
  */
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { ComponentStatus } from "@sagong/api/gen/core-v1";
@@ -17,7 +17,10 @@ interface Dependencies {
   /** Storage that contains the leases. */
   readonly storage: Storage;
   readonly clock: Clock;
-  /** Returns the reason if the store refuses writes. Default: it accepts them. */
+  /**
+   * Returns the reason if the store refuses writes. By default, the store is assumed to accept
+   * writes.
+   */
   readonly storeProblem?: (() => Promise<string | undefined>) | undefined;
 }
 

@@ -5,7 +5,10 @@
 import { badRequest, continueExpired, isApiError } from "@sagong/api";
 
 export interface ContinueToken {
-  /** Undefined: the current version, because that of the list was compacted. */
+  /**
+   * If undefined, the list continues at the current version, because its original version was
+   * compacted.
+   */
   readonly version: number | undefined;
   /** The full key. */
   readonly after: string;
@@ -39,8 +42,8 @@ function isToken(value: unknown): value is { readonly rv: number; readonly after
 }
 
 /**
- * The error for a page whose list was compacted. It contains a token with which the client can
- * continue in the current version. Other errors are returned unchanged.
+ * Builds the error for a page whose list version was compacted. The error contains a token that
+ * continues the list at the current version. Other errors are returned unchanged.
  */
 export function expiredPageError(error: unknown, prefix: string, after: string): unknown {
   if (!isApiError(error, "Expired")) return error;

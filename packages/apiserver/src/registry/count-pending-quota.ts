@@ -1,6 +1,6 @@
 /**
- * Counts the usage of a quota that a transaction has created or changed. The quota controller cannot
- * see it yet, but the transaction's later writes must be charged to it.
+ * Counts the usage of a quota that a transaction has created or changed. The quota controller
+ * cannot see this quota yet, but the transaction's later writes must be charged to it.
  */
 import { qualifiedResource, type ResourceCatalogue } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
@@ -18,7 +18,10 @@ export interface CountDependencies {
   readonly clock: Clock;
 }
 
-/** The quota with its status. Other quotas, and those that do not limit `written`, are unchanged. */
+/**
+ * Returns the quota with its computed status. Only quotas that the transaction has changed and that
+ * limit `written` are counted. Other quotas are returned unchanged.
+ */
 export async function countPendingQuota(
   quota: ResourceQuota,
   written: KindDefinition,

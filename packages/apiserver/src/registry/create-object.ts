@@ -121,8 +121,8 @@ async function createOnce(
     const allocated = await allocator.allocate(prepared, { ...dependencies, dryRun });
     if (dryRun) return fromStored(kind, allocated);
     const { ttlSeconds } = kind.storage;
-    // Objects with a TTL (events) are written in batches. There are many of them, and clients do
-    // not depend on their exact versions. A batch has writes of only one user, because the audit
+    // Objects with a TTL (events) are written in batches. They are numerous, and clients do not
+    // depend on their exact versions. Each batch holds only one user's writes, because the audit
     // trail finds the author by version.
     const batchKey = ttlSeconds === undefined ? undefined : context.user.name;
     const change = {
@@ -161,7 +161,9 @@ async function addManagedFields(
   return { ...object, metadata: { ...object.metadata, managedFields } };
 }
 
-/** Sets the metadata that only the server may set, and removes the client's values for it. */
+/**
+ * Sets the server-owned metadata, and discards any values that the client sent for these fields.
+ */
 function fillSystemFields(
   { strategy }: KindDefinition,
   object: KubeObject,

@@ -33,7 +33,7 @@ class SilentStorage extends MemoryStorage {
   }
 }
 
-/** A namespace `team`, and a client whose server has loaded the namespaces once. */
+/** Creates the namespace `team`, and a client whose server has already cached the namespaces. */
 async function begin() {
   const schema = loadSchema();
   const storage = new SilentStorage();

@@ -1,8 +1,8 @@
 /**
  * Creates an object with a single request to the store. Admission reads other objects from the
- * cache, and each of them becomes a condition of the write. The object is only stored if all of
- * them are still unchanged. Therefore nothing is created in a namespace that is being deleted, even
- * with several API servers.
+ * cache, and each object that it reads becomes a condition of the write. The new object is stored
+ * only if those objects are still unchanged. Nothing is therefore created in a namespace that is
+ * being deleted, even with several API servers.
  */
 import { isApiError, type KubeObject, type ObjectKey, type Resource } from "@sagong/api";
 import { FinalRefusal } from "../admission/final-refusal.js";
@@ -15,8 +15,8 @@ export interface CreateWithCacheDependencies extends WriteDependencies {
 }
 
 /**
- * Attempts the creation. Undefined if it fails because the name exists or the cache is outdated.
- * Then the caller must ask the store. Rejects with errors that do not depend on other objects.
+ * Attempts the creation. Returns undefined if the name exists or the cache is outdated. The caller
+ * must then ask the store. Errors that do not depend on other objects are rethrown.
  */
 export async function createWithCache(
   dependencies: WriteDependencies,
@@ -35,7 +35,7 @@ export async function createWithCache(
   try {
     return await create({ ...dependencies, read, conditions });
   } catch (error) {
-    // Errors of admission, which may be caused by an outdated cache. Nothing has been written.
+    // An outdated cache may have caused this admission error. Nothing has been written.
     if (!(error instanceof FinalRefusal) && isApiError(error, "Forbidden", "NotFound"))
       return undefined;
     throw error;

@@ -1,6 +1,6 @@
 /**
- * Deletes an object. It is removed immediately, or marked and removed later, when it has no
- * finalizers and its grace period has ended.
+ * Deletes an object. The object is either removed immediately or marked for deletion. A marked
+ * object is removed once it has no finalizers and its grace period has ended.
  */
 import { type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
 import { equalTrees, successor } from "@sagong/api/codec";
@@ -48,7 +48,7 @@ export function deleteObject(
         withResourceVersion({ object: marked, version: stored.version }).object,
       );
     if (canBeRemoved(kind, marked)) {
-      // Watches report the last state of a deleted object, so it is written before the deletion.
+      // Watches report a deleted object's last state, so that state is written before the deletion.
       const last =
         explained === before
           ? stored.version
@@ -84,7 +84,8 @@ function markDeleted(
   { options, nowMs }: { readonly options: DeleteOptions; readonly nowMs: number },
 ): KubeObject {
   const { metadata } = before;
-  // A negative grace period means the shortest one, not immediate deletion (rest.BeforeDelete).
+  // A negative grace period means the shortest grace period, not immediate deletion
+  // (rest.BeforeDelete).
   const requestedSeconds = (options.gracePeriodSeconds ?? 0) < 0 ? 1 : options.gracePeriodSeconds;
   const finalizers = finalizersFor(policyOf(strategy, before, options), metadata.finalizers ?? []);
   if (metadata.deletionTimestamp !== undefined)
@@ -111,7 +112,9 @@ function graceMs(seconds: number): number {
   return Math.min(Number(seconds) * 1000, MAX_GRACE_MS);
 }
 
-/** A second deletion can only shorten the remaining time, which is counted from the first one. */
+/**
+ * A second deletion can only shorten the grace period, which still counts from the first deletion.
+ */
 function shortenGracePeriod(
   metadata: ObjectMeta,
   requestedSeconds: number | undefined,
@@ -126,7 +129,10 @@ function shortenGracePeriod(
   };
 }
 
-/** Handling of dependents; undefined if neither the deletion nor the kind defines it. */
+/**
+ * Returns the propagation policy for dependents, or undefined if neither the request nor the kind
+ * sets one.
+ */
 function policyOf(
   { orphans }: KindDefinition["strategy"],
   { metadata: { finalizers = [], deletionTimestamp } }: KubeObject,
@@ -145,7 +151,8 @@ const BY_POLICY: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The finalizers after the deletion. A new propagation policy replaces that of an earlier deletion.
+ * Returns the finalizers after the deletion. A new propagation policy replaces an earlier
+ * deletion's policy.
  */
 function finalizersFor(
   policy: string | undefined,

@@ -120,7 +120,7 @@ async function removePod(
     },
   });
   const { uid, resourceVersion } = marked.metadata;
-  // The client's precondition names the version from before the condition was added.
+  // The client's precondition refers to the version before the pod condition was added.
   const version = preconditions.resourceVersion === undefined ? {} : { resourceVersion };
   await registry.delete(kind, key, { ...options, uid, ...version }, context);
 }

@@ -42,10 +42,15 @@ type ManagedFields = readonly ManagedFieldsEntry[] | undefined;
 export interface TrackedWrite {
   readonly kind: KindDefinition;
   readonly context: WriteContext;
-  /** Previous object in the stored form with defaults, like `after`. Undefined for a new object. */
+  /**
+   * The previous object. Like `after`, it is in the stored form with defaults. Undefined for a new
+   * object.
+   */
   readonly before: KubeObject | undefined;
   readonly after: KubeObject;
-  /** The managedFields in the client's request. Most clients send none, or those that they have read. */
+  /**
+   * The managedFields in the client's request. Most clients omit them or send back what they read.
+   */
   readonly requestedFields: ManagedFields;
   readonly nowText: string;
 }
@@ -83,7 +88,7 @@ export class FieldOwnership {
     const { fieldManager, subresource } = context;
     const stored = before?.metadata.managedFields;
     const known = before ? requestedEntries(requestedFields, stored) : [];
-    // Objects without managed fields get them with their first apply.
+    // An object without managed fields gets no entries until its first apply.
     if (before && known.length === 0) return undefined;
     const version = this.#versionOf(kind, subresource);
     const { apiVersion } = version;
@@ -143,7 +148,10 @@ export class FieldOwnership {
     };
   }
 
-  /** List items in an applied configuration with equal merge keys. Stored objects may have such items. */
+  /**
+   * Finds list items with duplicate merge keys in an applied configuration. Stored objects may have
+   * such duplicates.
+   */
   duplicateItems(
     kind: KindDefinition,
     subresource: string | undefined,
@@ -197,7 +205,9 @@ function withoutManagedFields(object: KubeObject): KubeObject {
   return { ...object, metadata };
 }
 
-/** The client's managed fields if they are new and valid, else the stored ones. */
+/**
+ * Returns the client's managed fields if they are new and valid, and otherwise the stored entries.
+ */
 function requestedEntries(
   requestedFields: ManagedFields,
   stored: ManagedFields,

@@ -2,7 +2,10 @@
 import type { KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 
-/** Whether the object is marked as deleted, and no finalizer, grace period or rule of its kind holds it. */
+/**
+ * Whether the object is marked as deleted and nothing holds it. A finalizer, a grace period or a
+ * rule of its kind can hold an object.
+ */
 export function canBeRemoved({ strategy }: KindDefinition, object: KubeObject): boolean {
   const { deletionTimestamp, finalizers = [], deletionGracePeriodSeconds = 0 } = object.metadata;
   return (

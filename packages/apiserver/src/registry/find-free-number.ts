@@ -9,9 +9,11 @@ import { type Random, randomBelow } from "@sagong/base";
 
 export interface RangeNumbers {
   readonly count: number;
-  /** Size of the lower part, which is preferred for requests of a specific number. */
+  /**
+   * The size of the range's lower part, which is kept free for users who request a specific number.
+   */
   readonly reserved: number;
-  /** Converts an index, from 0 on, to the value. */
+  /** Converts a zero-based index to its value. */
   readonly textOf: (index: number) => string;
 }
 
@@ -23,7 +25,10 @@ export interface FreeSearch {
   readonly taken: () => Promise<readonly string[]>;
 }
 
-/** Maximum number of used addresses. Larger ranges only use their first part; no cluster has that many services. */
+/**
+ * Maximum number of addresses to use. Only the start of a larger range is used, because no cluster
+ * has that many services.
+ */
 const MAX_COUNT = 2 ** 20;
 const TRIES = 16;
 

@@ -62,7 +62,7 @@ describe("guaranteedUpdate()", () => {
 });
 
 describe("ObjectCache", () => {
-  it("get() returns a local write until the watch delivers it or a later version", async () => {
+  it("get() returns a local write until the watch reaches that version", async () => {
     const cache = { isReady: true, version: 5, get: async () => entryWithVersion(5) as never };
     const known = new ObjectCache(cache, (object) => object);
     known.cacheWrite("/a", entryWithVersion(7));

@@ -24,7 +24,7 @@ export interface UpdateTarget {
 
 /**
  * Attempts the change. Returns undefined after a conflict, or if `isLatest` is false and nothing
- * was written. Then the change is repeated on a later version.
+ * was written. The change is then retried on a later version.
  */
 export type TryUpdate = (
   stored: StorageEntry,

@@ -44,10 +44,13 @@ export interface InProcessDependencies {
   readonly clock: Clock;
   /** User that sends the requests. Default: the server itself. */
   readonly user?: User | undefined;
-  /** The component that sends the requests, if it acts for another user. It becomes the field manager. */
+  /**
+   * The component that sends the requests while impersonating another user. This component becomes
+   * the field manager.
+   */
   readonly sender?: User | undefined;
   readonly tokens?: ServerTokens | undefined;
-  /** Objects of aggregated servers. Undefined: none. */
+  /** Objects on aggregated servers, if there are any. */
   readonly remote?: RemoteObjects | undefined;
 }
 

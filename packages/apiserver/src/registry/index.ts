@@ -1,4 +1,4 @@
-/** The verbs, for programs that run an API in their own process. */
+/** The API's verbs, for programs that run the API in their own process. */
 export { AuthorizedClient } from "./authorized-client.js";
 export { InProcessClient } from "./in-process-client.js";
 export { Registry } from "./registry.js";

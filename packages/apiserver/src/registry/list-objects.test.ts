@@ -103,7 +103,7 @@ describe("listObjects()", () => {
     });
   });
 
-  it("needs few store reads for a selector that matches few of many objects", async () => {
+  it("needs few store reads if a selector matches only a few of many objects", async () => {
     await withCluster(async (cluster) => {
       const { storage } = cluster;
       for (let i = 0; i < 3_000; i++) {

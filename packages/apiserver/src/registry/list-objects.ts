@@ -30,8 +30,8 @@ import { REACH_LIMIT_MS } from "./watch-objects.js";
 
 export interface ListQuery extends ListSelection {
   /**
-   * Undefined or "": the latest version. "0": any available version. Other values: at least that
-   * version, or with `Exact` exactly that one.
+   * Undefined or "" means the latest version, and "0" means any available version. Any other value
+   * is the minimum version, or the exact version if the match is `Exact`.
    */
   readonly resourceVersion?: string | undefined;
   readonly resourceVersionMatch?: string | undefined;
@@ -60,7 +60,10 @@ export interface ListDependencies {
   readonly cache: WatchCache;
   /** Lets other requests run between steps. Default: a list never pauses. */
   readonly pause?: Pause;
-  /** Rejects if the reader may not get objects of this old version. Default: every reader may. */
+  /**
+   * Rejects if the reader may not see objects at this old version. By default, every reader may see
+   * them.
+   */
   readonly checkVisible?: (version: number) => Promise<void>;
 }
 
@@ -88,7 +91,7 @@ export async function listObjects(
     pause,
     isSelected: Boolean(query.labelSelector) || Boolean(query.fieldSelector),
   };
-  // With a limit, the version is exact, because the following pages must have the same one.
+  // With a limit, the version is exact, because the following pages must have the same version.
   const isExact = match === "Exact" || (match === "" && limit !== undefined);
   const exact = token ? token.version : isExact && version > 0 ? version : undefined;
   if (exact !== undefined) {
@@ -156,7 +159,7 @@ async function listStored(
   let { after } = page;
   let at = version;
   for (;;) {
-    // Without a selector every key is part of the result, so no more keys are read than needed.
+    // Without a selector, every key is part of the result, so only the needed keys are read.
     const keys = isSelected ? Math.max(limit, SELECTED_PAGE_KEYS) : limit;
     const range = { after, version: at, limit: keys === Infinity ? undefined : keys };
     const read = await storage.list(prefix, range);

@@ -1,6 +1,6 @@
 /**
- * Objects that this server knows without asking the store: those in the watch cache, and its own
- * writes that the watch has not reported yet. They may be outdated.
+ * Objects that this server knows without asking the store. They come from the watch cache, or from
+ * the server's own writes that the watch has not reported yet. They may be outdated.
  */
 import type { KubeObject } from "@sagong/api";
 import { BusyMap } from "@sagong/base";
@@ -8,8 +8,8 @@ import type { StorageEntry } from "../storage/storage.js";
 import type { WatchCache } from "../storage/watch-cache.js";
 
 /**
- * Maximum number of own writes per resource. The watch usually reports them within milliseconds.
- * While it is interrupted, the oldest ones are dropped.
+ * Maximum number of this server's own writes to cache per resource. The watch usually reports a
+ * write within milliseconds. While the watch is interrupted, the oldest writes are dropped.
  */
 const MAX_WRITTEN = 1_000;
 

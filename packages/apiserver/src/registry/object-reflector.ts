@@ -1,6 +1,6 @@
 /**
- * Reports all objects of a kind to a listener: first the existing ones, then every change, exactly
- * once and in order. Deletions during an interruption of the watch are also reported.
+ * Reports all objects of a kind to a listener. Existing objects come first. Every change follows,
+ * exactly once and in order. Deletions during a watch interruption are also reported.
  */
 import { keyOf, type KubeObject, type ObjectKey } from "@sagong/api";
 import { type Clock, sleep } from "@sagong/base";
@@ -47,7 +47,10 @@ export class ObjectReflector {
     this.#wake();
   }
 
-  /** Resolves when the listener knows everything that is in the store now, as far as the store can be reached. */
+  /**
+   * Resolves when the listener has caught up with the store's current state, provided that the
+   * store is reachable.
+   */
   async catchUp(): Promise<void> {
     await this.#cache.catchUp();
     const { version } = this.#cache;

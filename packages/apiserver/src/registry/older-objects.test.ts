@@ -1,6 +1,6 @@
 /**
- * Objects in the form in which the first release stored them: as sent by the client, with defaults
- * in other places.
+ * Tests with objects from the first release, which stored them as the client sent them and put
+ * defaults in other places.
  */
 import { DEPLOYMENTS, NAMESPACES, PODS, REPLICA_SETS } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
@@ -82,7 +82,7 @@ describe("after an upgrade", () => {
     expect(changed.metadata.finalizers).toBeUndefined();
   });
 
-  it("a pod that is invalid today can be updated, get a status and be deleted", async () => {
+  it("a pod that today's rules reject can be updated, get a status and be deleted", async () => {
     const { storage, client } = cluster;
     const [main] = TYPED.containers;
     const livenessProbe = { exec: { command: ["true"] }, successThreshold: 2 };

@@ -137,7 +137,10 @@ function patchError(shown: unknown, why: string): ApiError {
   ]);
 }
 
-/** Removes the expected version unless the patch has set one. Then the patch applies to any version. */
+/**
+ * Removes the expected version unless the patch set it. Without an expected version, the patch
+ * applies to any version.
+ */
 function withoutOwnVersion(object: KubeObject, before: KubeObject): KubeObject {
   if (object.metadata.resourceVersion !== before.metadata.resourceVersion) return object;
   return { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };

@@ -15,8 +15,8 @@ interface MergedList {
 }
 
 /**
- * A transaction does not call the webhooks that it creates. It usually also creates their servers,
- * so they cannot answer yet.
+ * A transaction does not call the webhooks that it creates. The same transaction usually creates
+ * the webhooks' servers, which cannot answer yet.
  */
 const NOT_YET: ReadonlySet<string> = new Set([
   "mutatingwebhookconfigurations",

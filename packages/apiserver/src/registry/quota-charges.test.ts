@@ -23,7 +23,7 @@ async function waitRandomTurns(random: Random, most: number): Promise<void> {
 
 const MAX_TURNS = 100_000;
 
-/** The result of `promise`. Meanwhile the clock advances by a millisecond per turn. */
+/** Awaits `promise` while advancing the clock by one millisecond per event loop turn. */
 async function inTime<T>(clock: VirtualClock, promise: Promise<T>): Promise<T> {
   let isSettled = false;
   const settled = promise.finally(() => {
@@ -104,7 +104,7 @@ it("concurrent creates on several API servers use the whole quota and never exce
         controller.start();
         const hard = { pods: String(LIMIT) };
         await first.create(RESOURCE_QUOTAS, { metadata: KEY, spec: { hard } });
-        // The quota applies at a server as soon as the server knows it and its usage.
+        // A server enforces the quota as soon as it knows the quota and its usage.
         for (const client of clients)
           await until(async () => (await readQuotaUsage(client)) !== undefined);
         await Promise.all(Array.from({ length: 12 }, (_, i) => creator(`pod-${i}`)));

@@ -29,14 +29,14 @@ export interface QuotaChargesDependencies extends CountDependencies {
 
 /**
  * Stores an object together with these changes, and resolves with the object and its version.
- * Undefined if one of the stored versions is not the expected one.
+ * Resolves with undefined if any stored version differs from the expected version.
  */
 export type ChargedWrite = (beside: readonly StorageChange[]) => Promise<KubeObject | undefined>;
 
 /** The queue of a namespace. Its writes run one after the other, so that they do not conflict with each other. */
 interface NamespaceQueue {
   last: Promise<unknown>;
-  /** Quotas by uid, in the state after the last write of this queue. The cache may not show them yet. */
+  /** Quotas by uid, as this queue's last write left them. The cache may not show this state yet. */
   readonly charged: Map<string | undefined, ResourceQuota>;
 }
 
@@ -136,7 +136,7 @@ function pickNewerQuota(quota: ResourceQuota, charged: NamespaceQueue["charged"]
   return own && versionOf(own) > versionOf(quota) ? own : quota;
 }
 
-/** Remembers the quotas. Their version is that of the object that was written with them. */
+/** Caches the quotas. They get the version of the object that was written with them. */
 function cacheQuotas(
   known: NamespaceQueue["charged"],
   quotas: readonly ResourceQuota[],

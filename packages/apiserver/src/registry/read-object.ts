@@ -1,7 +1,7 @@
 /**
- * Reads one object. It comes from the watch cache, after the cache has reached the requested
- * version; one request to the store confirms that for many readers. Otherwise it comes from the
- * store.
+ * Reads one object from the watch cache once the cache has reached the requested version. A single
+ * store request confirms the cache's version for many readers. If the cache cannot serve the read,
+ * the object comes from the store.
  */
 import type { ObjectKey } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
@@ -15,7 +15,10 @@ import { REACH_LIMIT_MS } from "./watch-objects.js";
 export interface ReadRequest {
   readonly kind: KindDefinition;
   readonly key: ObjectKey;
-  /** Undefined or "": the latest version. "0": any available version. Other values: at least that version. */
+  /**
+   * Undefined or "" means the latest version, and "0" means any available version. Any other value
+   * is the minimum version.
+   */
   readonly resourceVersion?: string | undefined;
 }
 

@@ -73,18 +73,24 @@ export interface RegistryDependencies {
   readonly admission?: AdmissionChain;
   /** Called after each successful write, with its version and author. */
   readonly recordAuthor?: WriteDependencies["recordAuthor"];
-  /** The version at which a namespace was created, if it exists. Default: users may read all versions. */
+  /**
+   * Returns the version at which a namespace was created, if the namespace exists. By default,
+   * users may read all versions.
+   */
   readonly namespaceCreatedAt?: (name: string) => Promise<number | undefined>;
-  /** Only for a transaction: its writes, which the caches do not have. */
+  /** The transaction's pending writes, which are not in the caches. Set only for a transaction. */
   readonly pending?: PendingLists;
-  /** Returns the reason if the store refuses writes, for its component status. Default: it accepts them. */
+  /**
+   * Returns the reason if the store refuses writes. The store's component status shows this reason.
+   * By default, the store is assumed to accept writes.
+   */
   readonly storeProblem?: () => Promise<string | undefined>;
   /** Lets other requests run between the steps of a request. Default: requests never pause. */
   readonly pause?: Pause;
 }
 
 const NONE: readonly never[] = [];
-/** A request to a subresource whose body is not an object of the kind. */
+/** The target of a subresource request whose body has a different kind than the object. */
 export interface RequestTarget {
   readonly kind: KindDefinition;
   readonly key: ObjectKey;
@@ -116,7 +122,7 @@ export class Registry {
   readonly #closing = new Set<Promise<void>>();
   readonly #unsubscribe: () => void;
 
-  /** `around` is the parent registry if this one belongs to a transaction. */
+  /** If this registry belongs to a transaction, `around` is its parent registry. */
   constructor(dependencies: RegistryDependencies, around?: Registry) {
     this.#dependencies = dependencies;
     this.#parent = around;
@@ -162,7 +168,7 @@ export class Registry {
         const kind = this.catalogue.find(resource);
         if (!kind || isReview(kind)) return undefined;
         const found = await this.#find({ kind, key });
-        // The type parameter of the resource is the type of its objects.
+        // The resource's type parameter is the type of its objects.
         return found?.object as typeof resource.__object;
       },
       list: async <T extends KubeObject>(resource: Resource<T>, namespace?: string) => {
@@ -203,9 +209,9 @@ export class Registry {
   }
 
   /**
-   * Starts a transaction: writes that are stored together. Reads by name and the lists of
-   * admission see the transaction's own writes. `isDryRun`: the transaction will not
-   * be finished, and admission treats its writes as a dry run.
+   * Starts a transaction, whose writes are stored together. Reads by name, and lists made by
+   * admission plug-ins, see the transaction's own writes. With `isDryRun`, the transaction is never
+   * finished, and admission treats its writes as a dry run.
    */
   begin({ isDryRun }: { readonly isDryRun: boolean }): Transaction {
     const { admission: chain, authorizer, catalogue, recordAuthor } = this.#writes;
@@ -240,8 +246,8 @@ export class Registry {
   }
 
   /**
-   * The current definition of the kind. A custom resource may have been redefined since the request
-   * arrived, and then its former cache is closed.
+   * Returns the kind's current definition. A custom resource may have been redefined since the
+   * request arrived. Its old cache is closed in that case.
    */
   #currentDefinition(kind: KindDefinition): KindDefinition {
     if (!kind.custom) return kind;
@@ -364,7 +370,7 @@ export class Registry {
     });
   }
 
-  /** Groups of events as they arrive. See watch-objects.ts for the end of a watch. */
+  /** Yields groups of events as they arrive. watch-objects.ts describes how a watch ends. */
   watch(kind: KindDefinition, query: WatchQuery): AsyncGenerator<readonly RegistryEvent[]> {
     const { clock, random, storage } = this.#dependencies;
     return watchObjects(kind, query, {
@@ -384,8 +390,8 @@ export class Registry {
   }
 
   /**
-   * Runs admission for a request to a subresource whose body is not an object of the kind, and
-   * resolves with the admitted body. Rejects if a plug-in refuses it. Writes nothing.
+   * Runs admission for a subresource request whose body has a different kind than the object.
+   * Resolves with the admitted body, or rejects if a plug-in refuses it. Writes nothing.
    */
   async admitSubresourceBody(
     operation: "connect" | "create",

@@ -1,6 +1,6 @@
 /**
- * Releases addresses and node ports that no service uses, and reserves used ones that are not
- * marked as taken. A server crash between two writes can cause either case (k8s.io/kubernetes
+ * Releases addresses and node ports that no service uses. Also reserves values that are in use but
+ * not marked as taken. A server crash between two writes can cause either case (k8s.io/kubernetes
  * ipallocator/controller and portallocator/controller).
  */
 import type { Service } from "@sagong/api/gen/core-v1";
@@ -16,8 +16,8 @@ interface Orphan {
 }
 
 /**
- * Passes before a key is released. A key is always created before its service, so it may be without
- * one for a short time.
+ * The number of passes before an unused key is released. A key is always created before its
+ * service, so it may briefly have no service.
  */
 const PASSES_BEFORE_RELEASE = 3;
 
@@ -37,7 +37,7 @@ export class ServiceRangeRepair {
       ...(await storage.list(IP_RANGE)).items,
       ...(await storage.list(PORT_RANGE)).items,
     ];
-    // Read after the keys, so that new services are included.
+    // The services are read after the keys, so that new services are included.
     const services = (await storage.list(resourcePrefix(SERVICE))).items;
     const used = new Map(
       services.flatMap(

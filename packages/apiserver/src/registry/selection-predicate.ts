@@ -45,7 +45,7 @@ function checkSelector(name: string, text: string): void {
 /** Number of objects that are compared between two pauses. */
 const OBJECTS_PER_STEP = 100;
 
-/** The first `limit` items that match, and the number of items that were compared for them. */
+/** Returns the first `limit` matching items, and the number of items that were examined. */
 export function* selectItems<T extends { readonly object: KubeObject }>(
   all: readonly T[],
   matches: (object: KubeObject) => boolean,

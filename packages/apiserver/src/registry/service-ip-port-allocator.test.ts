@@ -70,7 +70,7 @@ describe("services in a small range", () => {
     cluster = await openMemoryCluster({ clock: realClock(), serviceIps: "10.7.0.0/28" });
   });
 
-  it("get every available address, and then an error that the range is full", async () => {
+  it("use up every available address, and then get a 'range is full' error", async () => {
     const ips = new Set<string | undefined>();
     for (let i = 0; i < 14; i++) ips.add((await create(`s${i}`)).spec?.clusterIP);
     expect(ips.size).toBe(14);

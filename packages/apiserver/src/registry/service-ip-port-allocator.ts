@@ -1,7 +1,8 @@
 /**
- * Allocates addresses and node ports of services. Each taken value has its own key in the store.
- * Creating the key reserves the value, so two services never get the same one.
- * `repair-service-ranges.ts` cleans up after a server that crashed in between.
+ * Allocates service addresses and node ports. Each allocated value has its own key in the store.
+ * Creating the key reserves the value, so two services never get the same value.
+ * `repair-service-ranges.ts` cleans up after a server that crashed between writing the key and the
+ * service.
  */
 import {
   ApiError,
@@ -32,7 +33,10 @@ interface ServiceContext extends AllocationContext {
   readonly ranges: ServiceRanges;
 }
 
-/** Returns the service with all addresses and ports that it needs. Those that `before` has are kept. */
+/**
+ * Returns the service with all addresses and ports that it needs. Values that `before` already has
+ * are kept.
+ */
 export async function allocateService(
   service: Service,
   context: ServiceContext,
@@ -79,7 +83,10 @@ function ipKeys(ip: string): string[] {
   return address ? [`${IP_RANGE}${ipText(address)}`] : [];
 }
 
-/** The value of a key, which names the service for people who inspect the store. */
+/**
+ * Returns the text to store under a key. The text names the service, for people who inspect the
+ * store.
+ */
 export function holderOf({ metadata }: KubeObject): KubeObject {
   return { metadata: { name: `${metadata.namespace}/${metadata.name}` } };
 }
@@ -132,7 +139,7 @@ class ServiceAllocation {
 
   /**
    * Allocates node ports. Service ports with the same number but different protocols share one node
-   * port: DNS uses port 53 with both.
+   * port. For example, DNS uses port 53 with both TCP and UDP.
    */
   async allocateNodePorts(spec: ServiceSpec): Promise<ServiceSpec> {
     if (!hasNodePorts(spec)) return spec;

@@ -41,7 +41,7 @@ describe("Transaction.finish()", () => {
     ]);
   });
 
-  it("reports no author if it has deleted all that it created", async () => {
+  it("reports no author if the transaction deletes everything that it created", async () => {
     const transaction = registry.begin({ isDryRun: false });
     await transaction.registry.create(CONFIG_MAP, { metadata }, SERVER_CONTEXT);
     await transaction.registry.delete(CONFIG_MAP, metadata, {}, SERVER_CONTEXT);

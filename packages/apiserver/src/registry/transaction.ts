@@ -1,4 +1,7 @@
-/** Writes that are stored together or not at all, through a separate registry. */
+/**
+ * A transaction stores its writes together or not at all. The writes go through a separate
+ * registry.
+ */
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { WriteContext } from "../admission/write-context.js";
 import type { Storage } from "../storage/storage.js";
@@ -10,7 +13,7 @@ type RecordAuthor = NonNullable<RegistryDependencies["recordAuthor"]>;
 
 export interface TransactionDependencies {
   readonly storage: Storage;
-  /** Opens a registry for that storage. It sees writes that are not stored yet. */
+  /** Opens a registry on the given storage. This registry sees writes that are not stored yet. */
   readonly open: (
     dependencies: Pick<RegistryDependencies, "recordAuthor" | "pending" | "storage">,
   ) => Registry;
@@ -42,12 +45,12 @@ export class Transaction {
   }
 
   /**
-   * Stores the writes, and resolves with the version of all objects. Undefined if an object that
-   * the transaction depends on has changed.
+   * Stores the writes and resolves with their shared version. Resolves with undefined if an object
+   * that the transaction depends on has changed.
    */
   async finish(): Promise<number | undefined> {
     const version = await this.#storage.finish();
-    // Without changes, the version is that of another client's write.
+    // If the transaction changed nothing, the version belongs to another client's write.
     if (version === undefined || !this.#storage.hasChanges) return version;
     for (const [kind, context] of this.#written) this.#recordAuthor(kind, version, context);
     return version;

@@ -1,7 +1,7 @@
 /**
- * Changes a stored object or one of its parts by compare-and-set. After a conflict, a change
- * without an expected version is retried on the newer object. A change with an expected version is
- * refused.
+ * Changes a stored object or one of its parts by compare-and-set. After a conflict, the change is
+ * retried on the newer object. If the client named an expected version, the change is refused
+ * instead.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { conflict, type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
@@ -39,8 +39,8 @@ export interface ObjectUpdate {
   readonly kind: KindDefinition;
   readonly key: ObjectKey;
   /**
-   * Creates the new object from the current one, both in the form that clients see. The
-   * resourceVersion of the result is the expected version; without one, any version is accepted.
+   * Creates the new object from the current object. Both are in the form that clients see. The
+   * result's resourceVersion is the expected version. If it is missing, any version is accepted.
    */
   readonly change: (before: KubeObject) => KubeObject | Promise<KubeObject>;
   /** The validation rules for the result. */
@@ -204,8 +204,8 @@ async function prepareUpdate(
 }
 
 /**
- * Keeps the previous managed fields if only their times differ. Thus a write without changes does
- * not change the object at all.
+ * Keeps the previous managed fields if only their times differ. A no-op write then leaves the
+ * object completely unchanged.
  */
 function withFormerTimes(now: KubeObject, { metadata: { managedFields } }: KubeObject): KubeObject {
   if (!isSameOwnership(now.metadata.managedFields, managedFields)) return now;

@@ -1,7 +1,7 @@
 /**
- * Limits the old versions that a user may read. Rights in a namespace apply only from its creation,
- * because an earlier namespace of that name may have belonged to others. Reading the earlier
- * namespace requires the same right cluster-wide.
+ * Limits the old versions that a user may read. Permissions in a namespace apply only from the
+ * namespace's creation, because an earlier namespace with that name may have belonged to other
+ * users. Reading the earlier namespace requires the same permission cluster-wide.
  */
 import { type AccessAttributes, expired, type Resource, type User } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";

@@ -1,6 +1,6 @@
 /**
- * Bookmarks of one watch (KEP-956): events without an object that report the watch's current
- * version, so that its next watch can continue from there.
+ * The bookmarks of one watch (KEP-956). A bookmark is an event that reports only the watch's
+ * current version, so that the client's next watch can continue from there.
  */
 import type { Clock, Timer } from "@sagong/base";
 import { CachedObject } from "../storage/cached-object.js";
@@ -47,8 +47,8 @@ export class WatchBookmarks {
   }
 
   /**
-   * Requests a bookmark as soon as the watch has reached the current version of the store. A client
-   * that continues from an earlier version may be waiting for that.
+   * Requests a bookmark as soon as the watch has reached the store's current version. A client that
+   * resumes from an earlier version may be waiting for this bookmark.
    */
   async requestWhenCurrent(cache: WatchCache): Promise<void> {
     // If the store does not answer, the next regular bookmark is sufficient.

@@ -58,7 +58,7 @@ describe("watchObjects()", () => {
       const events = watch(cluster, { allowWatchBookmarks: true, sendInitialEvents: false });
       const first = events.next();
       await advanceUntilSettled(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
-      // Both are due in the same turn. The change must come first.
+      // The change and the bookmark are due in the same turn. The change must come first.
       const made = await cluster.client.create(CONFIG_MAPS, configMap("a"));
       clock.advance(MINUTE_MS);
       const added: SeenEvent = (await first).value;
@@ -91,7 +91,7 @@ describe("watchObjects()", () => {
       await events.return(undefined);
     }));
 
-  it("waits for a future version, and sends no bookmark before it", () =>
+  it("waits for a future version, and sends no bookmark until that version exists", () =>
     withCluster(async (cluster, clock) => {
       const made = await cluster.client.create(CONFIG_MAPS, configMap("a"));
       const resourceVersion = String(Number(made.metadata.resourceVersion) + 1);

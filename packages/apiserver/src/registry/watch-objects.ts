@@ -69,7 +69,10 @@ export interface WatchObjectsDependencies {
   readonly pause?: Pause;
   /** Current version of the store. */
   readonly currentVersion: () => Promise<number>;
-  /** Rejects if the reader may not get objects of this old version. Default: every reader may. */
+  /**
+   * Rejects if the reader may not see objects at this old version. By default, every reader may see
+   * them.
+   */
   readonly checkVisible?: (version: number) => Promise<void>;
 }
 
@@ -82,7 +85,10 @@ const MAX_TIMEOUT_SECONDS = 86_400;
 /** Cached events by selection. Watches with the same selection share them. */
 const EVENTS = new Memo<readonly CacheChange[], readonly RegistryEvent[]>();
 
-/** Groups of all events that are ready at the same time. Groups are never empty. */
+/**
+ * Yields events in groups. Each group holds all events that are ready at the same time, and is
+ * never empty.
+ */
 export async function* watchObjects(
   resource: KindDefinition,
   query: WatchQuery,
@@ -136,9 +142,9 @@ async function begin(
   const { sendInitialEvents, resourceVersion = "", namespace } = query;
   const prefix = namespace === undefined ? undefined : resourcePrefix(resource, namespace);
   const version = versionOf(resourceVersion);
-  // Without a version, the state must be the most recent one; "0" accepts any state (API concepts:
-  // semantics for watch). Initial events must be as new as requested. A watch that resumes from a
-  // version does not wait for the cache.
+  // Without a version, the watch must start from the most recent state. "0" accepts any state (API
+  // concepts: semantics for watch). Initial events must be at least as new as requested. A watch
+  // that resumes from a version does not wait for the cache.
   if (resourceVersion === "") await cache.waitForVersion(await currentVersion(), REACH_LIMIT_MS);
   else if (sendInitialEvents) await cache.waitForVersion(version, REACH_LIMIT_MS);
   if (sendInitialEvents) return cache.watch(undefined, { prefix });

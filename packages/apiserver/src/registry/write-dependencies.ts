@@ -28,8 +28,8 @@ export interface WriteDependencies extends AdmissionReader {
   readonly storageOf: (kind: KindDefinition) => Storage;
   readonly quotas: QuotaCharges;
   /**
-   * An object from the cache, for writes that name the version they are based on. Undefined if it
-   * is not cached.
+   * Returns a cached object, or undefined if it is not cached. Only for writes that name the
+   * version that they are based on.
    */
   readonly getCached: (kind: KindDefinition, key: ObjectKey) => Promise<StorageEntry | undefined>;
   /** Remembers a successful write, so that the next change does not have to wait for the watch. */

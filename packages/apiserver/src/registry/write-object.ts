@@ -1,7 +1,7 @@
 /**
- * Common entry point of all writes: over HTTP, by the object service, and by components in this
- * process. Determines what a verb means for a whole object or a subresource, and passes the
- * author's context (`WriteContext`) to admission, strategy and store.
+ * The common entry point for writes from HTTP, the object service, and components in this process.
+ * Determines what a verb means for a whole object or a subresource. Passes the author's context
+ * (`WriteContext`) to admission, the strategy and the store.
  */
 import {
   type KubeObject,

@@ -47,7 +47,8 @@ export async function createWhole(
 }
 
 /**
- * Warns about kinds that are stored but have no effect, so that users do not search for a mistake.
+ * Warns about kinds that are stored but have no effect, so that users do not look for a mistake of
+ * their own.
  */
 async function unattendedWarnings(
   { unattended: how, ...kind }: KindDefinition,
@@ -96,7 +97,7 @@ async function issueToken(
   throw new ApiError("NotImplemented", "this server has no key to sign tokens with");
 }
 
-/** PUT. Some kinds can also be created by it. */
+/** Handles PUT. For some kinds, PUT also creates a missing object. */
 export async function updatePart(
   subject: WriteSubject,
   { object, warnings }: DecodedObject,
@@ -128,8 +129,8 @@ export async function updatePart(
 }
 
 /**
- * Checks the right to create, because the right to update is not sufficient for it. Rejects with
- * `ApiError` Forbidden.
+ * Checks the create permission, because the update permission does not allow creating an object.
+ * Rejects with `ApiError` Forbidden.
  */
 export async function authorizeCreate(
   { kind, key, context }: WriteSubject,
@@ -232,14 +233,14 @@ function checkName({ metadata: { name = "" } }: KubeObject, urlName: string): vo
   );
 }
 
-/** Throws `ApiError` if the object contains another name or namespace than the URL. */
+/** Throws `ApiError` if the object's name or namespace differs from the URL's. */
 export function checkNameAndNamespace(subject: WriteSubject, object: KubeObject): void {
   const { name = subject.key.name } = object.metadata;
   checkName({ metadata: { name } }, subject.key.name);
   withRequestNamespace(subject, object);
 }
 
-/** Sets the object's namespace to that of the request. */
+/** Sets the object's namespace to the request's namespace. */
 function withRequestNamespace({ kind, key }: WriteSubject, object: KubeObject): KubeObject {
   const { namespace = "" } = object.metadata;
   if (kind.namespaced && namespace !== "" && namespace !== key.namespace) {

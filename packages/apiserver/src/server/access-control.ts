@@ -47,7 +47,7 @@ export class AccessControl {
     this.#resolveReady = resolve;
   });
   #followUses: () => Promise<void> = () => Promise.resolve();
-  /** Resolves when the graph is complete; undefined before the first request of a node. */
+  /** Resolves when the node graph is complete. Undefined until the first request from a node. */
   #uses: Promise<void> | undefined;
   #knowsUses = false;
   readonly #own: Readonly<Record<"Node" | "RBAC", Authorizer>>;
@@ -87,7 +87,10 @@ export class AccessControl {
     );
   }
 
-  /** The data that must be loaded before the user's rights are known; undefined if it is loaded. */
+  /**
+   * Returns a promise for the data that is needed to determine the user's permissions. Returns
+   * undefined if that data is already loaded.
+   */
   #pendingLoad(user: User): Promise<void> | undefined {
     if (nodeNameOf(user) === undefined) return this.#isReady ? undefined : this.#ready;
     if (this.#isReady && this.#knowsUses) return undefined;

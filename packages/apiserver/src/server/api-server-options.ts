@@ -21,7 +21,7 @@ export interface StartApiServerOptions {
   readonly pkiDir: string;
   /** Whether machines with a suitable token may join the control plane and get the keys in `pkiDir`. */
   readonly sharesKeys?: boolean | undefined;
-  /** Extra names and addresses for the server's certificate, such as those of a load balancer. */
+  /** Extra names and addresses for the server's certificate, for example a load balancer's. */
   readonly certSans?: readonly string[] | undefined;
   /**
    * CA file for verifying Kubernetes' kubelets, like kube-apiserver's
@@ -29,26 +29,38 @@ export interface StartApiServerOptions {
    * server also accepts self-signed kubelet certificates.
    */
   readonly kubeletCertificateAuthority?: string | undefined;
-  /** File with further metrics in Prometheus' text format, which /metrics also shows. It may not exist yet. */
+  /**
+   * A file with additional metrics in Prometheus' text format. /metrics includes its contents. The
+   * file may not exist yet.
+   */
   readonly metricsFile?: string | undefined;
   /** Path of the admin's kubeconfig, which the server writes. */
   readonly kubeconfig: string;
   readonly bindAddress: string;
   /**
-   * Address at which other machines and pods reach this server. The service `kubernetes` leads
-   * there, and the server also listens on it. Default: `bindAddress`.
+   * The address at which other machines and pods reach this server. The `kubernetes` service points
+   * to this address, and the server also listens on it. Default: `bindAddress`.
    */
   readonly advertiseAddress?: string | undefined;
   readonly securePort: number;
-  /** A second port for the same API. The server works without it if another program uses it. */
+  /**
+   * A second port for the same API. If another program has taken this port, the server runs without
+   * it.
+   */
   readonly extraSecurePort?: number | undefined;
-  /** Port of the gRPC object service for components in other processes. Undefined: it is not served. */
+  /**
+   * The port of the gRPC object service, which components in other processes use. If undefined, the
+   * service is disabled.
+   */
   readonly objectPort?: number | undefined;
   /** Default: `bindAddress`. */
   readonly objectHost?: string | undefined;
   /** Interval between compactions of the store's history. Default: 5 minutes. 0: never compact. */
   readonly compactionIntervalMs?: number | undefined;
-  /** Retention time of past object states. Default: one day. 0: only as long as the store keeps its own history. */
+  /**
+   * The retention time for past object states. Default: one day. With 0, only the store's own
+   * history is available.
+   */
   readonly historyMs?: number | undefined;
   readonly version: string;
   /** The flags that /flagz shows. Default: none. */
@@ -56,8 +68,8 @@ export interface StartApiServerOptions {
   /** API versions and resources to serve, in the format of kube-apiserver's --runtime-config. */
   readonly runtimeConfig?: string | undefined;
   /**
-   * Ranges for service IPs and node ports, in the format of kube-apiserver's flags. Default: those
-   * of kube-apiserver.
+   * Ranges for service IPs and node ports, in the format of kube-apiserver's flags. The defaults
+   * match kube-apiserver.
    */
   readonly serviceRanges?: ServiceRangeTexts | undefined;
   /** Authentication methods in addition to the cluster's own certificates and tokens. */
@@ -77,8 +89,8 @@ export interface StartApiServerOptions {
   /** Encryption of stored objects. Default: none. */
   readonly encryption?: EncryptionSettings | undefined;
   /**
-   * Stores objects in kube-apiserver's format, so that it could continue with the data. Default:
-   * Sagong's own, faster format.
+   * Stores objects in kube-apiserver's format, so that kube-apiserver could take over the data. The
+   * default is Sagong's own, faster format.
    */
   readonly storageForm?: KubernetesFormat | undefined;
   /** Transport for gRPC and HTTP/2, to the store and to clients. Default: the built-in one. */

@@ -63,9 +63,11 @@ export interface ApiServerListenOptions {
   /** Address at which clients elsewhere reach the server. Default: `host`. */
   readonly advertised?: string | undefined;
   readonly port: number;
-  /** A second port on `host`. The server works without it if another program uses it. */
+  /**
+   * A second port on `host`. If another program has taken this port, the server runs without it.
+   */
   readonly extraPort?: number | undefined;
-  /** `current` returns the certificate for each handshake, so that renewed ones are used. */
+  /** `current` is called for each handshake, so that a renewed certificate is used. */
   readonly tls: KeyPair & { readonly ca: string; readonly current?: () => KeyPair };
   readonly version: string;
   /** The flags that /flagz shows. Default: none. */
@@ -78,8 +80,9 @@ export interface ApiServerListenOptions {
 }
 
 /**
- * Time for short requests to end when the server stops. Clients then get the results of their
- * writes and need no retry. The supervisor waits longer before it kills the server.
+ * The time that short requests get to finish when the server stops. Clients then receive their
+ * write results and need not retry. The supervisor waits longer than this before it kills the
+ * server.
  */
 const FINISH_MS = 5_000;
 /** Time that cancelled requests get to send their response before the server closes. */
@@ -294,8 +297,8 @@ export class ApiServer {
   }
 
   /**
-   * Authenticates the request, and starts its audit entry. Rejects with `ApiError` Unauthorized,
-   * which is also recorded in the audit log.
+   * Authenticates the request and starts its audit entry. Rejects with `ApiError` Unauthorized, and
+   * records that rejection in the audit log too.
    */
   async #authenticate(exchange: Exchange): Promise<User> {
     let sender: User | undefined;

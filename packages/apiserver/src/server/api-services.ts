@@ -1,7 +1,7 @@
 /**
- * Registers an APIService for each group version that this server serves, like kube-apiserver does.
- * The priorities determine in which order clients see the groups. The APIService of a custom group
- * version is deleted together with its last resource.
+ * Registers an APIService for each group version that this server serves, as kube-apiserver does.
+ * The priorities determine the order in which clients see the groups. A custom group version's
+ * APIService is deleted together with that version's last resource.
  */
 import { ifFound, isApiError, type ResourceCatalogue } from "@sagong/api";
 import type { APIService } from "@sagong/api/gen/apiregistration-v1";
@@ -31,10 +31,13 @@ const GROUP_PRIORITIES: ReadonlyMap<string, number> = new Map([
   ["resource.k8s.io", 16_200],
   ["flowcontrol.apiserver.k8s.io", 16_100],
 ]);
-/** Priority of groups of custom resources. */
+/** The priority of custom resource groups. */
 const OTHER_PRIORITY = 1_000;
 const CUSTOM_VERSION_PRIORITY = 100;
-/** Label of automatically managed APIServices. `true`: exists as long as the version is served. */
+/**
+ * The label on automatically managed APIServices. The value "true" means that the APIService exists
+ * as long as its version is served.
+ */
 const MANAGED = "kube-aggregator.kubernetes.io/automanaged";
 
 /** Rejects with `ApiError`. */
@@ -61,7 +64,7 @@ export async function registerApiServices(
       try {
         await client.create(API_SERVICES, service);
       } catch (error) {
-        // Another server of the cluster has created it.
+        // Another server in the cluster has already created the APIService.
         if (!isApiError(error, "AlreadyExists")) throw error;
       }
     }),
@@ -70,7 +73,7 @@ export async function registerApiServices(
 
 function servedVersions({ all }: ResourceCatalogue): readonly APIService[] {
   const versions = new Map(all.map((kind) => [`${kind.version}.${kind.group}`, kind]));
-  // The group of APIService itself needs no registration.
+  // The API group that contains APIService needs no registration.
   return [...versions]
     .filter(([, { group }]) => group !== API_SERVICES.group)
     .map(([name, { group, version, custom }]) => ({

@@ -33,15 +33,15 @@ export function buildAttributes(
     return { verb: method.toLowerCase(), group: "", resource: "", path: url.path };
   const { group, version, resource, subresource } = info;
   const part = subresource === undefined ? resource : `${resource}/${subresource}`;
-  // A role in a namespace can allow reading the namespace object. Unlike in Kubernetes, it cannot
-  // allow writing it: the user could then lower the Pod Security level.
+  // A role in a namespace can allow reading the Namespace object. Unlike in Kubernetes, the role
+  // cannot allow writing that object, because the user could then lower the Pod Security level.
   const isOwn = verb === "get" && group === "" && part === "namespaces";
   const namespace = isOwn ? info.name : info.namespace;
   const attributes = { verb, group, version, resource: part, namespace, name: info.name };
   if (info.name !== undefined || !OF_MANY.has(verb)) return attributes;
   const fieldSelector = url.searchParams.get("fieldSelector") ?? "";
   const labelSelector = url.searchParams.get("labelSelector") ?? undefined;
-  // A list with a field selector for one name only needs the right to access that object.
+  // If a list's field selector names one object, permission for that object is enough.
   const name = requiredValueOf(fieldSelector, "metadata.name");
   return { ...attributes, name, fieldSelector, labelSelector };
 }

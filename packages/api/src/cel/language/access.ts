@@ -1,6 +1,7 @@
 /**
- * Access to fields and elements of values (cel-go, interpreter/attributes.go). A value such as a number
- * or null has no fields. A test for one is false, although CEL's specification demands an error.
+ * Access to fields and elements of values (cel-go, interpreter/attributes.go). A value such as a
+ * number or null has no fields. Testing such a value for a field returns false, although CEL's
+ * specification demands an error.
  */
 import {
   CelError,

@@ -13,7 +13,7 @@ export interface Literal extends SourcePosition {
 
 export interface Ident extends SourcePosition {
   readonly kind: "ident";
-  /** Begins with a dot if the name is absolute, that is, looked up outside of the container. */
+  /** An absolute name begins with a dot and is looked up outside of the container. */
   readonly name: string;
 }
 
@@ -71,8 +71,8 @@ export interface Fold extends SourcePosition {
   readonly kind: "fold";
   readonly range: Expr;
   /**
-   * The loop variable: an element or a key. With `second`, it is the index or key, and `second` is
-   * the element or value.
+   * The loop variable holds an element or a key. If `second` is set, this variable holds the index
+   * or key, and `second` holds the element or value.
    */
   readonly variable: string;
   readonly second: string | undefined;

@@ -9,8 +9,8 @@ import type { SourceError } from "./source-error.js";
 import { CelError, type Value } from "./values.js";
 
 /**
- * Functions whose literal argument is checked, each with the arguments that precede the literal.
- * Patterns are tried on an empty string.
+ * Functions whose literal argument is checked. Each entry lists the arguments to pass before the
+ * literal. Patterns are tried on an empty string.
  */
 const READ: ReadonlyMap<string, readonly Value[]> = new Map([
   ["duration", []],
@@ -35,7 +35,10 @@ export function checkLiterals({ references }: CheckedExpression): readonly Sourc
   return errors;
 }
 
-/** Checks the clauses and their number. Every clause accepts an int, so 0 stands for each argument. */
+/**
+ * Checks the format clauses and their count. Passes 0 for each argument, because every clause
+ * accepts an int.
+ */
 function checkFormat(
   [format, list]: readonly Expr[],
   [overload]: readonly Overload[],

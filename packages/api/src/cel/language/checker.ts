@@ -28,7 +28,7 @@ import { TypeValue, type Value } from "./values.js";
 export type Reference =
   | { readonly kind: "variable"; readonly name: string }
   | { readonly kind: "constant"; readonly value: Value }
-  /** A call. Has several overloads if the choice depends on the values at run time. */
+  /** A call. Lists several overloads if the run-time values decide which one applies. */
   | {
       readonly kind: "function";
       readonly overloads: readonly Overload[];
@@ -67,7 +67,9 @@ class Checker {
   /** Variables of the enclosing folds. */
   #scope: Scope = new Map();
 
-  /** Whether list elements may have different types although the environment forbids it. */
+  /**
+   * Whether lists may temporarily mix element types, even if the environment forbids mixed lists.
+   */
   #isMixed = false;
 
   constructor(environment: Environment) {

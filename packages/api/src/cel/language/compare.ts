@@ -40,10 +40,10 @@ function isEqualSet(a: UnorderedList, b: readonly Value[]): boolean {
   return a.length === b.length && !placesOf(a, b, isEqual).includes(-1);
 }
 
-/** Up to this length of one list, comparing all pairs is quicker than hashing. */
+/** If either list has at most this many items, comparing all pairs is faster than hashing. */
 const SHORT_ITEMS = 4;
 
-/** For each wanted value, the index of the first equal item of the list, or -1. */
+/** Returns the index of each wanted value's first match in the list, or -1 if there is no match. */
 export function placesOf(
   wanted: readonly Value[],
   list: readonly Value[],
@@ -89,7 +89,10 @@ function numberOf(value: Value): bigint | number | undefined {
   return value instanceof Uint ? value.value : undefined;
 }
 
-/** Compares two values: below, equal to or above 0. Undefined if the two have no order. */
+/**
+ * Returns a negative number, 0 or a positive number. Returns undefined if the values cannot be
+ * ordered.
+ */
 export function compareValues(a: Value, b: Value): number | CelError | undefined {
   const [x, y] = [numberOf(a), numberOf(b)];
   if (x !== undefined && y !== undefined) {

@@ -23,7 +23,7 @@ export interface Result {
 
 export type Compilation =
   | { readonly program: Program }
-  /** Describes the error and shows its place in the text. */
+  /** The error message, with its position in the source text. */
   | { readonly error: string };
 
 export function compile(source: string, environment: Environment): Compilation {

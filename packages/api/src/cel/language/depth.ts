@@ -1,7 +1,7 @@
 /** Nesting depth of an expression. The steps after the parser are recursive, so the depth must be limited. */
 import type { Expr } from "./ast.js";
 
-/** Maximum depth. `a + b + c` is as deep as it is long; `&&` and `||` are not. */
+/** Maximum depth. Each `+` in `a + b + c` adds a level, but chains of `&&` or `||` stay shallow. */
 const MAX_DEPTH = 1_000;
 
 export function isTooDeep(root: Expr): boolean {

@@ -20,7 +20,7 @@ export interface Environment {
 
 export interface Variable {
   readonly type: CelType;
-  /** The maximum size of its value, or undefined if unknown. */
+  /** The maximum size of the variable's value, or undefined if unknown. */
   readonly shape?: Shape | undefined;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Estimates the maximum cost of an expression from its text and from the maximum sizes of its
- * variables (cel-go, checker/cost.go). Authors of nested loops over large lists learn about the
- * cost when they write the policy, not when it runs.
+ * Estimates an expression's maximum cost from its text and the maximum sizes of its variables
+ * (cel-go, checker/cost.go). Nested loops over large lists are then reported when the policy is
+ * written, instead of when it runs.
  */
 import type { Call, Expr, Fold, Select } from "./ast.js";
 import type { CheckedExpression } from "./checker.js";
@@ -38,8 +38,8 @@ export interface EstimateOptions {
   /** The assumed size of values that neither a schema nor the text limits. Default: no limit. */
   readonly unknownSize?: number | undefined;
   /**
-   * Assumed shape for the items of computed lists, such as the result of `split()`. In the rules of
-   * a schema, Kubernetes uses the shape of the rule's own value.
+   * The shape assumed for items of computed lists, such as the result of `split()`. In schema
+   * validation rules, Kubernetes assumes the shape of the value that the rule validates.
    */
   readonly computed?: Shape | undefined;
 }
@@ -248,7 +248,7 @@ class Estimator {
     return inside && SCALARS.has(inside.kind) ? 1 : this.#unknownSize;
   }
 
-  /** The limits that hold for each of several possible values. */
+  /** Returns upper bounds that cover all of the possible values. */
   #upperBounds(parts: readonly Estimate[], exprs: readonly Expr[]): StaticFacts | undefined {
     const [first, ...others] = parts;
     if (!first) return undefined;

@@ -17,14 +17,16 @@ export interface Overload {
 }
 
 /**
- * Computes a cost or size from the sizes of the arguments. Must grow with each of them: the maximum
- * cost of a call is computed from the maximum sizes.
+ * Computes a cost or size from the argument sizes. The result must not shrink when an argument
+ * grows, because a call's maximum cost is computed from the maximum sizes.
  */
 export type Cost = (...args: readonly Extent[]) => number;
 
 /** The actual or the maximum size of a value. */
 export interface Extent {
-  /** Characters of a string, entries of a list or map; 1 for everything else. */
+  /**
+   * The number of characters in a string, or of entries in a list or map. Other values have size 1.
+   */
   readonly size: number;
   /** Smallest possible size. */
   readonly least: number;
@@ -36,7 +38,10 @@ export interface Extent {
 
 export interface Costs {
   readonly cost?: Cost;
-  /** Default: `cost`. Kubernetes has no estimate for some functions, and accepts them everywhere. */
+  /**
+   * Default: `cost`. Kubernetes has no estimate for some functions, so its estimate never rejects
+   * them.
+   */
   readonly estimate?: Cost;
   readonly size?: Cost;
 }
@@ -48,7 +53,10 @@ export function traversalCost(size: number): number {
   return Math.ceil(size * TRAVERSAL);
 }
 
-/** The costs of functions that read their first argument once and return nothing larger than it. */
+/**
+ * Costs for functions that read their first argument once and whose result is no larger than that
+ * argument.
+ */
 export const READS_FIRST: Costs = {
   cost: (first = NO_EXTENT) => traversalCost(first.size),
   size: (first = NO_EXTENT) => first.size,

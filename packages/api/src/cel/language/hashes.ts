@@ -25,7 +25,7 @@ class Hasher {
   hasMetSet = false;
   readonly #isOrdered: boolean;
   readonly #numbers = new Map<unknown, number>();
-  /** Hashes of lists and maps. A value can contain one of them a million times. */
+  /** Cached hashes of lists and maps. A value can contain the same list or map a million times. */
   readonly #known = new Map<Value, number>();
 
   constructor(isOrdered: boolean) {

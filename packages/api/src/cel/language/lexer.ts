@@ -55,7 +55,7 @@ function wordToken(text: string | undefined, at: number): Token | undefined {
   return { kind: KEYWORDS.has(text) ? text : "word", at, end: at + text.length, text };
 }
 
-/** A field name in backquotes, because it is not an identifier: `` a.`b-c` ``. */
+/** Reads a backquoted field name, which need not be an identifier: `` a.`b-c` ``. */
 function quotedToken(text: string | undefined, at: number): Token | undefined {
   if (text === undefined) return undefined;
   return { kind: "quoted word", at, end: at + text.length, text: text.slice(1, -1) };
@@ -73,7 +73,7 @@ function numberToken(text: string | undefined, at: number): Token | undefined {
     if (value >= 1n << 64n) throw new ExpressionSyntaxError(at, "invalid uint literal");
     return { ...token, kind: "number", value: new Uint(value) };
   }
-  // The parser checks the range, because the limit is larger by one after a minus sign.
+  // The parser checks the range, because a negative number's limit is larger by one.
   const isWhole = /^(?:0x[0-9a-fA-F]+|\d+)$/.test(text);
   return { ...token, kind: "number", value: isWhole ? BigInt(text) : Number(text) };
 }

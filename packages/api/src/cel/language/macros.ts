@@ -67,7 +67,10 @@ export class Builder {
     };
   }
 
-  /** Makes `variable` available in `body`: a fold over an empty list whose accumulator starts with `value`. */
+  /**
+   * Makes `variable` available in `body`. The result is a fold over an empty list, with `value` as
+   * the initial accumulator.
+   */
   bind(variable: string, value: Expr, body: Expr): Expr {
     return this.fold({
       range: this.list(),
@@ -143,7 +146,7 @@ export function variableName(arg: Expr, error: string): string {
   return arg.name;
 }
 
-/** The step, executed only for elements that pass the optional filter. */
+/** Wraps the step so that it runs only for elements that pass the optional filter. */
 function applyFilter(builder: Builder, filter: Expr | undefined, step: Expr): Expr {
   return filter ? builder.call("_?_:_", filter, step, builder.grown) : step;
 }
@@ -242,7 +245,7 @@ export const BIND_MACRO: Macro = {
   },
 };
 
-/** Transform the value of an optional if it has one. */
+/** Macros that transform an optional's value if the value is present. */
 export const OPTIONAL_MACROS: readonly Macro[] = ["optMap", "optFlatMap"].map((name) => ({
   name,
   count: 2,
@@ -251,8 +254,8 @@ export const OPTIONAL_MACROS: readonly Macro[] = ["optMap", "optFlatMap"].map((n
     if (!target || !variable || !body) return undefined;
     const error = `${name}() variable name must be a simple identifier`;
     const builder = new Builder(at);
-    // Bound to a variable, so that the target appears only once. Otherwise a chain of calls would
-    // double in size with each call.
+    // The target is bound to a variable so that it appears only once. Otherwise a chain of calls
+    // would double in size with each call.
     const whole = builder.ident("@optional");
     const bound = builder.bind(variableName(variable, error), builder.member(whole, "value"), body);
     const made = builder.call(

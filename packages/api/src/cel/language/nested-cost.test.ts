@@ -21,7 +21,7 @@ function doubled(item: string, times: number, pair = "[x, x]"): string {
 }
 
 describe("the cost of shared values", () => {
-  it("is counted without a visit to each copy", () => {
+  it("is counted without visiting each copy", () => {
     const get = vi.spyOn(PlainMap.prototype, "get");
     onTestFinished(() => get.mockRestore());
     const text = `${doubled("{'a': 7}", 40, "[1, 2, 3].map(y, x)")}.flatten(99)`;

@@ -1,29 +1,34 @@
 /**
- * Computes the minimum cost of a call or a result from the items of its lists, maps and objects, at
- * all depths. Kubernetes counts only the outer items. But each `.map(x, [x, x])` doubles the inner
- * ones, and `==` or a conversion to JSON visits them all.
+ * Computes the minimum cost of a call or a result by counting the items in its lists, maps and
+ * objects at all depths. Kubernetes counts only the outer items. But each `.map(x, [x, x])` doubles
+ * the inner items, and `==` or a conversion to JSON visits them all.
  */
 import type { Run } from "./run.js";
 import { isList, MapValue, ObjectValue, Optional, type Value } from "./values.js";
 
-/** Number of items in a call's arguments, or in a result, that are free of cost. */
+/** This many items in a call's arguments, or in a result, cost nothing. */
 const FREE_ITEMS = 500;
 /** At this rate, a call that reads flat lists costs no more than in Kubernetes. */
 const ITEMS_PER_COST = 20;
-/** A visit to a map or an object takes as long as one to this many items of a list. */
+/** Visiting one map or object takes as long as visiting this many list items. */
 const ITEMS_PER_MAP = 10;
 /** A string above this length counts as many items, because `format()` copies it each time. */
 const LONG_CHARACTERS = 1_000;
 const CHARACTERS_PER_ITEM = 2;
-/** A value of at least this size is counted only once. Smaller ones are quicker to count again. */
+/**
+ * The count is cached for values of at least this size. Smaller values are faster to count again.
+ */
 const REMEMBERED_SIZE = 32;
-/** The size of a value is its number of items, plus one for this many characters. */
+/** A value's size is its number of items. Each run of this many characters adds one to the size. */
 const CHARACTERS_PER_SIZE = 20;
-/** Further copies of a remembered value count this many times, because making them cost nothing. */
+/**
+ * The cost multiplier for repeated copies of a cached value, because creating those copies cost
+ * nothing.
+ */
 const COPY_FACTOR = 5;
 /** Deeper values exceed every cost limit, because functions walk them recursively. */
 const LEVELS_MAX = 1_000;
-/** Number of characters in a call's result that are free of cost. */
+/** This many characters in a call's result cost nothing. */
 const FREE_CHARACTERS = 10_000;
 const CHARACTERS_PER_COST = 20;
 
@@ -68,18 +73,20 @@ class ItemCounter {
   spent = 0;
   readonly #run: Run;
   readonly #counted = new Map<Container, NestedSize>();
-  /** Maps and objects of the input that have appeared. The first copy is free, as in Kubernetes. */
+  /**
+   * The input's maps and objects that were already seen. The first copy is free, as in Kubernetes.
+   */
   readonly #inputs = new Set<Container>();
   /** Number of items to pay for. */
   #items = -FREE_ITEMS;
-  /** Size of everything so far: all items of all copies, and their text. */
+  /** The total size so far, including the items and text of all copies. */
   #size = 0;
 
   constructor(run: Run) {
     this.#run = run;
   }
 
-  /** Returns the value's number of levels. `isCopy` is true inside a further copy of an input. */
+  /** Returns the value's nesting depth. `isCopy` is true inside a repeated copy of an input. */
   visit(value: Container, level: number, isCopy: boolean): number {
     const counted = this.#counted.get(value);
     if (level + (counted?.levels ?? 0) > LEVELS_MAX) this.#run.spend(Infinity);
@@ -123,7 +130,7 @@ class ItemCounter {
   }
 }
 
-/** The nested values and keys. Undefined for a map or object of the input. */
+/** Returns the nested values and keys, or undefined if the map or object comes from the input. */
 function madeParts(value: Container): readonly Value[] | undefined {
   if (isList(value)) return value;
   if (value instanceof Optional) return value.value === undefined ? [] : [value.value];

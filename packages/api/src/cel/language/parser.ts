@@ -64,7 +64,7 @@ class Parser {
 
   #peek(ahead = 0): Token {
     const last = this.#tokens.length - 1;
-    // The end token is returned however far the parser looks ahead.
+    // Looking ahead past the end returns the end token.
     return this.#tokens[Math.min(this.#next + ahead, last)] as Token;
   }
 
@@ -288,7 +288,7 @@ class Parser {
     return { kind: "ident", name, at };
   }
 
-  /** For `a.b.C{` returns `.b.C` and consumes it. Undefined if no brace follows the names. */
+  /** Consumes and returns `.b.C` in `a.b.C{`. Returns undefined if no brace follows the names. */
   #takeTypeNameBefore(brace: string): string | undefined {
     let ahead = 0;
     while (this.#peek(ahead).kind === "." && this.#peek(ahead + 1).kind === "word") ahead += 2;

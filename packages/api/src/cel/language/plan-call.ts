@@ -1,4 +1,6 @@
-/** Plans function calls. The values at run time choose the overload if the checker could not. */
+/**
+ * Plans function calls. If the checker could not choose an overload, the run-time values decide.
+ */
 import { type Extent, ONE, type Overload } from "./functions.js";
 import { resultCost, spendOnItems } from "./nested-cost.js";
 import type { Step } from "./run.js";

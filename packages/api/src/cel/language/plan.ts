@@ -1,6 +1,6 @@
 /**
- * Turns a checked expression into functions that evaluate it. Each returns a value or an error and
- * adds its cost to the run (cel-go, interpreter/planner.go and runtimecost.go).
+ * Turns a checked expression into evaluation functions. Each function returns a value or an error,
+ * and adds its cost to the run (cel-go, interpreter/planner.go and runtimecost.go).
  */
 import type { Call, Expr, Fold, Item, Literal, MapExpr, Select, StructExpr } from "./ast.js";
 import type { CheckedExpression } from "./checker.js";
@@ -230,7 +230,10 @@ function notOptionalError(what: string, name: string, value: Value): CelError {
   return new CelError(`cannot initialize optional ${what}${name} from non-optional value${shown}`);
 }
 
-/** `&&` and `||`: if either side is `decisive`, that is the result, even if the other side is an error. */
+/**
+ * Evaluates `&&` and `||`. If either side equals `decisive`, the result is `decisive`, even if the
+ * other side is an error.
+ */
 function logic(left: Step, right: Step, decisive: boolean): Step {
   return (run) => {
     const a = left(run);

@@ -1,11 +1,11 @@
 /**
- * Type inference: what the checker knows about open types, for example the items of an empty list
- * or a function's type parameters (cel-go, checker/types.go).
+ * Type inference. Tracks what the checker knows about unresolved types, such as the item type of an
+ * empty list or a function's type parameters (cel-go, checker/types.go).
  */
 import { ExpressionSyntaxError } from "./source-error.js";
 import { type CelType, DYN, isDyn, isSameType } from "./types.js";
 
-/** Maximum visits to types with parameters in one expression. */
+/** Maximum number of visits to parameterized types per expression. */
 const MAX_VISITS = 200_000;
 /** Maximum depth of a type, because types are walked recursively. */
 const MAX_DEPTH = 1_000;
@@ -20,7 +20,7 @@ export class Substitution {
     return { kind: "param", name: `_var${this.#unknownCount++}`, params: [] };
   }
 
-  /** A function's types, with a new unknown type in place of each type parameter. */
+  /** Copies a function's types, and replaces each type parameter with a new unknown type. */
   instantiate(types: readonly CelType[]): readonly CelType[] {
     const fresh = new Map<string, CelType>();
     const replaced = (type: CelType): CelType => {
@@ -67,7 +67,7 @@ export class Substitution {
   }
 }
 
-/** Records what one check finds out about unknown types, and can undo it. */
+/** Records the types that one check infers, so that they can be rolled back. */
 class SubstitutionAttempt {
   readonly #known: Map<string, CelType>;
   readonly #undoLog: (readonly [string, CelType | undefined])[] = [];

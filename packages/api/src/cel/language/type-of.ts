@@ -1,6 +1,6 @@
 /**
- * The type of a value, and whether a value has a type. Used to choose overloads if the types are
- * only known at run time.
+ * Finds and tests the type of a value. Used to choose overloads if the types are known only at run
+ * time.
  */
 import {
   BOOL,

@@ -1,7 +1,7 @@
 /**
- * The values of expressions. Strings, bools, doubles, bytes, nulls and lists are JavaScript's own;
- * ints are bigints; every other type has a class here. Errors are values too, because `||`
- * continues after one.
+ * CEL values. Strings, bools, doubles, bytes, nulls and lists are native JavaScript values, and
+ * ints are bigints. Every other type has a class here. Errors are values too, because `||`
+ * continues after an error.
  */
 import { type CelType, isSameType } from "./types.js";
 
@@ -135,8 +135,8 @@ export abstract class OpaqueValue {
 type Key = boolean | bigint | string;
 
 /**
- * The map key for a value. Numbers of equal value are the same key, whatever their type. Undefined
- * if the value cannot be a key.
+ * Returns the map key for a value, or undefined if the value cannot be a key. Equal numbers of
+ * different types get the same key.
  */
 export function keyOf(value: Value): Key | undefined {
   if (typeof value === "string" || typeof value === "boolean" || typeof value === "bigint")

@@ -14,8 +14,8 @@ export const AUTHORIZER_TYPE: CelType = opaqueType(`${NAMES}.Authorizer`);
 export const RESOURCE_CHECK_TYPE: CelType = opaqueType(`${NAMES}.ResourceCheck`);
 
 /**
- * Decides synchronously. If a remote authorizer must be asked first, it throws, and the caller
- * evaluates the expression again after the answer.
+ * Decides synchronously. Throws if a remote authorizer must be asked first. The caller then waits
+ * for the answer and evaluates the expression again.
  */
 export type Decide = (
   user: User,

@@ -5,9 +5,9 @@ import { formatDouble, formatPlainDouble } from "../standard/format-double.js";
 import { durationText, timestampText } from "../standard/times.js";
 
 export interface Style {
-  /** The text of `%s`. Undefined if the value has none. */
+  /** Formats a value for `%s`. Returns undefined if the value cannot be formatted. */
   readonly scalar: (value: Value) => string | undefined;
-  /** The text of a value inside a list or map. Undefined if the value has none. */
+  /** Formats a value inside a list or map. Returns undefined if the value cannot be formatted. */
   readonly item: (value: Value) => string | undefined;
   /** Separator between a key and its value. */
   readonly colon: string;

@@ -114,7 +114,10 @@ function isCollection(value: Value): value is readonly Value[] | MapValue {
   return isList(value) || value instanceof MapValue;
 }
 
-/** Uses `+`, because `join()` would copy the inner text at each level. Stops above the limit. */
+/**
+ * Concatenates with `+`, because `join()` would copy the inner text at each level. Stops when the
+ * text exceeds the limit.
+ */
 function collectionText(
   value: readonly Value[] | MapValue,
   style: Style,

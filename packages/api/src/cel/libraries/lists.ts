@@ -35,7 +35,10 @@ const comparedAll: Costs = {
   ...copied,
   cost: (list = NO_EXTENT) => 2.1 * list.size * list.size + 11,
 };
-/** Maximum length of `lists.range()`. A longer one would fill the memory before its cost is counted. */
+/**
+ * Maximum length of `lists.range()`. A longer range would fill the memory before its cost is
+ * counted.
+ */
 const MAX_RANGE = 1_000_000n;
 
 const OF_KUBERNETES: readonly Overload[] = [
@@ -123,7 +126,10 @@ function isComparable(value: Value): boolean {
   return compareValues(value, value) !== undefined;
 }
 
-/** Like `compareValues()`, but a pair without an compareValues counts as equal, for example a number and NaN. */
+/**
+ * Like `compareValues()`, but values that cannot be ordered count as equal, for example a number
+ * and NaN.
+ */
 function compare(a: Value, b: Value): number {
   const is = compareValues(a, b);
   return typeof is === "number" ? is : 0;

@@ -38,7 +38,7 @@ class NamedFormat extends OpaqueValue {
   }
 }
 
-/** Checks a prefix of a name. It may end with a dash, because a suffix follows. */
+/** Checks a name prefix. The prefix may end with a dash, because a suffix follows. */
 function prefixCheck(errorsOf: FormatValidator): FormatValidator {
   return (text) => errorsOf(text.replace(/.-$/, "a"));
 }
@@ -69,7 +69,7 @@ const VALUES: ReadonlyMap<string, NamedFormat> = new Map(
   Object.entries(FORMATS).map(([name, errorsOf]) => [name, new NamedFormat(name, errorsOf)]),
 );
 
-/** Cost of the longest regular expression of these formats: a quarter of its length. */
+/** The cost of these formats' longest regular expression, which is a quarter of its length. */
 const EXPRESSION_COST = 32;
 
 export const NAMED_FORMATS: readonly Overload[] = [

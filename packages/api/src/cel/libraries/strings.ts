@@ -72,7 +72,7 @@ export const KUBERNETES_FORMAT: Overload = declareMethod(
   formatted,
 );
 
-/** Functions of later versions of the extension than the one in Kubernetes. */
+/** Functions that were added to the extension after the version that Kubernetes uses. */
 export const LATER_STRINGS: readonly Overload[] = [
   declareMethod("string.format(list<dyn>): string", formatText(SPECIFIED_STYLE), formatted),
   declareMethod(

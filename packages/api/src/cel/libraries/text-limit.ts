@@ -1,4 +1,4 @@
-/** The limit of functions that build strings. */
+/** The length limit for functions that build strings. */
 import { CelError } from "../language/values.js";
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Formats a double like Go's `%g`: the shortest text that reads back as the same number, with an
- * exponent from a million on.
+ * Formats a double like Go's `%g`. Writes the shortest text that parses back to the same number,
+ * and uses an exponent from one million upward.
  */
 export function formatDouble(value: number): string {
   if (Number.isNaN(value)) return "NaN";

@@ -20,7 +20,7 @@ import {
 } from "../language/values.js";
 import { checkedInt, checkedUint } from "./integers.js";
 
-/** A comparison reads both values up to the length of the shorter one. */
+/** A comparison reads only as far as the shorter value goes. */
 const compared: Costs = {
   cost: (a = NO_EXTENT, b = NO_EXTENT) => traversalCost(Math.min(a.size, b.size)),
 };
@@ -97,8 +97,8 @@ const COLLECTIONS: readonly Overload[] = [
     joined,
   ),
   declareFunction("_+_(list<A>, list<A>): list<A>", union, {
-    // Differs from the constant `ONE` on purpose: the lists are copied, so `spendOnItems` must
-    // charge for long ones.
+    // Deliberately not the constant `ONE`. The lists are copied, so `spendOnItems` must charge for
+    // long lists.
     cost: () => 1,
     size: together,
   }),

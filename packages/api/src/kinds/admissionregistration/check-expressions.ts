@@ -94,7 +94,7 @@ function checkVariables(
 
 interface Expression {
   readonly field: string;
-  /** The expression. A missing one is reported by other rules. */
+  /** The expression. Other rules report a missing expression. */
   readonly text: string | undefined;
   readonly types: readonly string[];
 }

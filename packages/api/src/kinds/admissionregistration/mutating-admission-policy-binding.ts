@@ -1,4 +1,4 @@
-/** Bindings of mutating policies: which writes a policy changes, and with which parameters. */
+/** Mutating policy bindings select the writes that a policy changes, and supply its parameters. */
 import type { MutatingAdmissionPolicyBinding } from "../../gen/admissionregistration-v1.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";

@@ -125,7 +125,10 @@ export function validateOperationRule(
   if (!SCOPES.includes(scope)) errors.notSupported(`${at}.scope`, scope, SCOPES);
 }
 
-/** Checks entries such as `pods`, `pods/*` and `*\/scale`. An entry that another one already covers is refused. */
+/**
+ * Checks entries such as `pods`, `pods/*` and `*\/scale`. Refuses an entry that another entry
+ * already covers.
+ */
 function validateResources(resources: readonly string[], field: string, errors: FieldErrors): void {
   if (resources.length === 0) errors.required(field);
   const seen = new Set<string>();

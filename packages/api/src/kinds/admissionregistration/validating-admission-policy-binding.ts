@@ -1,4 +1,7 @@
-/** Policy bindings: which objects a policy applies to, with which parameters, and what happens on a violation. */
+/**
+ * Policy bindings select the objects that a policy applies to. They also set its parameters and the
+ * action on a violation.
+ */
 import type { ValidatingAdmissionPolicyBinding } from "../../gen/admissionregistration-v1.js";
 import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";

@@ -13,7 +13,10 @@ import { completeWebhook, validateWebhooks } from "./webhook-rules.js";
 
 type Configuration = MutatingWebhookConfiguration | ValidatingWebhookConfiguration;
 
-/** The common part of both kinds. They differ in the fields and defaults of a webhook. */
+/**
+ * The part that mutating and validating configurations share. Only their webhooks' fields and
+ * defaults differ.
+ */
 const SHARED = {
   group: "admissionregistration.k8s.io",
   version: "v1",

@@ -20,7 +20,10 @@ import {
   withScopes,
 } from "./operation-rules.js";
 
-/** A webhook of either kind. Mutating ones can be called a second time (`reinvocationPolicy`). */
+/**
+ * A mutating or validating webhook. Mutating webhooks can be called a second time
+ * (`reinvocationPolicy`).
+ */
 type Webhook = MutatingWebhook | ValidatingWebhook;
 
 export function completeWebhook<T extends Webhook>(webhook: T): T {

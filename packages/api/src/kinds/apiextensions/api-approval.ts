@@ -32,7 +32,10 @@ function isProtected(group: string): boolean {
   return /(?:^|\.)(?:k8s|kubernetes)\.io$/.test(group);
 }
 
-/** Requires the annotation on a new definition. An update that does not change it is not checked. */
+/**
+ * Requires the annotation on a new definition. Skips the check if an update does not change the
+ * annotation.
+ */
 export function checkApproval(
   now: Given<CustomResourceDefinition>,
   before: Given<CustomResourceDefinition> | undefined,

@@ -1,6 +1,6 @@
 /**
- * Definitions of custom resources. The folder `custom-resources` implements what follows from them:
- * accepting the names, serving the kind, and deleting its objects.
+ * CustomResourceDefinitions. The folder `custom-resources` acts on them: it accepts their names,
+ * serves their kinds, and deletes their objects.
  */
 import type {
   CustomResourceDefinition,

@@ -36,7 +36,10 @@ export function isConditionTrue(
   return definitionCondition(definition, type)?.status === "True";
 }
 
-/** Replaces conditions of the same types. `lastTransitionTime` changes only with the status. */
+/**
+ * Replaces conditions of the same types. `lastTransitionTime` changes only if a condition's status
+ * changes.
+ */
 export function withConditions(
   definition: CustomResourceDefinition,
   conditions: readonly DefinitionCondition[],

@@ -55,8 +55,8 @@ export function checkVersions(
 }
 
 /**
- * Checks a field of all versions. If it is the same in all of them, it is checked once and reported
- * at `ofAll`, the path of the definition's own field.
+ * Checks one field in every version. If the field is the same in all versions, it is checked once.
+ * Errors are then reported at `ofAll`, the path of the definition-level field.
  */
 function checkEach(
   versions: readonly Version[],

@@ -1,7 +1,7 @@
 /**
- * APIServices: which server answers for a version of a group. This server answers for everything
- * that it serves itself; `server/api-services.ts` in packages/apiserver creates those objects. For
- * other versions the object names a service, and `aggregation` forwards the requests.
+ * An APIService names the server that handles one version of an API group. For locally served
+ * versions, `server/api-services.ts` in packages/apiserver creates the APIServices. For other
+ * versions, the APIService names a service, and `aggregation` forwards the requests.
  */
 import type { APIService, APIServiceCondition } from "../../gen/apiregistration-v1.js";
 import { base64ByteLength } from "../../codec/base64.js";
@@ -14,7 +14,7 @@ import { METADATA_ONLY, NO_WARNINGS, specAndStatus, withMetadataOf } from "../st
 import { statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 
-/** The condition of versions that this server answers for. */
+/** The condition of locally served versions. */
 export const LOCALLY_AVAILABLE: APIServiceCondition = {
   type: "Available",
   status: "True",

@@ -30,8 +30,8 @@ type RollingUpdateLimits = NonNullable<
 >["rollingUpdate"];
 
 /**
- * Exactly one of the two must be set: a node's old pod is removed either before the new one starts,
- * or after it.
+ * Exactly one of `maxUnavailable` and `maxSurge` must be non-zero. A node's old pod is removed
+ * either before or after the new pod starts.
  */
 function validateRolling(rolling: RollingUpdateLimits, errors: FieldErrors): void {
   const { maxUnavailable, maxSurge } = rolling ?? {};

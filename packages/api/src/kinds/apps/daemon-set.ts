@@ -12,7 +12,7 @@ import { validateDaemonSet } from "./daemon-set-rules.js";
 import { immutableSelector } from "./workload-rules.js";
 import { validateDaemonSetStatus } from "./workload-status-rules.js";
 
-/** Annotation that counts the changes of the template. It was a field in the versions before v1. */
+/** This annotation counts template changes. Before v1, the count was a field. */
 const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
 const WORKLOAD = workloadStrategy<DaemonSet>({

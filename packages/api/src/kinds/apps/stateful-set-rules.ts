@@ -40,7 +40,10 @@ export function validateStatefulSet({ spec }: StatefulSet, errors: FieldErrors):
   validateRunsOn(template, "StatefulSet", errors);
 }
 
-/** Checks the template like the pods that the controller creates: with the volumes of their claims. */
+/**
+ * Checks the template together with the volumes of its claims, as they appear in the controller's
+ * pods.
+ */
 function validateTemplate(
   // Clients may omit any field.
   { template = {}, volumeClaimTemplates = [] }: Partial<Spec>,

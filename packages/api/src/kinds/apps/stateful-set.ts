@@ -77,7 +77,10 @@ function completeStatefulSet(set: StatefulSet): StatefulSet {
   };
 }
 
-/** Volume claim templates as kube-apiserver returns them: complete objects in phase Pending. */
+/**
+ * Completes a volume claim template as kube-apiserver does. The result is a full object in phase
+ * Pending.
+ */
 function completeClaim({ status: report, ...claim }: PersistentVolumeClaim): PersistentVolumeClaim {
   return {
     ...claim,

@@ -27,7 +27,10 @@ export function validateWorkload(spec: WorkloadSpec | undefined, errors: FieldEr
   validateRunsOn(template, "ReplicaSet", errors);
 }
 
-/** Checks that the selector is set and matches the pods of the template. `controller` is the name in messages. */
+/**
+ * Checks that the selector is set and matches the template's labels. `controller` names the kind in
+ * error messages.
+ */
 export function validateSelection(
   { selector, template }: WorkloadSpec,
   controller: "deployment" | "statefulset" | "daemonset",
@@ -55,7 +58,9 @@ export function validateSelection(
   }
 }
 
-/** Pods of these controllers run forever, so they can neither have another restart policy nor a deadline. */
+/**
+ * These controllers' pods run forever. They must have the restart policy Always and no deadline.
+ */
 export function validateRunsOn(
   template: PodTemplateSpec | undefined,
   controller: string,

@@ -9,7 +9,7 @@ import type { Given } from "../../resource.js";
 import type { AccessAttributes, User } from "../../user.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
-/** The question in a review's spec. Exactly one of the fields must be set. */
+/** The access that a review asks about. Exactly one of the fields must be set. */
 export interface ReviewAttributes {
   readonly resourceAttributes?: Given<ResourceAttributes> | undefined;
   readonly nonResourceAttributes?: Given<NonResourceAttributes> | undefined;
@@ -42,7 +42,7 @@ function attributesOf({
   return { verb, group, version, resource: part, namespace, name };
 }
 
-/** Checks the question. `spec` may be missing. */
+/** Validates the access that a review asks about. `spec` may be missing. */
 export function checkAsked(spec: ReviewAttributes | undefined, errors: FieldErrors): void {
   const { resourceAttributes, nonResourceAttributes } = spec ?? {};
   if (resourceAttributes && nonResourceAttributes) {

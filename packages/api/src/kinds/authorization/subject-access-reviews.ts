@@ -1,4 +1,7 @@
-/** Access reviews for other users: admins use them, and servers that delegate authorization to the cluster. */
+/**
+ * Access reviews about other users. Admins create them, as do servers that delegate authorization
+ * to the cluster.
+ */
 import { invalid } from "../../api-status.js";
 import type {
   LocalSubjectAccessReview,

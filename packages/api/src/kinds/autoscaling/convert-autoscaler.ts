@@ -1,8 +1,8 @@
 /**
- * Converts autoscalers of autoscaling/v1, which has only one metric: CPU use. The other fields of
- * v2 are stored in annotations there, with Kubernetes' names and format
- * (pkg/apis/autoscaling/v1/conversion.go). A v1 client that writes back what it has read therefore
- * loses nothing.
+ * Converts autoscalers to and from autoscaling/v1, whose only metric is CPU use. In v1, annotations
+ * hold the other v2 fields, with Kubernetes' names and format
+ * (pkg/apis/autoscaling/v1/conversion.go). A v1 client therefore loses nothing when it writes back
+ * what it has read.
  */
 import { isRecord } from "@sagong/base";
 import { badRequest } from "../../api-status.js";
@@ -22,7 +22,10 @@ const METRICS = `${PREFIX}/metrics`;
 const BEHAVIOR = `${PREFIX}/behavior`;
 const CURRENT_METRICS = `${PREFIX}/current-metrics`;
 const CONDITIONS = `${PREFIX}/conditions`;
-/** All annotations that represent fields. Objects in v2 do not have them, because the fields hold the values. */
+/**
+ * The v1 annotations that hold v2 fields. Objects in v2 have the fields instead of these
+ * annotations.
+ */
 const FIELD_ANNOTATIONS: readonly string[] = [METRICS, BEHAVIOR, CURRENT_METRICS, CONDITIONS];
 
 type Annotations = Readonly<Record<string, string>>;

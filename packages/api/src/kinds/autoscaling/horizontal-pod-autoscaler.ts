@@ -79,10 +79,12 @@ export const HORIZONTAL_POD_AUTOSCALER_V1: KindDefinition<Old, HorizontalPodAuto
   })),
 };
 
-/** Default target in percent of the pods' CPU requests, for an autoscaler without metrics. */
+/**
+ * The default target for an autoscaler without metrics, as a percentage of the pods' CPU requests.
+ */
 const DEFAULT_CPU_USE = 80;
 
-/** Defaults for a `behavior` that is set. Without `behavior`, the flags of the controller apply. */
+/** Defaults that apply if `behavior` is set. Otherwise the controller's flags apply. */
 const SCALE_UP: HPAScalingRules = {
   stabilizationWindowSeconds: 0,
   selectPolicy: "Max",

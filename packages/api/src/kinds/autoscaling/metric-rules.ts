@@ -9,7 +9,7 @@ import { dnsLabelError, pathSegmentErrors } from "../../meta/names.js";
 import { parseQuantity } from "../../meta/quantity.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
-/** The field with the details for each type of metric, in the order of the checks. */
+/** Maps each metric type to the field that holds its details. The checks run in this order. */
 const SOURCES = new Map([
   ["Object", "object"],
   ["External", "external"],
@@ -105,7 +105,10 @@ export function validateReference(
     errors.invalid(`${at}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
 }
 
-/** Checks a reference to the scaled object. The core group has only one kind with a scale. */
+/**
+ * Checks a reference to the scaled object. In the core group, only ReplicationController can be
+ * scaled.
+ */
 export function validateScaleTarget(
   target: CrossVersionObjectReference | undefined,
   at: string,

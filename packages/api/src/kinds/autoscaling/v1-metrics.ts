@@ -1,7 +1,7 @@
 /**
- * Converts metrics to and from the form that autoscaling/v1 uses in annotations: flat names and
- * amounts instead of v2's metric and target objects (k8s.io/api autoscaling/v1, MetricSpec and
- * MetricStatus).
+ * Converts metrics to and from the format of the autoscaling/v1 annotations. That format has flat
+ * names and amounts, while v2 has metric and target objects (k8s.io/api autoscaling/v1, MetricSpec
+ * and MetricStatus).
  */
 import type {
   CrossVersionObjectReference,

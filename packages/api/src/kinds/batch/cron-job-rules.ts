@@ -8,7 +8,7 @@ import { validateJobSpec } from "./job-rules.js";
 
 const POLICIES = ["Allow", "Forbid", "Replace"];
 const COUNTS = ["startingDeadlineSeconds", "successfulJobsHistoryLimit", "failedJobsHistoryLimit"];
-/** The names of the jobs consist of the cron job's name and eleven characters for the time. */
+/** A job's name is the cron job's name plus eleven characters for the time. */
 const MAX_NAME_CHARACTERS = 63 - 11;
 
 export function validateNewCronJob(job: CronJob, errors: FieldErrors): void {
@@ -51,7 +51,10 @@ function scheduleError(schedule: string): string | undefined {
   }
 }
 
-/** An existing schedule may keep a time zone in its text. A new one must use the field `timeZone`. */
+/**
+ * An existing schedule may keep a time zone in its text. A new schedule must use the field
+ * `timeZone`.
+ */
 function validateZones({ spec }: CronJob, before: CronJob | undefined, errors: FieldErrors): void {
   if (!spec) return;
   const { timeZone } = spec;

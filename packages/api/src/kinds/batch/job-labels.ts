@@ -1,4 +1,7 @@
-/** Labels that identify the pods of a job. The names without a prefix are older and still used by some clients. */
+/**
+ * Labels that identify a job's pods. The unprefixed names are older, but some clients still use
+ * them.
+ */
 export const CONTROLLER_UID_LABELS: readonly string[] = [
   "batch.kubernetes.io/controller-uid",
   "controller-uid",

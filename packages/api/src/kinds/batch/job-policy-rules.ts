@@ -1,6 +1,6 @@
 /**
- * Validation of a job's policies: when it fails before all retries are used, and when it is
- * complete before all pods have succeeded.
+ * Validates a job's failure and success policies. They let a job fail before it has used all
+ * retries, or complete before all pods have succeeded.
  */
 import type { JobSpec, PodFailurePolicyRule, SuccessPolicyRule } from "../../gen/batch-v1.js";
 import { findBy, indexIn } from "../../list-search.js";

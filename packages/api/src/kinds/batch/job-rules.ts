@@ -28,7 +28,10 @@ export function validateJob(job: Job, errors: FieldErrors): void {
   errors.invalid("metadata.name", name, why);
 }
 
-/** The server generates the selector and its labels. If a client sends them, they must have the same values. */
+/**
+ * The server generates the selector and its labels. Values sent by a client must match the
+ * generated values.
+ */
 function validateGeneratedSelector({ metadata, spec }: Job, errors: FieldErrors): void {
   if (!spec || spec.manualSelector || !spec.selector) return;
   const { uid = "", name = "" } = metadata;
@@ -102,7 +105,7 @@ function validateRestartPolicy(
 const MAX_INDEXED_PARALLELISM = 100_000;
 const MAX_FAILED_INDEXES = 100_000;
 /**
- * Above this number of completions, the status of single indexes becomes large. Lower limits for
+ * Above this number of completions, the per-index status becomes large. Lower limits for
  * parallelism and failed indexes then apply.
  */
 const MANY_COMPLETIONS = 100_000;
@@ -136,7 +139,7 @@ const MAX_MANAGER_BYTES = 63;
 const PATH = /^[A-Za-z0-9/\-._~%!$&'()*+,;=:]+$/;
 
 /**
- * Checks the name of the controller that replaces the built-in one for this job, for example
+ * Checks the name of the external controller that manages the job, for example
  * `example.com/controller`.
  */
 function validateManager(manager: string, at: string, errors: FieldErrors): void {

@@ -46,7 +46,7 @@ const CONFLICTS = [
   ["SuccessCriteriaMet", "Failed"],
   ["SuccessCriteriaMet", "FailureTarget"],
 ] as const;
-/** The first condition of each pair can only be set together with the second one. */
+/** In each pair, the first condition requires the second. */
 const ORDER = [
   ["Failed", "FailureTarget"],
   ["Complete", "SuccessCriteriaMet"],

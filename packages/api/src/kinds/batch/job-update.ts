@@ -29,7 +29,7 @@ export function validateJobUpdate(now: Job, before: Job, errors: FieldErrors): v
     checkImmutable(`spec.${field}`, { now: now.spec[field], before: spec[field] }, errors);
 }
 
-/** An indexed job can be scaled, but only completions and parallelism together. */
+/** An indexed job can be scaled only by changing completions and parallelism together. */
 function validateCompletions(now: JobSpec, before: JobSpec, errors: FieldErrors): void {
   const { completions, parallelism } = now;
   if (now.completionMode !== "Indexed")

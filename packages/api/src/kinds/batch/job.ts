@@ -79,8 +79,8 @@ function completeJob(job: Job): Job {
 }
 
 /**
- * Generates the job's selector and labels. The job's uid makes them unique, so that the job never
- * selects pods of another controller. The name is only for people.
+ * Generates the job's selector and labels. They contain the job's uid, so the job never selects
+ * another controller's pods. The name label is only for human readers.
  */
 function withSelector(job: Job): Job {
   const { spec, metadata } = job;

@@ -38,7 +38,9 @@ const USAGES = [
 const MIN_SECONDS = 600;
 const LEGACY_SIGNER = "kubernetes.io/legacy-unknown";
 
-/** Validates a request. Admission checks that it is signed with its own key. */
+/**
+ * Validates a request. Admission checks that the request is signed with the key that it contains.
+ */
 export function validateRequest(
   { spec }: Given<CertificateSigningRequest>,
   errors: FieldErrors,
@@ -58,7 +60,10 @@ export function validateRequest(
   }
 }
 
-/** The first PEM block of that type, as Base64 of its DER bytes. `bytes` is the Base64 text of the whole file. */
+/**
+ * Returns the DER bytes of the first PEM block with this type, as Base64. `bytes` is the whole file
+ * as Base64.
+ */
 export function pemBlock(bytes: string, type: string): string | undefined {
   const text = Array.from(decodeBase64(bytes), (byte) => String.fromCharCode(byte)).join("");
   const [, content] = text.split(`-----BEGIN ${type}-----`);

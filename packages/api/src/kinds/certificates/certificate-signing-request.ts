@@ -1,6 +1,6 @@
 /**
- * Certificate signing requests: created by a client, approved by an admin, signed by a signer.
- * Admission writes the requesting user into the spec, and it never changes.
+ * Certificate signing requests. A client creates a request, an admin approves it, and a signer
+ * signs it. Admission writes the requesting user into the spec, which is then immutable.
  */
 import type {
   CertificateSigningRequest,
@@ -113,8 +113,8 @@ function conditionsOf(given: KubeObject): readonly CertificateSigningRequestCond
 }
 
 /**
- * Adds missing times to conditions. The transition time is taken from the existing condition with
- * the same type and status, if there is one.
+ * Adds missing times to conditions. A condition inherits the transition time of an existing
+ * condition with the same type and status.
  */
 function withConditionTimes(
   conditions: readonly CertificateSigningRequestCondition[],

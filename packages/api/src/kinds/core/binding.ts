@@ -1,4 +1,4 @@
-/** Bindings: the older way to assign a pod to a node, by an object that names the pod. */
+/** Bindings are the older way to assign a pod to a node. The Binding object has the pod's name. */
 import type { Binding } from "../../gen/core-v1.js";
 import { PODS } from "../../resources.js";
 import type { ActionDefinition } from "../kind-definition.js";

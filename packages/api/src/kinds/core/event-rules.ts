@@ -1,7 +1,7 @@
 /**
- * Validation of events, always in their stored form, which is that of the core group. Events
- * written through events.k8s.io/v1 have stricter rules than those of the core group, which old
- * clients use (kubernetes: validation of events).
+ * Validates events in their stored form, which is the core group's form. Writes through
+ * events.k8s.io/v1 have stricter rules than writes through the core group, which old clients use
+ * (kubernetes: validation of events).
  */
 import { equalTrees } from "../../codec/json-tree.js";
 import type { Event } from "../../gen/core-v1.js";

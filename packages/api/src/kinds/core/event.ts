@@ -46,7 +46,7 @@ const REFERENCE = [
 ] as const;
 
 /**
- * Selectable fields of the object that an event is about. `prefix` is the name of the reference in
+ * Selectable fields of the object that an event is about. `prefix` is the reference field's name in
  * the served version.
  */
 export function referenceFields(prefix: string): SelectableField<Event>[] {

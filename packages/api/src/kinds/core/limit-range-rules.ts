@@ -1,4 +1,4 @@
-/** Validation of limit ranges: limits for the requests of pods and claims, and their defaults. */
+/** Validates limit ranges, which set limits and defaults for the requests of pods and claims. */
 import type { LimitRange, LimitRangeItem } from "../../gen/core-v1.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
 import {
@@ -55,7 +55,7 @@ function validateItem(limit: LimitRangeItem, at: string, errors: FieldErrors): v
 }
 
 /**
- * Each row has two amounts, the reported field, and the amounts' names in Kubernetes' message. The
+ * Each row lists two amounts, the field to report, and the two names for Kubernetes' message. The
  * first amount must not exceed the second.
  */
 const ORDER = [

@@ -23,7 +23,7 @@ const pod = (spec: Partial<NonNullable<Pod["spec"]>>): Pod => ({
 });
 
 describe("withMatchedLabels()", () => {
-  it("writes the values of the pod's labels into the selectors of its terms", () => {
+  it("copies the pod's label values into the selectors of its affinity terms", () => {
     const { spec } = withMatchedLabels(
       pod({
         affinity: {
@@ -41,7 +41,7 @@ describe("withMatchedLabels()", () => {
     expect(preferred?.podAffinityTerm).toEqual({ ...term, labelSelector: matched });
   });
 
-  it("does the same for spread constraints, and skips terms without a selector", () => {
+  it("copies label values into spread constraints, and skips terms without a selector", () => {
     const constraint = { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule" };
     const keyed = { ...constraint, matchLabelKeys: ["hash"] };
     const { spec } = withMatchedLabels(

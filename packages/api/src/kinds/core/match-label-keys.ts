@@ -1,7 +1,7 @@
 /**
- * Adds the `matchLabelKeys` and `mismatchLabelKeys` of a new pod to the label selectors next to
- * them, with the current values of the pod's labels (KEP-3633, KEP-3243). The scheduler therefore
- * needs no support for them, and later changes of the labels have no effect. Pure.
+ * Merges a new pod's `matchLabelKeys` and `mismatchLabelKeys` into the adjacent label selectors,
+ * using the pod's current label values (KEP-3633, KEP-3243). The scheduler therefore needs no
+ * support for these fields, and later label changes have no effect. Pure.
  */
 import type { Pod, PodAffinityTerm } from "../../gen/core-v1.js";
 import type { LabelSelector } from "../../gen/meta-v1.js";

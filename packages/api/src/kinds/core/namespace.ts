@@ -1,4 +1,7 @@
-/** Namespaces. A finalizer keeps a deleted namespace until its contents are gone. A label holds its name. */
+/**
+ * Namespaces. A finalizer keeps a deleted namespace until its contents are gone. Each namespace has
+ * a label with its name.
+ */
 import { invalid } from "../../api-status.js";
 import type { Namespace } from "../../gen/core-v1.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
@@ -75,7 +78,7 @@ export const NAMESPACE: KindDefinition<Namespace> = {
   selectableFields: [{ name: "status.phase", read: (namespace) => namespace.status?.phase ?? "" }],
 };
 
-/** Sets the label with the namespace's name, which namespace selectors use. */
+/** Sets the label that holds the namespace's name. Namespace selectors use this label. */
 function withNameLabel(namespace: Namespace): Namespace {
   const { name, labels } = namespace.metadata;
   // With `generateName` there is no name yet.

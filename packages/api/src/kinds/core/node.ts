@@ -1,4 +1,4 @@
-/** Nodes. Their agents write status and labels, and the scheduler reads them. */
+/** Nodes. The node agent writes a node's status and labels, and the scheduler reads them. */
 import type { Node } from "../../gen/core-v1.js";
 import { NODES } from "../../resources.js";
 import { singularAndPlural } from "../../types/singular-and-plural-fields.js";
@@ -9,7 +9,7 @@ import { proxySubresource, statusSubresource } from "../subresources.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateNode, validateNodeReport, validateNodeUpdate } from "./node-rules.js";
 
-/** Labels with a node's roles: one label per role, or the older label with the role as its value. */
+/** Node roles come from labels. Each role has its own label, or is the value of a legacy label. */
 const ROLE = "node-role.kubernetes.io/";
 const OLD_ROLE = "kubernetes.io/role";
 
@@ -22,7 +22,7 @@ export const NODE: KindDefinition<Node> = {
   subresources: [proxySubresource(NODES), statusSubresource(NODES)],
   storage: { folder: "minions" },
   defaults: completeNode,
-  // A new node keeps its status, because the agent registers it together with its status.
+  // A new node keeps its status, because the agent sends the status when it registers the node.
   strategy: { ...specAndStatus<Node>(), prepareCreate: (node) => node },
   rules: {
     ...METADATA_ONLY,

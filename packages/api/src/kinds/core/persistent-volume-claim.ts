@@ -1,4 +1,7 @@
-/** Persistent volume claims: what a pod's author needs from a volume, independent of the storage behind it. */
+/**
+ * Persistent volume claims describe the volume that a pod needs, independent of the underlying
+ * storage.
+ */
 import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
 import { PERSISTENT_VOLUME_CLAIMS } from "../../resources.js";
 import { classNameOf } from "../../types/storage-class-name.js";

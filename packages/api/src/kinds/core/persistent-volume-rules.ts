@@ -27,7 +27,7 @@ import { checkImmutable } from "../../validation/validate-amount.js";
 
 const ANY: Check<unknown> = () => {};
 
-/** Sources that no current release can mount are checked only against the schema. */
+/** Volume sources that no current release can mount get only the schema check. */
 const SOURCES = {
   hostPath: checkHostPath,
   gcePersistentDisk: ANY,

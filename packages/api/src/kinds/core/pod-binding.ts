@@ -31,8 +31,8 @@ function bindPod(pod: Pod, given: KubeObject, { nowText }: { readonly nowText: s
   if (why !== undefined)
     throw conflict({ group: "", resource: "pods/binding" }, name, `pod ${name} ${why}`);
   const binding = given as Binding; // The body was decoded as this kind.
-  // The scheduler gives the uid of the pod that it decided on, so that a new pod with the same name
-  // is not assigned.
+  // The scheduler sends the pod's uid, so that a new pod with the same name is not bound by
+  // mistake.
   const { resourceVersion, uid = pod.metadata.uid } = binding.metadata;
   const metadata = {
     ...pod.metadata,

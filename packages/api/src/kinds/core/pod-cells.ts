@@ -15,8 +15,8 @@ export function readyText(pod: Pod): string {
 }
 
 /**
- * The number of restarts: of the init containers while the pod initializes, and of the other
- * containers and sidecars afterwards.
+ * Counts restarts. While the pod initializes, init containers count. Afterwards, the main
+ * containers and sidecars count.
  */
 export function restartsText(pod: Pod, nowMs: number): string {
   return restartsOf(

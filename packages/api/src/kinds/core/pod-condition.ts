@@ -1,6 +1,9 @@
 import type { Pod, PodCondition } from "../../gen/core-v1.js";
 
-/** Replaces the pod's condition of the same type. `lastTransitionTime` changes only with the status. */
+/**
+ * Replaces the pod's condition of the same type. `lastTransitionTime` changes only if the
+ * condition's status changes.
+ */
 export function withCondition(pod: Pod, condition: PodCondition, nowText: string): Pod {
   const before = pod.status?.conditions ?? [];
   const old = before.find(({ type }) => type === condition.type);

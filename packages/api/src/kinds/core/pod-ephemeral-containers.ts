@@ -1,7 +1,7 @@
 /**
- * pods/ephemeralcontainers: adds containers to a running pod, for debugging (KEP-277). Existing
- * ones cannot be changed or removed (ValidatePodEphemeralContainersUpdate). The rules of the type
- * check their fields.
+ * The pods/ephemeralcontainers subresource adds debug containers to a running pod (KEP-277).
+ * Existing containers cannot be changed or removed (ValidatePodEphemeralContainersUpdate). The
+ * container type's rules check their fields.
  */
 import { equalTrees } from "../../codec/json-tree.js";
 import type { Pod } from "../../gen/core-v1.js";

@@ -40,7 +40,7 @@ function resizePod(pod: Pod, given: KubeObject): Pod {
 
 /**
  * Returns the containers with the resources from `wanted`. If the container names differ, returns
- * `wanted` unchanged, and validation refuses it.
+ * `wanted` unchanged so that validation refuses the write.
  */
 function resizeContainers(
   containers: readonly Container[],
@@ -103,7 +103,7 @@ function checkChanges(changes: readonly Change[], at: string, errors: FieldError
   }
 }
 
-/** A container, or the spec of a pod with resources of its own. */
+/** A container, or a pod spec with pod-level resources. */
 type WithResources = Pick<Container, "resources">;
 
 interface Change {

@@ -29,9 +29,9 @@ export function validatePodStatus(now: Pod, before: Pod, errors: FieldErrors): v
 }
 
 /**
- * A container that has ended for good cannot run again. Exception: a container that was restarted,
- * which its restart count shows. A changed image restarts a container whatever its policy, and the
- * node may report the moment in between.
+ * A container that has terminated for good cannot run again, unless its restart count shows a
+ * restart. Changing the image restarts a container regardless of its policy, and the node may
+ * report the terminated state in between.
  */
 function validateStates(
   { spec, status }: Pod,
@@ -55,7 +55,7 @@ function validateStates(
     const mayRestart =
       restartCount > known.restartCount ||
       (policy === "OnFailure" && ended.exitCode !== 0) ||
-      // Containers with their own restart policy, including sidecars, follow that one.
+      // Containers with their own restart policy, including sidecars, may restart.
       findBy(specs, "name", name)?.restartPolicy !== undefined;
     if (!mayRestart)
       errors.forbidden(

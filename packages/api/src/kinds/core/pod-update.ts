@@ -101,8 +101,8 @@ function termsOf(affinity: NodeAffinity | undefined): readonly NodeSelectorTerm[
 }
 
 /**
- * Whether the new term only adds requirements. A term without requirements selects nothing, so
- * adding one would select more.
+ * Whether the new term only adds requirements. An empty term selects no nodes, so adding a
+ * requirement to it would widen the selection.
  */
 function isNarrowed(now: NodeSelectorTerm, before: NodeSelectorTerm): boolean {
   const lists = ["matchExpressions", "matchFields"] as const;

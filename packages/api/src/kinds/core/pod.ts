@@ -47,7 +47,7 @@ const STRATEGY: Strategy<Pod> = {
     status: { ...now.status, qosClass: now.status?.qosClass ?? before.status?.qosClass },
   }),
   graceSeconds: ({ spec, status: { phase } = {} }, asked) => {
-    // Removed at once if nothing runs that would have to be stopped.
+    // The pod is removed at once if it has no running containers to stop.
     if (!spec?.nodeName || phase === "Succeeded" || phase === "Failed") return 0;
     const seconds = asked ?? spec.terminationGracePeriodSeconds ?? 30;
     // A negative grace period is treated as one second.
@@ -90,8 +90,8 @@ export const POD: KindDefinition<Pod> = {
     update: checkPodUpdate,
     status: validatePodStatus,
   },
-  // Warnings appear only when a pod is created, usually by a person. Programs that update it do not
-  // need them again.
+  // Warnings appear only when a pod is created, which a person usually does. Programs that update
+  // the pod do not need the warnings again.
   warnings: (pod, before) => (before ? [] : [...nameWarnings(pod), ...podWarnings(pod)]),
   columns: [
     NAME,
@@ -106,7 +106,7 @@ export const POD: KindDefinition<Pod> = {
   ],
   selectableFields: [
     { name: "spec.nodeName", read: ({ spec }) => spec?.nodeName ?? "" },
-    // `spec.host` is the name of `spec.nodeName` before v1. Old clients still send it.
+    // Before v1, `spec.nodeName` was called `spec.host`. Old clients still send the old name.
     { name: "spec.host", read: ({ spec }) => spec?.nodeName ?? "" },
     { name: "spec.restartPolicy", read: ({ spec }) => spec?.restartPolicy ?? "" },
     { name: "spec.schedulerName", read: ({ spec }) => spec?.schedulerName ?? "" },
@@ -120,15 +120,18 @@ export const POD: KindDefinition<Pod> = {
   ],
 };
 
-/** Connections to a pod's containers and ports, open as long as the client wants. */
+/**
+ * A subresource that connects to a pod's containers or ports. The connection stays open until the
+ * client closes it.
+ */
 function streamSubresource(name: string, kind: string): Subresource<Pod> {
   const verbs = ["create", "get"] as const;
   return { name, group: "", version: "v1", kind, verbs, access: { type: "streams" } };
 }
 
 /**
- * Defaults for pods, but not for templates. Otherwise every controller's template would differ from
- * its manifest (SetDefaults_Pod).
+ * Defaults that apply to pods but not to templates (SetDefaults_Pod). Applying them to templates
+ * would make every controller's template differ from its manifest.
  */
 export function completePod<T extends Pick<Pod, "spec">>(pod: T): T {
   const { spec } = pod;

@@ -48,7 +48,7 @@ export const REPLICATION_CONTROLLER: KindDefinition<ReplicationController> = {
   selectableFields: [{ name: "status.replicas", read: (one) => String(one.status?.replicas ?? 0) }],
 };
 
-/** Defaults: the selector and the labels of the controller are the labels of its template. */
+/** The controller's selector and labels default to the template's labels. */
 function completeController(controller: ReplicationController): ReplicationController {
   const { spec, metadata } = controller;
   if (!spec) return controller;

@@ -33,7 +33,10 @@ export function completeService(service: Service): Service {
   };
 }
 
-/** Sets the mode of each external address: by default, nodes deliver its traffic themselves. */
+/**
+ * Sets the default `ipMode` of each external address. In the default mode, nodes deliver the
+ * address's traffic themselves.
+ */
 function withIpModes(service: Service): Service {
   const { ingress } = service.status?.loadBalancer ?? {};
   if (!ingress?.some(({ ip, ipMode }) => ip && ipMode === undefined)) return service;
@@ -56,9 +59,9 @@ function completePort(port: ServicePort): ServicePort {
 }
 
 /**
- * Sets the IP families of a service. They come from the spec, the stored service, the service's
- * addresses or the cluster, in this order. A headless service without a selector gets both
- * families, because its endpoints can have any.
+ * Sets a service's IP families. The sources are, in order: the spec, the stored service, the
+ * service's addresses, and the cluster. A headless service without a selector gets both families,
+ * because its endpoints can be in either family.
  */
 export function withFamilies(
   spec: ServiceSpec,
@@ -84,8 +87,8 @@ export function withFamilies(
 }
 
 /**
- * Whether a service with the policy PreferDualStack is unchanged. It then keeps its single family,
- * even if the cluster now has a second one.
+ * Whether a PreferDualStack service is unchanged. An unchanged service keeps its single family,
+ * even if the cluster has gained a second family.
  */
 function isUnchangedPreferDualStack(spec: ServiceSpec, before: ServiceSpec): boolean {
   return (
@@ -109,7 +112,9 @@ function withoutSecondFamily(spec: ServiceSpec, before: ServiceSpec): ServiceSpe
   };
 }
 
-/** Headless and without a selector: another program writes its endpoints. */
+/**
+ * Whether the service is headless and has no selector. Another program then writes its endpoints.
+ */
 export function isOpenToAll({ clusterIP, selector = {} }: ServiceSpec): boolean {
   return clusterIP === "None" && Object.keys(selector).length === 0;
 }

@@ -3,7 +3,10 @@ import type { Service } from "../../gen/core-v1.js";
 
 export type ServiceSpec = NonNullable<Service["spec"]>;
 
-/** Whether the service has a cluster IP or `None` in its place. Only external names have neither. */
+/**
+ * Whether the service has a cluster IP, which may be `None`. Only ExternalName services have no
+ * cluster IP at all.
+ */
 export function hasClusterIp({ type }: ServiceSpec): boolean {
   return type !== "ExternalName";
 }
@@ -23,7 +26,10 @@ export function isReachable(spec: ServiceSpec): boolean {
   return hasNodePorts(spec) || (type === "ClusterIP" && externalIPs.length > 0);
 }
 
-/** Whether nodes need a health check port, on which load balancers ask if a node has endpoints. */
+/**
+ * Whether nodes need a health check port. Load balancers use that port to ask whether a node has
+ * endpoints.
+ */
 export function hasHealthCheck({ type, externalTrafficPolicy }: ServiceSpec): boolean {
   return type === "LoadBalancer" && externalTrafficPolicy === "Local";
 }

@@ -1,7 +1,7 @@
 /**
- * Keeps the allocated addresses and ports when a service is replaced by a manifest without them.
- * Fields that the new type does not have are removed. If the client changed such a field, it stays
- * and the rules refuse it (k8s.io/kubernetes pkg/registry/core/service).
+ * Keeps a service's allocated addresses and ports if the replacing manifest omits them. Removes
+ * fields that the new service type does not support. If the client changed such a field, the field
+ * stays and validation refuses the write (k8s.io/kubernetes pkg/registry/core/service).
  */
 import { equalTrees } from "../../codec/json-tree.js";
 import type { Service, ServicePort } from "../../gen/core-v1.js";

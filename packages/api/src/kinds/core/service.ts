@@ -12,7 +12,7 @@ import { completeService, withFamilies } from "./service-defaults.js";
 import { validateService, validateServiceUpdate } from "./service-rules.js";
 import { prepareServiceUpdate } from "./service-update.js";
 
-/** The kind for a cluster with these service ranges. */
+/** Creates the Service kind for a cluster with these service IP ranges. */
 export function serviceKind(ranges: ServiceRanges): KindDefinition<Service> {
   const families = familiesOf(ranges);
   return {

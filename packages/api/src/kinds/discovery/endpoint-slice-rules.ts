@@ -33,7 +33,7 @@ const MAX_PORTS = 20_000;
 const MAX_TOPOLOGY_LABELS = 16;
 const MAX_HINTS = 8;
 
-/** Checks the length of a list. The items of a list that is too long are not checked. */
+/** Checks the length of a list. If the list is too long, its items are not checked. */
 function atMost<T>(most: number, check: Check<readonly T[]>): Check<readonly T[]> {
   return (list, at, errors) => {
     if (list.length > most) errors.tooMany(at, list.length, most);

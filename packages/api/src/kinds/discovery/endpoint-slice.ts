@@ -6,7 +6,7 @@ import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.j
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateEndpointSlice, validateEndpointSliceUpdate } from "./endpoint-slice-rules.js";
 
-/** Labels with the name of the service, and with the manager of the slice. */
+/** These labels name the slice's service and the slice's manager. */
 export const SERVICE_LABEL = "kubernetes.io/service-name";
 export const MANAGED_BY_LABEL = "endpointslice.kubernetes.io/managed-by";
 

@@ -1,6 +1,6 @@
 /**
- * Converts events between events.k8s.io/v1 and the core group. Both are the same resource. The core
- * form is stored; the other one renames some fields (KEP-383).
+ * Converts events between events.k8s.io/v1 and the core group. Both APIs serve the same resource.
+ * The core form is stored, and events.k8s.io renames some fields (KEP-383).
  */
 import type { Event as CoreEvent } from "../../gen/core-v1.js";
 import type { Event } from "../../gen/events-v1.js";
@@ -36,7 +36,9 @@ export function coreEventOf(event: Event): CoreEvent {
   });
 }
 
-/** An event that was written in the core form may lack `eventTime`. Then it is missing here too. */
+/**
+ * If an event was written in the core form without `eventTime`, the result lacks `eventTime` too.
+ */
 export function eventsV1Of(event: CoreEvent): Omit<Event, "eventTime" | "series"> {
   const {
     involvedObject,

@@ -52,7 +52,7 @@ function validateRule(rule: Given<PolicyRulesWithSubjects>, at: string, errors: 
     validateNonResourceRule(one, `${at}.nonResourceRules[${i}]`, errors);
 }
 
-/** The field with the details, for each kind of subject. */
+/** Maps each kind of subject to the field that holds its details. */
 const SUBJECT_FIELDS = { Group: "group", ServiceAccount: "serviceAccount", User: "user" } as const;
 
 function validateSubject(subject: Given<Subject>, at: string, errors: FieldErrors): void {

@@ -7,7 +7,7 @@ import { validateHostname } from "./gateway.js";
 const RULES_MAX = 16;
 const PATH_TYPES = ["Exact", "PathPrefix", "RegularExpression"];
 const METHODS = ["GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"];
-/** The field with the details, for each type of filter. */
+/** Maps each filter type to the field that holds its details. */
 const FILTERS = new Map<string, keyof HTTPRouteFilter>([
   ["ExtensionRef", "extensionRef"],
   ["RequestHeaderModifier", "requestHeaderModifier"],

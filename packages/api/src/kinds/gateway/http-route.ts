@@ -1,4 +1,4 @@
-/** HTTP routes: which requests to a gateway go to which service, and how they are changed on the way. */
+/** HTTP routes send a gateway's requests to services, and can modify the requests on the way. */
 import type { HTTPRoute, HTTPRouteRule } from "../../gen/gateway-v1.js";
 import { HTTP_ROUTES } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";

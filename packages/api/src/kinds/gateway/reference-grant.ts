@@ -1,4 +1,4 @@
-/** Reference grants: allow kinds in other namespaces to refer to kinds in this one. */
+/** A reference grant lets objects in other namespaces refer to objects in the grant's namespace. */
 import type { ReferenceGrant } from "../../gen/gateway-v1.js";
 import type { Given } from "../../resource.js";
 import { REFERENCE_GRANTS } from "../../resources.js";

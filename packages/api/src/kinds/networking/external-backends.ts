@@ -1,4 +1,4 @@
-/** The rule for services of the type ExternalName behind an ingress. */
+/** Decides whether an ingress may route to ExternalName services. */
 import type { Namespace } from "../../gen/core-v1.js";
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Annotations of other ingress controllers, and how Sagong's controller handles them. An annotation
- * that protects an ingress is either applied or closes the ingress. All other annotations are
- * ignored with a warning.
+ * Handles annotations that are meant for other ingress controllers. If an annotation protects an
+ * ingress, Sagong's controller either applies it or refuses all requests to that ingress. All other
+ * annotations are ignored with a warning.
  */
 import type { Ingress } from "../../gen/networking-v1.js";
 import { type IpRange, parseRange } from "../../meta/ip-range.js";
@@ -42,13 +42,14 @@ const PROTECTS = anyOf(
   "modsecurity|owasp|waf|app-protect|csrf|conditions\\.|actions\\.|allowed_",
 );
 /**
- * Annotations whose names resemble those in `PROTECTS`. Ignoring them admits no additional clients.
+ * Annotations that are named like those in `PROTECTS` but are safe to ignore. Ignoring them lets no
+ * additional clients in.
  */
 const HARMLESS = /\/(?:limit-(?:white|allow)list|.*(?:lb|load-balancing|retry|ssl)-policy)$/;
 const FORCES_HTTPS =
   /\/(?:force-ssl-redirect|redirect-to-https|force-https|http-to-https|router\.tls)$/;
 const SWITCHED_OFF = /^(?:false|off|no|none|)$/i;
-/** Syntax of regular expressions, which some controllers read in paths. */
+/** Matches regular expression syntax. Some controllers interpret this syntax in paths. */
 export const EXPRESSION_SYNTAX: RegExp = /[()[{*+?|^$\\]/;
 
 export function findForeignSettings(ingress: Ingress): ForeignSettings {
@@ -83,8 +84,8 @@ function effectOf(key: string, value: string, ingress: Ingress): Effect {
   if (PROTECTS.test(key)) return isOff ? { type: "nothing" } : UNSUPPORTED;
   if (FORCES_HTTPS.test(key)) return { type: isOff ? "nothing" : "https" };
   if (key.endsWith("/ssl-redirect")) {
-    // The redirect needs a certificate, as in ingress-nginx. AWS stores certificates outside of the
-    // ingress, and its annotation has a port as the value.
+    // The redirect needs a certificate, as in ingress-nginx. The AWS controller stores certificates
+    // outside of the ingress, and the value of its annotation is a port.
     const hasTls = (ingress.spec?.tls ?? []).length > 0 || /^\d+$/.test(value);
     return { type: !isOff && hasTls ? "https" : "nothing" };
   }

@@ -16,14 +16,14 @@ import { COLLECTION_VERBS } from "../verbs.js";
 import { CLASS_ANNOTATION } from "./ingress-rules.js";
 import { validateTypedReference } from "./typed-reference.js";
 
-/** Controller name in the IngressClasses and GatewayClasses that Sagong's ingress serves. */
+/** The controller name that marks an IngressClass or GatewayClass as served by Sagong. */
 export const CONTROLLER_NAME = "sagong.dev/ingress";
 
 export const DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";
 
 /**
- * Whether Sagong's ingress controller is responsible. The class is in the spec or in an annotation.
- * Without a class the default class counts.
+ * Whether Sagong's controller serves the ingress. The class comes from the spec or an annotation.
+ * If neither names a class, the default class applies.
  */
 export function isOurIngress(
   { metadata, spec }: Ingress,
@@ -39,8 +39,8 @@ export function isOurIngress(
 }
 
 /**
- * The default class for ingresses without a class. If several are marked as default, the newest one
- * wins, then the first by name.
+ * Returns the default class for ingresses without a class. If several classes are marked as
+ * default, the newest wins. Ties go to the first name in sort order.
  */
 export function defaultIngressClassOf(
   classes: readonly Stored<IngressClass>[],

@@ -30,7 +30,10 @@ export function validateIngress({ spec = {} }: Given<Ingress>, errors: FieldErro
   if (error !== undefined) errors.invalid("spec.ingressClassName", ingressClassName, error);
 }
 
-/** The class can also be set by an older annotation. If both are set, they must match. */
+/**
+ * An older annotation can also set the class. If both the annotation and the field are set, they
+ * must match.
+ */
 export function validateIngressClassOnce(
   { metadata, spec }: Given<Ingress>,
   errors: FieldErrors,

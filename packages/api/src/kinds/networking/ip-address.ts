@@ -1,4 +1,6 @@
-/** IP addresses in use. The object's name is the address, and it refers to the address's owner. */
+/**
+ * IP addresses in use. Each object is named after its address and refers to the address's owner.
+ */
 import { equalTrees } from "../../codec/json-tree.js";
 import type { IPAddress, ParentReference } from "../../gen/networking-v1.js";
 import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.js";

@@ -28,7 +28,7 @@ interface RuleDirection {
   readonly peers: readonly Given<NetworkPolicyPeer>[];
 }
 
-/** The rules for both directions in a common form. */
+/** Returns the ingress and egress rules in one common format. */
 function sidesOf({ spec = {} }: Given<NetworkPolicy>): readonly RuleDirection[] {
   const { ingress = [], egress = [] } = spec;
   return [

@@ -40,7 +40,10 @@ export const NETWORK_POLICY: KindDefinition<NetworkPolicy> = {
   selectableFields: [],
 };
 
-/** Default types: a policy with egress rules applies to both directions, any other one to ingress only. */
+/**
+ * Sets the default policy types. A policy with egress rules applies to both directions. Other
+ * policies apply to ingress only.
+ */
 function completePolicy({ spec = {}, ...policy }: NetworkPolicy): NetworkPolicy {
   const { podSelector = {}, ingress, egress, policyTypes } = spec;
   const types = egress?.length ? ["Ingress", "Egress"] : ["Ingress"];

@@ -2,12 +2,15 @@ import type { PodDisruptionBudgetStatus } from "../../gen/policy-v1.js";
 
 const TYPE = "DisruptionAllowed";
 /**
- * Condition reason when counting the pods has failed. The numbers in the status are then
+ * The condition's reason if counting the pods has failed. The counts in the status are then
  * unreliable.
  */
 const SYNC_FAILED = "SyncFailed";
 
-/** The status with a condition that explains its numbers, or the failure to compute them. */
+/**
+ * Adds a condition to the status. The condition explains the counts, or why they could not be
+ * computed.
+ */
 export function withDisruptionAllowed(
   status: PodDisruptionBudgetStatus,
   { nowText, failure }: { readonly nowText: string; readonly failure?: string | undefined },

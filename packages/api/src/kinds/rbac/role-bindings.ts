@@ -10,7 +10,7 @@ import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.j
 import { COLLECTION_VERBS } from "../verbs.js";
 import { RBAC } from "./rbac-group.js";
 
-/** Either kind. Both have the same fields. */
+/** A RoleBinding or a ClusterRoleBinding. Both have the same fields. */
 type Binding = ClusterRoleBinding | RoleBinding;
 
 const COLUMNS: readonly Column<Binding>[] = [
@@ -70,7 +70,7 @@ function completeBinding<T extends Binding>(binding: T): T {
 }
 
 /**
- * The default group applies to users and groups only. Service accounts belong to the core group,
+ * Only users and groups get the default API group. Service accounts belong to the core API group,
  * whose name is empty.
  */
 function completeSubject(subject: Subject): Subject {
@@ -106,8 +106,8 @@ function bindingRules({ roles, isNamespaced }: BindingForm): Rules<Binding> {
       for (const [i, subject] of subjects.entries())
         validateSubject(subject, `subjects[${i}]`, { isNamespaced, errors });
     },
-    // The role is immutable. Otherwise a user who can change a binding could grant a role without
-    // the permission to do so.
+    // The role is immutable. Otherwise anyone who can edit a binding could grant a role that they
+    // are not allowed to grant.
     update: ({ roleRef }: Given<Binding>, before, errors) => {
       if (equalTrees(roleRef, before.roleRef)) return;
       const { apiGroup = "", kind = "", name = "" } = roleRef ?? {};

@@ -1,4 +1,4 @@
-/** Device classes: select the devices of a class and configure them. Claims refer to a class. */
+/** A device class selects devices and configures them. Claims refer to a class. */
 import { loadDeviceSelectors } from "../../cel/load-device-selectors.js";
 import { equalTrees } from "../../codec/json-tree.js";
 import type { DeviceClass } from "../../gen/resource-v1.js";

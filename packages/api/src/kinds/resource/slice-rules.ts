@@ -59,7 +59,7 @@ export function validateSlice({ spec = {} }: Given<ResourceSlice>, errors: Field
 
 const PLACES = ["nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection"] as const;
 
-/** Exactly one field must say which nodes can use the devices. */
+/** Exactly one field must specify which nodes can use the devices. */
 function validatePlace(spec: Given<ResourceSliceSpec>, errors: FieldErrors): void {
   const { nodeName, nodeSelector } = spec;
   const error = nodeName ? dnsSubdomainError(nodeName) : undefined;

@@ -2,8 +2,8 @@ import type { Strategy } from "../kind-definition.js";
 import { workloadStrategy, type WithSpecAndStatus } from "../strategies.js";
 
 /**
- * Strategy for objects without a status until a controller reports one. Snapshot controllers look
- * for objects without a status.
+ * The strategy for objects that have no status until a controller writes it. Snapshot controllers
+ * look for objects without a status.
  */
 export function reportedStatusStrategy<S extends WithSpecAndStatus>(): Strategy<S> {
   return {

@@ -42,8 +42,8 @@ export function validateParameters(
 }
 
 /**
- * The size of a map of strings. Counts characters, which equals bytes for ASCII, and these strings
- * are nearly always ASCII.
+ * The size of a string map in bytes. Counts characters instead, because these strings are nearly
+ * always ASCII.
  */
 export function bytesOf(entries: readonly (readonly [string, string])[]): number {
   return entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0);

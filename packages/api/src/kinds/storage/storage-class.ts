@@ -96,7 +96,7 @@ function validateTopologies(
   terms: readonly Given<TopologySelectorTerm>[],
   errors: FieldErrors,
 ): void {
-  // Kubernetes compares each term with an empty one too, so a term without expressions is refused
+  // Kubernetes also compares each term with an empty term, so a term without expressions is refused
   // as a duplicate.
   const seen: unknown[] = [{}];
   for (const [i, { matchLabelExpressions = [] }] of terms.entries()) {

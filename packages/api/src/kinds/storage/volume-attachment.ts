@@ -1,4 +1,4 @@
-/** Volume attachments: requested in the spec, reported in the status. */
+/** Volume attachments. The spec requests the attachment, and the status reports the result. */
 import { equalTrees } from "../../codec/json-tree.js";
 import type {
   VolumeAttachment,
@@ -78,7 +78,10 @@ function validateSource(source: Given<VolumeAttachmentSource>, errors: FieldErro
   if (name === "") errors.required(at, "must specify non empty persistentVolumeName");
 }
 
-/** Checks the forms of names in a new attachment. An attachment of an older release may break these rules. */
+/**
+ * Checks the name formats in a new attachment. Attachments created by older releases may break
+ * these rules.
+ */
 function validateNames(spec: Given<VolumeAttachmentSpec> | undefined, errors: FieldErrors): void {
   const { attacher, source } = spec ?? {};
   if (attacher) validateCsiDriverName(attacher, "spec.attacher", errors);
@@ -107,7 +110,7 @@ function validateError(
   errors: FieldErrors,
 ): void {
   const { message = "", errorCode = 0 } = error ?? {};
-  // Kubernetes limits messages to 1,024 bytes, but its error names the limit for metadata.
+  // Kubernetes limits messages to 1,024 bytes, but its error text quotes the metadata limit.
   if (message.length > MAX_MESSAGE) errors.tooLong(`${at}.message`, MAX_METADATA_BYTES);
   if (errorCode < 0)
     errors.invalid(`${at}.errorCode`, errorCode, "must be between 0 and 2147483647, inclusive");

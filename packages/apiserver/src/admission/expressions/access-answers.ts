@@ -1,6 +1,6 @@
 /**
- * Answers of the authorizer for CEL expressions. Expressions are synchronous. If a decision needs
- * an external request, the expression is evaluated again when the answer has arrived.
+ * Supplies authorization decisions to CEL expressions, which are synchronous. If a decision needs
+ * an external request, the expression is evaluated again once the answer has arrived.
  */
 import type { AccessAttributes, User } from "@sagong/api";
 import type { Authorizer, Decision } from "@sagong/api/access";

@@ -19,12 +19,12 @@ import type { KindDefinition } from "@sagong/api/kinds";
 import type { VersionedAttributes } from "../matching/versioned-attributes.js";
 import type { AccessAnswers } from "./access-answers.js";
 
-/** RuntimeCELCostBudget: budget of a policy, for each of its bindings. */
+/** The cost budget of a policy, per binding (RuntimeCELCostBudget). */
 export const POLICY_BUDGET = 10_000_000;
 /** RuntimeCELCostBudgetMatchConditions: budget of match conditions. */
 export const CONDITIONS_BUDGET = 2_500_000;
 
-/** An error in one expression. The others are still evaluated. */
+/** An error in one expression. The other expressions are still evaluated. */
 export class ExpressionError extends Error {
   override readonly name: string = "ExpressionError";
 }
@@ -129,7 +129,8 @@ class Variables extends MapValue {
     if (!compiled || typeof name !== "string") return undefined;
     let value = this.#values.get(name);
     if (value === undefined) {
-      // A variable can reach itself through `variables` as a whole, which the checker allows.
+      // A variable can refer to itself by using the whole `variables` map. The type checker allows
+      // that.
       this.#values.set(name, new CelError(`variable ${JSON.stringify(name)} refers to itself`));
       value = this.#evaluate(compiled);
       if (value instanceof CelError)

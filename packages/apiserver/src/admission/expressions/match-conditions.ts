@@ -19,7 +19,10 @@ export class MatchConditions {
     ]);
   }
 
-  /** Whether all conditions are true. Throws if none is false but one has failed. */
+  /**
+   * Whether all conditions are true. Throws if a condition fails to evaluate and no other condition
+   * is false.
+   */
   areMet(inputs: Inputs): boolean {
     const evaluation = new Evaluation(inputs, CONDITIONS_BUDGET);
     const errors: string[] = [];

@@ -8,8 +8,8 @@ export interface Versions {
 }
 
 /**
- * Whether objects must be converted asynchronously. Versions of built-in kinds are equal or are
- * converted by `fromStored`.
+ * Whether objects must be converted asynchronously. Built-in kinds never need this: their versions
+ * are identical, or `fromStored` converts them.
  */
 export function areConverted({ from, into }: Versions): boolean {
   return from !== into && from.storage.versions !== undefined;

@@ -15,8 +15,8 @@ export interface ChangedView {
 }
 
 /**
- * Resolves with the object in its stored form, with defaults. Rejects with `ApiError` if it is
- * invalid or has another identity.
+ * Resolves with the object in its stored form, with defaults. Rejects with `ApiError` if the object
+ * is invalid or its identity has changed.
  */
 export async function finishMutation(
   request: AdmissionRequest,

@@ -1,6 +1,6 @@
 /**
- * Decides which webhooks and policies run a second time, because the object was changed after they
- * had seen it (KEP-1144).
+ * Decides which webhooks and policies run a second time. They run again if the object changed after
+ * they saw it (KEP-1144).
  */
 import type { KubeObject } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
@@ -28,7 +28,7 @@ export class Reinvocation {
   }
 
   /**
-   * Whether the webhook or policy must run. The second round runs only those that need
+   * Whether the webhook or policy must run. In the second round, it runs only if it needs
    * reinvocation.
    */
   isDue(id: string): boolean {

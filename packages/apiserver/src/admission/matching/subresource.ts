@@ -10,8 +10,8 @@ export function partOf(
 }
 
 /**
- * Whether the write results from a request to a subresource that admission has already seen, for
- * example the deletion of an evicted pod or the binding of a pod.
+ * Whether the write is a side effect of a subresource request that admission has already seen.
+ * Examples are deleting an evicted pod and binding a pod.
  */
 export function isConsequence({ kind, context, sent }: AdmissionRequest): boolean {
   if (sent || context.subresource === undefined) return false;

@@ -30,7 +30,10 @@ export class VersionedAttributes {
     return key?.name ?? before?.metadata.name ?? object.metadata.name ?? "";
   }
 
-  /** Namespace of the object. For a namespace it is its own name; for other cluster-scoped objects it is empty. */
+  /**
+   * The object's namespace. A Namespace object returns its own name, and other cluster-scoped
+   * objects return "".
+   */
   get namespace(): string {
     const { kind, key, object } = this.request;
     if (kind.group === "" && kind.resource === "namespaces") return this.name;

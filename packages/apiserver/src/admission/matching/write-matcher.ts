@@ -1,6 +1,6 @@
 /**
- * Decides whether a webhook, policy or binding applies to a write. Rules for resources are
- * evaluated once per kind of write, names and labels for each object (k8s.io/apiserver,
+ * Decides whether a webhook, policy or binding applies to a write. Resource rules are evaluated
+ * once per kind of write. Names and labels are checked for each object (k8s.io/apiserver,
  * plugin/webhook/predicates and plugin/policy/matching).
  */
 import type { ResourceCatalogue, ResourceIdentity } from "@sagong/api";
@@ -17,7 +17,7 @@ import type { VersionedAttributes } from "./versioned-attributes.js";
 /** A match between a rule and a version of the written resource. */
 interface RuleMatch {
   readonly view: KindDefinition;
-  /** Names of matching objects. Empty: all objects. */
+  /** The names of matching objects. An empty list matches all objects. */
   readonly names: readonly string[];
 }
 
@@ -51,8 +51,8 @@ export class WriteMatcher {
   }
 
   /**
-   * The version in which the webhook or policy must see the object; the object is already converted
-   * to it. Undefined if the write does not match.
+   * Converts the object to the version that the webhook or policy must see, and returns that
+   * version. Returns undefined if the write does not match.
    */
   async viewOf(attributes: VersionedAttributes): Promise<KindDefinition | undefined> {
     const { included, excluded } = this.#places.of(attributes.write);
@@ -79,7 +79,7 @@ function matcherUnlessEmpty(selector: LabelSelector = {}): LabelMatcher | undefi
   return isEmpty ? undefined : labelMatcher(selector);
 }
 
-/** All matches of the rules. Those for the requested version come first. */
+/** Returns all matches of the rules. Matches for the requested version come first. */
 function placesOf(
   rules: readonly NamedRuleWithOperations[],
   views: readonly KindDefinition[],
@@ -117,8 +117,8 @@ function isOneOf(items: readonly string[], value: string): boolean {
 }
 
 /**
- * Versions and other names of the same resource. They are recognized by their common storage
- * (EquivalentResourceRegistry).
+ * Finds the other versions and names of the same resource. Resources are equivalent if they share
+ * their storage (EquivalentResourceRegistry).
  */
 function equivalentsOf(
   kind: KindDefinition,

@@ -165,7 +165,7 @@ export const seLinuxOptions =
 const SECCOMP = "seccomp.security.alpha.kubernetes.io/pod";
 const SECCOMP_OF_CONTAINER = "container.seccomp.security.alpha.kubernetes.io/";
 
-/** Seccomp annotations, which were used before version 1.19 had fields for them. */
+/** Checks the seccomp annotations, which predate the seccomp fields of version 1.19. */
 export const seccompAnnotations: Check = (pod) => {
   const { annotations = {} } = pod.metadata ?? {};
   const keys = [SECCOMP, ...namesWhere(pod, () => true).map((name) => SECCOMP_OF_CONTAINER + name)];

@@ -1,5 +1,5 @@
 /**
- * Warnings about existing pods if their namespace gets a stricter level. The pods continue to run,
+ * Warns about existing pods when their namespace gets a stricter level. The pods continue to run,
  * unless they are host processes. Pure.
  */
 import type { Stored } from "@sagong/api";
@@ -51,7 +51,7 @@ function hostProcessWarnings(pods: readonly Stored<Pod>[]): readonly string[] {
   return [`nodes will stop the pods that run as host processes: ${namesText(names.toSorted())}`];
 }
 
-/** Sorts the first pod of each owner to the front, because the other pods of an owner are similar. */
+/** Moves one pod per owner to the front, because an owner's other pods are similar. */
 function sortOnePerOwnerFirst(pods: readonly Stored<Pod>[]): readonly Stored<Pod>[] {
   const seen = new Set<string>();
   const first: Stored<Pod>[] = [];

@@ -30,7 +30,7 @@ const GOOD: SecurityContext = {
 };
 
 describe("findViolations()", () => {
-  it("reports the same violations as kubectl shows for a typical pod at level restricted", () => {
+  it("reports the violations that kubectl shows for a typical pod at the restricted level", () => {
     expect(describeViolations({}, "restricted")).toBe(
       'allowPrivilegeEscalation != false (container "a" must set securityContext.allowPrivilegeEscalation=false), ' +
         'unrestricted capabilities (container "a" must set securityContext.capabilities.drop=["ALL"]), ' +
@@ -104,7 +104,7 @@ describe("findViolations()", () => {
     expect(describeViolations(root, "restricted")).toBe("");
   });
 
-  it("names the volume type that restricted forbids", () => {
+  it("names the volume type that the restricted level forbids", () => {
     const volumes = [
       { name: "v", nfs: { server: "a", path: "/" } },
       { name: "c", emptyDir: {} },

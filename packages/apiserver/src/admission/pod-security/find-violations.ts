@@ -28,7 +28,7 @@ import {
 } from "./restricted-checks.js";
 import type { Check, PodShape, Violation } from "./violation.js";
 
-/** Variants of a check. Each has the first Kubernetes minor version to which it applies. */
+/** The variants of a check. Each variant names the first Kubernetes minor version that uses it. */
 type Forms = readonly (readonly [since: number, check: Check])[];
 
 const RESERVED_PORTS = "net.ipv4.ip_local_reserved_ports";

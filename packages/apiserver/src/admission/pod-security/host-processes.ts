@@ -21,9 +21,9 @@ export const hostProcesses: Check = (pod) => {
 };
 
 /**
- * Whether the request is only a node's check that a namespace allows host processes. Nothing is
- * stored. Only Pod Security handles the check, so that a webhook that is down cannot block its own
- * pod.
+ * Whether the request is only a node's dry-run check for permission to run host processes in a
+ * namespace. Nothing is stored. Only Pod Security handles this check, so an unavailable webhook
+ * cannot block the webhook's own pod.
  */
 export function isHostProcessCheck({
   operation,

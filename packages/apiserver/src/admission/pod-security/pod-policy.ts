@@ -4,7 +4,7 @@ import type { FieldErrors } from "@sagong/api/validation";
 
 const LEVELS = ["privileged", "baseline", "restricted"] as const;
 
-/** A security level. Later ones in the list are stricter. */
+/** A security level. Levels later in the list are stricter. */
 export type Level = (typeof LEVELS)[number];
 
 export interface LevelVersion {

@@ -126,7 +126,7 @@ function shapeOf(object: KubeObject): PodShape | undefined {
   return found?.spec ? { metadata: found.metadata, spec: found.spec } : undefined;
 }
 
-/** Whether an update changes the program of an existing pod. */
+/** Whether the write creates a pod, changes its images, or adds an ephemeral container. */
 function isOtherPod({ object, before }: AdmissionRequest): boolean {
   if (!before) return true;
   const imagesOf = ({ spec }: Pod): string[] =>

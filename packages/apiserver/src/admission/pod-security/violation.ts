@@ -12,7 +12,10 @@ import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 export interface PodShape {
   readonly metadata?: ObjectMeta | undefined;
   readonly spec: PodSpec;
-  /** Handler of the pod's RuntimeClass. Undefined if it has none, or if that was not read. */
+  /**
+   * The handler of the pod's RuntimeClass. Undefined if the pod has no class or the class was not
+   * read.
+   */
   readonly runtimeHandler?: string | undefined;
 }
 
@@ -54,7 +57,10 @@ export function sortUnique(values: Iterable<string>): string[] {
   return [...new Set(values)].toSorted();
 }
 
-/** The parts of the pod that contain a forbidden setting: `pod and container "a"`; empty if there are none. */
+/**
+ * Names the parts of the pod that contain a forbidden setting, for example `pod and container "a"`.
+ * Returns "" if there are none.
+ */
 export function settersOf(
   pod: PodShape,
   isBad: (security: SecurityContext | PodSecurityContext) => boolean,

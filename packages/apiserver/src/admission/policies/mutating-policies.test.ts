@@ -65,7 +65,7 @@ describe("a MutatingAdmissionPolicy", () => {
     expect((await create("x")).metadata.labels).toEqual({ own: "yes", "example.com/team": "red" });
   });
 
-  it("is rejected if an expression cannot return an object or patches", async () => {
+  it("is rejected if an expression's result type is not an object or patches", async () => {
     const refused = async (mutation: Mutation, more?: Partial<MutatingAdmissionPolicySpec>) => {
       const error = await openCluster(mutation, more).catch((error: unknown) => String(error));
       await opened?.close();
@@ -101,7 +101,7 @@ describe("a MutatingAdmissionPolicy", () => {
     });
   });
 
-  it("is the same object in its beta version", async () => {
+  it("is served as the same object in the beta version", async () => {
     const mutation: Mutation = {
       patchType: "ApplyConfiguration",
       applyConfiguration: { expression: 'Object{data: {"b": "2"}}' },

@@ -50,7 +50,7 @@ async function change(
   request: AdmissionRequest,
   reader: AdmissionReader,
 ): Promise<KubeObject> {
-  // If the lists had to be loaded first, they may turn out to be empty.
+  // The list may turn out to be empty once the policies have been loaded.
   if (bound.length === 0) return request.object;
   cel ??= await import("./policy-mutations.js");
   const reinvocation = Reinvocation.of(request, NAME);
@@ -83,8 +83,8 @@ interface BindingMutations extends Pick<BoundMutatingPolicy, "matcher" | "policy
 }
 
 /**
- * Applies the mutations in order, for each parameter. Rejects if one fails, unless the failure
- * policy ignores that.
+ * Applies the mutations in order, once per parameter. Rejects if a mutation fails, unless the
+ * failure policy is Ignore.
  */
 async function applyMutations(
   { policy, binding, matcher, mutations }: BindingMutations,

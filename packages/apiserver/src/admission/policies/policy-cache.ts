@@ -1,4 +1,4 @@
-/** The cached policies of one kind. They are prepared again only after a change. */
+/** Caches the policies of one kind. They are prepared again only after a change. */
 import type { Resource } from "@sagong/api";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
 import { isConsequence } from "../matching/subresource.js";

@@ -30,7 +30,7 @@ export interface BoundPolicy<P extends Policy, B extends Binding> {
   readonly matcher: WriteMatcher;
   readonly bindings: readonly {
     readonly binding: Stored<B>;
-    /** Undefined: the binding applies to everything that the policy matches. */
+    /** If undefined, the binding applies to everything that the policy matches. */
     readonly matcher: WriteMatcher | undefined;
   }[];
 }

@@ -62,7 +62,7 @@ async function evaluatePolicies(
   request: AdmissionRequest,
   reader: AdmissionReader,
 ): Promise<void> {
-  // If the lists had to be loaded first, they may turn out to be empty.
+  // The list may turn out to be empty once the policies have been loaded.
   if (bound.length === 0) return;
   const attributes = new VersionedAttributes(request, reader);
   cel ??= await import("./policy-validator.js");

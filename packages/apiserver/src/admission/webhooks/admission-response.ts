@@ -13,7 +13,9 @@ export const REVIEW_GROUP = "admission.k8s.io";
 export interface AdmissionResponse {
   readonly isAllowed: boolean;
   readonly status: Partial<Status>;
-  /** Base64, the format of bytes in Go's JSON. Empty if nothing should be changed. */
+  /**
+   * The patch in Base64, which is how Go encodes bytes in JSON. Empty if nothing should be changed.
+   */
   readonly patch: string;
   readonly warnings: readonly string[];
   readonly annotations: readonly (readonly [string, string])[];

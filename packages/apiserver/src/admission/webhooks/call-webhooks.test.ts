@@ -283,7 +283,7 @@ describe("a validating webhook", () => {
     expect(server.questions.map(({ name }) => name)).toEqual(["a"]);
   });
 
-  it("blocks writes when broken if its failure policy is Fail, but never its own removal", async () => {
+  it("blocks writes when broken under the Fail policy, but can be removed", async () => {
     const { client, register } = await openCluster();
     const silent = await startWebhook(() => undefined);
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "ignored", silent, {

@@ -188,7 +188,7 @@ async function callValidatingWebhooks(
   if (refusal) throw refusal.reason;
 }
 
-/** Undefined if the webhook has failed and its failure policy ignores that. */
+/** Resolves with undefined if the webhook fails and its failure policy is Ignore. */
 async function unlessIgnored(
   { webhook }: Hook,
   { context }: AdmissionRequest,

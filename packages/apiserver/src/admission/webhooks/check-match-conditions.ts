@@ -10,7 +10,7 @@ const COMPILED = new WeakMap<Webhook, MatchConditions>();
 
 /**
  * Whether the webhook's match conditions are met. Rejects with `ApiError` Forbidden if an
- * expression fails and the failure policy does not ignore that.
+ * expression fails, unless the failure policy is Ignore.
  */
 export async function checkMatchConditions(
   webhook: Webhook,

@@ -33,7 +33,7 @@ const DEFAULT_TIMEOUT_SECONDS = 10;
 
 /**
  * Resolves with the requested patch, if any. Rejects with `Verdict` if the webhook refuses the
- * write, and with `WebhookFailure`.
+ * write, and with `WebhookFailure` if the call fails.
  */
 export async function sendAdmissionReview(
   webhook: Webhook,

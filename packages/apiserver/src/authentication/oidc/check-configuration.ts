@@ -11,12 +11,15 @@ import type {
 import { compileFor } from "./claim-expressions.js";
 
 const MAX_AUTHENTICATORS = 64;
-/** Type of mapping expressions. The type of their results is only known when a token is evaluated. */
+/**
+ * The declared type of mapping expressions. Their actual result type is known only when a token is
+ * evaluated.
+ */
 const ANY = ["dyn"];
 const RESERVED = /^(?:.*\.)?(?:kubernetes|k8s)\.io\//;
 const DOMAIN_PATH = /^[a-z0-9](?:[-a-z0-9.]*[a-z0-9])?\/\S+$/;
 
-/** `disallowed` are the issuers of service account tokens, which another authenticator handles. */
+/** `disallowed` lists the service account token issuers, which another authenticator handles. */
 export function configurationErrors(
   { jwt, anonymous }: AuthenticationConfiguration,
   disallowed: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * CEL expressions about the claims of a token and the resulting user (k8s.io/apiserver,
- * authentication/cel). Their variables are `claims` and `user`.
+ * CEL expressions over a token's claims and the resulting user (k8s.io/apiserver,
+ * authentication/cel). They can use the variables `claims` and `user`.
  */
 import {
   compileExpression,

@@ -1,7 +1,7 @@
 /**
- * A token issuer and its signing keys. The keys are loaded with the first token, and again for a
- * token with an unknown key, because issuers replace them. Known keys remain valid while the issuer
- * is unreachable.
+ * A token issuer and its signing keys. The keys are loaded when the first token arrives. Issuers
+ * rotate their keys, so a token with an unknown key triggers a reload. Known keys remain valid
+ * while the issuer is unreachable.
  */
 import type { Clock } from "@sagong/base";
 import type { createRemoteJWKSet } from "jose";
@@ -12,7 +12,10 @@ import type { JwtIssuer } from "./authentication-configuration.js";
 const WELL_KNOWN = "/.well-known/openid-configuration";
 /** Pause before an unreachable issuer is contacted again. */
 const RETRY_MS = 10_000;
-/** Minimum interval between reloads because of unknown keys, since anybody can send tokens. */
+/**
+ * The minimum interval between reloads that unknown keys trigger. The limit is needed because
+ * anybody can send tokens.
+ */
 const COOLDOWN_MS = 1_000;
 
 type Keys = ReturnType<typeof createRemoteJWKSet>;
@@ -39,7 +42,7 @@ export class Issuer {
     const verify = () => compactVerify(token, keys, { algorithms: [...algorithms] });
     try {
       const { payload } = await verify().catch(async (error: unknown) => {
-        // Issuers may reuse the id of a former key for a new one.
+        // An issuer may give a new key the id of a former key.
         const isKeyWrong = error instanceof errors.JWSSignatureVerificationFailed;
         if (!isKeyWrong || keys.coolingDown) throw error;
         await keys.reload();

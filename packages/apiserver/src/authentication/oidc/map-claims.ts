@@ -127,7 +127,7 @@ function evaluate(compiled: ClaimExpression, json: unknown, expression: string):
   }
 }
 
-/** The texts in a value, without null and empty ones. */
+/** Returns the strings in a value. Skips nulls and empty strings. */
 function textsOf(value: unknown): readonly string[] {
   const texts = [value ?? []].flat();
   if (!texts.every((one) => typeof one === "string"))

@@ -1,6 +1,6 @@
 /**
- * Creates the authenticators for the configured identity providers. Loaded only if there are any,
- * because CEL expressions need much code.
+ * Creates the authenticators for the configured identity providers. This module is loaded only if a
+ * provider is configured, because the CEL code is large.
  */
 import type { Clock } from "@sagong/base";
 import type { AuthenticationOptions } from "../authentication-options.js";
@@ -16,7 +16,10 @@ export interface OpenedJwt {
   readonly anonymous: AnonymousSettings | undefined;
 }
 
-/** Throws with all errors in the configuration. `disallowed` are the issuers of the cluster's own tokens. */
+/**
+ * Throws one error that lists all problems in the configuration. `disallowed` lists the issuers of
+ * the cluster's own tokens.
+ */
 export function openJwt(
   { jwt = [], configurationFile }: AuthenticationOptions,
   { clock, disallowed }: { readonly clock: Clock; readonly disallowed: readonly string[] },

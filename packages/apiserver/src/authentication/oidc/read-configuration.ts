@@ -51,7 +51,10 @@ export function readAuthenticationFile(path: string): AuthenticationConfiguratio
   }
 }
 
-/** Replaces missing fields by empty ones, so that validation reports them together with all other errors. */
+/**
+ * Replaces missing fields with empty values, so that validation reports them together with all
+ * other errors.
+ */
 function fillMissingFields({
   issuer = { url: "", audiences: [] },
   claimMappings = { username: {} },

@@ -9,7 +9,10 @@ import { groupSubject, userSubject } from "./subjects.js";
 
 /** kubeadm's group for bootstrap tokens. */
 export const JOINING_NODES = "system:bootstrappers:kubeadm:default-node-token";
-/** Group of tokens with which machines may join the control plane. They give access to the cluster's keys. */
+/**
+ * The group for tokens that let machines join the control plane. These tokens give access to the
+ * cluster's keys.
+ */
 export const JOINING_CONTROL_PLANES = "system:bootstrappers:sagong:control-plane";
 
 const JOINING = groupSubject(JOINING_NODES);

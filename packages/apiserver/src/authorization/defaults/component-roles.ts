@@ -1,7 +1,7 @@
 /**
- * Roles for Sagong's components, with rights that Kubernetes' roles for the same components do not
- * contain. For example, the controller manager acts for the accounts of its controllers, and nodes
- * create local volumes and enforce network policies. Pure.
+ * Roles that give Sagong's components the permissions that the matching Kubernetes roles lack. For
+ * example, the controller manager impersonates its controllers' accounts, and nodes create local
+ * volumes and enforce network policies. Pure.
  */
 import { CONTROLLER_ACCOUNTS } from "@sagong/api/access";
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
@@ -28,7 +28,7 @@ export const COMPONENT_ROLES: Readonly<Record<string, ComponentRole>> = {
       resourceRule(READ, "endpointslices", "discovery.k8s.io"),
       resourceRule(READ, "networkpolicies", "networking.k8s.io"),
       resourceRule(`${READ} create delete`, "persistentvolumes"),
-      // Shows the claims for which the scheduler has selected the node.
+      // Lets a node see the claims that the scheduler has assigned to it.
       resourceRule(READ, "persistentvolumeclaims"),
       resourceRule("get", "storageclasses", "storage.k8s.io"),
     ],
@@ -106,7 +106,7 @@ export const COMPONENT_NAMESPACE_ROLES: readonly NamespaceRole[] = [
     to: [userSubject("system:kube-controller-manager")],
   },
   {
-    // DNS and ingress create the services through which they can be reached.
+    // The DNS and ingress components create the services that expose them.
     namespace: "kube-system",
     name: "sagong:published-services",
     rules: [

@@ -5,8 +5,8 @@ import { resourceRule } from "./rules.js";
 
 /** Additional rights of Sagong's controllers. */
 const OWN_RULES: Partial<Readonly<Record<string, readonly PolicyRule[]>>> = {
-  // This controller also approves serving certificates of nodes, if no other node or service has
-  // the addresses.
+  // This controller also approves a node's serving certificate if no other node or service uses its
+  // addresses.
   "certificate-controller": [
     resourceRule("list", "nodes"),
     resourceRule("get", "services", "core", "kubernetes"),
@@ -23,8 +23,8 @@ const OWN_RULES: Partial<Readonly<Record<string, readonly PolicyRule[]>>> = {
 };
 
 /**
- * Kubernetes' roles, adapted to Sagong's controllers. These patch objects that Kubernetes'
- * controllers update, which is an equivalent right.
+ * Kubernetes' roles, adapted to Sagong's controllers. Sagong's controllers use patch where
+ * Kubernetes' controllers use update. The two permissions are equivalent.
  */
 export function controllerRules(): readonly (readonly [string, readonly PolicyRule[]])[] {
   return Object.entries(CONTROLLER_ROLES).map(([account, rules]) => [

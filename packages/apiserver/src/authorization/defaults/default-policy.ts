@@ -33,8 +33,8 @@ const CONTROLLER = "system:controller:";
 const AGGREGATE = "rbac.authorization.k8s.io/aggregate-to-";
 
 /**
- * Aggregated roles for users. Each contains the rules of all roles with its label. The second value
- * names the role into which this role is aggregated.
+ * Aggregated roles for users. Each role contains the rules of all roles that carry its label. The
+ * second value names the role into which this role is aggregated.
  */
 const AGGREGATED = [
   ["view", "edit"],

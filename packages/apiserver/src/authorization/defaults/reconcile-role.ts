@@ -1,7 +1,7 @@
 /**
- * Adds missing defaults to a stored role or binding, like kube-apiserver at its start
- * (k8s.io/component-helpers auth/rbac/reconciliation). Additions by admins are kept, and nothing is
- * removed. Pure.
+ * Adds missing defaults to a stored role or binding, as kube-apiserver does at startup
+ * (k8s.io/component-helpers auth/rbac/reconciliation). Keeps everything that admins added, and
+ * removes nothing. Pure.
  */
 import type { KubeObject } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";

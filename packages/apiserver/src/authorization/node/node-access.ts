@@ -1,7 +1,7 @@
 /**
- * The rights of nodes: access to their own node object and lease, to their own pods, and to the
- * objects that these pods use (k8s.io/kubernetes plugin/pkg/auth/authorizer/node). The admission
- * plug-in NodeRestriction limits what they may write. Pure.
+ * The permissions of nodes. A node can access its own Node, lease and pods, and the objects that
+ * its pods use (k8s.io/kubernetes plugin/pkg/auth/authorizer/node). The admission plug-in
+ * NodeRestriction limits what a node may write. Pure.
  */
 import { type AccessAttributes, qualifiedResource, type User } from "@sagong/api";
 import { type AccessRules, type Authorizer, type Decision, nodeNameOf } from "@sagong/api/access";
@@ -21,7 +21,8 @@ const USED: Readonly<Record<string, readonly string[]>> = {
   configmaps: ["get", "list", "watch"],
   serviceaccounts: ["get"],
   "serviceaccounts/token": ["create"],
-  // Sagong's nodes bind claims to volumes that they create. NodeRestriction limits the writes to that.
+  // Sagong's nodes bind claims to the volumes that they create. NodeRestriction allows no other
+  // changes.
   persistentvolumeclaims: ["get", "patch"],
   "persistentvolumeclaims/status": ["update", "patch"],
   persistentvolumes: ["get"],
@@ -34,8 +35,8 @@ export interface NodeAccessDependencies {
   /** Rules of Kubernetes' role `system:node`, for objects that do not belong to a node. */
   readonly rules: readonly PolicyRule[];
   /**
-   * Updates the graph to the current state of the store, because a node may know of a new pod
-   * earlier than this server.
+   * Brings the graph up to date with the store, because a node may learn of a new pod before this
+   * server does.
    */
   readonly catchUp?: () => Promise<void>;
 }
@@ -139,7 +140,10 @@ export class NodeAccess implements Authorizer {
 const READS: readonly string[] = ["get", "list", "watch"];
 const OWN_VERBS: readonly string[] = ["get", "create", "update", "patch", "delete"];
 
-/** Access to an object with the node's name. NodeRestriction checks the name of a new one. */
+/**
+ * Decides on access to an object that is named after the node. For a new object, NodeRestriction
+ * checks the name.
+ */
 function decideOwnObject(node: string, { verb, name }: AccessAttributes, what: string): Decision {
   if (!OWN_VERBS.includes(verb))
     return noOpinion(`can only get, create, update, patch, or delete a ${what}`);

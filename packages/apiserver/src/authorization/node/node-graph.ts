@@ -25,12 +25,12 @@ interface KnownVolume {
 
 export class NodeGraph {
   readonly #pods = new Map<string, KnownPod>();
-  /** Number of pods per node that use an object, by resource and key. */
+  /** For each object, by resource and key, counts the pods on each node that use the object. */
   readonly #users = new Map<string, Map<string, number>>();
   readonly #volumes = new Map<string, KnownVolume>();
-  /** Volumes by the secrets that are needed to mount them. */
+  /** Maps each secret to the volumes that need it for mounting. */
   readonly #mounted = new Map<string, Set<string>>();
-  /** The node of objects that belong to a single one, by resource and key. */
+  /** The owning node of each node-specific object, by resource and key. */
   readonly #owned = new Map<string, string>();
 
   /** Whether the object is related to the node. */
@@ -88,7 +88,10 @@ export class NodeGraph {
     this.#volumes.set(name, { claim: text, secrets });
   }
 
-  /** Sets the node of a volume attachment or a resource slice. Undefined: it belongs to no node. */
+  /**
+   * Sets the node that owns a volume attachment or a resource slice. Undefined means that no node
+   * owns it.
+   */
   setOwner(resource: string, key: ObjectKey, node: string | undefined): void {
     if (node) this.#owned.set(textOf(resource, key), node);
     else this.#owned.delete(textOf(resource, key));

@@ -1,6 +1,6 @@
 /**
- * Objects of its namespace that a pod uses. Its node may only read these (k8s.io/kubernetes
- * pkg/api/v1/pod, VisitPodSecretNames and VisitPodConfigmapNames). Pure.
+ * Lists the objects in a pod's namespace that the pod uses. The pod's node may read only these
+ * objects (k8s.io/kubernetes pkg/api/v1/pod, VisitPodSecretNames and VisitPodConfigmapNames). Pure.
  */
 import { allContainers } from "@sagong/api";
 import type { Container, Pod, Volume } from "@sagong/api/gen/core-v1";

@@ -139,7 +139,7 @@ describe("RbacPolicy.decide()", () => {
     });
   });
 
-  it("keeps roles with the same name in different namespaces apart", () => {
+  it("distinguishes roles that have the same name in different namespaces", () => {
     const policy = new RbacPolicy();
     const roleRef = { apiGroup, kind: "Role", name: "r" };
     const rules = [resourceRule("get", "pods")];

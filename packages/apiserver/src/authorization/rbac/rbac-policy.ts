@@ -14,7 +14,7 @@ import { ruleAllows } from "./rule-matches.js";
 type Binding = Pick<RoleBinding, "metadata" | "roleRef" | "subjects">;
 
 interface Bindings {
-  /** Bindings by user name. Service accounts have the name of their user. */
+  /** Bindings by user name. Service accounts are indexed by their user name too. */
   readonly users: Map<string, Set<Binding>>;
   readonly groups: Map<string, Set<Binding>>;
 }
@@ -103,7 +103,9 @@ export class RbacPolicy implements Authorizer {
     };
   }
 
-  /** All rules that apply in the namespace, or in the whole cluster if it is empty. */
+  /**
+   * Returns all of the user's rules in the namespace. An empty `namespace` means the whole cluster.
+   */
   rulesHeldBy(user: User, namespace: string = CLUSTER): HeldRules {
     const rules: PolicyRule[] = [];
     const missing = new Set<string>();
@@ -117,7 +119,10 @@ export class RbacPolicy implements Authorizer {
     return { rules, missing: [...missing] };
   }
 
-  /** Bindings of the user. A binding for several of the user's groups is returned several times. */
+  /**
+   * Yields the user's bindings. A binding that names several of the user's groups is yielded
+   * several times.
+   */
   *#bindingsOf({ name, groups }: User, namespace: string): Generator<Binding> {
     const index = this.#indexes.get(namespace);
     if (!index) return;
@@ -152,7 +157,10 @@ function* placesOf(
   }
 }
 
-/** The subject's user name. An account without a namespace belongs to that of the binding. */
+/**
+ * Returns the subject's user name. A service account without a namespace gets the binding's
+ * namespace.
+ */
 function userNameOf({ kind, name, namespace }: Subject, own = ""): string {
   return kind === "ServiceAccount" ? `system:serviceaccount:${namespace || own}:${name}` : name;
 }

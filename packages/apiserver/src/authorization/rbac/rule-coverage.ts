@@ -1,7 +1,7 @@
 /**
- * Finds rules that a user does not have, because users may only grant rights that they have
- * themselves (k8s.io/component-helpers auth/rbac/validation, k8s.io/kubernetes
- * pkg/registry/rbac/validation). Pure.
+ * Finds the rules that a user lacks. Users may grant only permissions that they hold themselves
+ * (k8s.io/component-helpers auth/rbac/validation, k8s.io/kubernetes pkg/registry/rbac/validation).
+ * Pure.
  */
 import { runAtOnce, type Steps } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";

@@ -21,7 +21,10 @@ function hasOrAll(values: readonly string[] | undefined, wanted: string): boolea
   return values !== undefined && (values.includes(wanted) || values.includes(ALL));
 }
 
-/** `*` matches every resource and subresource, `*` + `/scale` this subresource of every resource. */
+/**
+ * `*` matches every resource and subresource. `*` followed by `/scale` matches that subresource of
+ * every resource.
+ */
 function resourceMatches(resources: readonly string[] | undefined, wanted: string): boolean {
   if (resources === undefined) return false;
   if (resources.includes(wanted) || resources.includes(ALL)) return true;
@@ -38,7 +41,7 @@ function pathMatches(paths: readonly string[] | undefined, wanted: string): bool
   return paths?.some((path) => pathCovers(path, wanted)) ?? false;
 }
 
-/** A star at the end matches any remaining text, including none. */
+/** A trailing star matches any remaining text, including empty text. */
 export function pathCovers(path: string, wanted: string): boolean {
   return path === wanted || (path.endsWith(ALL) && wanted.startsWith(path.replace(/\*+$/, "")));
 }

@@ -1,7 +1,7 @@
 /**
- * Determines the names of a definition that no other definition of its group uses
+ * Accepts a definition's names if no other definition in its group uses them
  * (k8s.io/apiextensions-apiserver pkg/controller/status). After a conflict, the later definition
- * keeps its previous names until the new ones are free.
+ * keeps its previous names until the new names are free.
  */
 import type {
   CustomResourceDefinition,
@@ -30,7 +30,7 @@ export function acceptNames(
   const before = status?.acceptedNames;
   let conflict: Pick<DefinitionCondition, "message" | "reason"> | undefined;
 
-  /** The wanted name if it is free, else the previous one. */
+  /** Returns the wanted name if it is free, and otherwise the previous name. */
   const accept = <T extends string | undefined>(
     [now, had]: readonly [T, T | undefined],
     used: ReadonlySet<string | undefined>,

@@ -56,7 +56,7 @@ function typeOf(text: string): ColumnType {
   return COLUMN_TYPES.find((type) => type === text) ?? "string"; // Validation only allows these types.
 }
 
-/** Formats a cell. Values with another type than the column are not shown. */
+/** Formats a cell. A value is not shown if its type differs from the column's type. */
 function cellOf(
   type: ColumnType,
   value: unknown,

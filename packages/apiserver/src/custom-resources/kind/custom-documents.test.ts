@@ -28,7 +28,7 @@ function documentOf(schema: JSONSchemaProps | undefined, dialect: "v2" | "v3") {
   return documents["com.example.v1.Ship"];
 }
 
-/** The parts of `document` in addition to the fields of every object. */
+/** The parts of `document` other than the standard fields of every object. */
 function ownPart(document: ReturnType<typeof documentOf>) {
   const { "x-kubernetes-group-version-kind": gvk, properties, ...rest } = document ?? {};
   expect(gvk).toEqual([GVK]);

@@ -119,7 +119,7 @@ function strategyOf({ version, isEnding }: CustomVersion): Strategy<WithSpecAndS
       return hasStatus ? withStatus(object, undefined) : object;
     },
     prepareUpdate: (now, before) => (hasStatus ? withStatus(now, before.status) : now),
-    // Changes only the status, not even labels.
+    // Only the status changes. Even the labels stay as they are.
     prepareStatus: (now, before) => {
       const { managedFields } = now.metadata;
       const metadata = { ...before.metadata, managedFields };
@@ -140,7 +140,7 @@ function rulesOf(
   identity: Identity,
 ): Rules<WithSpecAndStatus> {
   const scale = version.subresources?.scale;
-  /** Adds kind and apiVersion, which are not stored but may be used in expressions of the schema. */
+  /** Adds kind and apiVersion. They are not stored, but the schema's expressions may use them. */
   const whole = (object: WithSpecAndStatus): WithSpecAndStatus => ({
     apiVersion: apiVersionOf(identity),
     kind: identity.kind,

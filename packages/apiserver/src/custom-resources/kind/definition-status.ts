@@ -51,7 +51,7 @@ function establishedCondition(
 
 /**
  * Whether the CA bundle is valid. Manifests may contain a placeholder that another controller
- * replaces; until then, conversion is impossible.
+ * replaces. Conversion is impossible until then.
  */
 function hasAuthority({ spec }: CustomResourceDefinition): boolean {
   const { caBundle = "" } = spec.conversion?.webhook?.clientConfig ?? {};

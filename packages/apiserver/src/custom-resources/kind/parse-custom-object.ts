@@ -1,6 +1,7 @@
 /**
- * Reads a custom resource from a client. The metadata is validated against Kubernetes' type. From
- * the rest, fields that are not in the schema are removed; the kind's rules validate it later.
+ * Reads a custom resource from a client. Validates the metadata against Kubernetes' type. Removes
+ * all other fields that are not in the schema. The kind's rules validate the remaining fields
+ * later.
  */
 import type { KubeObject } from "@sagong/api";
 import {

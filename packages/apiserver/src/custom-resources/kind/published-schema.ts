@@ -1,6 +1,6 @@
 /**
- * Converts the schema of a custom resource for OpenAPI documents. Version 3 contains the whole
- * schema, version 2 only the parts that kubectl understands (k8s.io/apiextensions-apiserver
+ * Converts a custom resource's schema for OpenAPI documents. Version 3 contains the whole schema.
+ * Version 2 contains only the parts that kubectl understands (k8s.io/apiextensions-apiserver
  * pkg/apiserver/schema and pkg/controller/openapi/v2).
  */
 import { equalTrees, type Tree } from "@sagong/api/codec";
