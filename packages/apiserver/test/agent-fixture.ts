@@ -1,4 +1,6 @@
-/** The server of a node agent behind the API server. Its pods are servers of the test. */
+/**
+ * A node agent's server behind the API server. Servers that the test starts stand in for the pods.
+ */
 import { once } from "node:events";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
@@ -25,7 +27,10 @@ export interface AgentFixture {
 const NODE = "/api/v1/nodes/node-1";
 const NO_STATS: StatsSummary = { node: { nodeName: "node-1", startTime: "" }, pods: [] };
 
-/** `stats` receives the uids of the running pods. `logPath` is the log of every terminated container. */
+/**
+ * `stats` receives the uids of the running pods. All terminated containers share the log at
+ * `logPath`.
+ */
 export async function openAgent(
   server: ServerFixture,
   stats: (uids: readonly string[]) => StatsSummary = () => NO_STATS,

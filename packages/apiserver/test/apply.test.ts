@@ -69,7 +69,7 @@ describe("apply of lists whose items have keys", () => {
     );
   });
 
-  it("accepts an object with existing duplicates, and replaces those that it applies", async () => {
+  it("accepts an object that already has duplicates, and replaces the duplicates that are applied", async () => {
     const body = config("old", { env: env("1", "2") });
     expect((await server.send({ method: "POST", path: PODS, body })).status).toBe(201);
     const path = `${PODS}/old`;
@@ -77,7 +77,7 @@ describe("apply of lists whose items have keys", () => {
     const labelled = await apply(path, { apiVersion: "v1", kind: "Pod", ...labels });
     expect(labelled.status).toBe(200);
     expect(at(labelled.json(), "spec.containers.0.env")).toEqual(env("1", "2"));
-    // The environment of a pod is immutable, but that of a deployment is not.
+    // A pod's environment is immutable, but a deployment's environment is not.
     const deployed = deployment("old", {
       selector: { matchLabels: { app: "old" } },
       template: {

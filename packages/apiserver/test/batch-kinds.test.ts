@@ -179,7 +179,7 @@ describe("a job", () => {
     expect(gone.json()).toMatchObject({ kind: "Status", status: "Success" });
   });
 
-  it("can be marked finished only with all the required status fields", async () => {
+  it("can be marked finished only if all required status fields are set", async () => {
     await create("done");
     const conditions = [{ type: "Complete", status: "True" }];
     const answer = await server.send({

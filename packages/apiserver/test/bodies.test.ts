@@ -46,7 +46,7 @@ describe("bodies that cannot be read", () => {
     );
   });
 
-  it("invalid YAML is rejected with its line, as are bombs and very deep nesting", async () => {
+  it("invalid YAML is rejected with its line number, and YAML bombs and deep nesting are rejected", async () => {
     const type = "application/yaml";
     expect(await messageOf({ path: CONFIG_MAPS, body: "kind: ConfigMap\n  a: b", type })).toMatch(
       /^400 the object provided is unrecognized \(must be of type ConfigMap\): yaml: line [12]: .* \(6b696e643a20436f6e6669674d61700a2020613a2062\)$/,
@@ -84,7 +84,7 @@ describe("bodies that cannot be read", () => {
     );
   });
 
-  it("names the received kind and version if others are expected", async () => {
+  it("names the received kind and version if they are not the expected ones", async () => {
     const other = JSON.stringify({ ...configMap("x"), kind: "Secret" });
     expect(await messageOf({ path: CONFIG_MAPS, body: other })).toContain(
       'Secret in version "v1" cannot be handled as a ConfigMap',

@@ -95,7 +95,7 @@ describe("the priority of a pod", () => {
     });
   });
 
-  it("comes from the default class if it names none, and only one default may exist", async () => {
+  it("comes from the default class if the pod names no class, and only one default may exist", async () => {
     expect(at(await createPod("early", {}), "spec.priority")).toBe(0);
     const normal = { metadata: { name: "normal" }, value: 7, globalDefault: true };
     await create(CLASSES, normal);

@@ -277,7 +277,7 @@ describe("a definition", () => {
     expect((await send("GET", path("things"))).json()).toMatchObject({ items: [] });
   });
 
-  it("waits while another definition has its names", async () => {
+  it("waits while another definition uses the same names", async () => {
     await define("firsts", "First");
     const second = definition("seconds", "First");
     expect((await send("POST", DEFINITIONS, second)).status).toBe(201);

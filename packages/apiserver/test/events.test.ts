@@ -105,7 +105,7 @@ describe("events of both groups", () => {
     expect(await cells(`${CORE}/other`)).toEqual(shown);
   });
 
-  it("one watch sees what is written through the other group", async () => {
+  it("a watch in one API group sees events written through the other group", async () => {
     const core = await server.open({ path: `${CORE}?watch=true&fieldSelector=reason%3DWatched` });
     const group = await server.open({ path: `${GROUP}?watch=true&fieldSelector=reason%3DWatched` });
     await create(GROUP, event("watched", { reason: "Watched" }));
@@ -200,7 +200,7 @@ describe("events of both groups", () => {
     );
   });
 
-  it("a field specific to one format is unknown in the other", async () => {
+  it("a field that exists in only one format is unknown in the other format", async () => {
     const path = `${GROUP}?fieldValidation=Strict`;
     const answer = await create(path, event("strict", { message: "core's name" }));
     expect(textAt(answer.json(), "message")).toContain('unknown field "message"');

@@ -89,7 +89,7 @@ it("concurrent evictions of all pods remove only as many as the budget allows", 
   expect(lasting).toHaveLength(5);
 });
 
-it("a dry run is refused as an eviction would be, and takes nothing from the budget", async () => {
+it("a dry run is refused like a real eviction, and does not use up the budget", async () => {
   await runPods("dry", 2);
   await createBudget("dry", "dry", { minAvailable: 1 });
   await waitForAllowedDisruptions("dry", 1);

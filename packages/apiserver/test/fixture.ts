@@ -1,7 +1,7 @@
 /**
- * An API server for tests that act as clients: HTTPS on its own port, certificates of its own CA,
- * storage in memory. Requests are sent with Node's own HTTP clients, so that tests see every header
- * and body.
+ * An API server for tests that act as clients. It serves HTTPS on its own port, has its own CA, and
+ * stores objects in memory. Requests are sent with Node's own HTTP clients, so that tests see every
+ * header and body.
  */
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -28,7 +28,7 @@ export interface SentRequest {
   readonly method?: string;
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Objects are sent as JSON, with its content type. */
+  /** An object is sent as JSON, with the JSON content type. */
   readonly body?: unknown;
   /** Default: "admin". */
   readonly as?: "admin" | "nobody" | "stranger";
@@ -76,7 +76,10 @@ export interface ServerFixture {
   open(request: SentRequest): Promise<Lines>;
   /** Sends a request whose response is read in parts. */
   begin(request: SentRequest): Promise<StreamingResponse>;
-  /** Rejects if the server has logged an error, because no request of a client may cause one. */
+  /**
+   * Rejects if the server has logged an error, because a client's request must never cause a server
+   * error.
+   */
   close(): Promise<void>;
 }
 

@@ -14,7 +14,7 @@ import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fi
 export interface KindCase {
   /** Path of the collection. */
   readonly path: string;
-  /** Metadata is only needed for labels and similar fields. */
+  /** The object needs `metadata` only for labels and similar fields. */
   readonly object: Tree & { readonly metadata?: Tree };
   /** Default: "valid". */
   readonly name?: string;
@@ -136,7 +136,7 @@ function merged(target: unknown, change: unknown): unknown {
   return result;
 }
 
-/** Variants of the object: each lacks one field at any depth, or has an empty value in it. */
+/** Returns variants of the object. In each variant, one field at any depth is missing or empty. */
 function withoutEach(value: unknown): Tree[] {
   return variants(value).filter(isRecord);
 }

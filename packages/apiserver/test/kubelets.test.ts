@@ -1,6 +1,6 @@
 /**
- * Kubernetes' own kubelets, as they are without further settings: with a certificate that they have
- * signed themselves, and with SPDY as the only protocol for new kinds of streams.
+ * Tests with Kubernetes' own kubelets in their default configuration. They have self-signed
+ * certificates, and support the newer kinds of streams only over SPDY.
  */
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -75,7 +75,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** Commands return their input and the exit code 3. Ports return what they receive. */
+/** Commands echo their input and exit with code 3. Ports echo the data that they receive. */
 const RUNTIME = {
   listPodSandboxes: async () => [{ id: "s", config: { uid: "u" } }],
   listContainers: async () => [{ id: "c", sandboxId: "s", name: "main", phase: "running" }],
@@ -87,7 +87,7 @@ const RUNTIME = {
   },
 } as unknown as ContainerRuntime; // The methods that streams need.
 
-it("logs come from a kubelet with a certificate of its own", async () => {
+it("logs come from a kubelet with a self-signed certificate", async () => {
   expect((await server.send({ path: `${PODS}/web/log` })).text).toBe("a line\n");
 });
 
@@ -138,7 +138,10 @@ it("port-forward over a WebSocket reaches the kubelet over SPDY", async () => {
   socket.destroy();
 });
 
-/** The client's side of a WebSocket with short messages. `ws` refuses the name of this protocol. */
+/**
+ * The client's side of a WebSocket with short messages. `ws` cannot be used, because it refuses
+ * this protocol's name.
+ */
 function inMessages(socket: Duplex): Duplex {
   let received = Buffer.alloc(0);
   const stream = new Duplex({

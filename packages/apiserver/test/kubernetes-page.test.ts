@@ -10,7 +10,7 @@ const PAGE = readFileSync(
   "utf8",
 );
 
-it("lists every kind, and whether anything acts on it", () => {
+it("lists every kind, and says whether any component acts on it", () => {
   const [, section = ""] = PAGE.split("## Kinds\n");
   const [list = ""] = section.trimStart().split("\n\n");
   const shown = list

@@ -1,4 +1,6 @@
-/** Requests past the limits of docs/reference/limits.md get an error that names the limit. */
+/**
+ * A request that exceeds a limit in docs/reference/limits.md gets an error that names the limit.
+ */
 import { envelopeHead, fieldHead } from "@sagong/api/codec";
 import { MAX_ANSWER_BYTES, MAX_BODY_VALUES, MAX_SELECTOR_TERMS } from "@sagong/api/limits";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -162,7 +164,7 @@ it("refuses a role with a billion combinations before it compares them", async (
     .toContain("the role exceeds the limit of 50000 combinations");
 });
 
-it("refuses a transaction whose answer is too large, and stores nothing of it", async () => {
+it("refuses a transaction whose response is too large, and stores none of its writes", async () => {
   const large = configMap("large", { data: { a: "x".repeat(1_000_000) } });
   const patch = { method: "PATCH", path: `${CONFIG_MAPS}/large`, contentType: MERGE, body: {} };
   const requests = [

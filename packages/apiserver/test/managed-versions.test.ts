@@ -131,7 +131,7 @@ function owners(answer: Answer): Tree {
   );
 }
 
-it("a field that another manager set in another version conflicts under its name there", async () => {
+it("a conflict across versions names the field as it appears in the owner's version", async () => {
   const name = "conflict";
   await apply("one", { name, version: "v1", spec: { host: "a", size: 1 } });
   const own = { name, version: "v2", spec: { target: { host: "a" }, replicas: 2 } } as const;
@@ -199,7 +199,7 @@ it("an update is written even if its other versions cannot be compared", async (
   expect(textAt(applied.json(), "message")).toContain("conversion webhook for example.com/v1");
 });
 
-it("a version counts as long as the definition has it, served or not", async () => {
+it("a version counts as long as the definition lists it, even if it is not served", async () => {
   const name = "retired";
   const change = async (versions: readonly Tree[], status: number): Promise<void> => {
     const headers = { "content-type": "application/merge-patch+json" };

@@ -28,7 +28,7 @@ describe("a namespace", () => {
     const deleted = (await send("DELETE", `${NAMESPACES}/full`)).json();
     expect(at(deleted, "status.phase")).toBe("Terminating");
     expect((await send("GET", `${NAMESPACES}/full`)).status).toBe(200);
-    // The controller that has deleted the contents removes the finalizer in this way.
+    // This is how the controller removes the finalizer after it has deleted the contents.
     await send("PUT", `${NAMESPACES}/full/finalize`, { ...namespace("full"), spec: {} });
     expect((await send("GET", `${NAMESPACES}/full`)).status).toBe(404);
   });

@@ -174,7 +174,7 @@ describe("a status", () => {
 });
 
 describe("metadata.generation", () => {
-  it("increases with a deployment's annotations, except those of its controller", async () => {
+  it("increases when a deployment's annotations change, unless a status write changes them", async () => {
     await send("POST", DEPLOYMENTS, deployment("noted"));
     const path = `${DEPLOYMENTS}/noted`;
     const annotations = { metadata: { annotations: { a: "b" } } };

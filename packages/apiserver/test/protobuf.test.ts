@@ -87,7 +87,7 @@ describe("protobuf answers", () => {
     ]);
   });
 
-  it("are unavailable for Tables: JSON if accepted, otherwise 406 before any write", async () => {
+  it("are unavailable for Tables: the server sends JSON if accepted, or 406 before any write", async () => {
     const table = "as=Table;v=v1;g=meta.k8s.io";
     const both = await get(PODS, {
       accept: `${PROTOBUF};${table},application/json;${table}`,

@@ -1,4 +1,6 @@
-/** pods/proxy, services/proxy and nodes/proxy. Servers of the test replace the pods. */
+/**
+ * pods/proxy, services/proxy and nodes/proxy. Servers that the test starts stand in for the pods.
+ */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";

@@ -10,7 +10,10 @@ import { expect, it, vi } from "vitest";
 import { startApiServer } from "../src/server/start-api-server.js";
 import { openOneMemberStore } from "./storage/one-member-store.js";
 
-/** `::1` where the machine has it, since IPv6 addresses need another form in URLs. */
+/**
+ * `::1` if the machine has that address. It tests the special form that IPv6 addresses need in
+ * URLs.
+ */
 const LOOPBACK = Object.values(networkInterfaces()).some((all) =>
   all?.some(({ address }) => address === "::1"),
 )

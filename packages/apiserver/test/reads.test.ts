@@ -106,7 +106,7 @@ describe("pages", () => {
     await server.send({ method: "DELETE", path: `${CONFIG_MAPS}/bb` });
   });
 
-  it("with selectors are filled, and have no remaining count", async () => {
+  it("with selectors are filled up to the limit, and report no remaining count", async () => {
     const first = await list("limit=2&labelSelector=kind%3Dother");
     expect(names(first)).toEqual(["c", "d"]);
     expect(at(first, "metadata.remainingItemCount")).toBeUndefined();

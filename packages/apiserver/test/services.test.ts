@@ -54,7 +54,7 @@ describe("a service", () => {
     ]);
   });
 
-  it("may share one node port between TCP and UDP, and gets one if it names none", async () => {
+  it("may share one node port between TCP and UDP, and gets a node port if it names none", async () => {
     const tcpAndUdpPorts = (nodePort?: number): object[] => [
       { name: "tcp", port: 53, protocol: "TCP", nodePort },
       { name: "udp", port: 53, protocol: "UDP", nodePort },

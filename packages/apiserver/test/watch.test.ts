@@ -151,7 +151,8 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     expect(await watch.next()).toMatchObject({ type: "ADDED", object: blue });
     const green = await label(`${path}/a`, { color: "green" });
     const going = await watch.next();
-    // The event contains the last selected state, with the version of the change that ended the selection.
+    // The event contains the last matching state, with the version at which the object stopped
+    // matching.
     expect(going).toMatchObject({
       type: "DELETED",
       object: { metadata: { labels: { color: "blue" } } },
@@ -289,8 +290,8 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
 });
 
 /**
- * A long timeout: both watches must transfer 15 MB before the kernel's buffers for the unread one
- * are full.
+ * The timeout is long, because both watches must transfer 15 MB before the unread watch fills the
+ * kernel's buffers.
  */
 const LARGE_TIMEOUT_MS = 120_000;
 

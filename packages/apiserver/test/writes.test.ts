@@ -59,7 +59,7 @@ describe("create", () => {
     });
   });
 
-  it("generateName creates unique names, and a name is required without it", async () => {
+  it("generateName creates unique names, and a name is required if generateName is missing", async () => {
     const body = configMap("", { metadata: { generateName: "gen-" } });
     const names = new Set<string>();
     for (let i = 0; i < 5; i++)

@@ -1,15 +1,16 @@
 /**
- * Assertions for programmer errors, which are always on: a failed one stops the member, so that it
- * does not continue with a broken invariant. Expected refusals are typed errors of the package that
- * refuses.
+ * Assertions for programmer errors. They are always on. A failed assertion stops the member, so
+ * that it does not continue with a broken invariant. For expected refusals, each package has its
+ * own typed errors.
  */
 export class AssertionError extends Error {
   override readonly name: string = "AssertionError";
 }
 
 /**
- * Throws `AssertionError` unless `condition` is true. `message` is a sentence with the numbers. It
- * is built on every call, so code that runs for every entry or message throws the error itself.
+ * Throws `AssertionError` unless `condition` is true. `message` is a sentence that includes the
+ * relevant numbers. The message is built on every call, so code that runs for every entry or
+ * message should throw the error itself.
  */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);

@@ -9,7 +9,7 @@ describe("backoff", () => {
     expect(backoff.nextMs()).toBe(100);
   });
 
-  it("takes another factor, and has no maximum by default", () => {
+  it("accepts a custom factor, and has no maximum by default", () => {
     expect(backoffMs({ firstMs: 1_000, factor: 1.5 }, 3)).toBe(2_250);
   });
 

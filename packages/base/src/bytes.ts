@@ -3,8 +3,8 @@
  * prefixes, hexadecimal, UTF-8. Bytes are compared as unsigned numbers, like etcd's keys.
  */
 
-// Browsers and Node have both classes. Their type packages would make the whole platform visible
-// here.
+// Browsers and Node both have these two classes. Importing their type packages would make the whole
+// platform visible here.
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare const TextDecoder: new (
   label: "utf-8",
@@ -37,7 +37,10 @@ export function uninitializedBytes(length: number): Uint8Array {
   return new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
 }
 
-/** Negative, zero or positive if `a` sorts before, equal to or after `b`. */
+/**
+ * Returns a negative number if `a` sorts before `b`, zero if they are equal, and a positive number
+ * otherwise.
+ */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
@@ -116,7 +119,7 @@ export function encodeUtf8(text: string): Uint8Array {
   return ENCODER.encode(text);
 }
 
-/** Text of UTF-8 `bytes`, a byte order mark included; ill-formed sequences become U+FFFD. */
+/** Decodes UTF-8 `bytes`. A byte order mark is kept, and ill-formed sequences become U+FFFD. */
 export function decodeUtf8(bytes: Uint8Array): string {
   return DECODER.decode(bytes);
 }

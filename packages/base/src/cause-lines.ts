@@ -1,12 +1,15 @@
 /**
- * Finds the lines of a crashed program's log that contain the cause. Runtimes print the cause above
- * the stack trace and further details, so the last lines of a log are the least useful. Pure.
+ * Finds the lines in a crashed program's log that explain the crash. Runtimes print the cause above
+ * the stack trace and other details, so the last lines of a log are the least useful. Pure.
  */
 
 /** Maximum number of lines, short enough to read at a glance. */
 const MAX_LINES = 5;
 
-/** The last lines of a log without stack traces. Starts at the first line that names an error. */
+/**
+ * Returns the log's last lines, with stack traces removed. Starts at the first line that names an
+ * error.
+ */
 export function causeLines(log: readonly string[]): readonly string[] {
   const all = withoutTraces(log);
   if (all.length === 0) return log.filter((line) => line.trim() !== "").slice(-MAX_LINES);
@@ -88,8 +91,8 @@ function isSourceExcerpt(log: readonly string[], at: number): boolean {
 }
 
 /**
- * Index of the position above a syntax error, because the position is as important as the error
- * itself.
+ * Index of the source position printed above a syntax error. The position is as important as the
+ * error itself.
  */
 function findPositionAbove(told: readonly string[], at: number): number {
   if (!SYNTAX_ERROR.test(told[at] ?? "")) return at;

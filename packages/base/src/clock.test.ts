@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { delay, VirtualClock } from "./clock.js";
 
 describe("VirtualClock", () => {
-  it("advance() runs callbacks in order of time, then of scheduling", () => {
+  it("advance() runs callbacks by due time, and in scheduling order if times are equal", () => {
     const clock = new VirtualClock();
     const seen: string[] = [];
     clock.schedule(20, () => seen.push(`b@${clock.monotonicMs()}`));

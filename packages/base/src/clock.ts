@@ -22,7 +22,10 @@ interface Entry {
   readonly callback: () => void;
 }
 
-/** A clock that stands still. `advance` runs due callbacks, ordered by time and then by scheduling. */
+/**
+ * A clock that stands still. `advance` runs due callbacks by due time, and in scheduling order if
+ * times are equal.
+ */
 export class VirtualClock implements Clock {
   #nowMs = 0;
   #order = 0;

@@ -10,7 +10,7 @@ declare const TextDecoder: new (
 
 export type DecodedText =
   | { readonly ok: true; readonly text: string }
-  /** `error` describes the problem and its solution, and follows the name of the file. */
+  /** `error` describes the problem and its solution. It is printed after the file name. */
   | { readonly ok: false; readonly error: string };
 
 export function decodeText(bytes: Uint8Array): DecodedText {

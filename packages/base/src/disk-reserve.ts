@@ -1,6 +1,6 @@
 /**
- * Free space on the disk of a store member. A member stops after a failed write. So clients' writes
- * are refused while a reserve is still free, which the log, cleanup and deletes can use.
+ * Free space on a store member's disk. A member stops after a failed write, so clients' writes are
+ * refused while a reserve is still free. The log, cleanup and deletes can use this reserve.
  */
 export interface DiskReserve {
   readonly freeBytes: number;

@@ -19,7 +19,7 @@ describe("parseDurationMs()", () => {
     expect(parseDurationMs(text)).toBe(durationMs);
   });
 
-  it("refuses a number without a unit that fills a whole annotation", () => {
+  it("refuses a unitless number that is as long as a whole annotation", () => {
     expect(parseDurationMs("1".repeat(256 * 1_024))).toBeUndefined();
   });
 });

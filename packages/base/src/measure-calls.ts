@@ -1,14 +1,14 @@
 import type { Clock } from "./clock.js";
 
-/** Records a call. `error` is what it rejected with, or undefined if it succeeded. */
+/** Records a call. `error` is the rejection reason, or undefined if the call succeeded. */
 export type CallObserver = (seconds: number, error: unknown) => void;
 
-/** Labels by name of an asynchronous method. */
+/** Labels for each asynchronous method, keyed by method name. */
 export type MethodLabels<T> = { readonly [Method in keyof T]?: string };
 
 /**
- * Returns `target`, whose methods in `labels` are measured. `observerOf` is called once for each of
- * these methods. All other properties are those of `target`.
+ * Wraps `target` so that the methods named in `labels` are measured. `observerOf` is called once
+ * for each of these methods. All other properties come unchanged from `target`.
  */
 export function measureCalls<T extends object>(
   target: T,

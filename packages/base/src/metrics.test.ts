@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { exponentialBuckets, MetricsRegistry } from "./metrics.js";
 
 describe("MetricsRegistry", () => {
-  it("render() writes families in order of name with help, type and samples", () => {
+  it("render() writes families sorted by name, with help, type and samples", () => {
     const registry = new MetricsRegistry();
     registry.gauge({ name: "b_gauge", help: "a line\nand a \\" }).set(0.5);
     registry.counter({ name: "a_total", help: "count" }, { z: 'q"', code: "OK" }).increment(2);
@@ -23,7 +23,7 @@ describe("MetricsRegistry", () => {
     );
   });
 
-  it("histogram() counts cumulatively, with a value on a bound inside that bucket", () => {
+  it("histogram() counts cumulatively, and includes a bucket's upper bound in the bucket", () => {
     const registry = new MetricsRegistry();
     const histogram = registry.histogram({ name: "h", help: "h", buckets: [1, 2] });
     for (const value of [0.5, 1, 1.5, 9]) histogram.observe(value);

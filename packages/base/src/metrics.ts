@@ -32,7 +32,9 @@ export interface HistogramOptions extends MetricOptions {
 /** The content type of a scrape's response. */
 export const PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
-/** Maximum number of label sets per metric. More means that a label has unbounded values. */
+/**
+ * Maximum number of label sets per metric. Exceeding it means that a label has unbounded values.
+ */
 const CHILDREN_MAX = 10_000;
 
 export class MetricsRegistry {
@@ -94,8 +96,8 @@ export class MetricsRegistry {
     }
     const key = labelText(labels);
     const existing = family.children.get(key);
-    // Each name is always created by the same kind of call, so its children have the class of that
-    // call.
+    // Each name is always created by the same kind of call, so existing children have the class
+    // that this call expects.
     if (existing) return existing as T;
     if (family.kind !== kind || family.children.size >= CHILDREN_MAX) {
       throw new Error(

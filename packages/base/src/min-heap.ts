@@ -47,7 +47,7 @@ export class MinHeap<T> {
     items[at] = last;
   }
 
-  /** Removes all items but those that `isKept` accepts. */
+  /** Keeps only the items that `isKept` accepts. */
   retain(isKept: (item: T) => boolean): void {
     const kept = this.#items.filter(isKept);
     this.#items = [];

@@ -1,6 +1,6 @@
 /**
- * Compares texts with numbers by value: web-2 before web-10. Letters are compared by code, as in Go.
- * For use with `toSorted`.
+ * Compares strings so that embedded numbers sort by value: web-2 before web-10. Letters are
+ * compared by code, as in Go. For use with `toSorted`.
  */
 export function naturalOrder(a: string, b: string): number {
   const length = Math.min(a.length, b.length);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { randomBelow, randomId, seededRandom } from "./random.js";
 
 describe("seededRandom()", () => {
-  it("repeats its sequence for the same seed and differs for another", () => {
+  it("repeats its sequence for the same seed, and gives another sequence for another seed", () => {
     const draw = (seed: number): number[] => {
       const random = seededRandom(seed);
       return Array.from({ length: 20 }, () => random.nextUint32());

@@ -18,7 +18,7 @@ export function didYouMean(name: string, known: Iterable<string>): string {
   return meant === undefined ? "" : ` (did you mean ${meant}?)`;
 }
 
-/** Number of letters in the longer name between the common beginning and the common end. */
+/** Number of letters left in the longer name after the common prefix and suffix are removed. */
 function differenceLength(a: string, b: string): number {
   const longer = Math.max(a.length, b.length);
   const shorter = Math.min(a.length, b.length);

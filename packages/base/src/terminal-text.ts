@@ -1,6 +1,6 @@
 /**
- * The one rule that makes foreign text safe for a terminal, and for CI logs that render escape
- * sequences. Escapes have JSON's form, so that JSON keeps its meaning. Pure.
+ * The one rule that makes untrusted text safe for terminals, and for CI logs that render escape
+ * sequences. Escapes use JSON's syntax, so that escaped JSON keeps its meaning. Pure.
  */
 
 /** Control characters (C0, DEL, C1), marks that change the direction of text, and Unicode's line separators. */
@@ -8,7 +8,10 @@ const CONTROL = String.raw`[\p{Cc}\p{Bidi_Control}\u2028\u2029]`;
 const IN_LINE = new RegExp(CONTROL, "gu");
 /** Tabs and line ends are harmless. A carriage return alone would let text overwrite its line. */
 const IN_TEXT = new RegExp(String.raw`(?![\t\n]|\r\n)${CONTROL}`, "gu");
-/** A change of colour or style, an erasure to the right of the cursor, or else a control character. */
+/**
+ * Matches a colour or style change, an erase to the right of the cursor, or any other control
+ * character.
+ */
 const IN_COLOURED = new RegExp(String.raw`\x1b\[(?:([\d;:]{0,64})m|0?K)|${IN_TEXT.source}`, "gu");
 
 const SHORT_ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };

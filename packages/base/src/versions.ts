@@ -3,8 +3,8 @@ export const SAGONG_VERSION = "0.1.0";
 /** Commit that Sagong was built from. The build writes it (`scripts/build/stamp-commit.mjs`); empty outside a git checkout. */
 export const SAGONG_COMMIT = "";
 /**
- * The version of etcd whose API and behaviour the store provides. Clients choose features by it:
- * kube-apiserver refuses some below 3.5.13, and clientv3 parses it as semver.
+ * The etcd version whose API and behaviour the store provides. Clients use it to choose features:
+ * kube-apiserver refuses some features below 3.5.13, and clientv3 parses it as semver.
  */
 export const ETCD_API_VERSION = "3.6.0";
 /** The version of Kubernetes whose API and behaviour the API server provides. */

@@ -1,7 +1,7 @@
 /**
- * Protects a local HTTP port without logins from websites. A browser sends a website's requests to
- * any address, with the website as `Origin`. A website can also point its own DNS name at this
- * machine (DNS rebinding); then `Host` is the website's name. Pure.
+ * Protects a local HTTP port that has no login against requests from websites. A browser sends a
+ * website's requests to any address, with the website as `Origin`. A website can also point its own
+ * DNS name at this machine (DNS rebinding). `Host` is then the website's name. Pure.
  */
 
 /** Names that no website can own: addresses, names without a dot, and reserved top-level domains. */
@@ -23,7 +23,7 @@ export function hostRefusal(host = ""): string | undefined {
 
 /**
  * Checks both `Host` and `Origin`. `Host` is only checked on loopback, because other machines may
- * know this one by any name.
+ * reach this machine under any name.
  */
 export function websiteRefusal({
   headers,

@@ -4,7 +4,7 @@ import { Option } from "commander";
 import type { Io } from "./terminal.js";
 import { rewriteCommandHints } from "./typed-commands.js";
 
-/** Default data folder of a cluster, or of one machine's part of it. */
+/** Default data folder. It holds a whole cluster, or one machine's part of a cluster. */
 export const CLUSTER_FOLDER = "./.sagong";
 
 /** Option for the data folder of a cluster that exists. The value is `flags.dataDir`. */

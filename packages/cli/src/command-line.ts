@@ -86,7 +86,10 @@ export function logLevelOption(): Option {
 export const HAPROXY_NOTE =
   "--ingress-engine=haproxy has no effect: the ingress forwards all requests itself";
 
-/** A released option that is accepted and has no effect. The value is `flags.ingressEngine`. */
+/**
+ * An option from an earlier release. It is still accepted, but has no effect. The value is
+ * `flags.ingressEngine`.
+ */
 export function ingressEngineOption(): Option {
   return new Option("--ingress-engine <name>", "has no effect; accepted for older scripts")
     .choices(["sagong", "haproxy"])
@@ -94,8 +97,8 @@ export function ingressEngineOption(): Option {
 }
 
 /**
- * Option for the length of the object history. The value is `flags.history` in milliseconds.
- * Default: that of the API server.
+ * Option for how long the object history is kept. The value is `flags.history` in milliseconds. By
+ * default, the API server decides.
  */
 export function historyOption(): Option {
   return new Option(
@@ -156,7 +159,7 @@ export function portNumber(text: string): number {
   throw new InvalidArgumentError("Expected a port from 0 to 65535.");
 }
 
-/** Parses a duration in Go's format that is not negative. */
+/** Parses a non-negative duration in Go's format. */
 export function durationMs(text: string): number {
   const value = parseDurationMs(text);
   if (value !== undefined && value >= 0) return value;
@@ -175,7 +178,7 @@ export function pemFile(path: string): string {
   throw new InvalidArgumentError("Expected a file in PEM format.");
 }
 
-/** Checks a PEM file, and returns its path to read it again later. */
+/** Checks a PEM file, and returns its path so that the file can be read again later. */
 export function pemPath(path: string): string {
   pemFile(path);
   return path;

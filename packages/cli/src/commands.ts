@@ -1,5 +1,6 @@
 /**
- * All commands of `sagong`. They are loaded on demand, so that none waits for the modules of the others.
+ * All commands of `sagong`. They are loaded on demand, so that a command does not wait for the
+ * modules of other commands.
  */
 import type { Command } from "./terminal.js";
 

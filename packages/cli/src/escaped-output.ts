@@ -20,7 +20,7 @@ export const EXEMPT: Readonly<Record<"data" | "log" | "colours" | "control", Exe
   log: { terminal: "coloured", pipe: "exact" },
   /** Reports with colours. */
   colours: { terminal: "coloured", pipe: "coloured" },
-  /** Our own cursor moves, and programs to which the user gives the terminal. */
+  /** Our own cursor movements, and programs that the user hands the terminal to. */
   control: { terminal: "exact", pipe: "exact" },
 };
 

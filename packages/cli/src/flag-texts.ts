@@ -1,11 +1,11 @@
-/** Texts of a program's flags, which the component shows at /flagz. */
+/** The values of a program's flags as text, which the component shows at /flagz. */
 import type { FlagTexts } from "@sagong/client/controller";
 import type { Command as Program } from "commander";
 import { defaultValueText } from "./option-description.js";
 
 /**
- * Call this before the arguments are parsed. The returned function gives each flag's text on the
- * command line, or its default. For a key it is the name of the file, not its content.
+ * Call this before the arguments are parsed. The returned function gives each flag's text from the
+ * command line, or its default. For a key, the text is the file name, not the file's content.
  */
 export function recordFlags(program: Program): () => FlagTexts {
   const given = new Map<string, string>();

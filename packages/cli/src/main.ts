@@ -1,5 +1,6 @@
 /**
- * The `sagong` program, and the only file that gives `process` to others. It starts one command.
+ * The `sagong` program. It starts one command. This is the only file that passes `process` to other
+ * modules.
  */
 import { writeSync } from "node:fs";
 import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
@@ -25,7 +26,7 @@ import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 // See docs, decisions/0020. Set before any command is loaded, because functions that V8 has already
 // compiled keep their behaviour.
 setFlagsFromString("--no-allocation-site-pretenuring");
-// Stores, API servers and webhooks may be far away, too.
+// Stores, API servers and webhooks may also be distant, and slow to connect to.
 setDefaultAutoSelectFamilyAttemptTimeout(CONNECT_OPTIONS.autoSelectFamilyAttemptTimeout);
 
 /** Time that a stopped daemon has to end by itself. */
@@ -45,8 +46,9 @@ if (process.env["npm_command"] !== undefined && !isSupervised) {
   exitWithNpm(() => stop.abort());
 }
 if (isSupervised) {
-  // The supervisor holds the other end of standard input. It closes when the supervisor ends, even
-  // if it was killed. A supervisor that writes to it lets this process outlive it.
+  // The supervisor holds the other end of standard input. The input closes when the supervisor
+  // ends, even if the supervisor was killed. If the supervisor writes to the input, this process
+  // may outlive the supervisor.
   const end = (): void => stop.abort();
   process.stdin.once("close", end).once("data", () => process.stdin.off("close", end));
 }
@@ -68,7 +70,8 @@ const io: Io = {
   signal: stop.signal,
 };
 if (isSupervised || DAEMONS.has(name)) {
-  // Set before the command is loaded, because loading its modules leaves most of a start's garbage.
+  // Call this before the command is loaded, because loading modules creates most of the startup
+  // garbage.
   limitHeapGrowth(backgroundClock());
 }
 const load = COMMANDS.get(name);
@@ -107,13 +110,19 @@ function outputOf(stream: NodeJS.WriteStream): EscapedOutput {
   return escapedOutput({ write: (chunk) => void stream.write(chunk), isTerminal: stream.isTTY });
 }
 
-/** Ends like an uncaught error, whose message Node.js would print without escapes. */
+/**
+ * Ends the process as an uncaught error does. Node.js itself would print the message without
+ * escapes.
+ */
 function crash(error: unknown): never {
   io.err(`${inspect(error)}\n`);
   process.exit(EXIT_FAILURE);
 }
 
-/** A component of a shared process. The first one has standard output, and each other one a pipe. */
+/**
+ * One component of a shared process. The first component writes to standard output. Each other
+ * component gets a pipe.
+ */
 function component([command = "", ...flags]: readonly string[], index: number): Runnable {
   const write = (chunk: string | Uint8Array): void => {
     try {

@@ -19,7 +19,7 @@ export function optionDescription(option: Option): string {
   return facts.length === 0 ? description : `${description} (${facts.join("; ")})`;
 }
 
-/** The value of an option that is not set, as on a command line. */
+/** The option's default value, written as on a command line. */
 export function defaultValueText(option: Option): string {
   return option.isBoolean() ? String(option.defaultValue ?? false) : defaultText(option);
 }

@@ -1,7 +1,8 @@
 /**
- * The program of the package `sagong`: runs main.ts. A quarter of the work of a cluster's start would be to compile the
- * same JavaScript in each process, and half of the work of many other commands. Therefore each command keeps its compiled
- * code for the next time (docs/decisions/0024).
+ * The entry point of the package `sagong`. It runs main.ts. Without a cache, compiling the same
+ * JavaScript in each process takes a quarter of a cluster's start, and half of the work of many
+ * other commands. Therefore each command keeps its compiled code for the next time
+ * (docs/decisions/0024).
  */
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -21,7 +22,7 @@ const WITH_MODULES_OF_USERS = "operator";
 const LOOK_INTERVAL_MS = 2_000;
 /** CPU time per interval at which the process counts as busy: a tenth of a core. */
 const BUSY_MICROS = 200_000;
-/** Largest heap that is collected. V8 stops the process for about 1 ms per MiB in use. */
+/** Maximum heap size for a collection. V8 stops the process for about 1 ms per MiB in use. */
 const COLLECTED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** V8's flags for a collection that also moves objects together and removes bytecode and machine code. */
@@ -45,7 +46,7 @@ if (COMMANDS.has(command) && command !== WITH_MODULES_OF_USERS) {
   await import("./main.js");
 }
 
-/** Calls `action` when the process has nothing to do for the first time, which is shortly after its start. */
+/** Calls `action` when the process first becomes idle, which is shortly after its start. */
 function onceIdle(action: () => void): void {
   let before = process.cpuUsage();
   const timer = setInterval(() => {

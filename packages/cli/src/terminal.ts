@@ -24,7 +24,9 @@ export interface Io {
   readonly terminal?: TerminalControl | undefined;
   /** Channel to the parent process. Undefined if the parent did not open one. */
   readonly parent?: ParentChannel | undefined;
-  /** Aborted by SIGINT, SIGTERM and SIGHUP. Long-running commands then stop in order and return. */
+  /**
+   * Aborted by SIGINT, SIGTERM and SIGHUP. Long-running commands then stop gracefully and return.
+   */
   readonly signal: AbortSignal;
 }
 

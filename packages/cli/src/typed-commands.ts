@@ -2,7 +2,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * Rewrites the commands in a text so that the user can type them. Under npx, `sagong stop` becomes
- * `npx sagong stop`, because `sagong` is in the project's folder, where a shell does not look.
+ * `npx sagong stop`. `sagong` is then in the project's folder, which is not on the shell's PATH.
  */
 export function rewriteCommandHints(text: string, env: Environment): string {
   if (env["npm_command"] !== "exec") return text;

@@ -9,7 +9,10 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Outcome, start, startEtcd, startMember, type TestStore } from "./kv-stores.js";
 
 interface Row {
-  /** A command that changes data. It runs with etcdctl, is undone, and runs with `sagong kv`. */
+  /**
+   * A command that changes data. It first runs with etcdctl, is then undone, and runs again with
+   * `sagong kv`.
+   */
   readonly write?: string;
   readonly undo?: string;
   /** Commands that run with both programs at the same time, so that even numbers in their output must be equal. */
@@ -276,7 +279,7 @@ class CommandComparer {
     };
   }
 
-  /** Pairs of different outputs: `sagong kv`, etcdctl. */
+  /** Returns the outputs that differ, as pairs: first `sagong kv`, then etcdctl. */
   async differences({ write, undo, reads }: Row): Promise<readonly Pair[]> {
     const pairs = write === undefined ? [] : [await this.#write(write, undo)];
     pairs.push(...(await Promise.all(reads.map((line) => this.#read(line)))));
@@ -331,8 +334,8 @@ class CommandComparer {
     if (/\{(?:learner|voter)\}/.test(words)) ({ out: members } = await this.#sagong("member list"));
     const idOf = (isLearner: boolean): string =>
       new RegExp(`^\\w+(?=.*, ${isLearner}$)`, "m").exec(members)?.[0] ?? "";
-    // etcd computes member ids from address and time in seconds. A new member with the same address
-    // in the same second would get the id of the removed one.
+    // etcd computes a member id from the address and the time in seconds. A new member with the
+    // same address in the same second would get the removed member's id.
     const port = words.includes("{port}") ? String(++this.#ports) : "";
     return {
       args: words

@@ -226,7 +226,7 @@ describe("sagong kv", () => {
     expect(await running.outcome).toEqual({ code: 0, out: "", err: "" });
   });
 
-  it("reads passwords without echo, and new ones twice", async () => {
+  it("reads passwords without echo, and asks twice for a new password", async () => {
     const terminal = { setRaw: () => {}, onSize: () => {} };
     const add = await sagong(["user", "add", "zoe"], { input: "secret\rsecrex\x7ft\r", terminal });
     expect(add).toMatchObject({ code: 0, out: "User zoe created\n" });

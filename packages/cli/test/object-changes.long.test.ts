@@ -1,4 +1,7 @@
-/** Commands that create and change objects by arguments or in an editor, or that preview changes. */
+/**
+ * Commands that create or change objects, from arguments or in an editor. Also commands that
+ * preview changes.
+ */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CONFIG_MAPS, DEPLOYMENTS } from "@sagong/api";
@@ -203,7 +206,7 @@ describe("sagong edit", () => {
     });
   });
 
-  it("reopens the editor with the server's error, and saves a copy if it persists", async () => {
+  it("reopens the editor with the server's error, and saves a copy if the error persists", async () => {
     const { run } = await withConfigMap();
     const seen = join(cluster.dir, "seen");
     const env = editor("bad", `cp "$1" ${seen}; sed -i -e 's/^  k: "1"/  "a b": "1"/' "$1"`);

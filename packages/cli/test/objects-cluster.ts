@@ -1,8 +1,8 @@
 /**
- * A minimal cluster in the test's process: one store member, an API server that reaches it by
- * function calls (`storeChannels`), the controllers, and one node that runs pods as processes. The
- * system chooses all ports. Commands run as functions and use the API server's HTTPS port, with the
- * kubeconfig that it writes.
+ * A minimal cluster in the test's process. It has one store member, an API server that reaches the
+ * store by function calls (`storeChannels`), the controllers, and one node that runs pods as
+ * processes. The system chooses all ports. Commands run as functions. They connect to the API
+ * server's HTTPS port, using the kubeconfig that the server writes.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -31,7 +31,7 @@ export interface RunOptions {
   readonly signal?: AbortSignal;
   /** Environment variables in addition to KUBECONFIG. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Called whenever there is new standard output, with all of it so far. */
+  /** Called whenever there is new standard output. Receives all output so far. */
   readonly onOut?: (text: string) => void;
 }
 
@@ -74,7 +74,8 @@ export function namespacesOf(cluster: ObjectsCluster): () => Promise<CommandsInN
       run: (command, words, options) => {
         const args = typeof words === "string" ? words.split(" ").filter(Boolean) : words;
         const end = args.indexOf("--");
-        // The flag goes before a container's command, and after the subcommand, which rollout requires first.
+        // The flag goes before a container's command. It goes after the subcommand, because
+        // `rollout` requires the subcommand first.
         const [own, rest] = end < 0 ? [args, []] : [args.slice(0, end), args.slice(end)];
         return cluster.run(command, [...own, "-n", namespace, ...rest], options);
       },

@@ -90,7 +90,7 @@ describe("sagong apply", () => {
     expect(err).toMatch(/^Warning: resource configmaps\/a is missing the .* annotation/);
   });
 
-  it("applies the valid manifests of a folder, and prints one error for each other", async () => {
+  it("applies a folder's valid manifests, and prints one error for each invalid manifest", async () => {
     const { run } = await inNamespace();
     const folder = join(cluster.dir, "manifests");
     const { mkdirSync } = await import("node:fs");
@@ -389,7 +389,7 @@ describe("a deployment from the command line", () => {
     LIMIT_MS,
   );
 
-  it("is paused, resumed and restarted, each only in a valid state", async () => {
+  it("is paused, resumed and restarted only when its state allows the action", async () => {
     const { run, namespace } = await inNamespace();
     await run(applyCommand, "-f -", { stdin: deployment("one", 0) });
     const rollout = async (words: string): Promise<string> => {

@@ -1,6 +1,7 @@
 /**
- * No command and no call of the console shows the value of a secret unasked, or lets foreign text
- * control the terminal. A new command or call fails here until it is run or has a reason.
+ * Checks two rules for every command and every console call. Neither may show a secret's value
+ * unless asked, or let untrusted text control the terminal. A new command or call fails here until
+ * it is tested or has a documented exemption.
  */
 import { readFile } from "node:fs/promises";
 import { CALL_NAMES } from "@sagong/console";

@@ -1,6 +1,7 @@
 /**
- * Two teams share one cluster. Each can use Sagong's own features in its namespace, and neither
- * reads or changes anything of the other. Every name and value of the team "red" contains a marker.
+ * Two teams share one cluster. Each team can use Sagong's own features in its namespace, and cannot
+ * read or change anything that belongs to the other team. Every name and value of the team "red"
+ * contains a marker.
  */
 import { readFileSync } from "node:fs";
 import { DEPLOYMENTS, NAMESPACES, SECRETS } from "@sagong/api";
@@ -187,7 +188,7 @@ describe("a team with the edit role in its namespace", () => {
     await blue.run(deleteCommand, "deployment far");
   });
 
-  it("cannot exceed a quota in the same atomic apply, even one listed last", async () => {
+  it("cannot exceed a quota from the same atomic apply, even if the quota is listed last", async () => {
     const quota = {
       apiVersion: "v1",
       kind: "ResourceQuota",

@@ -1,4 +1,6 @@
-/** Creates the `ObjectClient` for a kubeconfig, for components in processes of their own. */
+/**
+ * Creates an `ObjectClient` from a kubeconfig. Used by components that run in their own process.
+ */
 import { readFileSync } from "node:fs";
 import { controllerUser } from "@sagong/api/access";
 import type { Clock, MetricsRegistry } from "@sagong/base";
@@ -13,14 +15,15 @@ import { RestObjectClient } from "./rest/rest-object-client.js";
 export interface ConnectedClient {
   readonly client: ObjectClient;
   /**
-   * A client for a service account of kube-system, over the same connection. Undefined with
-   * Kubernetes REST: in other clusters the accounts may lack rights that Sagong's controllers need.
+   * Returns a client for a service account in kube-system, over the same connection. Undefined with
+   * Kubernetes REST, because the accounts in other clusters may lack rights that Sagong's
+   * controllers need.
    */
   readonly clientFor: ((account: string) => ObjectClient) | undefined;
   /** The kubeconfig, whose certificate a component may also use for its server. */
   readonly config: Kubeconfig;
   /**
-   * Returns the current certificate and CA from the file, which is rewritten before they expire.
+   * Returns the current certificate and CA from the file. The file is rewritten before they expire.
    * Undefined if the file has no certificate.
    */
   readonly currentCertificate: (() => ServingKeyPair) | undefined;

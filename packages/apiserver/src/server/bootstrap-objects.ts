@@ -49,11 +49,14 @@ export interface BootstrapDependencies {
 
 const NAMESPACE_NAMES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 const RETRY_MS = 500;
-/** Interval of checks for deleted objects, the same as kube-apiserver's for its own service. */
+/**
+ * The interval between checks for deleted objects. kube-apiserver uses the same interval for its
+ * own service.
+ */
 const REPAIR_MS = 10_000;
-/** Interval of repairs for addresses and node ports of services, as in kube-apiserver. */
+/** The interval between repairs of services' addresses and node ports, as in kube-apiserver. */
 const RANGES_INTERVAL_MS = 180_000;
-/** Delay of less urgent work after the start, when the server is busy. */
+/** Less urgent work waits this long after the start, because the server is busy then. */
 const SETTLING_MS = 1_000;
 const LEAVE_LIMIT_MS = 1_000;
 
@@ -177,7 +180,7 @@ export class BootstrapObjects {
 /** `standard` is the class name in kind and minikube. Manifests written for them work unchanged. */
 const CLASS_NAMES = ["local", "standard"];
 
-/** A storage class whose volumes are folders of nodes. */
+/** A storage class whose volumes are folders on the nodes. */
 function classOf(name: string, { isDefault }: { readonly isDefault: boolean }): StorageClass {
   const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
   return {

@@ -19,13 +19,13 @@ export interface ComposedYaml {
 
 type Block = CST.BlockMap | CST.BlockSequence;
 
-/** Number of items in a part, with the nested ones. */
+/** Number of items in a part, including nested items. */
 const PART_ITEMS = 1_000;
 
 /** Composes the first document. Changes the tokens. `length` is the length of the text. */
 export function* composeYaml(tokens: readonly CST.Token[], length: number): Steps<ComposedYaml> {
   const parts = new Parts();
-  // Directives change the meaning of tags and scalars, and the parts would not have them.
+  // Directives change the meaning of tags and scalars. A part that is cut out would lose them.
   if (!tokens.some(({ type }) => type === "directive"))
     yield* parts.cut(tokens.find((token) => token.type === "document")?.value);
   const [document, second] = parts.compose(tokens, length);
@@ -37,7 +37,9 @@ class Parts {
   readonly cutItems = new Map<CST.Token, unknown[]>();
   error: YAMLError | undefined;
 
-  /** Cuts parts out of the token and the blocks in it. Returns the number of items that are left. */
+  /**
+   * Cuts parts out of the token and its nested blocks. Returns the number of items that are left.
+   */
   *cut(token: CST.Token | undefined): Steps<number> {
     if (token?.type === "flow-collection") return token.items.length;
     if (token?.type !== "block-map" && token?.type !== "block-seq") return 0;
@@ -59,8 +61,8 @@ class Parts {
   compose(tokens: readonly CST.Token[], length?: number): readonly (Document.Parsed | undefined)[] {
     const keepSourceTokens = this.cutItems.size > 0;
     const composer = new Composer({ ...KUBERNETES_YAML, uniqueKeys: false, keepSourceTokens });
-    // The library creates an error for each error in the text, of which only one is reported. Their
-    // stack traces would take most of the time.
+    // The library creates an Error object for each mistake in the text, but only one is reported.
+    // Building the stack traces would take most of the time.
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
     try {
@@ -77,7 +79,7 @@ class Parts {
     }
   }
 
-  /** Composes the next items of the block, and moves its start behind them. */
+  /** Composes the block's next items, and moves the block's start past them. */
   #composePart(block: Block, items: Block["items"]): void {
     const value = { ...block, items } as Block; // The items come from this block.
     const [document] = this.compose([{ type: "document", offset: block.offset, start: [], value }]);

@@ -34,7 +34,7 @@ export function negotiate(
   return undefined;
 }
 
-/** Format of a document about the server: JSON, or YAML for people. */
+/** Chooses the format of a document about the server: JSON, or YAML for human readers. */
 export function negotiateDocument(accept: string | undefined): AcceptedForm | undefined {
   return negotiate(accept, ({ media, as }) => {
     if (media === "protobuf") return false;
@@ -50,7 +50,7 @@ export interface Offer {
   readonly hasTable: boolean;
 }
 
-/** Format of a resource's objects, with the same choice as kube-apiserver. */
+/** Chooses the response format for a resource's objects, as kube-apiserver does. */
 export function negotiateObject(
   accept: string | undefined,
   { isWatch, hasProtobuf, hasTable }: Offer,

@@ -51,11 +51,14 @@ export interface DiscoveryDocumentsOptions {
   readonly aggregated?: AggregatedApis | undefined;
   /** Settings for the OpenID documents about the server's own tokens. Undefined: none are served. */
   readonly openId?: Omit<OpenIdOptions, "address"> | undefined;
-  /** `host:port` at which pods and other machines reach the server. /api contains it. */
+  /** `host:port` at which pods and other machines reach the server. Published at /api. */
   readonly address: string;
 }
 
-/** Media type for OpenAPI v2 in protobuf: accepted in requests, and used in responses of kube-openapi. */
+/**
+ * Media type for OpenAPI v2 in protobuf. Requests may ask for it, and kube-openapi responds with
+ * it.
+ */
 const GNOSTIC = /^application\/com\.github\.proto-openapi\.spec\.v2[@.]v1\.0\+protobuf$/;
 const GNOSTIC_ANSWER = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
@@ -110,7 +113,7 @@ export class DiscoveryDocuments {
     return this.#options.catalogue.all;
   }
 
-  /** Kinds with a schema. For the others, OpenAPI would only have a name. */
+  /** Kinds that have a schema. For any other kind, OpenAPI could only show the name. */
   get #typed(): readonly ServedKind[] {
     const { schema } = this.#options;
     return this.#resources.filter((kind) => schema.typeNameOf(kind) !== undefined);

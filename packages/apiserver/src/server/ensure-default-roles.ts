@@ -1,6 +1,6 @@
 /**
- * Stores the default roles and bindings, and adds missing rules to those that an older version
- * created. Runs once per server start, like kube-apiserver's post-start hook rbac/bootstrap-roles.
+ * Stores the default roles and bindings. If an older version created them, adds the missing rules.
+ * Runs once per server start, like kube-apiserver's post-start hook rbac/bootstrap-roles.
  */
 import {
   CLUSTER_ROLE_BINDINGS,
@@ -18,7 +18,7 @@ import type { ObjectClient } from "@sagong/client";
 import { defaultPolicy } from "../authorization/defaults/default-policy.js";
 import { completeBinding, completeRole } from "../authorization/defaults/reconcile-role.js";
 
-/** Rejects if an object cannot be stored. The caller then retries all of them. */
+/** Rejects if an object cannot be stored. The caller then retries all objects. */
 export async function ensureDefaultRoles(client: ObjectClient): Promise<void> {
   const { clusterRoles, clusterRoleBindings, roles, roleBindings } = defaultPolicy();
   await Promise.all([
@@ -30,8 +30,8 @@ export async function ensureDefaultRoles(client: ObjectClient): Promise<void> {
 }
 
 /**
- * Stores each aggregated role after the roles that it aggregates. Otherwise the controller would
- * clear its rules until they exist.
+ * Stores each aggregated role after its source roles. Otherwise the controller would clear the
+ * aggregated role's rules until the source roles exist.
  */
 async function completeClusterRoles(
   client: ObjectClient,
@@ -44,7 +44,7 @@ async function completeClusterRoles(
     await complete(client, CLUSTER_ROLES, { wanted, items }, completeRole);
 }
 
-/** `items` are the stored objects. Default: they are read. */
+/** `items` are the stored objects. By default, this function reads them itself. */
 async function complete<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,

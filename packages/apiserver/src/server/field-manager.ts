@@ -1,4 +1,6 @@
-/** The field manager of a write: the name in the request, or that of the client's program. */
+/**
+ * The field manager of a write: the name given in the request, or else the client's program name.
+ */
 import type { FieldErrors } from "@sagong/api/validation";
 
 const MAX_BYTES = 128;

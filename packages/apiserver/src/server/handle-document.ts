@@ -1,6 +1,6 @@
 /**
- * Handles requests for documents instead of objects: health and version, which need no certificate,
- * and metrics, /statusz, /flagz, debug dumps, discovery and OpenAPI.
+ * Handles requests for documents instead of objects. Health and version need no certificate. The
+ * other documents are metrics, /statusz, /flagz, debug dumps, discovery and OpenAPI.
  */
 import { methodNotAllowed } from "@sagong/api";
 import { encodeUtf8, PROMETHEUS_TEXT } from "@sagong/base";

@@ -1,6 +1,6 @@
 /**
- * Reads past states of objects. The required rights are those for reading the present state, as far
- * back as the namespace exists (registry/visible-versions.ts).
+ * Reads past states of objects. The user needs the same rights as for the present state, and can
+ * read back to the creation of the namespace (registry/visible-versions.ts).
  */
 import {
   ApiError,
@@ -36,7 +36,7 @@ import {
 } from "./resource-request.js";
 import { negotiateForm, sendList, sendObject, sendWriteResult } from "./send-response.js";
 
-/** Default limit of the deleted objects of a resource. */
+/** Default limit on how many deleted objects are listed for a resource. */
 const SHOWN_DELETIONS = 100;
 
 /** Sends the response, or rejects with `ApiError`. */
@@ -100,8 +100,8 @@ function callAt(call: ResourceCall, ms: number): ResourceCall {
 }
 
 /**
- * Resolves a moment to a revision of the store. Clients that read several things from the same
- * moment request this first.
+ * Resolves a moment to a store revision. A client calls this first if it wants to make several
+ * reads at the same moment.
  */
 export async function answerMoment(
   asked: HistoryRequest,
@@ -154,8 +154,8 @@ async function answerChanges(
   since: number,
 ): Promise<void> {
   const { resource: kind, info, request, url } = call;
-  // The response contains whole objects. `status` is the only subresource whose permission covers
-  // them.
+  // The response contains whole objects. Among subresources, only the permission for `status`
+  // allows reading whole objects.
   if (info.subresource !== undefined && info.subresource !== "status") {
     throw noHistoryOf(info.subresource);
   }
@@ -181,7 +181,7 @@ async function answerChanges(
   await sendParts(call.response, { code: 200, parts, request });
 }
 
-/** The objects of a resource that were deleted and do not exist now, latest first. */
+/** Lists a resource's deleted objects that do not exist now, latest first. */
 async function answerDeletions(
   call: ResourceCall,
   past: HistoryReader,
@@ -205,7 +205,7 @@ async function answerDeletions(
   await sendText(call.response, { code: 200, body: JSON.stringify({ deletions }), request });
 }
 
-/** The stored state of that time, converted to the current version of objects. */
+/** The state stored at that time, converted to the current object version. */
 function storedAt(
   { resource, server }: ResourceCall,
   past: HistoryReader,

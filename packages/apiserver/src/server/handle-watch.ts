@@ -13,11 +13,11 @@ import { ResponseWriter, type WatchEventWriter } from "./watch-event-writer.js";
 import { isWebSocketRequest, openSocketWriter } from "./watch-websocket.js";
 
 /**
- * Errors about the requested version that are sent as an event, even if they come first.
+ * Errors about the requested version. They are sent as a watch event, even before any other event.
  * client-go's RetryWatcher ends after such an event, but would repeat a refused request forever.
  */
 const TOLD_AS_EVENTS = ["Expired", "Timeout"] as const;
-/** Clients that read nothing for this time are disconnected, as at the end of the watch. */
+/** A client that reads nothing for this long is disconnected, just as when its watch ends. */
 const MAX_STALL_MS = 60_000;
 
 export async function handleWatch(call: ResourceCall): Promise<void> {

@@ -106,8 +106,8 @@ async function parserOf(
 }
 
 /**
- * Parses the body of a server-side apply. It is YAML by definition, but most clients send the JSON
- * subset, which is parsed faster.
+ * Parses the body of a server-side apply. The body is YAML by definition, but most clients send the
+ * JSON subset, which is faster to parse.
  */
 function* parseConfiguration(text: string): Steps<ObjectSource> {
   try {

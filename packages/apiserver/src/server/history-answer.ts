@@ -1,7 +1,8 @@
 /**
  * Builds the response for `/sagong/history/…/NAME`: as many of an object's latest changes as fit.
- * Clients page with `?before=latest` or `?before=REVISION`. `next` in the response is the `before`
- * value of the next older page. Without `before`, a response that does not fit is refused.
+ * Clients page with `?before=latest` or `?before=REVISION`. To get the next older page, they pass
+ * the response's `next` as `before`. Without `before`, the request is refused if the response does
+ * not fit.
  */
 import type { KubeObject, Pause } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
@@ -16,7 +17,7 @@ import { jsonListParts } from "./http-exchange.js";
 import type { RequestUrl } from "./request-info.js";
 import { parseIntegerParameter } from "./resource-request.js";
 
-/** Default limit of changes in the history of an object, latest first. */
+/** Default limit on how many changes an object's history shows, latest first. */
 const SHOWN_CHANGES = 500;
 
 export interface HistoryQuery extends PageQuery {
@@ -36,7 +37,7 @@ export function historyQuery(url: RequestUrl): HistoryQuery {
 }
 
 interface AnswerDependencies {
-  /** Converts a version of the history to the form that clients see. */
+  /** Converts a version from the history to the form that clients see. */
   readonly objectOf: (stored: StorageEntry | undefined) => KubeObject | undefined;
   readonly pause: Pause;
 }

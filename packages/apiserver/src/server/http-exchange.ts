@@ -1,4 +1,4 @@
-/** Sends a response in parts, compressed if it is large, together with its warnings. */
+/** Sends a response and its warnings. The body is sent in parts, and compressed if it is large. */
 import { pipeline, Readable } from "node:stream";
 import { createGzip } from "node:zlib";
 import { runInTurns, type Steps } from "@sagong/api";
@@ -67,7 +67,7 @@ export async function sendText(
   await sendParts(response, { ...rest, parts: [bytes] });
 }
 
-/** The parts of a JSON object that has the fields of `head`, and then a list of encoded items. */
+/** Yields the parts of a JSON object: first the fields of `head`, then a list of encoded items. */
 export function* jsonListParts(
   head: object,
   name: string,
@@ -95,7 +95,7 @@ async function stream(response: HttpResponse, chunks: AsyncIterable<Uint8Array>)
 /** Compresses the chunks. zlib runs in its own threads, and new chunks are only created when it can accept them. */
 async function* gzipChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const zip = createGzip({ level: 1, chunkSize: CHUNK_BYTES });
-  // `pipeline` forwards errors between the two streams. The reader gets them.
+  // `pipeline` forwards errors between the two streams, so the reader gets every error.
   const source = Readable.from(chunks, { objectMode: true, highWaterMark: 1 });
   pipeline(source, zip, () => {});
   for await (const part of zip) yield part as Buffer; // A stream without an encoding returns Buffers.
@@ -113,7 +113,7 @@ async function* chunksOf(
   }
 }
 
-/** The next parts, until they exceed `bytes` or there are no more. Each `TURN` ends a step. */
+/** Takes parts until their size exceeds `bytes` or the source ends. Each `TURN` ends a step. */
 function* takeParts(source: Iterator<Uint8Array>, bytes: number): Steps<Uint8Array> {
   const parts: Uint8Array[] = [];
   let length = 0;

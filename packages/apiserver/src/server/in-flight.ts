@@ -13,7 +13,10 @@ export interface InFlightLimits {
 /** Defaults of kube-apiserver's --max-requests-inflight and --max-mutating-requests-inflight. */
 export const DEFAULT_LIMITS: InFlightLimits = { maxReads: 400, maxWrites: 200 };
 
-/** Limits with priority and fairness. They include requests that wait for a seat or need none. */
+/**
+ * Limits when priority and fairness is enabled. They also count requests that wait for a seat or
+ * need no seat.
+ */
 export const FAIR_LIMITS: InFlightLimits = { maxReads: 10_000, maxWrites: 10_000 };
 
 /** "long": watches and logs, which are counted but not limited. */
@@ -42,8 +45,8 @@ export class InFlight {
   }
 
   /**
-   * Counts a request, and returns the function that ends it, which must be called once. Throws
-   * `ApiError` TooManyRequests.
+   * Counts a request. The caller must call the returned function once, when the request ends.
+   * Throws `ApiError` TooManyRequests.
    */
   enter(kind: RequestKind): () => void {
     const { maxReads, maxWrites } = this.#limits;

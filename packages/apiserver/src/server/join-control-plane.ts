@@ -25,7 +25,7 @@ export interface KeySharing {
   readonly secrets: () => Promise<ControlPlaneSecrets>;
 }
 
-/** Rejects with `ApiError` if the user has no such token. */
+/** Rejects with `ApiError` if the user has no control-plane bootstrap token. */
 export async function joinControlPlane(
   sharing: KeySharing | undefined,
   {

@@ -14,8 +14,8 @@ const PROTOCOLS: readonly string[] = [BINARY, BASE64];
 const MAX_MESSAGE_BYTES = 1_024;
 
 /**
- * The client's protocol. Undefined, which means binary, if it names none. Throws `ApiError` if no
- * requested protocol is supported.
+ * The protocol that the client requests. Undefined if the client names none, which means binary.
+ * Throws `ApiError` if no requested protocol is supported.
  */
 export function protocolOfStream({ headers }: HttpRequest): string | undefined {
   const wanted = headerValues(protocolsWithoutToken(headers["sec-websocket-protocol"] ?? ""));

@@ -26,13 +26,13 @@ interface ResponseObject {
   /** The object with kind and apiVersion. */
   readonly object: KubeObject;
   /**
-   * Returns the encoded object. The bytes are cached under `name` if other clients may request
-   * them.
+   * Returns the encoded object. The bytes are cached under `name` if other clients may request the
+   * same encoding.
    */
   bytes(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array;
 }
 
-/** The kind of a response: that of a resource, a subresource or a review. */
+/** The kind of the object in a response. It comes from a resource, a subresource or a review. */
 export interface ResponseKind extends ServedForm, Pick<KindDefinition, "custom"> {
   /** Undefined if the kind has no Table. */
   readonly columns?: KindDefinition["columns"];
@@ -49,8 +49,8 @@ export interface ObjectEncoderOptions {
 }
 
 /**
- * Maximum size of events that are encoded together. Larger amounts are sent one event at a time, as
- * fast as the client reads.
+ * Maximum total size of events that are encoded together. Above this size, events are sent one at a
+ * time, as fast as the client reads.
  */
 const MAX_TOGETHER_BYTES = 256 * 1024;
 const TOO_LARGE = "too large";
@@ -63,7 +63,10 @@ export class ObjectEncoder {
   readonly #shownType: ObjectType;
   readonly #isPartial: boolean;
   readonly #isTable: boolean;
-  /** Cache name of encoded objects, for clients that request the same representation. */
+  /**
+   * Name under which encoded objects are cached. Clients that request the same representation share
+   * it.
+   */
   readonly #bodyName: string;
   #hasHeaders = false;
 

@@ -7,8 +7,8 @@ export const OWN_PATHS = {
 } as const;
 
 /**
- * Whether the path has one of Sagong's own prefixes but is not in `OWN_PATHS`. Such requests reach
- * no handler.
+ * Whether the path has one of Sagong's own prefixes but is not in `OWN_PATHS`. A request for such a
+ * path reaches no handler.
  */
 export function isUnlistedOwnPath(path: string): boolean {
   if (!path.startsWith("/sagong/") && !path.startsWith("/join/")) return false;

@@ -18,7 +18,7 @@ export interface ParsedYaml {
 
 const TOKENS_PER_STEP = 1_000;
 
-/** Throws `YamlSyntaxError`, or `ApiError` past a limit of the size. */
+/** Throws `YamlSyntaxError`, or `ApiError` if the text exceeds a size limit. */
 export function parseYaml(text: string): ParsedYaml {
   return runAtOnce(parseYamlInSteps(text));
 }

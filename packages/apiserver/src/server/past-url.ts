@@ -15,7 +15,7 @@ export type HistoryRequest =
   | { readonly kind: "changes" };
 
 export interface PastUrl {
-  /** The requested moment in the past, or undefined for the present. */
+  /** The requested moment in the past. Undefined if the request is for the present. */
   readonly past: HistoryRequest | undefined;
   /** The URL without the prefix for the past. */
   readonly url: RequestUrl;

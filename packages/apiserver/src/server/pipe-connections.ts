@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Clock } from "@sagong/base";
 
-/** After one side has closed, the time for the other side to read the remaining data. */
+/** Time that one side has to read the remaining data after the other side has closed. */
 const LEAVE_LIMIT_MS = 10_000;
 
 export interface PipedConnections {

@@ -5,7 +5,10 @@ import { NODE } from "@sagong/api/kinds";
 import { type AgentAddress, agentAddress } from "@sagong/client/agent";
 import type { Registry } from "../registry/registry.js";
 
-/** The requested container, or the only main one. Throws `ApiError` BadRequest. */
+/**
+ * Returns the requested container, or else the pod's only main container. Throws `ApiError`
+ * BadRequest.
+ */
 export function containerOf(pod: Pod, key: ObjectKey, name: string | undefined): string {
   const names = allContainers(pod).map(({ name }) => name);
   const [main, ...others] = pod.spec?.containers ?? [];

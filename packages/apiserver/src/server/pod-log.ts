@@ -30,7 +30,8 @@ export async function sendPodLog(
   const pod = await registry.get(POD, key);
   const container = containerOf(pod, key, url.searchParams.get("container") ?? undefined);
   if (!pod.spec?.nodeName) {
-    // The pod has no node yet. An empty log instead of an error lets `kubectl logs` of a deployment succeed.
+    // The pod has no node yet. Return an empty log instead of an error, so that `kubectl logs`
+    // succeeds for a deployment.
     response.statusCode = 204;
     response.end();
     return;

@@ -1,7 +1,7 @@
 /**
- * pods/exec, attach and portforward: joins the client's connection with one to the pod's node
- * agent, and forwards the bytes unchanged. Thus clients can use every protocol that the agent
- * supports. Only for older kubelets, some protocols are translated (spdy-translation.ts).
+ * pods/exec, attach and portforward: joins the client's connection with a connection to the pod's
+ * node agent, and forwards the bytes unchanged. Thus clients can use every protocol that the agent
+ * supports. Protocols are translated only for older kubelets (spdy-translation.ts).
  */
 import { ApiError, badRequest, isTrue, type ObjectKey, type ServedDefinition } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -53,7 +53,10 @@ export async function connectPod(call: ResourceCall<ServedDefinition>): Promise<
   await pipeConnections({ client: request.takeConnection(), server: agent, answer }, server.clock);
 }
 
-/** The path and parameter names of the kubelet, which partly differ from the API's. Throws `ApiError`. */
+/**
+ * Builds the kubelet's path and parameters. Some of their names differ from the API's names. Throws
+ * `ApiError`.
+ */
 function agentPath(
   pod: Pod,
   key: ObjectKey,

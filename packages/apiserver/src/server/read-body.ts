@@ -15,7 +15,7 @@ import { YamlSyntaxError } from "./yaml-value.js";
 
 /**
  * Reads the body of a client's request. Every route gets its body here, so that the limits apply to
- * all of them. Throws `ApiError` if the body exceeds one.
+ * all routes. Throws `ApiError` if the body exceeds a limit.
  */
 export async function readRequestBody({ body, headers }: HttpRequest): Promise<Buffer> {
   const bytes = await readBody(body, headers["content-length"]);

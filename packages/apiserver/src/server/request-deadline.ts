@@ -1,4 +1,4 @@
-/** The timeout of a request: the client's, but at most the server's. */
+/** The timeout of a request. The client chooses it, up to the server's maximum. */
 import { ApiError, badRequest } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import type { RequestUrl } from "./request-info.js";
@@ -41,8 +41,8 @@ export interface Deadline {
 }
 
 /**
- * Settles like `work`, or rejects with `ApiError` Timeout when it takes too long. As with every
- * timeout, a write may then still take effect.
+ * Settles like `work`, or rejects with `ApiError` Timeout if `work` takes too long. A write may
+ * still take effect after the timeout.
  */
 export function withDeadline(
   work: Promise<void>,

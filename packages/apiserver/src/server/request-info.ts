@@ -16,10 +16,13 @@ export interface RequestInfo {
   readonly isWatch?: boolean;
 }
 
-/** A URL exactly as it was sent. It is not normalized, so that `..` is an (invalid) name and not the parent. */
+/**
+ * A URL exactly as it was sent, without normalization. Thus `..` is an invalid name, and does not
+ * mean the parent.
+ */
 export interface RequestUrl {
   readonly path: string;
-  /** With its question mark; empty if there is no query. */
+  /** The query, including its question mark. Empty if there is no query. */
   readonly search: string;
   readonly searchParams: URLSearchParams;
 }
@@ -112,7 +115,7 @@ function decodeSegment(segment: string): string {
 }
 
 /**
- * Validates a name. A slash in it would lead to another key of the store (apimachinery:
+ * Validates a name. A name with a slash would address another key in the store (apimachinery:
  * IsValidPathSegmentName).
  */
 function segmentName(what: "namespace" | "resource", name: string): string {

@@ -44,8 +44,8 @@ export function requestRoute(request: HttpRequest, registry: Registry): RequestR
 }
 
 /**
- * The served resource. Cluster-scoped resources are not served below a namespace: otherwise the
- * admin of a namespace could access them there.
+ * Finds the served resource. Cluster-scoped resources are not served below a namespace, because the
+ * namespace's admin could then access them.
  */
 function findResource(info: RequestInfo, registry: Registry): ServedDefinition | undefined {
   const served = registry.find(info.group, info.version, info.resource);
@@ -80,8 +80,8 @@ const METRIC_VERBS: Readonly<Record<Verb, string>> = {
 const METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"]);
 
 /**
- * Metric labels of a request. They contain only known words, so that clients cannot create any
- * number of time series.
+ * Metric labels of a request. They contain only known words, so that clients cannot create
+ * unlimited time series.
  */
 export function metricsOf({ method }: HttpRequest, route: RequestRoute | undefined): RequestLabels {
   const { resource, info, verb, url } = route ?? {};

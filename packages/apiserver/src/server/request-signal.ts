@@ -1,11 +1,13 @@
 /**
  * Signals that a request timed out, its client disconnected, or the server is shutting down. The
- * AbortSignal is only created on demand. Most requests finish before any code would use it, and it
- * costs a tenth of a read.
+ * AbortSignal is only created on demand: most requests never use it, and creating it costs a tenth
+ * as much as a read.
  */
 import type { HttpRequest } from "@sagong/rpc";
 
-/** One shared error, because creating a stack per request would cost more than its routing. */
+/**
+ * All requests share one error, because creating a stack trace costs more than routing a request.
+ */
 const OVER = new Error("the request is over");
 
 export class RequestSignal {

@@ -1,6 +1,6 @@
 /**
- * Resource usage of nodes and pods, from the /stats/summary of the node agents. A node that does
- * not answer has no metrics, and neither have its pods. Thus autoscalers know that the data is
+ * Resource usage of nodes and pods, from the node agents' /stats/summary. If a node does not
+ * answer, neither the node nor its pods have metrics. Thus autoscalers know that the data is
  * missing.
  */
 import type { Stored } from "@sagong/api";
@@ -36,7 +36,7 @@ export interface ResourceMetricsDependencies {
 /** Timeout per node. Slower nodes are omitted. */
 const ANSWER_LIMIT_MS = 5_000;
 const PATH = "/stats/summary?only_cpu_and_memory=true";
-/** Time over which an agent measures, equal to the resolution of metrics-server. */
+/** Length of an agent's measurement window. It equals metrics-server's resolution. */
 const WINDOW = "15s";
 
 /** Registers both metrics resources. */

@@ -24,7 +24,7 @@ export interface Call {
   readonly url: RequestUrl;
   readonly info: RequestInfo;
   readonly user: User;
-  /** Warnings and other notes of its writes. */
+  /** Warnings and other notes from the request's writes. */
   readonly notes: WriteNotes;
   /** Called when the response has begun but the request continues. */
   onResponseStart?(code: number): void;
@@ -81,7 +81,10 @@ export function parseIntegerParameter(url: RequestUrl, name: string): number | u
   throw badRequest(`${name}: Invalid value: "${text}": expected a whole number`);
 }
 
-/** Options of a write. Throws `ApiError` Invalid, with the same errors as for the verb's options object. */
+/**
+ * Parses the options of a write. Throws `ApiError` Invalid with the errors that validating the
+ * verb's options object would give.
+ */
 export function parseWriteOptions(
   { url, user, info, request, notes }: Call,
   kind: "CreateOptions" | "PatchOptions" | "UpdateOptions",

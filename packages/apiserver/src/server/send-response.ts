@@ -36,7 +36,7 @@ export function negotiateForm(call: ResourceCall<ServedDefinition>, isWatch = fa
   throw new ApiError("NotAcceptable", `only the following media types are accepted: ${types}`);
 }
 
-/** The kind of the response: that of the resource or of the requested subresource. */
+/** The kind in the response: the resource's kind, or the requested subresource's kind. */
 function responseKind({
   resource,
   info: { subresource },
@@ -46,7 +46,7 @@ function responseKind({
   return part === undefined || part.kind === resource.kind ? resource : part;
 }
 
-/** Sends the result of a write or of reading a subresource. Some of them return a Status. */
+/** Sends the result of a write or of a subresource read. The result may be a Status. */
 export function sendWriteResult(
   call: ResourceCall<ServedDefinition>,
   part: KubeObject,

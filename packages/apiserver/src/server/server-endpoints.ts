@@ -1,7 +1,7 @@
 /**
  * Endpoints of the service `kubernetes`: all running API servers. Each server keeps a key in the
- * store that expires when it crashes, and writes the endpoints from all these keys
- * (k8s.io/kubernetes pkg/controlplane/reconcilers, the lease reconciler).
+ * store, and the key expires if the server crashes. Each server builds the endpoints from all these
+ * keys (k8s.io/kubernetes pkg/controlplane/reconcilers, the lease reconciler).
  */
 import {
   ENDPOINT_SLICES,

@@ -20,7 +20,7 @@ export interface ApiServerDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Order of requests under load. Undefined: all requests are accepted up to `limits`. */
+  /** Orders requests under load. If undefined, all requests are accepted up to `limits`. */
   readonly fairness?: PriorityAndFairness | undefined;
   /** Undefined: there is no audit log. */
   readonly audit?: AuditTrail | undefined;
@@ -30,9 +30,12 @@ export interface ApiServerDependencies {
   readonly isStoreReady: () => Promise<boolean>;
   /** Whether the first namespaces exist. Undefined: readiness does not depend on them. */
   readonly hasNamespaces?: (() => boolean) | undefined;
-  /** Authenticates requests. Default: by certificates and `tokens`. */
+  /** Authenticates requests. By default, client certificates and `tokens` are used. */
   readonly authenticator?: AuthenticatorChain | undefined;
-  /** Whether the client certificate with this serial number is revoked. Default: none is. */
+  /**
+   * Whether the client certificate with this serial number is revoked. By default, no certificate
+   * is revoked.
+   */
   readonly isRevoked?: ((serialNumber: string) => boolean) | undefined;
   /** APIs that other servers provide. Undefined: none. */
   readonly aggregation?: Aggregation | undefined;

@@ -1,7 +1,7 @@
 /**
  * The ServiceCIDR object `kubernetes`, which publishes the server's range of service IPs. An
- * existing object with another range is kept, but a missing range of the second IP family is added
- * (pkg/controlplane/controller/defaultservicecidr).
+ * existing object is kept even if it has another range. If it lacks the range for the second IP
+ * family, that range is added (pkg/controlplane/controller/defaultservicecidr).
  */
 import { isApiError, type ServiceRanges, serviceRangeTexts } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";

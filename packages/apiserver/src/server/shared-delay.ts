@@ -1,7 +1,7 @@
 /**
- * A short pause that many callers share. A caller that arrives during a pause waits for its end.
- * Watches pause after each write, so many changes need only one write per watch. Many watches on
- * one connection need only one system call.
+ * A short pause that many callers share. A caller that arrives during a pause waits until the pause
+ * ends. Watches pause after each write, so many changes need only one write per watch. Many watches
+ * on one connection need only one system call.
  */
 import type { Clock } from "@sagong/base";
 

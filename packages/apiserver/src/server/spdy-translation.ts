@@ -1,7 +1,7 @@
 /**
- * Streams of WebSocket clients to kubelets that know them only over SPDY. The API server translates
- * them, as kube-apiserver does (apiserver, pkg/util/proxy). Older WebSocket protocols are not
- * translated, because all kubelets know them.
+ * Translates WebSocket streams to SPDY for kubelets that support these streams only over SPDY.
+ * kube-apiserver does the same (apiserver, pkg/util/proxy). Older WebSocket protocols are not
+ * translated, because all kubelets support them.
  *
  *   port-forward   the client's messages contain a SPDY connection, which is taken out
  *   exec, attach   each channel of the WebSocket becomes a SPDY stream

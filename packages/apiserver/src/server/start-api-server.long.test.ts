@@ -32,7 +32,7 @@ it("a failed start leaves no connection open, even if the store does not respond
       },
       { clock: realClock(), random: seededRandom(1), logger: silentLogger },
     );
-  // At the same time, because each start waits 10 s for the store.
+  // Run the starts concurrently, because each one waits 10 s for the store.
   await Promise.all([
     expect(start("a", { tokenFile: join(dir, "missing") })).rejects.toThrow("ENOENT"),
     expect(start("b", {})).rejects.toThrow("EADDRINUSE"),

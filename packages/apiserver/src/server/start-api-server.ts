@@ -36,9 +36,9 @@ export interface RunningApiServer {
   /** Resolves when the namespaces and the service `kubernetes` exist. */
   readonly bootstrapped: Promise<void>;
   /**
-   * A client in this process that acts for `user`, whose name is also the field manager of its
-   * writes. Default: the server itself. `sender` is the component that sends the requests, if it
-   * may act for other users.
+   * Returns an in-process client that acts for `user`, by default for the server itself. The user's
+   * name is also the field manager of the client's writes. If a component may act for other users
+   * and sends the requests, `sender` is that component.
    */
   inProcessClient(user?: User, sender?: User): ObjectClient;
   close(): Promise<void>;
@@ -149,9 +149,8 @@ async function writeKubeconfig(
 }
 
 /**
- * Shows metrics from a file with those of the server, like the textfile collector of node_exporter.
- *
- * The file is read for each request. Nothing is shown while it does not exist.
+ * Adds the metrics in a file to the server's metrics, like node_exporter's textfile collector. The
+ * file is read for each request. Nothing is added while the file does not exist.
  */
 function showFileMetrics(
   path: string,

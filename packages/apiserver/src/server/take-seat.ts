@@ -21,8 +21,8 @@ const MAX_SEATS = 10;
 const REPEATED = { isRepeated: true } as const;
 
 /**
- * Returns the function that frees the seats, or a promise for it if the request has to wait. Throws
- * or rejects with `ApiError` TooManyRequests.
+ * Returns a function that frees the seats. If the request has to wait, returns a promise of that
+ * function. Throws or rejects with `ApiError` TooManyRequests.
  */
 export function takeSeat(
   fairness: PriorityAndFairness,

@@ -8,7 +8,7 @@ const MAX_WRITE_BYTES = 64 * 1024;
 
 export interface WatchEventWriter {
   readonly hasBegun: boolean;
-  /** Whether each event must be written separately, because it becomes a message. */
+  /** Whether each event must be written separately, because each write becomes one message. */
   readonly sendsMessages: boolean;
   /** Tells the client that its watch has begun. */
   begin(): void;

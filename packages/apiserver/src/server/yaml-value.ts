@@ -29,12 +29,15 @@ export interface DuplicateKey {
   readonly offset: number;
 }
 
-/** The first items of long collections, which were composed separately, by the collection's token. */
+/**
+ * The first items of long collections, keyed by the collection's token. These items were composed
+ * separately.
+ */
 export type CutItems = ReadonlyMap<CST.Token, readonly unknown[]>;
 
 export class YamlValues {
   readonly duplicates: DuplicateKey[] = [];
-  /** The value of each anchor, and its number of values after the expansion of aliases. */
+  /** For each anchor: its value, and how many values it contains once aliases are expanded. */
   readonly #anchors = new Map<string, { readonly value: unknown; readonly count: number }>();
   readonly #cutItems: CutItems;
   #count = 0;
@@ -43,7 +46,10 @@ export class YamlValues {
     this.#cutItems = cutItems;
   }
 
-  /** Keys are sorted, like in Kubernetes. Throws `YamlSyntaxError`, or `ApiError` past the limit. */
+  /**
+   * Keys are sorted, as in Kubernetes. Throws `YamlSyntaxError`, or `ApiError` if the size limit is
+   * exceeded.
+   */
   of(node: unknown): unknown {
     if (isAlias(node)) {
       const anchor = this.#anchors.get(node.source);
@@ -96,7 +102,10 @@ export class YamlValues {
   }
 }
 
-/** Merged fields replace earlier ones, as in go-yaml 2. Of several maps, the first wins. */
+/**
+ * Merged fields replace earlier fields, as in go-yaml 2. If several maps are merged, the first map
+ * wins.
+ */
 function merge(fields: Map<string, unknown>, source: unknown): void {
   for (const map of Array.isArray(source) ? source.toReversed() : [source]) {
     if (!isRecord(map))

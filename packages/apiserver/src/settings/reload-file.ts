@@ -13,7 +13,7 @@ export interface FollowedFile {
   readonly what: string;
 }
 
-/** Interval of checks. The files are small; kube-apiserver checks once per minute. */
+/** The interval between file checks. The files are small. kube-apiserver checks once per minute. */
 const LOOK_EVERY_MS = 5_000;
 
 /** `apply` rejects if the text is invalid. Returns the function that stops watching. */
@@ -27,7 +27,7 @@ export function reloadFile(
   }: {
     readonly clock: Clock;
     readonly logger: Logger;
-    /** Called after each change, with whether it was applied. */
+    /** Called after each change. `status` says whether the change was applied. */
     readonly onRead?: (status: "failure" | "success") => void;
   },
 ): () => void {

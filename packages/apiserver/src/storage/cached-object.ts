@@ -3,8 +3,8 @@ import type { EncodedForm, EncodingCache } from "./encoding-cache.js";
 import type { StorageEntry } from "./storage.js";
 
 /**
- * One version of an object in its stored form, with its version in the metadata, where clients
- * expect it. Also caches the object's encodings for clients.
+ * One version of an object in its stored form. The version is in the metadata, where clients expect
+ * it. Also caches the object's encodings for clients.
  */
 export class CachedObject implements StorageEntry {
   readonly object: KubeObject;
@@ -15,7 +15,7 @@ export class CachedObject implements StorageEntry {
   #encodings: Map<string, EncodedForm> | undefined;
   #wasRequested = false;
 
-  /** Without `forms` no encodings are cached, for an object that is sent only once. */
+  /** Without `forms`, no encodings are cached. Omit it for an object that is sent only once. */
   constructor({ object, version, bytes = 0 }: StorageEntry, forms?: EncodingCache) {
     this.object = withResourceVersion({ object, version }).object;
     this.version = version;
@@ -24,9 +24,9 @@ export class CachedObject implements StorageEntry {
   }
 
   /**
-   * Returns the encoding with this name; `make` must always produce the same bytes. Encodings are
-   * cached from the second request on. Most objects are requested only once, and caching all of
-   * them would triple the time of V8's collections of young objects, which stop all other work.
+   * Returns the encoding with this name. `make` must always produce the same bytes. An encoding is
+   * cached from its second request on, because most objects are requested only once. Caching all of
+   * them would triple the time of V8's young-generation collections, which stop all other work.
    */
   encodeCached(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array {
     const known = this.#encodings?.get(name)?.bytes;
@@ -41,7 +41,7 @@ export class CachedObject implements StorageEntry {
     return bytes;
   }
 
-  /** Drops the encodings of an outdated version. From now on, none are cached for it. */
+  /** Drops the encodings of an outdated version, and stops caching new ones for this version. */
   release(): void {
     for (const form of this.#encodings?.values() ?? []) this.#encodingCache?.drop(form);
     this.#encodings = undefined;

@@ -55,7 +55,7 @@ function fakeStore(): FakeStore {
 }
 
 describe("Compactor", () => {
-  it("keeps what was current one interval ago", async () => {
+  it("keeps the state from one interval ago", async () => {
     const clock = new VirtualClock();
     const fake = fakeStore();
     const compactor = new Compactor(INTERVAL_MS, {
@@ -91,7 +91,7 @@ describe("Compactor", () => {
     await compactor.close();
   });
 
-  it("compacts no unrecorded history unless the store is full", async () => {
+  it("keeps history that is not recorded yet, unless the store is full", async () => {
     const clock = new VirtualClock();
     const fake = fakeStore();
     let fails = false;
@@ -170,7 +170,7 @@ describe("Compactor with a full store", () => {
   });
 });
 
-/** Advances, by one interval unless told otherwise, and lets the resulting work finish. */
+/** Advances the clock, by one interval by default, and lets the resulting work finish. */
 async function advanceTime(clock: VirtualClock, ms = INTERVAL_MS): Promise<void> {
   clock.advance(ms);
   for (let i = 0; i < 20; i++) await Promise.resolve();

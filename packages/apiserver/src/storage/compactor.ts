@@ -17,8 +17,8 @@ export interface CompactorDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /**
-   * Archives the history before it is compacted. Does nothing if another server did so within the
-   * last `restMs`.
+   * Archives the history before it is compacted. Does nothing if another server has archived it
+   * within the last `restMs`.
    */
   readonly record?: ((restMs: number) => Promise<void>) | undefined;
 }
@@ -44,7 +44,10 @@ export class Compactor {
   #spaceTimer: Timer | undefined;
   #wasFull = false;
 
-  /** 0 disables compaction. Then another program must do it, or the store grows without limit. */
+  /**
+   * An interval of 0 disables compaction. Another program must then compact, or the store grows
+   * without limit.
+   */
   constructor(intervalMs: number, dependencies: CompactorDependencies) {
     this.#intervalMs = intervalMs;
     this.#dependencies = dependencies;
@@ -78,7 +81,10 @@ export class Compactor {
     });
   }
 
-  /** Compacts only if two checks in a row find the store full, because this discards the history. */
+  /**
+   * Compacts only if two checks in a row find the store full, because compacting discards the
+   * history.
+   */
   async #compactIfFull(): Promise<void> {
     const { store, logger } = this.#dependencies;
     let isFull = false;

@@ -113,7 +113,8 @@ describe("objects that kube-apiserver stored in another version", () => {
   it("converts an endpoint slice that has zones as topology labels", () => {
     const type = { apiVersion: "discovery.k8s.io/v1beta1", kind: "EndpointSlice" };
     const labels = { "topology.kubernetes.io/zone": "north", "kubernetes.io/hostname": "n1" };
-    // The field number of v1beta1's hints has another meaning in v1, and must not be read as a zone.
+    // The field number that v1beta1 uses for hints has another meaning in v1. The hints must not be
+    // read as a zone.
     const endpoint = { addresses: ["10.1.2.3"], zone: "\n\u0005north", deprecatedTopology: labels };
     const slice = { metadata, addressType: "IPv4", endpoints: [endpoint] };
     const { endpoints } = readMessage(type, "io.k8s.api.discovery.v1.EndpointSlice", slice);

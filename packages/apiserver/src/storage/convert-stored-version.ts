@@ -1,7 +1,7 @@
 /**
- * Converts objects that kube-apiserver has stored in other versions than Sagong. It still stores
- * custom resource definitions in v1beta1, and objects that were not written since an upgrade keep
- * their old version.
+ * Converts objects that kube-apiserver has stored in a different version than Sagong uses.
+ * kube-apiserver still stores custom resource definitions in v1beta1. Also, an object keeps its old
+ * version if it has not been written since an upgrade.
  */
 import { apiVersionOf, type KubeObject } from "@sagong/api";
 import { BUILT_IN_KINDS, isReview } from "@sagong/api/kinds";
@@ -55,7 +55,7 @@ function conversionsOfKinds(): ReadonlyMap<string, Convert> {
   return found;
 }
 
-/** v1beta1 has common fields next to the versions, v1 repeats them within each version. */
+/** v1beta1 has common fields next to the versions. v1 repeats these fields within each version. */
 function definitionOf(object: KubeObject): KubeObject {
   const { spec, ...rest } = object as KubeObject & { readonly spec: Tree }; // `spec` is required.
   const { version, versions, validation, subresources, ...others } = spec;

@@ -27,7 +27,7 @@ describe("EncodingCache", () => {
     expect(made.at(-1)).toBe("o1");
   });
 
-  it("release() frees the encodings of one object, and caches no new ones for it", () => {
+  it("release() frees an object's encodings, and stops caching that object", () => {
     const forms = new EncodingCache(10_000);
     const objects = Array.from(
       { length: 5 },

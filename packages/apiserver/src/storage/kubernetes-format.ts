@@ -1,6 +1,7 @@
 /**
- * Objects in the storage format of kube-apiserver, so that it can continue with the data: protobuf
- * if the kind supports it and the setting requests it, else JSON. Both contain the object's type.
+ * Encodes objects in kube-apiserver's storage format, so that kube-apiserver can take over the
+ * data. The format is protobuf if the kind supports it and the setting requests it, and JSON
+ * otherwise. Both formats contain the object's type.
  */
 import type { KubeObject } from "@sagong/api";
 import {
@@ -40,7 +41,7 @@ export function kubernetesBytes(
   return Buffer.concat([envelopeHead(type, message.length), message]);
 }
 
-/** Decodes the bytes; undefined if they have neither format. */
+/** Decodes the bytes. Returns undefined if they are neither JSON nor protobuf. */
 export function fromKubernetesBytes(
   bytes: Buffer,
   schema: Schema | undefined,
@@ -50,7 +51,9 @@ export function fromKubernetesBytes(
   return isProtobuf ? inOurVersion(fromProtobuf(schema, bytes)) : undefined;
 }
 
-/** Decodes protobuf. It contains zero values explicitly, which are removed, like in kube-apiserver's responses. */
+/**
+ * Decodes protobuf, and removes its explicit zero values. kube-apiserver's responses omit them too.
+ */
 function fromProtobuf(served: Schema, bytes: Uint8Array): KubeObject {
   const schema = withFormerTypes(served);
   const { typeName, value } = decodeProtobuf(schema, bytes, readAs);

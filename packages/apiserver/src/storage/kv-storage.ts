@@ -1,4 +1,7 @@
-/** Storage in an etcd v3 store, Sagong's or the original. Only this file uses the store's client. */
+/**
+ * Storage in an etcd v3 store, either Sagong's or the original etcd. Only this file uses the
+ * store's client.
+ */
 import { ApiError, expired, type KubeObject } from "@sagong/api";
 import { decodeUtf8, errorText, prefixEnd } from "@sagong/base";
 import {
@@ -255,8 +258,8 @@ export class KvStorage implements Storage {
 }
 
 /**
- * Whether progress notifications are correct: since etcd 3.4.31, 3.5.13 and 3.6.0, the versions
- * that kube-apiserver also uses.
+ * Whether progress notifications are correct in this etcd version. They are since 3.4.31, 3.5.13
+ * and 3.6.0. kube-apiserver checks for the same versions.
  */
 function versionSupportsProgressRequests(etcdVersion: string): boolean {
   const [major = 0, minor = 0, patch = 0] = etcdVersion.split(/[.+-]/).map(Number);

@@ -14,7 +14,9 @@ interface Lease {
 /** Maximum additional lifetime of an object. */
 const MAX_MORE_SECONDS = 60;
 const MAX_MORE_SHARE = 0.05;
-/** Maximum number of objects per lease, because all of them are deleted in one write when it ends. */
+/**
+ * Maximum number of objects per lease. When a lease ends, all its objects are deleted in one write.
+ */
 const MAX_OBJECTS = 1_000;
 
 export class LeaseManager {

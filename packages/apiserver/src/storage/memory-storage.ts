@@ -14,7 +14,10 @@ import type {
   StoredList,
 } from "./storage.js";
 
-/** A watcher of a prefix. It is also notified of other changes if it has requested progress. */
+/**
+ * A watcher of a prefix. If it has requested progress, it is also notified of changes outside the
+ * prefix.
+ */
 interface Watcher {
   readonly prefix: string;
   isDue: boolean;
@@ -132,8 +135,8 @@ export class MemoryStorage implements Storage {
   }
 
   /**
-   * The state at `version`, replayed from all events. They are all kept, because this storage only
-   * lives as long as a simulation or a test.
+   * The state at `version`, replayed from the events. All events are kept, because this storage
+   * only lives as long as a simulation or a test.
    */
   #objectsAt(version: number): Map<string, StorageEntry> {
     if (version < this.#compacted) throw tooOld();

@@ -1,7 +1,7 @@
 /**
- * Encodes objects for the store: msgpack after a mark by default, optionally encrypted. Kubernetes'
- * own formats, JSON and protobuf, are recognized when reading, so that existing stores can be
- * opened.
+ * Encodes objects for the store. The default format is a marker followed by msgpack, optionally
+ * encrypted. Reads also recognize Kubernetes' JSON and protobuf formats, so that existing stores
+ * can be opened.
  */
 import { ApiError, type KubeObject } from "@sagong/api";
 import type { Schema } from "@sagong/api/schema";
@@ -30,7 +30,10 @@ export interface ObjectCodecOptions {
   readonly encryption?: Encryption | undefined;
   /** Schema of Kubernetes' messages. Undefined: protobuf cannot be read. */
   readonly schema?: Schema | undefined;
-  /** Format that kube-apiserver can read; requires the schema. Undefined: Sagong's own, faster format. */
+  /**
+   * A format that kube-apiserver can read. Requires `schema`. If undefined, Sagong's own, faster
+   * format is used.
+   */
   readonly form?: KubernetesFormat | undefined;
 }
 
@@ -69,8 +72,8 @@ export class ObjectCodec {
   }
 
   /**
-   * Whether `encode()` would use another format or encryption key. Then the object is written
-   * again, even without a change.
+   * Whether `encode()` would use another format or encryption key. A stale object is written again
+   * even if it is unchanged.
    */
   isStale(key: string, bytes: Uint8Array): boolean {
     const isOurs = bytes[0] === MARK[0] && MARK.equals(bytes.subarray(0, MARK.length));

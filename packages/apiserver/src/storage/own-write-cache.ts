@@ -1,6 +1,7 @@
 /**
- * Recently written objects with their encoded bytes. The server's own watch of the store reports
- * all its writes. If key and bytes are the same, the object need not be decoded again.
+ * Recently written objects with their encoded bytes. The server sees each of its own writes again
+ * in its watch of the store. If the key and bytes are the same, the object need not be decoded
+ * again.
  */
 import type { KubeObject } from "@sagong/api";
 import { BusyMap } from "@sagong/base";

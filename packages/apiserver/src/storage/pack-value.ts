@@ -1,11 +1,14 @@
 /**
- * Packs values with msgpackr, and limits the memory that it keeps. msgpackr writes all values of the
- * process into one buffer. A large value lets it grow to four times the size of that value, and it
- * never shrinks.
+ * Packs values with msgpackr, and limits the memory that msgpackr keeps. msgpackr writes all values
+ * of the process into one buffer. A large value grows the buffer to four times the value's size,
+ * and the buffer never shrinks.
  */
 import type { Packr } from "msgpackr";
 
-/** A larger buffer is replaced after use. Objects of up to 256 KiB fit into a smaller one. */
+/**
+ * A buffer above this size is replaced after use. Objects of up to 256 KiB do not need such a
+ * buffer.
+ */
 const BUFFER_BYTES_MAX = 1024 * 1024;
 const FIRST_BUFFER_BYTES = 64 * 1024;
 

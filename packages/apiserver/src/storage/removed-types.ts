@@ -1,6 +1,6 @@
 /**
- * Message types of versions that Kubernetes no longer serves, but that may still exist in its
- * store, and that differ from today's: ingresses of 1.21 and earlier (k8s.io/api,
+ * Message types that Kubernetes no longer serves, but that may still exist in its store. Only types
+ * that differ from today's are listed: ingresses of 1.21 and earlier (k8s.io/api,
  * networking/v1beta1).
  */
 import { Schema, type TypeFacts } from "@sagong/api/schema";

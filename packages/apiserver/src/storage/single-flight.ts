@@ -1,6 +1,6 @@
 /**
  * Combines concurrent calls of the same request. Callers that arrive while a request is in progress
- * share the next one, because their answer must not be older than their call.
+ * share the next request, because an answer must not be older than the call.
  */
 export class SingleFlight<T> {
   readonly #request: () => Promise<T>;

@@ -30,7 +30,10 @@ export class SortedKeys {
       : this.#sorted.slice(from, Math.max(from, to));
   }
 
-  /** The first index at which `isReached` is true. It must be true for all later ones, too. */
+  /**
+   * The first index at which `isReached` is true. `isReached` must also be true at all later
+   * indexes.
+   */
   #find(isReached: (key: string) => boolean): number {
     let [low, high] = [0, this.#sorted.length];
     while (low < high) {

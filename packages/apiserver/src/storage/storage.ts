@@ -11,8 +11,8 @@ export interface StorageEntry {
   /** Size in the store. Undefined if there is no encoded form. */
   readonly bytes?: number | undefined;
   /**
-   * Whether the object must be written again even without a change, because it has an old
-   * encryption key or an old version of its kind. Only set by `get()`.
+   * Whether the object must be written again even if it is unchanged. This is the case if it was
+   * stored with an old encryption key or in an old version of its kind. Only set by `get()`.
    */
   readonly isStale?: boolean;
 }
@@ -55,8 +55,8 @@ export interface StorageBatch {
 
 export interface StorageWatch extends AsyncIterable<StorageBatch> {
   /**
-   * Requests a batch that reports the store's current version even without changes. It may not
-   * arrive, so repeat the request if needed.
+   * Requests a batch that reports the store's current version even without changes. The batch may
+   * never arrive, so repeat the request if needed.
    */
   requestProgress(): void;
 }
@@ -72,8 +72,8 @@ export interface StorageChange extends StorageCondition {
   /** TTL of a new object. Default: no limit. */
   readonly ttlSeconds?: number | undefined;
   /**
-   * Concurrent creates with the same key may share one version. Undefined: the object gets its own
-   * version.
+   * Concurrent creates with the same `batchKey` may share one version. If undefined, the object
+   * gets its own version.
    */
   readonly batchKey?: string | undefined;
 }
@@ -109,7 +109,7 @@ export interface Storage {
   currentVersion(): Promise<number>;
   /**
    * Whether a watch's progress notification means that all earlier events were delivered. Older
-   * versions of etcd may send it too early.
+   * versions of etcd may send the notification too early.
    */
   supportsProgressRequests(): Promise<boolean>;
   /** Batches of events after `version`. Throws `ApiError` Expired if it was compacted. */

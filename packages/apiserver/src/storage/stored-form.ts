@@ -1,8 +1,8 @@
 /**
  * Converts objects between the form that clients see and the stored form. The stored form has no
- * kind and apiVersion, which follow from the key, and omits what Go's JSON omits. A kind may be
- * stored in the form of another kind. The rules, strategies and selectors of a definition use the
- * stored form.
+ * `kind` and `apiVersion`, because they follow from the key. It also omits every field that Go's
+ * JSON omits. One kind may be stored as another kind. A definition's rules, strategies and
+ * selectors use the stored form.
  */
 import { apiVersionOf, type KubeObject } from "@sagong/api";
 import { type KindDefinition, storedType } from "@sagong/api/kinds";
@@ -42,7 +42,7 @@ export function applyDefaults(
     : completeTypes({ schema, typeName, object: complete }, before);
 }
 
-/** Identity of a kind, and the stored form if that is another kind's. */
+/** Identifies a kind. If the kind is stored as another kind, also describes that stored form. */
 export type ServedForm = Pick<KindDefinition, "group" | "kind" | "version"> & {
   readonly storage?: Pick<KindDefinition["storage"], "form">;
 };

@@ -6,7 +6,10 @@
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 
-/** Maximum size of cached texts, for each of the two generations of the cache. A pod has about 2,000 characters. */
+/**
+ * Maximum size of the cached texts in each of the cache's two generations. A pod has about 2,000
+ * characters.
+ */
 const LIMIT_CHARACTERS = 8 * 1024 * 1024;
 /**
  * Maximum size of the compressed keys in the cache of decoded sets. A set needs about ten times the
@@ -77,7 +80,7 @@ export class StoredManagedFields {
     return this.#sets.get(keyOf(stored), () => {
       const text = typeof stored === "string" ? stored : inflateRawSync(stored).toString("utf8");
       const set = JSON.parse(text) as FieldSet; // Written by `#storedSet`.
-      // A copy of the bytes, because the given ones are part of a larger message.
+      // Copy the bytes, because the given bytes are part of a larger message.
       this.#stored.set(set, typeof stored === "string" ? stored : Uint8Array.from(stored));
       return set;
     });

@@ -3,7 +3,10 @@ import { type SmallTransaction, TransactionBatcher } from "./transaction-batcher
 
 const SPACE = { key: "/namespaces/default", expected: 7 };
 
-/** A store in which these keys exist, and the transactions that it received. */
+/**
+ * Creates a store in which the `taken` keys exist. The store records the transactions that it
+ * receives.
+ */
 function begin(...taken: string[]) {
   const sent: { conditions: string[]; operations: readonly string[] }[] = [];
   const joined = new TransactionBatcher<string, { succeeded: boolean; version: number }>(

@@ -1,7 +1,7 @@
 /**
- * Combines concurrent transactions into one. The result has a single version, and costs the store
- * little more than one of them. If its conditions are not met, each transaction is sent separately
- * and gets its own result.
+ * Combines concurrent transactions into one. The combined transaction has a single version, and
+ * costs the store little more than a single transaction. If its conditions are not met, each
+ * original transaction is sent separately and gets its own result.
  */
 import type { StorageCondition } from "./storage.js";
 
@@ -31,7 +31,10 @@ interface QueuedTransaction<Operation, Answer> {
 }
 
 interface Group<Operation, Answer> {
-  /** Unique conditions. For example, objects of the same namespace share the one about the namespace. */
+  /**
+   * The conditions, without duplicates. For example, objects in the same namespace share the
+   * condition on that namespace.
+   */
   readonly conditions: Map<string, StorageCondition>;
   readonly members: Map<string, QueuedTransaction<Operation, Answer>>;
   bytes: number;

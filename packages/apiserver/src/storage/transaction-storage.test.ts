@@ -5,7 +5,7 @@ import { PENDING_VERSION, TransactionStorage } from "./transaction-storage.js";
 const object = (name: string) => ({ metadata: { name } });
 
 describe("TransactionStorage", () => {
-  it("shows its writes to its own reads at once, and to others atomically", async () => {
+  it("shows writes to its own reads at once, and to other readers atomically", async () => {
     const storage = new MemoryStorage();
     const old = await storage.create("/a/old", object("old"));
     const transaction = new TransactionStorage(storage);

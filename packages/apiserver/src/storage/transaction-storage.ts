@@ -41,7 +41,9 @@ export class TransactionStorage implements Storage {
     return new Set([...this.#read.keys(), ...this.#changes.keys()]).size;
   }
 
-  /** False if nothing was written, or only objects that were created and deleted again. */
+  /**
+   * False if nothing was written, or if every written object was created and then deleted again.
+   */
   get hasChanges(): boolean {
     return [...this.#changes].some(([key, { object }]) => object || this.#read.get(key));
   }

@@ -20,7 +20,7 @@ export class VersionedStorage extends StorageWrapper {
   readonly #prefix: string;
   readonly #versions: StoredVersions;
 
-  /** `prefix` is that of the kind's objects. */
+  /** `prefix` is the key prefix of the kind's objects. */
   constructor(storage: Storage, prefix: string, versions: StoredVersions) {
     super(storage);
     this.#prefix = prefix;

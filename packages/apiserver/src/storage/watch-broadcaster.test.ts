@@ -5,7 +5,7 @@ import { WatchBroadcaster, WatchStoppedError } from "./watch-broadcaster.js";
 function makeBroadcaster() {
   let version = 0;
   const broadcaster = new WatchBroadcaster(() => version);
-  /** Records changes. `together`: with the same version, like those of one transaction. */
+  /** Records changes. With `together`, they all get the same version, as in a transaction. */
   const record = (count: number, together = false, bytes = 0) => {
     if (together) version++;
     for (let i = 0; i < count; i++) {
@@ -72,7 +72,7 @@ describe("WatchBroadcaster", () => {
     expect(broadcaster.watchAfter(3).batches).toEqual([]);
   });
 
-  it("drops the changes of one version together, and restarts watchers that saw only some", () => {
+  it("drops all changes of a version together, and restarts watchers that saw only some of them", () => {
     const { broadcaster, record } = makeBroadcaster();
     record(4_094);
     record(4, true);

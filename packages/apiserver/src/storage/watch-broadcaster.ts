@@ -22,7 +22,7 @@ export interface TakenChanges {
 export interface ChangeWatcher {
   readonly after: number;
   batches: (readonly CacheChange[])[];
-  /** Number of changes in the feed that this watcher has taken or that precede its start. */
+  /** Number of changes that this watcher has taken, plus the changes before its start. */
   taken: number;
   /** Size of these changes in the store. */
   takenBytes: number;
@@ -36,13 +36,16 @@ export class WatchStoppedError extends Error {
   override readonly name: string = "WatchStoppedError";
 }
 
-/** Maximum number of pending changes per watcher. Beyond it the watch ends, and the client must list again. */
+/**
+ * Maximum number of pending changes per watcher. Above this limit the watch ends, and the client
+ * must list again.
+ */
 const MAX_PENDING = 10_000;
 /** Maximum size of the pending changes per watcher, like `MAX_PENDING`. */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 /** Maximum size of a batch. The limit of pending changes is checked once per batch. */
 const MAX_BATCH = 1_000;
-/** A batch of this size in the store is full as well. */
+/** A batch is also full once its changes take this many bytes in the store. */
 const FULL_BATCH_BYTES = 4 * 1024 * 1024;
 const NO_CHANGES: readonly CacheChange[] = [];
 
@@ -127,7 +130,7 @@ export class WatchBroadcaster {
   stop(watcher: ChangeWatcher, why: Error): void {
     watcher.stopped ??= why;
     this.#watchers.delete(watcher);
-    // The watcher has taken the open batch, so it must not grow any more.
+    // The watcher has taken the open batch, so the batch must not grow any more.
     if (watcher.batches.length > 0) this.#open = undefined;
     watcher.wake?.();
   }

@@ -272,7 +272,7 @@ describe("WatchCache", () => {
     expect((await (await cache.watch(known + 400)).next()).changes).toHaveLength(100);
   });
 
-  it("drops the encodings of old versions, and keeps that of the current one", async () => {
+  it("drops the encodings of old versions, and keeps the current version's encoding", async () => {
     const storage = new MemoryStorage();
     const forms = new EncodingCache(1_000_000);
     const clock = new VirtualClock();

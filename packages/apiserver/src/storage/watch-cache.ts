@@ -40,8 +40,8 @@ const READY_LIMIT_MS = 10_000;
 /** Maximum wait for changes that the store already has. After that the caller reads the store itself. */
 const CATCH_UP_LIMIT_MS = 500;
 /**
- * Minimum time for which a change is kept for reconnecting clients, as in kube-apiserver. Clients
- * get a bookmark every minute, from which they can continue.
+ * Minimum time that a change is kept for reconnecting clients, as in kube-apiserver. Clients get a
+ * bookmark every minute, and can resume from it.
  */
 const FRESH_MS = 75_000;
 /** Interval of progress requests while a caller waits for a version. */
@@ -68,8 +68,8 @@ export interface WatchCacheDependencies {
   /** Cache of encodings, which may be shared. Default: a separate one. */
   readonly forms?: EncodingCache;
   /**
-   * Completes an object before it is cached. `before` is the cached previous version; parts that
-   * both share need no further processing.
+   * Completes an object before it is cached. `before` is the previous cached version. Parts that
+   * are unchanged since `before` need no further processing.
    */
   readonly complete?:
     | ((object: KubeObject, before: KubeObject | undefined) => KubeObject)
@@ -136,7 +136,7 @@ export class WatchCache {
     return this.#isReady;
   }
 
-  /** The objects at `version`; undefined unless they are the same as now. */
+  /** The objects at `version`. Undefined if the objects have changed since then. */
   listAsOf(version: number, range?: CacheRange): CacheList | undefined {
     const isSame = this.#isReady && this.#lastChangeVersion <= version && version <= this.#version;
     return isSame ? { items: this.#range(range), version } : undefined;
@@ -219,8 +219,9 @@ export class WatchCache {
   }
 
   /**
-   * Watches changes after `version`, which may be in the future. If it is undefined, the watch
-   * starts with the current objects of `range` as `initial`. Rejects with `ApiError` Expired.
+   * Watches changes after `version`, which may be in the future. If `version` is undefined, the
+   * watch starts now, and `initial` holds the current objects in `range`. Rejects with `ApiError`
+   * Expired.
    */
   async watch(version: number | undefined, range?: CacheRange): Promise<CacheWatch> {
     await this.#waitUntilReady();

@@ -1,11 +1,15 @@
 /**
- * The last changes of a resource, from which a reconnecting client continues. A version before the
- * window is answered with 410 Gone ("too old resource version"), and the client lists again. Pure.
+ * The latest changes of a resource, from which a reconnecting client continues. A client whose
+ * version is older than the window gets 410 Gone ("too old resource version"), and lists again.
+ * Pure.
  */
 import { expired } from "@sagong/api";
 import type { CachedObject } from "./cached-object.js";
 
-/** A change with the object before it, so that selectors can detect objects that start or stop matching. */
+/**
+ * A change, including the object's previous state. Selectors need that state to detect objects that
+ * start or stop matching.
+ */
 export interface CacheChange {
   readonly version: number;
   readonly before: CachedObject | undefined;
@@ -16,7 +20,10 @@ export interface CacheChange {
 
 /** Number of changes kept for reconnecting clients. */
 const WINDOW_CHANGES = 4_096;
-/** Maximum stored size of the kept changes. When it is exceeded, half of them are dropped. */
+/**
+ * Maximum stored size of the kept changes. When this size is exceeded, half of the changes are
+ * dropped.
+ */
 const WINDOW_BYTES = 16 * 1024 * 1024;
 /** Changes that are kept regardless of their age. kube-apiserver keeps the same number. */
 const OLD_CHANGES_MAX = 100;
@@ -93,7 +100,7 @@ export class WatchWindow {
     const last = this.#changes[count - 1]?.version ?? 0;
     const end = this.#changes.findIndex(({ version }) => version > last);
     const kept = end === -1 ? [] : this.#changes.slice(end);
-    // A client may have seen only a part of the changes with this version, and could not get the others.
+    // A client may have seen only some changes with this version, and could no longer get the rest.
     const isShared = this.#changes.at(-kept.length - 2)?.version === last;
     this.#start = isShared ? last + 1 : last;
     const dropped = this.#changes.length - kept.length;

@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { WriteBatcher } from "./write-batcher.js";
 
-/** Writes that finish when the test decides, and the times at which they were sent. */
+/** Creates writes that finish when the test decides, and records when each write was sent. */
 function begin(busyPauseMs = 5) {
   const clock = new VirtualClock();
   const batcher = new WriteBatcher(clock, { pauseMs: 5, busyPauseMs });
@@ -25,7 +25,7 @@ function begin(busyPauseMs = 5) {
 }
 
 describe("run()", () => {
-  it("sends a write at once if no other is in flight, however recent the last one was", async () => {
+  it("sends a write at once if no other write is in flight, even right after the last one", async () => {
     const { left, answers, write, turn } = begin();
     for (let i = 0; i < 3; i++) {
       const written = write();

@@ -14,9 +14,12 @@
 import type { Clock, Timer } from "@sagong/base";
 
 export interface BatchDelays {
-  /** Maximum time that a write waits for others if the store answers within it. */
+  /**
+   * Maximum time that a write waits for other writes. Applies if the store answers within this
+   * time.
+   */
   readonly pauseMs: number;
-  /** Maximum time if the store is slower. */
+  /** Maximum wait if the store takes longer than `pauseMs` to answer. */
   readonly busyPauseMs: number;
 }
 

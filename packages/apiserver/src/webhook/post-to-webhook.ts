@@ -2,8 +2,8 @@ import type { Kubeconfig } from "@sagong/client/rest";
 import { type HttpsResponse, sendHttpsRequest } from "./https-request.js";
 
 /**
- * Sends JSON to a webhook as its kubeconfig says. `server.server` is the complete URL. Rejects with
- * the connection's error.
+ * Sends JSON to a webhook, using the webhook's kubeconfig. `server.server` is the complete URL.
+ * Rejects with the connection's error.
  */
 export function postToWebhook(
   { server, token, caData, certData, keyData, skipTlsVerify, tlsServerName }: Kubeconfig,

@@ -1,6 +1,6 @@
 /**
- * HTTPS connections to services of the cluster, with URLs like `https://name.namespace.svc:port`,
- * which this machine's DNS cannot resolve. Connections are reused for requests with the same
+ * HTTPS connections to the cluster's services. This machine's DNS cannot resolve their URLs, such
+ * as `https://name.namespace.svc:port`. Connections are reused for requests with the same
  * certificates and CAs.
  */
 import { Agent, type RequestOptions } from "node:https";

@@ -36,14 +36,14 @@ function clientTo(port = 0, services: ServicePort[] = []): WebhookClient {
 const QUESTION = { body: { kind: "Question" }, timeoutMs: 10_000 };
 
 describe("WebhookClient.ask()", () => {
-  it("returns the response of a webhook at a URL, and sends it the timeout", async () => {
+  it("sends the timeout to a webhook at a URL, and returns the response", async () => {
     const server = await startWebhookServer((question) => ({ question }));
     const answer = await clientTo().ask({ ...QUESTION, client: server.client });
     expect(answer).toEqual({ question: { kind: "Question" } });
     expect(server.asked).toEqual(["/?timeout=10s"]);
   });
 
-  it("finds a service by its name, which its certificate must have", async () => {
+  it("finds a service by name, and requires that name in its certificate", async () => {
     const server = await startWebhookServer(() => ({ fine: true }), "hook.tools.svc");
     const services: ServicePort[] = [];
     const client = clientTo(server.port, services);

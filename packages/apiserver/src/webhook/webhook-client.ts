@@ -48,8 +48,8 @@ const STATUS_WORDS: ReadonlyMap<number, string> = new Map([
 const MAX_TOLD_CHARACTERS = 2_048;
 
 /**
- * The webhook could not be reached, or its response was invalid. The message is that of Kubernetes
- * if it has one.
+ * The webhook could not be reached, or its response was invalid. The message matches Kubernetes'
+ * message, if there is one.
  */
 class WebhookError extends Error {
   override readonly name: string = "WebhookError";
@@ -105,7 +105,10 @@ export class WebhookClient {
   }
 }
 
-/** The URL for error texts. Like in Kubernetes, it contains the port of a service even if that is the default. */
+/**
+ * The URL for error texts. As in Kubernetes, it contains a service's port even if that is the
+ * default port.
+ */
 function urlForErrors({ href, host, port }: URL, { service }: WebhookClientConfig): string {
   return service && port === "" ? href.replace(host, `${host}:${SERVICE_PORT}`) : href;
 }
@@ -119,7 +122,10 @@ interface Answer {
   readonly body: string;
 }
 
-/** Sends the request. If the webhook has just closed the reused connection, another one is tried. */
+/**
+ * Sends the request. If the webhook has just closed the reused connection, retries on another
+ * connection.
+ */
 async function exchange(url: URL, options: RequestOptions, body: Buffer): Promise<Answer> {
   for (;;) {
     const request = httpsRequest(url, { ...options, method: "POST", headers: headersOf(body) });

@@ -241,7 +241,7 @@ class World {
     this.storage = new KvStorage(client);
     this.#history = new History(keptMs, {
       store: client,
-      // Timers are real, and only the time of day is virtual.
+      // Timers are real. Only the time of day is virtual.
       clock: { ...realTimers(), wallMs: () => clock.wallMs() },
       logger: silentLogger,
       server: Math.random().toString(36),

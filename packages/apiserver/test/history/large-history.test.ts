@@ -37,7 +37,7 @@ beforeAll(async () => {
 });
 afterAll(() => plane.close());
 
-it("is refused with the limit and with a number of changes that fits", async () => {
+it("is refused with an error that names the limit and how many changes fit", async () => {
   const answer = await send({ path: HISTORY });
   expect(answer.status).toBe(413);
   expect(answer.text).toContain(`limit of ${MAX_ANSWER_BYTES} bytes: expected ?limit=6 or less`);

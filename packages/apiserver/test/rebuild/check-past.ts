@@ -1,4 +1,7 @@
-/** Compares the history of objects, their deletions, and reads at a revision or a time with the timeline. */
+/**
+ * Compares the server's answers about the past with the timeline: object history, deletions, and
+ * reads at a revision or a time.
+ */
 import { expect } from "vitest";
 import { secondText } from "../../src/history/moment.js";
 import { at, type Tree } from "../fixture.js";
@@ -36,8 +39,9 @@ async function checkRevision(view: View, revision: number): Promise<void> {
 }
 
 /**
- * The store has no times, so a server knows them only for turns and for writes with a known author.
- * The answer must include all of those, and nothing that was written later.
+ * The store records no times. A server knows the time only of history recordings (turns) and of
+ * writes with a known author. The answer must include all these writes, and nothing that was
+ * written later.
  */
 async function checkTime(view: View): Promise<void> {
   const { timeline, random } = view;
@@ -85,7 +89,7 @@ async function checkDeletions(view: View): Promise<void> {
     .filter(({ key }) => !now.has(key))
     .toSorted((a, b) => b.revision - a.revision || (a.key < b.key ? -1 : 1))
     .map(({ key, revision: end }) => {
-      // The request is the last change of the object that was not being deleted yet.
+      // The deletion request is the last change to an object that was not yet being deleted.
       const request = changes.findLast(
         (one) => one.key === key && !one.before?.object.metadata.deletionTimestamp,
       );
@@ -108,7 +112,10 @@ function keptChanges({ timeline, resource }: View): readonly Change[] {
   );
 }
 
-/** An author may be missing while only another server knows it, but it is never wrong. */
+/**
+ * An author may be missing while only another server knows the author. A reported author is never
+ * wrong.
+ */
 function expectAuthor(view: View, revision: number, { user, time }: Tree): void {
   if (user === undefined && !isAuthorKnown(view, revision)) return;
   const author = view.timeline.authors.get(revision);

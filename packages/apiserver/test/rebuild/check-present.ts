@@ -33,7 +33,10 @@ export async function checkPresent(view: View): Promise<void> {
   await checkWatch(view, pickRevision(view), randomBelow(random, 2) === 0);
 }
 
-/** A revision at or beside a change of the resource, a turn or a compaction. Recent ones are likelier. */
+/**
+ * Picks a revision at or next to a change of the resource, a history recording or a compaction.
+ * Recent revisions are more likely.
+ */
 export function pickRevision({ timeline, resource, random }: View): number {
   const own = timeline.changes.filter(({ key }) => key.startsWith(resource.prefix));
   const limits = [timeline.compacted, timeline.since?.revision ?? 0, timeline.revision];
@@ -69,7 +72,9 @@ export function expectList(view: View, answer: Answer, state: State): void {
   expectItems(view, itemsOf(answer), state);
 }
 
-/** An object equals the stored one, and each earlier answer with the same version. */
+/**
+ * Checks that an object equals the stored object, and every earlier answer with the same version.
+ */
 export function expectObject(
   { served }: Timeline,
   key: string,
@@ -110,7 +115,8 @@ async function checkPages(view: View, revision: number): Promise<void> {
 
 /**
  * A client that had the state at `from` must pass through each later state. If several objects
- * changed at `from`, it may have seen only the first of these events, so it must get them all.
+ * changed at `from`, the client may have seen only the first of these events, so it must get them
+ * all.
  */
 async function checkWatch(view: View, from: number, isSelected: boolean): Promise<void> {
   const { timeline, resource, server, cachedSince } = view;
@@ -127,7 +133,7 @@ async function checkWatch(view: View, from: number, isSelected: boolean): Promis
   const isShared = own.filter(({ revision }) => revision === from).length > 1;
   const versions = events.map(({ object }) => revisionOf(object));
   expect(versions).toEqual(versions.toSorted((a, b) => a - b));
-  // A cache has no events of the revision at which it has listed.
+  // A cache has no events for the revision at which it listed the objects.
   const after = (isShared && from > listed) || versions[0] === from ? from - 1 : from;
   const known = new Map<string, Tree | undefined>();
   for (const key of selectedAt(after).keys()) known.set(key, undefined);

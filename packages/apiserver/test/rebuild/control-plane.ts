@@ -1,7 +1,7 @@
 /**
- * A store member with a data folder, and two API servers on it, in the test's process. The servers
- * have the real storage, history, registry and HTTPS listener. They create no objects of their own
- * and never compact, so that only the test changes the store.
+ * One store member with a data folder, and two API servers that use it. All run in the test's
+ * process. The servers have the real storage, history, registry and HTTPS listener. They create no
+ * objects of their own and never compact, so that only the test changes the store.
  */
 import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -27,7 +27,7 @@ import { oneMemberConfig } from "../storage/one-member-store.js";
 import { StoreLink } from "./store-link.js";
 
 export interface TestServer {
-  /** Distinguishes all servers of a run, also after a restart. */
+  /** Unique among all servers of a run, even across restarts. */
   readonly name: string;
   readonly http: Transport;
   readonly link: StoreLink;
@@ -35,11 +35,14 @@ export interface TestServer {
   close(): Promise<void>;
 }
 
-/** Client certificates, by the name that `Transport` has for them. */
+/** Client certificates, keyed by their name in `Transport`. */
 export const USERS = { admin: "ann", stranger: "bob" } as const;
 export const HISTORY_MS: number = 3_600_000;
 
-/** Timers up to this delay are pauses before a retry, or limits with a fallback. They run faster. */
+/**
+ * Timers up to this delay run faster. They are pauses before a retry, or timeouts that have a
+ * fallback.
+ */
 const SHORT_TIMER_MS = 500;
 const SHORT_TIMER_SPEED = 10;
 
@@ -83,7 +86,7 @@ export class ControlPlane {
   }
 
   async startStore(): Promise<void> {
-    // Lease ids follow from the seed, so each start needs its own, as in production.
+    // Lease ids are derived from the seed, so each start needs a new seed, as in production.
     const randomSeed = ++this.#storeStarts;
     const dependencies = { clock: realClock(), logger: silentLogger, randomSeed };
     this.#member = await startStore(oneMemberConfig(join(this.#dir, "data")), dependencies);
@@ -121,7 +124,7 @@ export class ControlPlane {
     }
   }
 
-  /** The former server with this index must be closed. */
+  /** The previous server with this index must already be closed. */
   async startServer(index: number): Promise<void> {
     const link = new StoreLink();
     this.connect(link);

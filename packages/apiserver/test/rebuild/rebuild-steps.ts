@@ -11,7 +11,7 @@ import { writeObject, writeToStore } from "./write-steps.js";
 const BUMP_REVISION = 1_000;
 const POLL = { interval: 5, timeout: 20_000 };
 
-/** Records the history as the compactor does. Sometimes a client writes during the turn. */
+/** Records the history as the compactor does. Sometimes a client writes during the recording. */
 export const recordHistory: Step = async (run) => {
   const { random, plane } = run;
   plane.clock.advance(pick(random, [0, 0, 0, HISTORY_MS / 2]));
@@ -22,11 +22,11 @@ export const recordHistory: Step = async (run) => {
   for (const other of plane.servers) await storeAuthors(run, other);
 };
 
-/** Compacts as the compactor does: only revisions that are recorded. */
+/** Compacts only recorded revisions, as the compactor does. */
 export const compactRecorded: Step = (run) =>
   compact(run, run.timeline.turns.at(-1)?.revision ?? 0);
 
-/** Compacts as another client may do: also revisions that are not recorded. */
+/** Compacts even unrecorded revisions, as another client may do. */
 export const compactAnywhere: Step = (run) => {
   const { revision, turns } = run.timeline;
   const afterRecorded = Math.min(revision, (turns.at(-1)?.revision ?? 0) + 1);
@@ -52,7 +52,10 @@ export const restartStore: Step = async (run) => {
   await expectStoreEqual(run);
 };
 
-/** One server misses some writes. If they are compacted, its watch caches must list again. */
+/**
+ * One server misses some writes. If these writes are compacted, the server's watch caches must list
+ * again.
+ */
 export const breakWatches: Step = async (run) => {
   const { random, plane } = run;
   const server = pick(random, plane.servers);
@@ -108,7 +111,7 @@ export async function waitForWidgets({ http }: TestServer): Promise<void> {
   await vi.waitFor(async () => expect((await http.send({ path })).status).toBe(200), POLL);
 }
 
-/** A server that finds a gap at its start begins the record again. */
+/** A server that finds a gap when it starts begins a new history record. */
 async function startServer(run: Run, index: number): Promise<void> {
   const { plane, timeline } = run;
   const resumes = hasGap(timeline) && timeline.compacted > 1;
@@ -155,13 +158,16 @@ function allowRelists({ cachedSince, timeline }: Run, server: TestServer): void 
     if (start < timeline.compacted) starts?.delete(plural);
 }
 
-/** A server's timer does this soon after a write, so the authors may be too late for a turn. */
+/**
+ * Stores the authors. A server's timer does this soon after a write, so a history recording may
+ * miss the authors.
+ */
 async function storeAuthors(run: Run, server: TestServer): Promise<void> {
   storedAuthors(run, server);
   await server.history.record?.(Infinity);
 }
 
-/** The server has written the authors that only it knew to the store. */
+/** Notes that the server has stored its pending authors. */
 function storedAuthors({ timeline }: Run, server: TestServer): void {
   for (const author of timeline.authors.values())
     if (author.pendingAt === server.name) author.pendingAt = undefined;

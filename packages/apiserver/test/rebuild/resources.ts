@@ -1,4 +1,7 @@
-/** The few resources and names that the generated requests use, so that they often meet. */
+/**
+ * The resources and names that the generated requests use. There are only a few, so that requests
+ * often hit the same object.
+ */
 import { type Random, randomBelow } from "@sagong/base";
 
 export interface TestResource {

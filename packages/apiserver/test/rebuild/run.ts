@@ -9,7 +9,7 @@ export interface Run {
   timeline: Timeline;
   /** The timeline at the last backup. */
   backup: Timeline | undefined;
-  /** By server and resource: a revision that the watch cache had reached since its last list. */
+  /** A revision that the watch cache has reached since it last listed, per server and resource. */
   readonly cachedSince: Map<TestServer, Map<string, number>>;
   /** The steps so far, for the message of a failure. */
   readonly log: string[];

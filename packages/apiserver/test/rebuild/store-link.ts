@@ -1,4 +1,7 @@
-/** The connection of one client to the store. Tests can break it, and move it to a restarted store. */
+/**
+ * One client's connection to the store. Tests can break the connection, or move it to a restarted
+ * store.
+ */
 import { type Channel, RpcError, StatusCode } from "@sagong/rpc";
 
 export class StoreLink implements Channel {

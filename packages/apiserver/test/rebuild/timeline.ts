@@ -41,14 +41,14 @@ export interface Timeline {
   revision: number;
   readonly changes: Change[];
   readonly authors: Map<number, Author>;
-  /** The first answer with each version of an object, by key and revision. */
+  /** The first answer that contained each object version, by key and revision. */
   readonly served: Map<string, unknown>;
   /** One mark after each step. */
   readonly marks: Mark[];
   /** One mark for each time that the history was recorded. */
   turns: Mark[];
   compacted: number;
-  /** The beginning of the record. Undefined before the first turn. */
+  /** The beginning of the recorded history. Undefined before the first recording. */
   since: Mark | undefined;
 }
 
@@ -110,12 +110,12 @@ export function hasGap({ turns, compacted }: Timeline): boolean {
   return compacted > (turns.at(-1)?.revision ?? 0);
 }
 
-/** The revision after which the history of an object has all changes. */
+/** An object's history contains every change after this revision. */
 export function historyStart(timeline: Timeline): number {
   return hasGap(timeline) ? timeline.compacted : (timeline.since?.revision ?? 0);
 }
 
-/** The oldest revision that the store or the record has. */
+/** The oldest revision that is still in the store or in the recorded history. */
 export function oldestReadable(timeline: Timeline): number {
   return Math.min(historyStart(timeline), timeline.compacted);
 }

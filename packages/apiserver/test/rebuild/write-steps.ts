@@ -29,9 +29,12 @@ interface Write {
 
 type WriteFactory = (target: Target, random: Random) => Write;
 
-/** Success, or a refusal because of the state: generated requests do not look at it first. */
+/**
+ * Codes for success, and for refusals caused by the current state. Generated requests do not check
+ * the state first.
+ */
 const EXPECTED_CODES = [200, 201, 202, 403, 404, 409, 422];
-/** Longer than the time for which an API server gives one lease to new events. */
+/** Longer than the time during which an API server reuses one lease for new events. */
 const LEASE_REUSE_MS = 120_000;
 
 export const create: WriteFactory = (target, random) => ({
@@ -85,7 +88,10 @@ export const writeTransaction: Step = async (run) => {
   await send(run, { method: "POST", path: "/sagong/transaction", body: { requests } });
 };
 
-/** Changes several keys at one revision, and some of them twice. Only an open range allows that. */
+/**
+ * Changes several keys at one revision, and changes some keys twice. Changing a key twice requires
+ * an open-ended range.
+ */
 export const writeToStore: Step = async (run) => {
   const { random, plane } = run;
   const [one, other] = [pickTarget(random, CONFIG_MAPS), pickTarget(random, CONFIG_MAPS)];
@@ -111,7 +117,7 @@ export const writeToStore: Step = async (run) => {
   await readChanges(run.timeline, plane.store);
 };
 
-/** The store revokes a lease when it expires. This step does so earlier. */
+/** Revokes a lease early. The store does the same when the lease expires. */
 export const expireEvents: Step = async (run) => {
   const { store, clock } = run.plane;
   await send(run, create(pickTarget(run.random, EVENTS), run.random));

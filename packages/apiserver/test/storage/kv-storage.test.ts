@@ -35,7 +35,7 @@ describe("KvStorage", () => {
     expect(kvs).toHaveLength(1);
   });
 
-  it("implements a TTL as a lease, which updates keep or renew", async () => {
+  it("implements a TTL as a lease, and keeps or renews the lease on updates", async () => {
     const key = "/events/default/e";
     const version = (await storage.create(key, { metadata: { name: "e" } }, 3_600)) ?? 0;
     const leaseOf = async (): Promise<bigint> =>
@@ -83,7 +83,7 @@ describe("KvStorage", () => {
     await gone.close();
   });
 
-  it("gives concurrent creates with one batch key one version, and fails an existing key", async () => {
+  it("stores concurrent creates with one batch key at one version, and fails if a key exists", async () => {
     const create = (name: string): Promise<number | undefined> => {
       const change = {
         key: `/events/at-once/${name}`,

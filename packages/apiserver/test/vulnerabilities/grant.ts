@@ -11,7 +11,10 @@ export interface Rule {
   readonly verbs: readonly string[];
 }
 
-/** Grants rights to jane, who sends requests with `as: "stranger"`. Default: in the whole cluster. */
+/**
+ * Grants rights to jane, who sends requests with `as: "stranger"`. By default, the rights apply to
+ * the whole cluster.
+ */
 export async function grant(
   server: ServerFixture,
   rules: readonly Rule[],

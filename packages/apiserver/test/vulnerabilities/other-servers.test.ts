@@ -1,6 +1,6 @@
 /**
- * Past vulnerabilities of Kubernetes in the API server's requests to other servers for a user.
- * docs/store/security.md lists them.
+ * Past Kubernetes vulnerabilities in requests that the API server sends to other servers on a
+ * user's behalf. docs/store/security.md lists them.
  */
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -23,7 +23,9 @@ const UPGRADE = { connection: "Upgrade", upgrade: "SPDY/3.1" };
 
 let server: ServerFixture;
 let folder: string;
-/** An attacker who controls a node: has the address and the certificate of its agent. */
+/**
+ * The server of an attacker who controls a node. It has the node agent's address and certificate.
+ */
 let agent: Server;
 let asked: string[];
 /** The agent's response to requests for a protocol upgrade. */
@@ -81,8 +83,8 @@ afterAll(async () => {
 const portOf = (one: Server): number => (one.address() as AddressInfo).port;
 
 /**
- * Changes the agent's port in the node's status, as a user who may change the status but not read
- * secrets.
+ * Changes the agent's port in the node's status. Acts as a user who may change the status but may
+ * not read secrets.
  */
 async function leadAgentTo(port: number, kubeletVersion = ""): Promise<void> {
   const addresses = [{ type: "InternalIP", address: "127.0.0.1" }];

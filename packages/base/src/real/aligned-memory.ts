@@ -1,8 +1,8 @@
 /**
  * Memory that is aligned to the system's pages, as `O_DIRECT` requires for writes (open(2)). Node
- * allocates buffers at any address. A WebAssembly memory is mapped separately, and its pages have
- * 64 KiB (WebAssembly JavaScript Interface, "Memory"). Each one reserves several GiB of address
- * space, so there are only a few: they are lent for one write and reused.
+ * allocates buffers at any address. A WebAssembly memory is mapped separately, and has 64 KiB pages
+ * (WebAssembly JavaScript Interface, "Memory"). Each memory reserves several GiB of address space,
+ * so only a few are created. Each is lent for one write and then reused.
  */
 
 /** Size of a chunk that is lent. */
@@ -40,7 +40,7 @@ export function giveBackChunk(chunk: Uint8Array): void {
 }
 
 /**
- * A chunk of `CHUNK_BYTES` zeros that must not be written to, so it takes no memory. Undefined if
+ * A chunk of `CHUNK_BYTES` zeros. It takes no memory, because nobody may write to it. Undefined if
  * there is no address space left.
  */
 export function alignedZeros(): Uint8Array | undefined {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { BlockingWrites } from "./blocking-writes.js";
 
-/** Makes `count` writes to a disk that needs `ms` for each. Returns how many of them blocked. */
+/** Makes `count` writes to a disk that needs `ms` per write. Returns how many writes blocked. */
 function countBlockedWrites(writes: BlockingWrites, ms: number, count: number): number {
   let blocking = 0;
   for (let i = 0; i < count; i++) {

@@ -1,7 +1,7 @@
 /**
- * Decides whether the next write to a disk may block the calling thread. A write on another thread
- * wakes two threads: one for the write, one for its result. If the disk needs only 0.1 ms, that
- * costs more than the write.
+ * Decides whether the next disk write may block the calling thread. Writing on another thread costs
+ * two wake-ups: one for the write, one for its result. If the disk needs only 0.1 ms, the wake-ups
+ * cost more than the write.
  */
 
 /** Maximum duration of a fast write. On a busy machine, some writes take longer on any disk. */
@@ -10,7 +10,7 @@ const FAST_MS = 0.5;
 const SLOW_MAX = 16;
 /** A single write of this duration is enough to move writes to another thread. */
 const STALL_MS = 50;
-/** Number of writes on another thread before the next attempt. */
+/** Number of writes made on another thread before blocking writes are tried again. */
 const PAUSE_WRITES = 1_000;
 
 export class BlockingWrites {

@@ -31,7 +31,10 @@ export function buildInfo(version: string = SAGONG_VERSION): BuildInfo {
   };
 }
 
-/** Adds the metric by which KubeVersionMismatch and dashboards compare the versions of components. */
+/**
+ * Adds the metric that the KubeVersionMismatch alert and dashboards use to compare component
+ * versions.
+ */
 export function registerBuildInfo(registry: MetricsRegistry): void {
   const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, ...labels } = buildInfo();
   const options = {

@@ -20,7 +20,7 @@ const LOOK_INTERVAL_MS = 1_000;
 
 /**
  * Controls the pace until the returned function is called. `heapBytes` returns the relevant heap
- * size. Only one per process.
+ * size. Only one such control may run per process.
  */
 export function keepCollectorPace(
   clock: Clock,
@@ -42,8 +42,9 @@ export function keepCollectorPace(
 }
 
 /**
- * The heap size after the last collection. For a process whose garbage should not lead to earlier
- * collections, such as an API server. In a store it would cost a tenth more CPU time per put.
+ * Returns a reader of the heap size after the last collection. Use it where garbage should not
+ * cause earlier collections, as in an API server. In a store it would cost a tenth more CPU time
+ * per put.
  */
 export function createLiveHeapReader(): () => number {
   let [before, living] = [0, 0];
@@ -63,7 +64,10 @@ function oldBytes(): number {
   return spaces.reduce((sum, { space_used_size: bytes }) => sum + bytes, 0);
 }
 
-/** The growth factor in percent; 0 leaves it to V8. Rounded to steps, so that the flag is rarely set. */
+/**
+ * The growth factor in percent. 0 lets V8 choose. The value is rounded to steps, so that the flag
+ * rarely has to be set.
+ */
 export function growthPercent(heapBytes: number): number {
   const percent = Math.floor(GROWTH_BYTES / heapBytes) * 100;
   return percent < GROWTH_PERCENT_MIN ? 0 : Math.min(GROWTH_PERCENT_MAX, percent);

@@ -25,13 +25,16 @@ import { writeAll } from "./write-all.js";
 
 /** The block size that all usual disks and file systems accept. Most accept 512, too. */
 const BLOCK_BYTES = 4_096;
-/** Size of the largest write that may block this thread. During a larger one, the thread has other work. */
+/**
+ * Maximum size of a write that may block this thread. During a larger write, the thread has other
+ * work to do.
+ */
 const BLOCKING_BYTES_MAX = 2 * BLOCK_BYTES;
 
 export interface DirectFileOptions {
   /** Whether each write is on disk when it resolves (`O_DSYNC`). */
   readonly isDurable: boolean;
-  /** Whether a short durable write may block this thread now. Default: it may. */
+  /** Whether a short durable write may block this thread now. By default, it always may. */
   readonly mayBlock?: (() => boolean) | undefined;
   /** The block size in bytes: a power of two. Every write is a multiple of it. */
   readonly blockBytes?: number | undefined;
@@ -40,14 +43,15 @@ export interface DirectFileOptions {
 export class DirectFile {
   readonly #handle: FileHandle;
   readonly #blockBytes: number;
-  /** Set only for durable writes, because a caller waits for each of them. */
+  /** Set only for durable writes, because a caller waits for each durable write. */
   readonly #blocking: BlockingWrites | undefined;
   /**
    * Set permanently after the first refused write, which means that the disk needs larger blocks.
    */
   #isRefused = false;
   /**
-   * The end of the last write, or -1 if unknown. `#tail` holds its last block up to that offset.
+   * End offset of the last write, or -1 if unknown. `#tail` holds that write's last block up to
+   * this offset.
    */
   #end = -1;
   readonly #tail: Uint8Array;
@@ -151,7 +155,10 @@ export class DirectFile {
     this.#end = -1;
   }
 
-  /** Writes zeros between two block boundaries. Returns false like `write`. Calls may overlap. */
+  /**
+   * Writes zeros between two block boundaries. Returns false in the same cases as `write`. Calls
+   * may overlap.
+   */
   async writeZeros(from: number, to: number): Promise<boolean> {
     const zeros = this.#isRefused ? undefined : alignedZeros();
     if (!zeros) return false;

@@ -8,7 +8,9 @@ import { signalProcess } from "./process-identity.js";
 
 const LOOK_MS = 500;
 
-/** Calls `onEnd` once npm, or the shell between, has ended. Does not keep the process running. */
+/**
+ * Calls `onEnd` once npm or the intermediate shell has ended. Does not keep the process running.
+ */
 export function exitWithNpm(onEnd: () => void): void {
   const { ppid } = process;
   const npm = findNpmPid(ppid);
@@ -21,8 +23,8 @@ export function exitWithNpm(onEnd: () => void): void {
 }
 
 /**
- * The process id of npm: the shell's parent. Some shells replace themselves by the program, and npm
- * is then the parent itself.
+ * Finds npm's process id. npm is normally the shell's parent. Some shells replace themselves with
+ * the program, and then npm is the direct parent.
  */
 function findNpmPid(parent: number): number {
   try {

@@ -11,7 +11,7 @@ const SYSTEM_FOLDERS: readonly string[] = [
   "/sbin",
 ];
 
-/** Folders of the machine's tools, such as runc and nft: those of the PATH, then those of the system. */
+/** Folders to search for tools such as runc and nft: first the PATH, then the system folders. */
 export function toolFolders(path: string = process.env["PATH"] ?? ""): readonly string[] {
   const chosen = path.split(delimiter).filter((folder) => isAbsolute(folder));
   return [...new Set([...chosen, ...SYSTEM_FOLDERS])];
@@ -22,7 +22,10 @@ export function withToolPath(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: toolFolders().join(delimiter) };
 }
 
-/** Returns the path of a program in the first folder that has it. Undefined if none has. */
+/**
+ * Returns the program's path in the first folder that contains the program. Undefined if no folder
+ * does.
+ */
 export function findExecutable(name: string, folders: readonly string[]): string | undefined {
   return folders.map((folder) => join(folder, name)).find(isExecutable);
 }

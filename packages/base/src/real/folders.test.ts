@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { makeFolders } from "./folders.js";
 
-it("makeFolders() succeeds when others create the same folders at the same time", async () => {
+it("makeFolders() succeeds when other callers create the same folders at the same time", async () => {
   const root = mkdtempSync(join(tmpdir(), "sagong-folders-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const path = join(root, "a/b/c");

@@ -1,4 +1,4 @@
-/** Operations on folders whose names must survive a power loss. */
+/** Folder operations that make names survive a power loss. */
 import { mkdir, open, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { hasCode } from "@sagong/base";

@@ -1,11 +1,13 @@
 import { getHeapStatistics } from "node:v8";
 
-/** V8's limit includes the young generation. By default, that is at most a tenth of it. */
+/**
+ * V8's limit includes the young generation, which by default takes at most a tenth of the limit.
+ */
 const OLD_SHARE = 0.9;
 const MEBIBYTE = 1024 * 1024;
 const OLD_SPACE_FLAG = /--max[-_]old[-_]space[-_]size=(\d+)/g;
 
-/** The size of long-lived objects at which V8 aborts this process. */
+/** V8 aborts this process when its long-lived objects reach this size. */
 export function heapLimitBytes(
   flags: string = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" "),
   totalBytes: number = getHeapStatistics().heap_size_limit,

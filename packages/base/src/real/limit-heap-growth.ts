@@ -13,9 +13,9 @@ import { setFlagsFromString } from "node:v8";
 import type { Clock, Timer } from "@sagong/base";
 
 /**
- * CPU time that counts as startup and not as load: a little more than a whole cluster needs to
- * start. The limit is CPU time and not wall time, because a busy machine starts slowly. While the
- * young generation is small, it fills during requests, and their objects move to the old
+ * CPU time that counts as startup and not as load. It is a little more than a whole cluster needs
+ * to start. The limit uses CPU time instead of wall time, because a busy machine starts slowly.
+ * While the young generation is small, it fills during requests, and their objects move to the old
  * generation. With a limit of 10 s, the first 50,000 gets would need twice the CPU time.
  */
 const START_MICROS = 4_000_000;
@@ -28,8 +28,8 @@ const LOOK_INTERVAL_MS = 1_000;
 const LOAD = 0.1;
 
 /**
- * Share of the allowed growth, in percent, after which V8 begins to collect the old generation of a
- * process with little work. 0 is V8's default: it begins shortly before the limit.
+ * In a process with little work, V8 starts collecting the old generation after this percentage of
+ * the allowed growth. V8's default is 0, which starts the collection shortly before the limit.
  */
 const EARLY_COLLECTION_PERCENT = 20;
 
@@ -53,7 +53,10 @@ const THIS_PROCESS: HeapOwner = {
   },
 };
 
-/** Controls the heap until the returned function is called. Only one per process. */
+/**
+ * Controls the heap until the returned function is called. Only one such control may run per
+ * process.
+ */
 export function limitHeapGrowth(
   clock: Clock,
   { cpuMicros, letGrow }: HeapOwner = THIS_PROCESS,

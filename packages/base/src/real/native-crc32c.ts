@@ -5,8 +5,8 @@ import { setNativeCrc32c } from "../crc32c.js";
 import { errorText } from "../logger.js";
 
 /**
- * Returns the reason if the library cannot be loaded. npm installs it only for one platform, so it
- * is missing in a Linux container that was started from macOS.
+ * Returns the reason if the library cannot be loaded. npm installs the library for only one
+ * platform, so it is missing in a Linux container that was started from macOS.
  */
 export function loadNativeCrc32c(): string | undefined {
   try {

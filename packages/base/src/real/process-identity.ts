@@ -20,13 +20,13 @@ export function identifyProcess(pid: number): ProcessIdentity | undefined {
 export function isSameProcess({ pid, startTime }: ProcessIdentity): boolean {
   const found = identifyProcess(pid);
   if (!found || found.startTime === startTime) return found !== undefined;
-  // Older versions have stored the text of ps in the user's time zone and language.
+  // Older versions stored the output of `ps` in the user's time zone and language.
   return process.platform !== "linux" && identifyByPs(pid, {})?.startTime === startTime;
 }
 
 /**
- * Sends a signal to a process, or to a process group if `pid` is negative. Returns false if it does
- * not exist. Signal 0 only checks this.
+ * Sends a signal to a process, or to a process group if `pid` is negative. Returns false if the
+ * target does not exist. Signal 0 only checks for existence.
  */
 export function signalProcess(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
@@ -60,7 +60,10 @@ function bootId(): string {
   return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 }
 
-/** Makes the text of ps independent of the time zone and language, which change while a process runs. */
+/**
+ * Makes the output of `ps` independent of the time zone and language. Both can change while a
+ * process runs.
+ */
 const FIXED_FORMAT = { TZ: "UTC", LC_ALL: "C" } as const;
 
 function identifyByPs(

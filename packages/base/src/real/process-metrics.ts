@@ -32,7 +32,7 @@ export function registerProcessMetrics(registry: MetricsRegistry, clock: Clock):
   );
 }
 
-/** Adds the numbers of open files under the additional names that etcd uses. */
+/** Adds the open-file metrics under the additional names that etcd uses. */
 export function registerFileMetrics(registry: MetricsRegistry): void {
   const limit = openFilesMax();
   if (limit === undefined) return;
@@ -57,7 +57,10 @@ function openFiles(): number {
   return readdirSync("/proc/self/fd").length;
 }
 
-/** The limit of open files of this process, sockets included; undefined if the platform does not report it. */
+/**
+ * This process's limit on open files, including sockets. Undefined if the platform does not report
+ * it.
+ */
 export function openFilesMax(): number | undefined {
   try {
     const limits = readFileSync("/proc/self/limits", "latin1");

@@ -33,7 +33,7 @@ it("replaceFileDurably() writes a private file, also after an interrupted attemp
   expect(readdirSync(dir)).toEqual(["backup"]);
 });
 
-it("replaceFileDurably() keeps the old file and leaves no other if writing fails", async () => {
+it("replaceFileDurably() keeps the old file and leaves no other file if writing fails", async () => {
   const path = join(dir, "backup");
   writeFileSync(path, "old");
   const replaced = replaceFileDurably(path, () => Promise.reject(new Error("broken")));

@@ -13,9 +13,9 @@ export function replaceFile(path: string, text: string, mode?: number): void {
 }
 
 /**
- * Replaces a file with what `write` puts into `<path>.part`. Resolves with the size in bytes when
- * the content and the name are on disk. After an error or a crash, the file is complete or
- * unchanged. Only its owner can read it.
+ * Replaces a file with the content that `write` puts into `<path>.part`. Resolves with the size in
+ * bytes when the content and the name are on disk. After an error or a crash, the file is complete
+ * or unchanged. Only the file's owner can read it.
  */
 export async function replaceFileDurably(
   path: string,

@@ -16,7 +16,10 @@ const READ_BYTES = 64 * 1024;
 
 let shared: Buffer | undefined;
 
-/** Changes how a connected socket reads. Returns false if it reads as before, as with TLS. */
+/**
+ * Switches a connected socket to the shared buffer. Returns false if the socket is left unchanged,
+ * as with TLS.
+ */
 export function shareReadBuffer(socket: Socket): boolean {
   const handle: unknown = Reflect.get(socket, "_handle");
   const fields = Object.getOwnPropertySymbols(socket);

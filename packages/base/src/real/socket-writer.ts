@@ -70,8 +70,8 @@ export class SocketWriter {
   }
 
   /**
-   * The file descriptor, if no bytes wait in the stream. A socket that is writable has not closed its
-   * descriptor, so the number cannot belong to another file yet.
+   * Returns the file descriptor, unless bytes are waiting in the stream. A writable socket has not
+   * closed its descriptor, so the number cannot belong to another file yet.
    */
   #usableDescriptor(): number {
     const socket = this.#socket;

@@ -22,7 +22,8 @@ export function streamLogger(options: StreamLoggerOptions): Logger {
   const write = options.write ?? ((line: string) => void process.stderr.write(line));
   const lineOf = options.format === "json" ? jsonLine : plainLine;
   return createLogger(options.level, (record) => {
-    // Escapes keep the meaning of JSON, which itself leaves some control characters as they are.
+    // JSON leaves some control characters unescaped. Escaping them does not change the meaning of
+    // the JSON.
     write(`${escapeLine(lineOf(record, new Date(options.clock.wallMs()).toISOString()))}\n`);
   });
 }

@@ -2,8 +2,8 @@ import { writev } from "node:fs";
 import { bytesOf } from "../bytes.js";
 
 /**
- * Writes all parts one after the other, or rejects. The callback interface costs half of what a
- * file handle does. `fd` must stay open until the end.
+ * Writes all parts one after the other, or rejects. Uses the callback interface, which costs half
+ * as much as a file handle. `fd` must stay open until the end.
  */
 export async function writeAll(
   fd: number,
@@ -19,7 +19,7 @@ export async function writeAll(
       });
     });
     if (written === bytesOf(rest)) return;
-    // An almost full disk accepts only a part. The next attempt then reports the error.
+    // An almost full disk accepts only some of the bytes. The next attempt then reports the error.
     position += written;
     rest = skipBytes(rest, written);
   }

@@ -55,7 +55,10 @@ export function yamlFaultOf(document: Document, text: string): YamlFault | undef
   return foreignCharacterNear(text, at) ?? { at, why };
 }
 
-/** Removes the text that a message of the library quotes. It may be a password that begins with `|` or `!`. */
+/**
+ * Removes quoted input from a message of the library. The quoted text may be a password that begins
+ * with `|` or `!`.
+ */
 export function withoutQuotedYaml(message: string): string {
   if (message.startsWith("json: ")) return message; // Our own message about infinite numbers.
   return message

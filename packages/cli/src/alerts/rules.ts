@@ -1,7 +1,7 @@
 /**
- * Recording and alerting rules for Prometheus, as in its rule files. They only use metrics that
- * Sagong's own components serve, so they need no exporter. Job names do not matter, except for
- * `SagongComponentDown`, which knows those of kube-prometheus.
+ * Recording and alerting rules in the format of Prometheus rule files. They only use metrics that
+ * Sagong's own components serve, so they need no exporter. Job names matter only for
+ * `SagongComponentDown`, which expects kube-prometheus' job names.
  */
 export interface RuleGroup {
   readonly name: string;
@@ -16,7 +16,7 @@ export interface RecordingRule {
 export interface AlertingRule {
   readonly alert: string;
   readonly expr: string;
-  /** Minimum time with a result of `expr` before the alert fires. */
+  /** `expr` must return a result for this long before the alert fires. */
   readonly for: string;
   readonly labels: { readonly severity: "critical" | "warning" };
   readonly annotations: { readonly summary: string; readonly description: string };

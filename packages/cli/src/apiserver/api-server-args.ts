@@ -1,4 +1,7 @@
-/** `--apiserver-arg` of the commands that run a cluster. It passes security-related flags to `sagong apiserver`. */
+/**
+ * The flag `--apiserver-arg`, for commands that run a cluster. It passes security-related flags to
+ * `sagong apiserver`.
+ */
 import { Option } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";

@@ -1,6 +1,6 @@
 /**
- * Flags of `sagong apiserver` for audit logs, fair queuing and encryption at rest, with the names,
- * defaults and errors of kube-apiserver.
+ * Flags of `sagong apiserver` for audit logs, fair queuing and encryption at rest. Names, defaults
+ * and errors match kube-apiserver.
  */
 import { readFileSync } from "node:fs";
 import { type AuditSettings, readAuditPolicy } from "@sagong/apiserver";
@@ -39,7 +39,7 @@ const DAY_MS = 86_400_000;
 const MEBIBYTE = 1024 * 1024;
 /**
  * Default size of an audit log file. Also used if the flag is 0, because kube-apiserver's logger
- * has no unlimited files.
+ * does not support files of unlimited size.
  */
 const LOG_MEBIBYTES = 100;
 

@@ -284,8 +284,8 @@ function jwtOf(program: Program, flags: Flags): AuthenticationOptions["jwt"] {
       "oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set",
     );
   const { oidcUsernameClaim: claim, oidcUsernamePrefix: given, oidcGroupsClaim } = flags;
-  // kube-apiserver's defaults. The issuer URL as prefix prevents a provider's user "admin" from
-  // being the cluster's "admin".
+  // These are kube-apiserver's defaults. User names get the issuer URL as a prefix, so that a
+  // provider's user "admin" is not the cluster's "admin".
   const prefix = given === "-" ? "" : given || (claim === "email" ? "" : `${url}#`);
   const groups = { claim: oidcGroupsClaim, prefix: flags.oidcGroupsPrefix ?? "" };
   const rules: JwtAuthenticator = {

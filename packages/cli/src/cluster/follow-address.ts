@@ -13,7 +13,10 @@ export interface AddressRun extends Pick<ForegroundCluster, "awaitRestart"> {
   readonly sinceMs: number;
 }
 
-/** `runAt` resolves when the cluster has stopped, with whether it must start again. */
+/**
+ * `runAt` resolves when the cluster has stopped. Its result says whether the cluster must start
+ * again.
+ */
 export async function followAddress(
   dataDir: string,
   { clock, startedMs }: { readonly clock: Clock; readonly startedMs: number },

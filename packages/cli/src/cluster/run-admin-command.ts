@@ -1,4 +1,6 @@
-/** Common code of commands that run on one machine of a control plane and administer the others. */
+/**
+ * Shared code for commands that run on one control-plane machine and administer the other machines.
+ */
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
 import {

@@ -1,6 +1,6 @@
 /**
- * Runs a cluster, or one machine of it, in the foreground until Ctrl-C. Shows the progress, watches
- * the disk and stops in order.
+ * Runs a cluster, or one of its machines, in the foreground until Ctrl-C. Shows the progress,
+ * watches the disk and shuts down gracefully.
  */
 import { AssertionError, errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
@@ -31,7 +31,8 @@ export interface ForegroundCluster {
     dependencies: ClusterDependencies,
   ) => Promise<RunningCluster>;
   /**
-   * The cluster's flags. Later commands that find the cluster running compare their own with them.
+   * The cluster's flags. If a later command finds the cluster running, it compares its own flags
+   * with these.
    */
   readonly flags?: ClusterFlags;
   /** Text that is printed when the cluster is ready. */
@@ -44,7 +45,10 @@ export interface RunContext extends CommandContext {
   readonly startedMs: number;
 }
 
-/** Resolves when the cluster has stopped, with whether the caller must start it again. */
+/**
+ * Resolves when the cluster has stopped. The result says whether the caller must start the cluster
+ * again.
+ */
 export async function runCluster(
   { layout, apiServer, start, flags, summary, awaitRestart }: ForegroundCluster,
   { io, clock, progress, startedMs }: RunContext,
@@ -78,8 +82,8 @@ export async function runCluster(
     };
     let restartReason: string | void;
     try {
-      // Written only after a successful start. Otherwise clients could connect to the program that
-      // already uses the ports.
+      // Write the file only after a successful start. Otherwise clients could connect to another
+      // program that already uses the ports.
       writeEnvironmentFile(layout);
       markReady(layout.dataDir, flags);
       io.out(await summary((clock.monotonicMs() - startedMs) / 1000));
@@ -117,7 +121,10 @@ function checkPods(
 export interface ForegroundCommand {
   readonly command: string;
   readonly dataDir: string;
-  /** Set if the command starts a cluster. Its error is then followed by the doctor's findings. */
+  /**
+   * Set if the command starts a cluster. If the start fails, the doctor's findings are printed
+   * after the error.
+   */
   readonly start?: Omit<FailedStart, "dataDir">;
 }
 

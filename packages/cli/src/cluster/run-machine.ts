@@ -77,7 +77,7 @@ export async function runMachine(
 }
 
 /**
- * Stores the flags of the API server if they are the only change for a machine that already runs.
+ * If the machine already runs and only the API server's flags have changed, stores these flags.
  * Returns false if the machine has to be started.
  */
 export function storeFlags(

@@ -38,7 +38,8 @@ export function isRunning(dataDir: string): boolean {
 }
 
 /**
- * Waits for a cluster that another command has started. Then prints that it runs, and its flags.
+ * Waits for a cluster that another command has started. Then reports that the cluster runs, and
+ * with which flags.
  */
 export async function joinRunning(
   { dataDir, given }: { readonly dataDir: string; readonly given: ClusterFlags },
@@ -61,8 +62,8 @@ export async function startDetached(
 }
 
 /**
- * Runs `sagong start` as a process of its own. Resolves when the cluster is ready. Rejects
- * with the program's error if it ends before.
+ * Runs `sagong start` as a separate process. Resolves when the cluster is ready. Rejects with the
+ * process's error if it exits earlier.
  */
 export async function runInBackground(
   { args, dataDir, endsWithParent = false }: DetachedStart,

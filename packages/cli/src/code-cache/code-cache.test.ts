@@ -29,9 +29,10 @@ it("CodeCache keeps compiled code until the program or Node.js changes", () => {
   first.close();
   setFlagsFromString("--semi-space-growth-factor=2");
   expect(run(new CodeCache(file, BUILD), "(() => 1 + 1)()")).toEqual([2, true]);
-  // The code has the same length, and V8 compares nothing else.
+  // The changed code has the same length, and V8 compares only the length.
   expect(run(new CodeCache(file, BUILD), "(() => 1 + 2)()")).toEqual([3, false]);
-  // V8 accepts the code of another release of Node.js 20, which then calls the wrong functions.
+  // V8 accepts code compiled by another release of Node.js 20. That code then calls the wrong
+  // functions.
   expect(run(new CodeCache(file, "20.12.2"), "(() => 1 + 1)()")).toEqual([2, false]);
 });
 
@@ -40,7 +41,7 @@ it.each([
   ["empty", () => Buffer.alloc(0)],
   ["damaged", (data: Buffer) => data.map((byte, i) => (i === data.length - 99 ? byte ^ 1 : byte))],
   ["not a cache", () => Buffer.from("{}")],
-])("CodeCache compiles everything if its file is %s, and replaces it", (_, harm) => {
+])("CodeCache compiles everything and replaces its file if the file is %s", (_, harm) => {
   const file = join(newFolder(), "cache");
   const first = new CodeCache(file, BUILD);
   run(first, "(() => 1 + 1)()");

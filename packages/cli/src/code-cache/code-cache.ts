@@ -15,7 +15,10 @@ const CHECKSUM_BYTES = 32;
 /** Other users may read the file, but not write it, regardless of the process's umask. */
 const MODE = 0o644;
 
-/** Position of the checksum of V8's flags in its data. If a later V8 has something else there, it refuses the data. */
+/**
+ * Offset at which V8's data holds the checksum of V8's flags. If a later V8 keeps something else
+ * there, that V8 refuses the data.
+ */
 const FLAGS_START = 12;
 const FLAGS_END = 16;
 
@@ -32,9 +35,10 @@ export class CodeCache {
   #isClosed = false;
 
   /**
-   * `build`: identifies the build of Node.js. V8's data refers to objects by their position in the program. In Node.js 20,
-   * V8 itself compares only its own version, which is the same in all releases, but the positions differ: compiled code
-   * then called the wrong functions.
+   * `build` identifies the build of Node.js. V8's data refers to objects by their position in the
+   * program, and these positions differ between releases of Node.js 20. V8 does not notice, because
+   * it compares only its own version, which is the same in all these releases. Compiled code then
+   * called the wrong functions.
    */
   constructor(file: string, build: string) {
     this.#file = file;
@@ -53,7 +57,7 @@ export class CodeCache {
   compile(path: string, text: string): Script {
     const key = `${path} ${createHash("sha256").update(text, "latin1").digest("hex")}`;
     const cachedData = this.#found.get(key);
-    // The flags that Sagong changes have no effect on this data, but V8 would refuse it.
+    // The flags that Sagong changes do not affect this data, but V8 would still refuse the data.
     if (cachedData) flagsOfV8().copy(cachedData, FLAGS_START);
     const script = new Script(text, { filename: path, cachedData });
     if (!cachedData || script.cachedDataRejected) this.#isComplete = false;
@@ -76,7 +80,10 @@ export class CodeCache {
     this.#scripts.clear();
   }
 
-  /** Makes a new file, because the old one may belong to another user, or another process may write it. */
+  /**
+   * Creates a new file, because the old file may belong to another user, or another process may be
+   * writing to it.
+   */
   #save(): void {
     rmSync(this.#file, { force: true });
     const file = openSync(this.#file, "wx", MODE);

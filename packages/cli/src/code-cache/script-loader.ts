@@ -1,4 +1,4 @@
-/** Loads the modules of the package as scripts, whose compiled code is in a cache. */
+/** Loads the package's modules as scripts, so that their compiled code can be cached. */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -24,7 +24,7 @@ export class ScriptLoader {
     this.#cache = cache;
   }
 
-  /** Runs a module that no other one imports. Resolves at its end. */
+  /** Runs a module that no other module imports. Resolves when the module has finished. */
   async run(path: string): Promise<void> {
     await this.#run(path, {});
   }
@@ -55,7 +55,7 @@ function readModule(path: string): string {
     // The bundler writes only ASCII. Each character of such a text takes one byte of memory.
     return readFileSync(path, "latin1");
   } catch (error) {
-    // The names of the files change with their content.
+    // File names change whenever the file content changes.
     const advice = "If sagong was replaced while it ran, restart it.";
     throw new Error(`Cannot load the module ${path} of sagong. ${advice}`, { cause: error });
   }

@@ -5,7 +5,7 @@
  */
 
 const IMPORT = /^import (?:\* as (\S+)|(\w+)|\{ (.*) \}) from ("[^"]+");$/;
-/** Strings of the bundler do not match, because it writes their quotes as `\\"`. */
+/** Text inside string literals does not match, because the bundler writes quotes there as `\\"`. */
 const ONLY_IN_MODULES = /\bimport(?:\("|\.meta\.url\b)/g;
 const EXPORTS = /(?:^|\n)export \{([^}]*)\}(?: from ("[^"]+"))?;\s*$/;
 
@@ -39,7 +39,7 @@ function requireOf(line: string): string {
   return `const ${target} = $require(${source});`;
 }
 
-/** `source`: the other module whose values are exported. */
+/** For a re-export, `source` is the module that the values come from. */
 function exportsOf(list = "", source?: string): string {
   const names = list.trim() === "" ? [] : list.trim().split(", ");
   const prefix = source === undefined ? "" : `$require(${source}).`;

@@ -216,7 +216,7 @@ function declareFlags(io: Io): Program {
   return addClusterFlags(program);
 }
 
-/** A parser that keeps the text, if `parse` accepts it. */
+/** Returns a parser that validates the text with `parse`, and then keeps the text unchanged. */
 function checkedBy(parse: (text: string) => unknown): (text: string) => string {
   return (text) => {
     readFlagValue(() => parse(text), [RuntimeConfigError, ServiceRangeError]);

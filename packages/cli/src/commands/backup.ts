@@ -37,7 +37,7 @@ export async function backupCommand(args: readonly string[], io: Io): Promise<nu
   });
 }
 
-/** Files that flags of the API server name, such as an encryption configuration. */
+/** Files named in the API server's flags, such as an encryption configuration. */
 function filesIn(apiServerArgs: readonly string[]): readonly string[] {
   return apiServerArgs
     .map((arg) => arg.slice(arg.indexOf("=") + 1))

@@ -1,6 +1,9 @@
-/** Allows flags before the command, like kubectl. Pure and without imports, because every start needs it. */
+/**
+ * Allows flags before the command, like kubectl. This file is pure and has no imports, because
+ * every start loads it.
+ */
 
-/** Flags with a value that may precede the command. */
+/** Flags that take a value and may precede the command. */
 const GLOBAL = /^(?:-n|--namespace|--kubeconfig|--context|--request-timeout)$/;
 
 /** Moves the command to the front: `sagong -n shop get pods` becomes `sagong get pods -n shop`. */

@@ -1,6 +1,6 @@
 /**
  * `sagong container-node`: the part of `--in` that runs inside the container. This command is
- * internal: the caller outside always has the same version.
+ * internal. Its caller outside the container always has the same version.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

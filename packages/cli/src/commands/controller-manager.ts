@@ -202,8 +202,8 @@ function optionsOf(flags: Flags, caOfServer: () => string | undefined): Controll
 }
 
 /**
- * Parses the pod ranges of nodes. Throws in the same cases as kube-controller-manager: its flags
- * for one IP family and for two exclude each other.
+ * Parses the nodes' pod ranges. Throws in the same cases as kube-controller-manager: the
+ * single-stack and dual-stack flags exclude each other.
  */
 function nodeRangesOf(flags: Flags): ControllerManagerOptions["nodeRanges"] {
   if (!flags.allocateNodeCidrs) return undefined;
@@ -228,7 +228,7 @@ function nodeRangesOf(flags: Flags): ControllerManagerOptions["nodeRanges"] {
   return settings;
 }
 
-/** Reports an invalid pool at the start, instead of after the election as leader. */
+/** Reports an invalid pool at startup, instead of after the leader election. */
 function loadBalancerPoolOf({ loadBalancerPool: pool }: Flags): readonly string[] | undefined {
   if (pool) new AddressPool(pool);
   return pool;

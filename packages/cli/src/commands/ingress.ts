@@ -1,6 +1,6 @@
 /**
- * `sagong ingress`: an ingress controller that forwards outside HTTP requests to services, with any
- * Kubernetes API server.
+ * `sagong ingress`: an ingress controller that forwards external HTTP requests to services. Works
+ * with any Kubernetes API server.
  */
 import { availableParallelism } from "node:os";
 import { ipFamilyOf } from "@sagong/api/meta";
@@ -105,7 +105,7 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
   );
 }
 
-/** Workers are this program with the same flags. */
+/** Each worker runs this same program with the same flags. */
 function workerProgram(
   args: readonly string[],
   { program, env, err }: Io,
@@ -114,8 +114,8 @@ function workerProgram(
   return {
     processesMax,
     commandOf: (worker) => [...program, "ingress", ...args, `--worker=${worker}`],
-    // A supervised process stops when its standard input closes. That happens when this process
-    // ends.
+    // A supervised process stops when its standard input closes. A worker's input closes when this
+    // process ends.
     env: { ...env, SAGONG_SUPERVISED: "1" },
     print: err,
   };

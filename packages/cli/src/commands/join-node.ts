@@ -1,6 +1,6 @@
 /**
- * Runs a machine that has joined a cluster as a node: a node agent, a service proxy, and a load
- * balancer that connects both to a working API server.
+ * Runs a machine that has joined a cluster as a node. It runs a node agent, a service proxy, and a
+ * load balancer that connects these two to a working API server.
  */
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
@@ -56,7 +56,7 @@ export interface NodeDependencies {
 
 const LOOPBACK = "127.0.0.1";
 /**
- * Number of parts that a leaving machine still needs to report that it has stopped. These parts
+ * Number of parts that must keep running so that a leaving machine can report its stop. These parts
  * start first: load balancer, client, server list and machine tasks.
  */
 const REPORTING_PARTS = 4;
@@ -153,7 +153,7 @@ async function startNode(
           clusterRanges: settings.podIps?.split(",") ?? [],
           tableName: `sagong-node-${flags.port}`,
           cleanupOnExit: true,
-          // With the default port of the agent, this is kube-proxy's usual port.
+          // If the agent uses its default port, this is kube-proxy's usual port.
           figures: { host: address, port: flags.port - 1 },
         },
         { ...around, client },

@@ -150,7 +150,7 @@ function camelCase(flag: string): string {
   return flag.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** A service that starts again joins with the folder's certificate. It no longer needs the token. */
+/** After a restart, the service joins with the folder's certificate, and needs no token. */
 function joinAsService(
   args: readonly string[],
   server: string | undefined,
@@ -169,7 +169,10 @@ function joinAsService(
   });
 }
 
-/** Whether the folder belongs to a control plane machine. Then users do not have to repeat `--control-plane`. */
+/**
+ * Whether the folder belongs to a control-plane machine. If so, users do not have to repeat
+ * `--control-plane`.
+ */
 function isControlPlane({ dataDir }: Flags): boolean {
   if (dataDir !== undefined) return readMachineRecord(resolve(dataDir)) !== undefined;
   const isNode = existsSync(resolve(NODE_FOLDER));

@@ -1,4 +1,4 @@
-/** `sagong node`: the node agent. Its server uses the same certificate as its client. */
+/** `sagong node`: the node agent. It uses the same certificate as a server and as a client. */
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { type LogLevel, MetricsRegistry, SAGONG_VERSION } from "@sagong/base";

@@ -1,7 +1,7 @@
-/** Commands that run pods, which need a shell, signals and process groups. */
+/** Commands that run pods. Pods need a shell, signals and process groups. */
 const WITH_PODS: ReadonlySet<string> = new Set(["dev", "init", "join", "node", "start"]);
 
-/** Returns a sentence if the command cannot work on this operating system. */
+/** Returns an error message if the command cannot work on this operating system. */
 export function platformObstacle(
   command: string,
   platform: NodeJS.Platform,

@@ -1,4 +1,7 @@
-/** `sagong proxy`: forwards connections from services to their pods, on one node of any Kubernetes cluster. */
+/**
+ * `sagong proxy`: forwards connections for services to their pods. Runs on one node of any
+ * Kubernetes cluster.
+ */
 import { hostname } from "node:os";
 import { parseRange, parseSocketAddress, type SocketAddress } from "@sagong/api/meta";
 import { type LogLevel, MetricsRegistry } from "@sagong/base";

@@ -4,7 +4,10 @@ import type { Io } from "../terminal.js";
 
 type Claim = Parameters<typeof claimDataDir>[0];
 
-/** Rejects with `ClusterError` if the backup cannot be restored. Its reason is already printed. */
+/**
+ * Rejects with `ClusterError` if the backup cannot be restored. The reason has already been printed
+ * by then.
+ */
 export async function restoreNewCluster(backup: string, claim: Claim, io: Io): Promise<void> {
   const { dataDir } = claim;
   if (hasRun(dataDir)) {

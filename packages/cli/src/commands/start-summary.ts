@@ -63,7 +63,9 @@ function privilegedText({ proxyMode }: ClusterLayout): string {
   return `\n               Without root they do not answer at ports below 1024, such as 80. To open\n               ports from 80 on, as root: ${command}`;
 }
 
-/** Hint if this machine's own programs have no route to services. Pods always have one. */
+/**
+ * Returns a hint if programs on this machine have no route to services. Pods always have a route.
+ */
 function routesText({ podIps, proxyMode, serviceIps, loadBalancerIps }: ClusterLayout): string {
   if (podIps === undefined || proxyMode !== "nftables") return "";
   const unrouted = findUnroutedRanges(
@@ -74,7 +76,7 @@ function routesText({ podIps, proxyMode, serviceIps, loadBalancerIps }: ClusterL
   return `\n               This machine has no route to some; its own programs reach them after${commands.join("")}`;
 }
 
-/** Names the container runtime, and how to get the other one. */
+/** Names the container runtime in use, and says how to switch to the other runtime. */
 function containersText(layout: ClusterLayout, isSingle: boolean): string {
   const { kind, endpoint, hostProcesses } = layout.containerRuntime;
   if (kind === "cri") return `from their images, by ${endpoint ?? "containerd"}`;

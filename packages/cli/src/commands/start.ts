@@ -186,7 +186,8 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       const start = isSingle
         ? (await import("@sagong/orchestrator/single")).runSingle
         : runProcesses;
-      // Without br_netfilter, answers of pods are only translated back if they go to the node.
+      // Without br_netfilter, the NAT of a pod's reply is reversed only if the reply goes to the
+      // node.
       const masqueradesAll = isInNamespace && !(await loadBridgeFilterWithoutRoot());
       const runAt = (
         advertiseAddress: string | undefined,
@@ -304,8 +305,9 @@ async function openConsoleLater(
 }
 
 /**
- * Address at which pods reach this machine. Undefined: that of its default route. Checks the machine
- * before anything is created, so that a refused start leaves nothing behind.
+ * The address at which pods reach this machine. Undefined means the address of the machine's
+ * default route. Checks the machine before anything is created, so that a refused start leaves
+ * nothing behind.
  */
 function podsAddress({ advertiseAddress }: ClusterOptions, progress: Progress): string | undefined {
   for (const limit of checkPodNetworks()) progress.say(limit);

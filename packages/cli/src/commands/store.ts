@@ -1,7 +1,7 @@
 /**
  * `sagong store`: runs one store member as a process. Reads flags and environment, starts the
- * member, and stops it in order. Exit codes: 0 after an orderly stop, 1 if the member cannot start
- * or stops by itself, 2 for invalid settings.
+ * member, and stops it gracefully. Exit codes: 0 after a graceful stop, 1 if the member cannot
+ * start or stops by itself, 2 for invalid settings.
  */
 import { errorText } from "@sagong/base";
 import { backgroundClock, keepCollectorPace, randomSeed, realClock } from "@sagong/base/real";

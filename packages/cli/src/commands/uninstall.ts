@@ -41,8 +41,9 @@ Examples:
   sagong uninstall --data-dir ./.sagong-node      a machine that was started by hand`;
 
 /**
- * nftables tables of the service proxies of `init` and `join`, each with a port that is in use
- * while the proxy runs. If the port is in use, the table belongs to a running cluster.
+ * The nftables tables that the service proxies of `init` and `join` create. Each table is mapped to
+ * a port that is in use while its proxy runs. If the port is in use, the table belongs to a running
+ * cluster.
  */
 const PROXY_TABLES = { "sagong-6443": 6_443, "sagong-node-10250": 10_250 } as const;
 

@@ -23,7 +23,9 @@ export function wordsOfProgram(program: Program, path: string): readonly Complet
   return [own, ...below];
 }
 
-/** Flags of `program` and of its parent commands, which are also valid after it. */
+/**
+ * Flags of `program` and of its parent commands. A parent's flags are also valid after `program`.
+ */
 function flagsOf(program: Program): readonly string[] {
   const own = program.options.flatMap(({ long, hidden }) => (long && !hidden ? [long] : []));
   return program.parent ? [...own, ...flagsOf(program.parent)] : own;

@@ -1,7 +1,7 @@
 /**
- * Completion scripts for shells. Each script follows the words before the cursor along the known
- * command paths, and ignores flags. It offers the commands and flags that it knows at that point,
- * or files. All words consist of letters, digits and hyphens, so they need no quotes.
+ * Completion scripts for shells. Each script matches the words before the cursor against the known
+ * command paths, and ignores flags. Then it offers the commands and flags for that path, or else
+ * files. All words consist of letters, digits and hyphens, so they need no quotes.
  */
 import type { CompletionWords } from "./completion-words.js";
 

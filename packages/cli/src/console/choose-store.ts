@@ -1,7 +1,7 @@
 /**
- * Chooses the store that the console shows: the store named by etcd's usual flags, or the store of
- * the kubeconfig's cluster. A cluster's store requires certificates of the control plane. Any user
- * who can read them in the cluster's folder has access.
+ * Chooses the store that the console shows: either the store named by etcd's usual flags, or the
+ * store of the kubeconfig's cluster. A cluster's store requires the control plane's certificates.
+ * Any user who can read these certificates in the cluster's folder has access.
  */
 import { dirname } from "node:path";
 import type { StoreChoice } from "@sagong/console";

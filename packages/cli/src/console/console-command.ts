@@ -108,9 +108,8 @@ async function newAddresses({ stdin, out, signal }: Io, newAddress: () => string
 }
 
 /**
- * Opens an address in the user's browser.
- *
- * Starts the desktop's own program for addresses. Does nothing on machines without a display.
+ * Opens an address in the user's browser, using the desktop's own URL opener. Does nothing on
+ * machines without a display.
  */
 function openBrowser(address: string, { env }: Pick<Io, "env">): void {
   const isMac = process.platform === "darwin";

@@ -49,13 +49,13 @@ it("listenForConsole() starts the console on the first request, with the printed
   expect(words).toEqual(["console", "--no-open", "--port=0", "--kubeconfig=/a/kubeconfig"]);
 
   process.kill(pid);
-  // The code was valid once. Another process does not get it.
+  // The sign-in code is valid only once, so a second process does not get it.
   await expect
     .poll(() => ask(awaited.address).catch(() => []))
     .toEqual([null, words, expect.anything()]);
 });
 
-it("listenForConsole() uses another port if its own is in use, and stops with the program", async () => {
+it("listenForConsole() uses another port if the default is in use, and stops with the program", async () => {
   const other = createServer().listen(6440 + PLACE.portOffset, "127.0.0.1");
   onTestFinished(() => void other.close());
   await once(other, "listening");

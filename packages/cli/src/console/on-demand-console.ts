@@ -11,7 +11,9 @@ import { createInterface } from "node:readline";
 import { errorText, hasCode } from "@sagong/base";
 import type { Io } from "../terminal.js";
 
-/** Environment variable with the one-time code of the address that `sagong start` has printed. */
+/**
+ * Environment variable that holds the one-time code from the address that `sagong start` printed.
+ */
 export const FIRST_CODE = "SAGONG_CONSOLE_CODE";
 const HOST = "127.0.0.1";
 const CODE_BYTES = 32;
@@ -109,7 +111,7 @@ class StartedConsole {
     const [node, ...words] = program;
     const place = ["--no-open", "--port=0", `--kubeconfig=${this.#kubeconfig}`];
     const child = spawn(node, [...words, "console", ...place], {
-      // A supervised process ends when this one does, however that happens.
+      // A supervised process ends whenever this process ends, for any reason.
       env: { ...env, SAGONG_SUPERVISED: "1", [FIRST_CODE]: this.#code },
       stdio: ["pipe", "pipe", "pipe"],
     });

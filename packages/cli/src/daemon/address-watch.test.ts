@@ -6,7 +6,7 @@ import { OWN_ADDRESS } from "./own-address.js";
 
 const HOME = "198.51.100.7";
 
-/** Watches a machine that has `HOME` in the seconds that are marked with `+`. */
+/** Watches a machine that has the address `HOME` during each second marked with `+`. */
 function watch(addresses: WatchedAddresses, seconds: string): Promise<string> {
   const real = realClock();
   const end = new AbortController();

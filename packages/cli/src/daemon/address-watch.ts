@@ -1,6 +1,6 @@
 /**
- * Notices when a cluster needs another address of its machine, such as on a laptop that changes its
- * network. Pods with networks of their own reach DNS and the API server at that address.
+ * Detects when a cluster must switch to another address of its machine, for example when a laptop
+ * changes its network. Pods with their own networks reach DNS and the API server at that address.
  */
 import { type Clock, delay } from "@sagong/base";
 import { OWN_ADDRESS } from "./own-address.js";

@@ -1,4 +1,4 @@
-/** Flags for automatic backups of a machine of a control plane. Later starts keep them. */
+/** Flags for automatic backups of a control-plane machine. Later starts keep these settings. */
 import { resolve } from "node:path";
 import type { BackupSchedule } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError } from "commander";
@@ -37,8 +37,8 @@ export function addBackupFlags(program: Program): Program {
 }
 
 /**
- * The schedule after a start with these flags. `known` is that of earlier starts. Returns undefined
- * if there has never been a flag.
+ * The schedule after a start with these flags. `known` is the schedule from earlier starts. Returns
+ * undefined if no backup flag was ever given.
  */
 export function scheduleOf(
   { backupDir, backupCommand, backupEvery, backupKeep }: BackupFlags,

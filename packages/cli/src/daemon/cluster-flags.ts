@@ -1,6 +1,6 @@
 /**
- * Flags with which a cluster runs. A command that finds its cluster running cannot change them, and
- * says which of its own flags have no effect.
+ * The flags that a cluster runs with. If a command finds its cluster already running, it cannot
+ * change these flags. Instead, it says which of its own flags have no effect.
  */
 import {
   clusterProcess,
@@ -35,7 +35,10 @@ export function clusterFlags(program: Command, isGiven = false): ClusterFlags {
   );
 }
 
-/** A sentence about the flags that the running cluster does not have. Undefined if it has all. */
+/**
+ * Returns a sentence that lists the given flags that the running cluster lacks. Undefined if the
+ * cluster has all of them.
+ */
 export function flagsWithoutEffect(dataDir: string, given: ClusterFlags): string | undefined {
   const running = runningFlags(dataDir);
   const ignored = Object.entries(given).filter(([flag, value]) => running[flag] !== value);

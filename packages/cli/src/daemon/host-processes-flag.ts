@@ -11,7 +11,10 @@ export function hostProcessesOption(): Option {
     .default("allow");
 }
 
-/** A line for machines of clusters that others may share. Empty if host processes are forbidden. */
+/**
+ * A line of advice for machines in clusters that other people may share. Empty if host processes
+ * are forbidden.
+ */
 export function hostProcessesAdvice({ hostProcesses }: RequestedRuntime): string {
   if (hostProcesses === "never") return "";
   return "Pods may run as processes of this machine. If several people share the cluster, add --host-processes=never.\n";

@@ -21,8 +21,8 @@ export function needsNamespace(): boolean {
 }
 
 /**
- * Throws an error with the cause and its fix if pods cannot have networks of their own. Otherwise
- * returns a sentence for each feature that they will lack.
+ * If pods cannot have their own networks, throws an error that names the cause and the fix.
+ * Otherwise returns a sentence for each feature that the pods will lack.
  */
 export function checkPodNetworks(): readonly string[] {
   if (!needsNamespace()) {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Runnable, runTogether } from "./run-together.js";
 
 describe("runTogether()", () => {
-  /** A component that logs its end, which comes a few turns after it is told to stop. */
+  /** A component that logs when it ends. It ends a few turns after it is told to stop. */
   function component(name: string, { code, log }: { code: number; log: string[] }): Runnable {
     return (signal) =>
       new Promise((resolve) => {

@@ -1,4 +1,7 @@
-/** Converts between a container runtime and the flags that a running cluster notes in its lock. */
+/**
+ * Converts between a container runtime and the flags that a running cluster records in its lock
+ * file.
+ */
 import type { RequestedRuntime } from "@sagong/node/runtime";
 import type { ClusterFlags } from "./cluster-flags.js";
 import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.js";

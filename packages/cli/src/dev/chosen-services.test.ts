@@ -48,7 +48,7 @@ it("does not let a service wait for dependencies that do not start", async () =>
   expect(template?.metadata?.annotations).not.toHaveProperty([WAIT_FOR]);
 });
 
-it("names the services if one is unknown", async () => {
+it("lists the known services if a service is unknown", async () => {
   await expect(choose({ services: ["api"] })).rejects.toThrow(
     /^no service "api": expected one of .*my_api/,
   );

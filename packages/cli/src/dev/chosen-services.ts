@@ -7,9 +7,9 @@ import { CommandError } from "../objects/session/errors.js";
 import type { DevProject } from "./load-project.js";
 import { templateOf, withTemplateAnnotations } from "./pod-template.js";
 
-/** Services have the names of the compose file here. */
+/** Services are identified here by their names in the compose file. */
 export interface ServiceChoice {
-  /** Empty: all services of the active profiles, unless there is `oneOff`. */
+  /** If empty, all services of the active profiles start, unless `oneOff` is set. */
   readonly services: readonly string[];
   /** Service whose image and files are prepared for a single container. */
   readonly oneOff?: string | undefined;
@@ -22,7 +22,7 @@ export interface ChosenServices {
   readonly project: DevProject;
   /** The services that the command starts. */
   readonly started: readonly string[];
-  /** These services, and those that keep running. */
+  /** The started services, plus the services that keep running. */
   readonly running: readonly string[];
 }
 
@@ -51,19 +51,23 @@ export function checkService(name: string, services: readonly string[]): void {
   throw new CommandError(`no service "${name}": expected one of ${services.join(", ")}`);
 }
 
-/** Naming a service overrides its profiles, as in Compose. `active` has only the services of the given profiles. */
+/**
+ * Naming a service overrides its profiles, as in Compose. `active` contains only the services in
+ * the given profiles.
+ */
 async function loadWithServices(
   named: readonly string[],
   kept: readonly string[],
   load: (withAllProfiles: boolean) => Promise<DevProject>,
 ): Promise<{ readonly project: DevProject; readonly active: readonly string[] }> {
   const namesOf = ({ workloads }: DevProject) => workloads.map(({ sourceName }) => sourceName);
-  // Without profiles, the project may have no service at all. Other errors repeat below.
+  // Without profiles, the project may have no service at all. Any other error occurs again below.
   const plain = await (named.length > 0 ? load(false).catch(() => undefined) : load(false));
   const active = plain ? namesOf(plain) : [];
   const areActive = (names: readonly string[]) => names.every((name) => active.includes(name));
   if (plain && areActive(named)) {
-    // An error in a service of another profile must not prevent the start of the active ones.
+    // An error in a service of an inactive profile must not prevent the active services from
+    // starting.
     const project = areActive(kept) ? plain : await load(true).catch(() => plain);
     return { project, active };
   }
@@ -105,7 +109,7 @@ function withServices(project: DevProject, services: readonly string[]): DevProj
   return { ...project, workloads, manifests: [...others, ...own] };
 }
 
-/** Without its dependencies, a service would wait for ever. */
+/** A service would wait forever for dependencies that do not start. */
 function waitingOnlyFor(manifest: Manifest, names: readonly string[]): Manifest {
   const all = parseWaitFor(templateOf(manifest.object)?.metadata?.annotations?.[WAIT_FOR] ?? "");
   const present = all.filter(({ name }) => names.includes(name));

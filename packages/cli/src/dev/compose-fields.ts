@@ -1,9 +1,9 @@
 /**
- * Replaces fields of manifests in an explanation by those of the compose file, because this is the
- * file that the user can change. Pure.
+ * Rewrites an explanation so that it names compose attributes instead of manifest fields. The
+ * compose file is the file that the user can change. Pure.
  */
 
-/** Fields of a container, with the attribute of a compose service that sets them. */
+/** Maps container fields to the compose attributes that set them. */
 const ATTRIBUTES: Readonly<Record<string, string>> = {
   args: "command",
   env: "environment",
@@ -27,7 +27,7 @@ export interface ComposeService {
   readonly hasEntrypoint: boolean;
 }
 
-/** Fields without an equal attribute stay as they are. */
+/** Fields without a matching compose attribute stay unchanged. */
 export function withComposeFields(text: string, service: ComposeService): string {
   return text.replaceAll(FIELD, (field: string, name: string) => {
     const attribute =
@@ -45,7 +45,9 @@ const COMMAND = new RegExp(
 /** Other commands, such as `sagong why pod/web-1`, need the name of the object. */
 const MENTION = new RegExp(String.raw`(?<!(?:sagong|kubectl) .*)\b${OBJECT}`, "g");
 
-/** `services` has the service of each workload and pod, by name. Quoted log lines stay as they are. */
+/**
+ * `services` maps each workload name and pod name to its service. Quoted log lines stay unchanged.
+ */
 export function withServiceNames(text: string, services: ReadonlyMap<string, string>): string {
   const rename = (line: string): string =>
     line

@@ -32,7 +32,10 @@ import { templateOf, withTemplateAnnotations } from "./pod-template.js";
 import { type App, appOf, OWN_LABEL, SERVICE, WORKLOADS } from "./project-apps.js";
 
 const REVISION_LENGTH = 16;
-/** Number of lists at a time. Each needs a connection, whose handshake costs more than the list. */
+/**
+ * Number of concurrent list requests. Each needs a connection, and the handshake costs more than
+ * the list.
+ */
 const LISTS_MAX = 2;
 
 /** Kinds that other kinds need before they can be created. */
@@ -40,8 +43,8 @@ const FIRST = ["Namespace", "CustomResourceDefinition"];
 /** Resources whose objects hold data. These objects are never deleted. */
 const DATA = ["persistentvolumeclaims", "namespaces"];
 /**
- * Resources whose objects users do not create, or whose objects copy the labels of other objects
- * and are deleted with them.
+ * Resources whose objects are derived: either users do not create them, or they copy another
+ * object's labels and are deleted with that object.
  */
 const DERIVED = [
   "componentstatuses",
@@ -56,13 +59,15 @@ export interface DeployOptions {
   readonly project: string;
   /** The compose service of each workload. */
   readonly services: ReadonlyMap<string, string>;
-  /** Whether the containers of a service run again if they have ended, like with `docker compose up`. */
+  /** Whether a service's ended containers run again, as with `docker compose up`. */
   readonly runsAgain: (service: string) => boolean;
-  /** Whether the cluster may have own objects that the manifests do not contain. */
+  /** Whether the cluster may hold objects of this project that the manifests do not contain. */
   readonly hasLeftovers: boolean;
 }
 
-/** Applies all manifests, and deletes own objects that they no longer contain. */
+/**
+ * Applies all manifests, and deletes the project's objects that the manifests no longer contain.
+ */
 export async function deploy(
   session: Session,
   manifests: readonly Manifest[],
@@ -100,9 +105,10 @@ export async function ensureNamespace({ calls, namespace: name }: Session): Prom
 }
 
 /**
- * Marks the workload of a compose service with the service's name, and its pods with a digest of
- * their settings. The digest includes the versions of their Secrets and ConfigMaps. So changed
- * variables and files replace a container, as in Compose, and an old pod is not taken for a new one.
+ * Marks a compose service's workload with the service name, and marks its pods with a digest of
+ * their settings. The digest includes the versions of their Secrets and ConfigMaps. Thus changed
+ * variables and files replace a container, as in Compose, and an old pod is not mistaken for a new
+ * one.
  */
 function asService(
   target: ManifestTarget,
@@ -140,7 +146,7 @@ async function applyService(
   const pods = items as readonly Pod[]; // The resource determines the type.
   const ended = pods.filter((pod) => isCurrent(pod) && serviceState(pod, []).kind === "exited");
   const isJob = resource.resource === "jobs";
-  // The status of a Job follows that of its pod only after a moment.
+  // A Job's status lags a moment behind its pod's status.
   const isReplaced = (existing: KubeObject): boolean =>
     runsAgain && isJob && (ended.length > 0 || hasEnded(target, existing));
   const app = appOf(resource, await applyOwn(session, target, { ...options, isReplaced }));
@@ -151,7 +157,7 @@ async function applyService(
   return { ...app, isCurrent: (pod) => app.isCurrent(pod) && !replaced.has(pod.metadata.uid) };
 }
 
-/** `isReplaced` tells whether an existing own object is deleted first. */
+/** `isReplaced` tells whether an existing object of this project is deleted first. */
 async function applyOwn(
   session: Session,
   target: ManifestTarget,
@@ -231,7 +237,7 @@ async function remove(
   }
 }
 
-/** Deletes own objects except those in `kept` and those with data. */
+/** Deletes the project's objects, except objects in `kept` and objects that hold data. */
 export async function removeOwn(
   session: Pick<Session, "calls" | "resources">,
   project: string,

@@ -37,7 +37,7 @@ describe("chooseNetwork()", () => {
     expect(said).toEqual([]);
   });
 
-  it("falls back to the host network only after it has said why", () => {
+  it("explains why before it falls back to the host network", () => {
     const kind = choose();
     const why = /^The containers share .* Cannot give pods networks of their own/;
     expect(kind).toBe(said.some((sentence) => why.test(sentence)) ? "host" : "pods");

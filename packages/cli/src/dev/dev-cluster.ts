@@ -1,4 +1,7 @@
-/** The cluster of a project: the one that runs in its data folder, or one that is started for it. */
+/**
+ * A project's cluster. It either already runs in the project's data folder, or is started for the
+ * project.
+ */
 import { type Clock, errorText } from "@sagong/base";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
 import type { ImageStore, NamedImage } from "@sagong/node/images";
@@ -21,7 +24,7 @@ import { checkPodNetworks } from "../daemon/pod-networks.js";
 import type { Io } from "../terminal.js";
 
 export interface DevCluster {
-  /** Whether this program has started it. */
+  /** Whether this program has started the cluster. */
   readonly isOwn: boolean;
   /** Copies an image to a node that does not use this machine's store. */
   readonly shareImage?: (
@@ -29,25 +32,26 @@ export interface DevCluster {
     from: { readonly store: ImageStore; readonly signal: AbortSignal },
   ) => Promise<void>;
   stop(): Promise<void>;
-  /** Lets the cluster outlive this program. Undefined if it does so anyway. */
+  /** Lets the cluster outlive this program. Undefined if the cluster outlives it anyway. */
   readonly release?: () => void;
 }
 
 interface ClusterChoice {
   readonly dataDir: string;
-  /** Default: that of the last start, or one with free ports for a new cluster. */
+  /** Default: the offset of the last start. A new cluster gets an offset whose ports are free. */
   readonly portOffset?: number | undefined;
   readonly hostProcesses?: HostProcessPolicy | undefined;
   /** From `chooseNetwork()`. */
   readonly network: NetworkKind;
-  /** Whether a cluster that is started outlives this program. */
+  /** Whether a newly started cluster outlives this program. */
   readonly isDetached: boolean;
 }
 
 /**
- * Chooses the kind of network for the cluster in `dataDir`. By default, pods of a new cluster get
+ * Chooses the kind of network for the cluster in `dataDir`. By default, pods in a new cluster get
  * their own networks if this machine supports that. Prints what the machine lacks. Throws if the
- * cluster has another kind than `wanted`, or needs pod networks that the machine does not support.
+ * cluster's network kind differs from `wanted`, or if the cluster needs pod networks that the
+ * machine does not support.
  */
 export function chooseNetwork(
   {

@@ -7,7 +7,7 @@ it.each([
   ["start worker", "start", "sagong dev up -d"],
   ["-f a.yaml build", "build", "sagong dev up -d --build"],
   ["config --services", "config", "sagong import ."],
-])("sagong dev %s says in one line what to use", async (line, verb, advice) => {
+])("sagong dev %s names the replacement in one line", async (line, verb, advice) => {
   const { code, out, err } = await typeCommand(devCommand, line.split(" "));
   expect({ code, out }).toEqual({ code: 2, out: "" });
   expect(err).toContain(`error: sagong dev has no command "${verb}": use ${advice}`);

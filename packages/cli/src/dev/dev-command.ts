@@ -1,4 +1,4 @@
-/** `sagong dev`: runs the app of a folder on this machine while its author works on it. */
+/** `sagong dev`: runs a folder's app on this machine during development. */
 import { Command as Program } from "commander";
 import { EXIT_USAGE, type Io } from "../terminal.js";
 import { rewriteCommandHints } from "../typed-commands.js";
@@ -24,7 +24,8 @@ export async function devCommand(args: readonly string[], io: Io): Promise<numbe
     )
     .argument("[paths...]", "folder, or files (default: this folder)")
     .addHelpText("after", EXAMPLES);
-  // The verbs are only listed, because a path may have the name of one.
+  // The verbs are listed in the help but are not subcommands, because a path may have the same name
+  // as a verb.
   const visibleCommands = () =>
     [...DEV_VERBS].map(([name, { about }]) => new Program(name).description(about));
   program.configureHelp({ ...program.configureHelp(), visibleCommands });

@@ -31,7 +31,10 @@ interface DevChoice extends ContainerFlags {
   readonly hostProcesses?: string | undefined;
 }
 
-/** Resolves with the function that opens the cluster. Undefined if it runs on this machine itself. */
+/**
+ * Resolves with the function that opens the cluster. Undefined if the cluster runs directly on this
+ * machine.
+ */
 export async function containerOpener(
   options: DevChoice,
   { workloads }: Pick<DevProject, "workloads">,
@@ -82,7 +85,7 @@ async function openCluster(
   };
 }
 
-/** Deletes the folder's cluster with all its data, if it is one in a container. */
+/** If the folder's cluster runs in a container, deletes the cluster with all its data. */
 export async function removeClusterInContainer(
   dataDir: string,
   context: ContainerContext,

@@ -9,7 +9,7 @@ function develop(container: Container) {
   return templateOf(developmentObject(object, { image: "sha256:a", isBuilt: false, staged: [] }));
 }
 
-it("uses the image of this machine, and replaces the pods if it changes", () => {
+it("uses the local image, and replaces the pods if the image changes", () => {
   expect(develop({ name: "web", image: "web" })).toMatchObject({
     metadata: { annotations: { "sagong.dev/image": "sha256:a" } },
     spec: { terminationGracePeriodSeconds: 10, containers: [{ imagePullPolicy: "IfNotPresent" }] },

@@ -60,7 +60,7 @@ export function developmentObject(object: KubeObject, development: Development):
       terminationGracePeriodSeconds: isBuilt ? OWN_STOP_SECONDS : STOP_SECONDS,
       ...pod,
       containers: [
-        // Like Compose, use the image of this machine. Kubernetes would pull the tag `latest` again.
+        // Like Compose, use the local image. Kubernetes would pull the tag `latest` again.
         {
           imagePullPolicy: "IfNotPresent",
           ...container,
@@ -77,7 +77,10 @@ export function developmentObject(object: KubeObject, development: Development):
   } as KubeObject;
 }
 
-/** Like in Compose, the old container ends first: both would use the same files and ports. */
+/**
+ * The old container ends first, as in Compose. Otherwise the old and new containers would use the
+ * same files and ports.
+ */
 function strategyOf({
   kind,
 }: KubeObject): Pick<NonNullable<Deployment["spec"]>, "strategy"> | object {

@@ -1,4 +1,7 @@
-/** Explains why a workload of a project is not ready. A compose project is explained in its own terms. */
+/**
+ * Explains why a project's workload is not ready. For a compose project, the explanation uses
+ * Compose's terms.
+ */
 import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";

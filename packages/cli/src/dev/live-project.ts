@@ -49,7 +49,7 @@ export interface LiveProjectOptions extends CommandContext {
   readonly podsWork: Promise<void>;
   readonly namespace: string;
   readonly watchesFiles: boolean;
-  /** Called when the app is ready for the first time, with a sentence without a full stop. */
+  /** Called when the app is ready for the first time. `state` is a sentence without a full stop. */
   readonly announce: (state: string) => void;
   readonly shareImage?: DevCluster["shareImage"] | undefined;
   /** Image builds that started together with the command. */
@@ -68,7 +68,10 @@ interface UpdateChoice {
 
 /** Number of file names in a message. */
 const SHOWN_FILES = 3;
-/** Folder in the cluster's data folder with the files that containers share with this machine. */
+/**
+ * Subfolder of the cluster's data folder. It holds the files that containers share with this
+ * machine.
+ */
 const SHARED = "dev";
 
 export class LiveProject {
@@ -79,7 +82,7 @@ export class LiveProject {
   readonly #prepared = new Map<string, string>();
   /** Services to build again. */
   readonly #toBuild = new Set<string>();
-  /** Services with a synced folder that has become a file, or the reverse. */
+  /** Services in which a synced folder has become a file, or a synced file has become a folder. */
   readonly #toMountAgain = new Set<string>();
   readonly #toRestart = new Set<string>();
   /** The files that were copied into the containers of each service. */
@@ -89,7 +92,10 @@ export class LiveProject {
   #endWatch: EndWatch | undefined;
   #needsReload = false;
   #apps: readonly App[] = [];
-  /** Number of the next folder for shared files. Containers of an earlier process have lower ones. */
+  /**
+   * Number for the next folder of shared files. Containers from an earlier process use lower
+   * numbers.
+   */
   #shared: number;
   /** Callers of `reload()`. Each gets the result of the next update. */
   readonly #reloads: ((update: Promise<void>) => void)[] = [];
@@ -121,8 +127,8 @@ export class LiveProject {
   }
 
   /**
-   * Returns the reason, without a full stop, if the app cannot work although all its services are
-   * ready.
+   * Returns a reason if all services are ready but the app still cannot work. The reason has no
+   * full stop.
    */
   shortfall(): string | undefined {
     const why = this.#apps.length > 1 ? namesObstacle(this.#options.dataDir) : undefined;
@@ -160,7 +166,7 @@ export class LiveProject {
     }
   }
 
-  /** Waits for all services. Resolves with the number of those that have failed. */
+  /** Waits for all services. Resolves with the number of failed services. */
   #waitForApp(): Promise<number> {
     const { app, timeoutMs, io } = this.#options;
     const signal = AbortSignal.any([io.signal, this.#next.signal]);
@@ -174,7 +180,9 @@ export class LiveProject {
     return !signal.aborted;
   }
 
-  /** Shows an error of `work`, which is usually in the files that the user has just changed. */
+  /**
+   * Shows any error from `work`. The cause is usually in the files that the user has just changed.
+   */
   async #reportErrors(work: () => Promise<void>): Promise<void> {
     try {
       await work();
@@ -272,7 +280,10 @@ export class LiveProject {
     recordStagedFiles(folder, key, staged);
   }
 
-  /** Shows the download of an image. If it fails, the node tries again and explains it. */
+  /**
+   * Shows the download of an image. If the download fails, the node tries again and explains the
+   * failure.
+   */
   async #pull(workload: Workload, store: ImageStore): Promise<NamedImage | undefined> {
     const { image = "" } = workload.container;
     if (isHostImage(image)) return undefined;
@@ -339,14 +350,14 @@ export class LiveProject {
     this.#next.abort();
   }
 
-  /** Copies files to where the service's containers share them. */
+  /** Copies files into the folder that the service's containers share with this machine. */
   #copy({ name }: Workload, rule: WatchRule, paths: readonly string[]): void {
     const { staged = [] } = this.#developments.get(name) ?? {};
     const { needsNewMount, errors } = syncPaths(rule, staged, paths);
     for (const error of errors.slice(0, SHOWN_FILES))
       this.#options.progress.say(`${name}: ${error}`);
     if (!needsNewMount || this.#toMountAgain.has(name)) return;
-    // Only a new image has the new kind of file at the place of the mount.
+    // The mount path has changed between file and folder. Only a new image reflects that change.
     this.#toBuild.add(name);
     this.#toMountAgain.add(name);
     this.#next.abort();

@@ -51,7 +51,7 @@ export interface ProjectChoice {
   readonly volumeName?: LiveSettings["volumeName"];
 }
 
-/** Folder in the cluster's data folder with the named volumes of compose projects. */
+/** Subfolder of the cluster's data folder. It holds the named volumes of compose projects. */
 export const VOLUMES = "volumes";
 
 const KUSTOMIZATIONS = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -71,7 +71,7 @@ export async function loadProject(choice: ProjectChoice, io: Io): Promise<DevPro
   };
 }
 
-/** The folder that was named, or that of the first file. */
+/** The folder that the user named, or else the folder of the first file. */
 export function projectFolder({ paths: [path = "."] }: ProjectChoice): string {
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   return resolve(isFolder ? path : join(path, ".."));
@@ -111,7 +111,7 @@ function loadContent(choice: ProjectChoice, io: Io): Promise<ProjectContent> {
   );
 }
 
-/** Tells a manifest from a file such as package.json. Zero bytes occur in UTF-16. */
+/** Distinguishes a manifest from a file such as package.json. Zero bytes occur in UTF-16. */
 function hasManifest(path: string): boolean {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return false;
   return readFileSync(path, "latin1").replaceAll("\0", "").includes("apiVersion");
@@ -146,7 +146,8 @@ function composeProject(
       volumesFolder: join(dataDir, VOLUMES),
       volumeName,
       findVolume: (name) =>
-        // A folder with this very name may have data from before projects had separate volumes.
+        // A folder with exactly this name may hold data from the time before projects had separate
+        // volumes.
         existsSync(join(dataDir, VOLUMES, dnsLabel(name)))
           ? undefined
           : findProjectVolume(name, listProjects(dataDir)),

@@ -9,8 +9,8 @@ import {
 const DNS_PORT = 53;
 
 /**
- * Returns the reason why pods of the cluster in `dataDir` cannot find services by name, with the remedy.
- * On the machine's network they need a resolv.conf of their own, and DNS needs port 53.
+ * Returns the reason and the fix if pods in the cluster in `dataDir` cannot find services by name.
+ * On the machine's network, pods need their own resolv.conf, and DNS needs port 53.
  */
 export function namesObstacle(dataDir: string): string | undefined {
   const network = recordedNetwork(dataDir);

@@ -6,8 +6,8 @@ import { healthOf } from "@sagong/api/types";
 const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];
 
 /**
- * The kind of problem that keeps a pod from becoming ready; undefined if it may only need time. The
- * same problem keeps its name while the node tries again.
+ * Names the problem that keeps a pod from becoming ready. Undefined if the pod may only need more
+ * time. A problem keeps the same name while the node retries.
  */
 export function podTrouble(pod: Pod): string | undefined {
   const { status = {}, spec } = pod;

@@ -7,7 +7,7 @@ const OTHER_PROTOCOLS = [25, 1025, 1433, 3306, 4222, 5432, 5672, 6379, 9042, 11_
 /** Minimum number of consecutive ports that are written as a range. */
 const RANGE_MIN = 4;
 
-/** A wish with the port of this machine that it has got. */
+/** A requested port, together with the local port that it received. */
 export type GrantedPort = PortWish & { readonly number: number };
 
 export function portAddresses(ports: readonly GrantedPort[]): readonly string[] {

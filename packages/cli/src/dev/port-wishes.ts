@@ -52,7 +52,8 @@ function selects({ metadata, spec }: Service, owner: KubeObject, pod: PodTemplat
 }
 
 function wishesOf({ spec }: Service, { spec: pod }: PodTemplateSpec): readonly PortWish[] {
-  // Services of other types are only for other pods, so their ports may be in use on this machine.
+  // Services of other types serve only other pods, so it is fine if their ports are in use on this
+  // machine.
   const isPublic = spec?.type === "LoadBalancer" || spec?.type === "NodePort";
   return (spec?.ports ?? []).flatMap(({ port, targetPort = port, protocol = "TCP" }) => {
     const target =

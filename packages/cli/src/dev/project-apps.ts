@@ -12,7 +12,7 @@ import { templateOf } from "./pod-template.js";
 export const OWN_LABEL = "sagong.dev/created-by";
 /** Label of the pods of `sagong dev run`. Its value is the project's label. */
 export const ONE_OFF_LABEL = "sagong.dev/run-by";
-/** Annotation of a workload or a one-off pod, with the name of its service in the compose file. */
+/** Annotation on a workload or a one-off pod. It holds the service name from the compose file. */
 export const SERVICE = "sagong.dev/service";
 
 export const WORKLOADS: readonly string[] = [
@@ -26,14 +26,14 @@ export const WORKLOADS: readonly string[] = [
 /** A workload of the project. */
 export interface App {
   readonly name: string;
-  /** The name that the user knows: that in the compose file, or else `name`. */
+  /** The name that the user knows: the name in the compose file, or else `name`. */
   readonly service: string;
   readonly isCompose: boolean;
   readonly namespace: string;
   readonly resource: ServerResource;
   readonly object: KubeObject;
   readonly hasPod: (pod: Pod) => boolean;
-  /** Whether one of its pods stays, and is not about to be replaced. */
+  /** Whether this pod of the workload stays, and is not about to be replaced. */
   readonly isCurrent: (pod: Pod) => boolean;
 }
 
@@ -57,7 +57,8 @@ export function appOf(resource: ServerResource, object: KubeObject): App {
     isCurrent: ({ metadata, status }) =>
       metadata.deletionTimestamp === undefined &&
       metadata.annotations?.[SERVICE_REVISION] === revision &&
-      // A pod that its node has given up, for example when the cluster stopped, gets a replacement.
+      // A pod gets a replacement if its node has given up on it, for example when the cluster
+      // stopped.
       !(service !== undefined && status?.phase === "Failed" && status.reason !== undefined),
   };
 }

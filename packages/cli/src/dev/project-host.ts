@@ -40,7 +40,7 @@ export interface UpRequest extends ServiceChoice {
 
 export interface UpAnswer {
   readonly isReady: boolean;
-  /** The reason why the app cannot work although its services are ready, without a full stop. */
+  /** The reason why the app cannot work although its services are ready. It has no full stop. */
   readonly shortfall?: string | undefined;
   /** Settings of the request's one-off service. */
   readonly template?: PodTemplateSpec | undefined;
@@ -80,9 +80,9 @@ export class ProjectHost {
   #onLiveEnd: (end: Promise<void>) => void = () => {};
   /** Resolves when the requests so far have been deployed. */
   #queue: Promise<unknown> = Promise.resolve();
-  /** The latest request. Changed files are read with its choices. */
+  /** The latest request. Its choices apply when changed files are read again. */
   #request: UpRequest | undefined;
-  /** Whether the project was not yet read for the latest request. */
+  /** True until the project has been read for the latest request. */
   #isNewRequest = false;
   /** Services of earlier requests, which keep running. */
   #kept: readonly string[] = [];
@@ -118,7 +118,7 @@ export class ProjectHost {
     this.ended = Promise.race([this.#app.follow(), liveEnd]);
   }
 
-  /** Answers another command, and shows it the progress. */
+  /** Answers a request from another command, and sends progress to that command. */
   async handle(request: UpRequest | PortsRequest, caller: Caller): Promise<UpAnswer | PortsAnswer> {
     if (request.kind === "ports") return this.#app.publishedPorts();
     this.#callers.add(caller);
@@ -138,12 +138,12 @@ export class ProjectHost {
     const signals = AbortSignal.any([signal, this.#options.io.signal, this.#closing.signal]);
     if ((await this.#app.wait({ ...wait, signal: signals })) > 0) return { isReady: false };
     const shortfall = live.shortfall();
-    // The cause of a failing test should stand before its output.
+    // The cause of a failing test should be printed before the test's output.
     if (shortfall === undefined) await this.#podCheck.reported;
     return { isReady: true, shortfall, template };
   }
 
-  /** Builds and deploys the request's services. Requests take turns. */
+  /** Builds and deploys the request's services. Requests run one at a time. */
   start(request: UpRequest): Promise<Started> {
     const started = this.#queue.then(() => this.#start(request));
     this.#queue = started.catch(() => {}); // The caller gets the error.
@@ -166,7 +166,7 @@ export class ProjectHost {
       if (this.#live) await this.#live.reload();
       else this.#live = await this.#startLive(request);
     } catch (error) {
-      // A wrong request must not break the next reading of changed files.
+      // An invalid request must not break the next reload of changed files.
       if (this.#isNewRequest) [this.#request, this.#kept] = [before.request, before.kept];
       this.#isNewRequest = false;
       throw error;
@@ -233,7 +233,7 @@ export class ProjectHost {
     return chosen.project;
   }
 
-  /** Undefined if the project has no compose file. All its workloads start then. */
+  /** Undefined if the project has no compose file. In that case, all its workloads start. */
   #startedServices(): readonly string[] | undefined {
     return this.#chosen?.project.workloads.length ? this.#chosen.started : undefined;
   }

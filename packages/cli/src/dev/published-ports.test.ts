@@ -38,7 +38,7 @@ it("PublishedPorts forwards UDP to a container that is not ready", async () => {
   expect(String((await once(client, "message"))[0])).toBe("hello!");
 });
 
-it("PublishedPorts opens a port when a container runs, and moves it to another service", async () => {
+it("PublishedPorts opens a port when a container runs, and can move it to another service", async () => {
   const said: string[] = [];
   const ports = openPorts(said);
   const [number = 0] = await freePorts(1);

@@ -1,7 +1,8 @@
 /**
- * Publishes ports of the app at localhost, as Compose does: they lead to a running container, whether
- * it is healthy or not. TCP goes through the API server, so that it works with every network and
- * container runtime. UDP goes to the pod's address, or to a node port if the machine has no route to it.
+ * Publishes the app's ports at localhost, as Compose does. A port leads to a running container,
+ * whether it is healthy or not. TCP goes through the API server, so that it works with every
+ * network and container runtime. UDP goes to the pod's address, or to a node port if the machine
+ * has no route to the pod.
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
@@ -22,11 +23,11 @@ import type { Session } from "../objects/session/session.js";
 export interface PortWish {
   /** Port of the pods. */
   readonly port: number;
-  /** Port of this machine; undefined: any free one. */
+  /** The local port. If undefined, any free port is used. */
   readonly number?: number | undefined;
   /** A loopback address of this machine. Default: 127.0.0.1. */
   readonly address?: string | undefined;
-  /** Set for a UDP port, with the Service that has a node port for it. */
+  /** Set for a UDP port. Names the Service that provides a node port for it. */
   readonly udp?: { readonly service: string | undefined } | undefined;
 }
 
@@ -57,7 +58,7 @@ export class PublishedPorts {
   async setWishes(wishes: ReadonlyMap<string, readonly PortWish[]>): Promise<void> {
     const keys = new Set([...wishes].flatMap(([app, own]) => own.map((wish) => keyOf(app, wish))));
     const numbers = new Set([...wishes.values()].flat().flatMap(({ number }) => number ?? []));
-    // An app that is not listed may still run. It only gives up ports that another app wants.
+    // An app that is not listed may still run. It only loses the ports that another app wants.
     const unwanted = [...this.#published].filter(([key, { app, wish }]) =>
       wishes.has(app) ? !keys.has(key) : numbers.has(wish.number ?? 0),
     );
@@ -69,7 +70,7 @@ export class PublishedPorts {
     }
   }
 
-  /** Sets the pods of an app. New connections go to a running one, and prefer a ready one. */
+  /** Sets an app's pods. New connections go to a running pod, preferably a ready one. */
   setPods(app: string, pods: readonly Pod[]): void {
     const hadPods = this.runningPods(app).length > 0;
     const running = pods
@@ -83,7 +84,10 @@ export class PublishedPorts {
     return this.#running.get(app) ?? [];
   }
 
-  /** Resolves with the port of this machine. Another one is chosen if a program uses the wanted one. */
+  /**
+   * Resolves with the local port. If a program already uses the requested port, another port is
+   * chosen.
+   */
   async publish(app: string, wish: PortWish): Promise<number> {
     const key = keyOf(app, wish);
     const published = this.#published.get(key) ?? { app, wish, relay: this.#open(app, wish) };
@@ -113,7 +117,7 @@ export class PublishedPorts {
   #openEarly(app: string): void {
     if (this.runningPods(app).length === 0) return;
     for (const wish of this.#wishes.get(app) ?? []) {
-      // A program that is still starting may need this port of the machine itself.
+      // A program that is still starting may need to bind this local port itself.
       if (wish.number === wish.port && this.#isOnHost(app)) continue;
       this.publish(app, wish).catch((error: unknown) =>
         this.#sayOnce(`${app}: cannot publish port ${wish.port}: ${errorText(error)}`),
@@ -160,7 +164,7 @@ export class PublishedPorts {
     wish: PortWish,
     place: { readonly host: string; readonly port: number },
   ): Promise<Relay> {
-    // Without root, pods with networks of their own are in a namespace that hides their addresses.
+    // Without root, pods with their own networks run in a namespace that hides their addresses.
     const isDirect = process.getuid?.() === 0 || this.#isOnHost(app);
     const nodePort = isDirect ? undefined : await this.#nodePortOf(app, wish);
     return forwardDatagrams(await MACHINE_SOCKETS.bind(place), {

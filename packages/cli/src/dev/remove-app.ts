@@ -12,7 +12,7 @@ import { readProject, writeProject } from "./projects/project-records.js";
 /** Maximum time for containers to end. Their own limit is usually ten seconds. */
 const END_LIMIT_MS = 120_000;
 
-/** With `waits`, resolves when no container runs any more. The data stays. */
+/** With `waits`, resolves only after all containers have stopped. The data is kept. */
 export async function removeApp(
   session: Session,
   { dataDir, namespace }: ProjectPlace,

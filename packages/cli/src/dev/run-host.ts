@@ -27,7 +27,10 @@ export interface ForegroundOptions {
   readonly test?: string | undefined;
 }
 
-/** The process of `-d`: serves requests until it is stopped. The containers keep running then. */
+/**
+ * Runs the background process for `-d`, which serves requests until it is stopped. The containers
+ * keep running after that.
+ */
 export async function serveInBackground(
   place: ProjectPlace,
   context: CommandContext,
@@ -38,7 +41,7 @@ export async function serveInBackground(
   await withHost(place, options, (host) => Promise.race([host.ended, aborted(io.signal)]));
 }
 
-/** Runs the app until Ctrl-C or until the end of its test, and removes it then. */
+/** Runs the app until Ctrl-C or until its test ends, and then removes the app. */
 export async function runInForeground(
   {
     cluster,
@@ -63,7 +66,7 @@ export async function runInForeground(
     } finally {
       await host.close();
       if (io.signal.aborted) io.err("\n"); // The terminal has printed ^C.
-      // If the cluster goes on, the containers must end first.
+      // If the cluster keeps running, the containers must end first.
       await removeApp(session, place, { waits: !isLastInCluster(place) }).catch((error: unknown) =>
         progress.say(`Cannot remove the app: ${errorText(error)}`),
       );

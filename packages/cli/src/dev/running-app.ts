@@ -47,7 +47,7 @@ export class RunningApp {
   readonly #options: RunningAppOptions;
   readonly #ports: PublishedPorts;
   readonly #logs: LogFollower;
-  /** Problems that were explained and still exist, by service. */
+  /** Problems that have been explained and still exist, by service. */
   readonly #explained = new Map<
     string,
     { readonly trouble: string; readonly end: Promise<void> }
@@ -102,7 +102,7 @@ export class RunningApp {
       if (services?.includes(service) ?? true) this.#reported.delete(name);
   }
 
-  /** Lets known failures be explained again, for a new reader. */
+  /** Forgets which failures were explained, so that a new reader sees the explanations too. */
   forgetCauses(): void {
     this.#causes.clear();
   }
@@ -198,7 +198,10 @@ export class RunningApp {
     return portAddresses(granted);
   }
 
-  /** Prints the state of a service once for each of its versions. The cause of a failure comes first. */
+  /**
+   * Prints a service's state once per version of the service. For a failure, prints the cause
+   * first.
+   */
   async #report(app: App, { text, isFailure }: Verdict): Promise<void> {
     if (isFailure) await this.#explained.get(app.name)?.end;
     const addresses = await this.#publish(app);

@@ -54,7 +54,7 @@ it("waits until all replicas have stayed up, and until a Job has ended", () => {
   expect(judge(running, { isJob: true })).toBeUndefined();
 });
 
-it("takes only an exit code other than 0 for a failure", () => {
+it("treats only a non-zero exit code as a failure", () => {
   expect(judge(exited(0))).toBe("is done");
   expect(judge(exited(3))).toBe("FAILS: exited with code 3");
 });
@@ -69,12 +69,12 @@ it("fails at once if a dependency cannot meet its condition", () => {
   );
 });
 
-it("fails for an unhealthy service itself only if it is strict", () => {
+it("fails for an unhealthy service itself only in strict mode", () => {
   expect(judge(unhealthy)).toBe("is unhealthy: refused");
   expect(judge(unhealthy, { isStrict: true })).toBe("FAILS: is unhealthy: refused");
 });
 
-it("gives a restarting service time, and a missing image none", () => {
+it("waits for a restarting service, but fails at once for a missing image", () => {
   expect(judge(crashing)).toBeUndefined();
   expect(judge(crashing, { waitedMs: 30_000 })).toBe("FAILS: keeps restarting after exit code 2");
   expect(judge(crashing, { waitedMs: 30_000, isStrict: true })).toBeUndefined();

@@ -10,9 +10,9 @@ export interface Verdict {
 }
 
 export interface Observation {
-  /** The service's pods with its current settings. */
+  /** The service's pods that have its current settings. */
   readonly pods: readonly Pod[];
-  /** The same for all services of the project. */
+  /** Like `pods`, but for all services of the project. */
   readonly all: readonly Pod[];
   readonly replicas: number;
   /** Whether the service is meant to run to its end. */
@@ -23,8 +23,8 @@ export interface Observation {
 
 export interface Patience {
   /**
-   * Whether every service must become healthy, with as many attempts as the timeout allows. Otherwise
-   * health only orders the start.
+   * Whether every service must become healthy, with as many attempts as the timeout allows.
+   * Otherwise health only determines the start order.
    */
   readonly isStrict: boolean;
   readonly waitedMs: number;
@@ -32,19 +32,19 @@ export interface Patience {
 
 /** A service often restarts a few times until its database answers. */
 const CRASHES = { count: 3, waitedMs: 30_000 };
-/** Reasons of a waiting container that no retry of the node changes soon. */
+/** Container waiting reasons that the node's retries will not fix soon. */
 const WITHOUT_IMAGE = ["ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName"];
 
 const MOMENT_MIN_MS = 200;
 const MOMENT_MAX_MS = 1_000;
-/** Length of the moment, as a share of the wait so far. */
+/** The time that a pod must stay up, as a share of the wait so far. */
 const MOMENT_SHARE = 0.25;
 /** `startedAt` has a resolution of one second. */
 const SETTLED_MS = MOMENT_MAX_MS + 1_000;
 
 const READY: Verdict = { text: "is ready", isFailure: false };
 
-/** Undefined while the service is on its way. */
+/** Undefined while the service is still starting. */
 export function serviceVerdict(seen: Observation, patience: Patience): Verdict | undefined {
   if (seen.replicas === 0) return { text: "has no replicas", isFailure: false };
   const verdicts = seen.pods.map((pod) => podVerdict(pod, seen, patience));
@@ -55,8 +55,8 @@ export function serviceVerdict(seen: Observation, patience: Patience): Verdict |
 }
 
 /**
- * Returns a test for pods that have stayed up for a moment. A program that fails at its start also
- * needs more time for this on a slow machine, so the moment grows with the wait so far.
+ * Returns a predicate that tells whether a pod has stayed up long enough. On a slow machine, a
+ * broken program also takes longer to fail, so the required time grows with the wait so far.
  */
 export function settledPods(clock: Clock): Observation["hasSettled"] {
   const sinceMs = clock.monotonicMs();

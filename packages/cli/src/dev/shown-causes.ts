@@ -1,6 +1,6 @@
 /**
- * Remembers the last explanation of each compose service. An edit of the file and the following
- * `up` both deploy the service, and its failure should be explained once. Pure.
+ * Remembers the last explanation for each compose service. Editing the file and then running `up`
+ * deploys the service twice, but its failure should be explained only once. Pure.
  */
 import { SERVICE_REVISION } from "@sagong/api/types";
 import { templateOf } from "./pod-template.js";
@@ -13,7 +13,7 @@ export class ShownCauses {
   add({ name, object }: Pick<App, "name" | "object">, text: string): boolean {
     const revision = templateOf(object)?.metadata?.annotations?.[SERVICE_REVISION];
     if (revision === undefined) return true;
-    // Only the first line and the quoted ones count, because the others contain times.
+    // Only the first line and the quoted lines count, because the other lines contain times.
     const lines = text.split("\n").filter((line, at) => at === 0 || /^ *\| /.test(line));
     const cause = [revision, ...lines].join("\n");
     const isNew = this.#last.get(name) !== cause;

@@ -35,7 +35,7 @@ export async function readFromCluster(
   }
 }
 
-/** Resolves with a node's last pod check, or with a new one. */
+/** Resolves with a node's last pod check, or with a new pod check. */
 export async function askPodCheck(
   dataDir: string,
   { node, isFresh }: { readonly node: string; readonly isFresh: boolean },

@@ -1,4 +1,4 @@
-/** Runs the doctor's checks: gathers the facts of each, and lets its rules judge them. */
+/** Runs the doctor's checks. Each check gathers facts, and then its rules judge these facts. */
 import { join } from "node:path";
 import { podCheckFailure } from "@sagong/api/types";
 import { type Clock, errorText } from "@sagong/base";
@@ -84,7 +84,7 @@ export class Examination {
     return all.flat().filter(isProblem);
   }
 
-  /** The failed steps of a node of this machine, and the findings that explain them. */
+  /** The failed steps of a local node's pod check, and the findings that explain them. */
   async ofFailedPods(check: NodeCheck): Promise<Findings> {
     const { inContainer } = this.#target;
     if (inContainer !== undefined)
@@ -224,7 +224,7 @@ const START_CHECKS: readonly Check[] = [
 function causesOf(check: NodeCheck, findings: Findings): Findings {
   if (isStartFailure(check))
     return findings.filter((one) => isProblem(one) && START_CHECKS.includes(one.check));
-  // The only warning about the ports of a running cluster is that services cannot listen.
+  // For a running cluster, the only port warning is that services cannot listen.
   return findings.filter(
     (one) =>
       (one.check === "firewall" && isProblem(one)) ||

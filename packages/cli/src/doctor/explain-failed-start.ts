@@ -9,7 +9,7 @@ export interface FailedStart extends TargetChoice {
   readonly error?: unknown;
   /** Whether the machine only runs pods, and needs no ports of a control plane. */
   readonly isNode?: boolean;
-  /** Whether the cluster needs nothing of this machine but Docker or Podman. */
+  /** Whether the cluster needs only Docker or Podman from this machine. */
   readonly isInContainer?: boolean;
   readonly isSingle?: boolean | undefined;
 }
@@ -21,13 +21,13 @@ export async function explainFailedStart(
   start: FailedStart,
   context: DoctorContext,
 ): Promise<string> {
-  // The error of a start in the background contains its findings already.
+  // The error from a background start already contains the findings.
   if (errorText(start.error ?? "").includes(HEADING)) return "";
   const target = readTarget(start);
   if (start.isInContainer || target.inContainer !== undefined) return "";
   const { kind } = target.runtime;
   const { isSingle = false, isNode = false } = start;
-  // With `auto`, a machine that cannot run images starts all the same.
+  // With `auto`, a machine starts even if it cannot run images.
   const usesImages =
     kind === "oci" || (kind === "auto" && imageObstacle({ isSingle }) === undefined);
   const findings = await new Examination(target, context).ofFailedStart({

@@ -25,7 +25,7 @@ export type Finding =
       readonly message: string;
       readonly fix?: string;
     }
-  /** With a problem, something does not work. With a warning, it works less well. */
+  /** "problem" means that something does not work. "warning" means that it works less well. */
   | {
       readonly check: Check;
       readonly level: "warning" | "problem";
@@ -53,7 +53,7 @@ export function isProblem({ level }: Finding): boolean {
   return level === "problem";
 }
 
-/** Returns a command for root in the form in which this user can type it. */
+/** Rewrites a command that needs root so that this user can type it. */
 export function asRoot(command: string, { isRoot }: { readonly isRoot: boolean }): string {
   if (isRoot) return command;
   return /&&|[|>]/.test(command) ? `sudo sh -c ${shellQuoted(command)}` : `sudo ${command}`;

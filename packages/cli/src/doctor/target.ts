@@ -1,5 +1,5 @@
 /**
- * Describes the cluster for which the doctor examines the machine. Flags take priority over the
+ * Describes the cluster that the doctor checks this machine for. Flags override the settings in the
  * cluster's folder.
  */
 import { relative, resolve } from "node:path";
@@ -39,7 +39,7 @@ export interface Target {
   readonly nodes: number;
   /** Whether the folder contains a cluster. */
   readonly exists: boolean;
-  /** Name of this machine, if the control plane spans several. */
+  /** This machine's name, if the control plane spans several machines. */
   readonly machine?: string | undefined;
   /** Set if the cluster runs in a container: the command that runs the doctor there. */
   readonly inContainer?: string | undefined;

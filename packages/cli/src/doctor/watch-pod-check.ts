@@ -31,7 +31,7 @@ export interface PodCheckWatch {
   close(): Promise<void>;
 }
 
-/** Interval for reading the result of a failed check, which the node repeats by itself. */
+/** The polling interval for a failed check's result. The node repeats the check by itself. */
 const POLL_MS = 1_000;
 /** Number of requests that may fail in a row, for example because a component restarts. */
 const ERRORS_MAX = 10;
@@ -57,7 +57,7 @@ export function watchPodCheck(options: PodCheckOptions, context: PodCheckContext
 
 /**
  * Uses the node's last result, so that a start need not wait. A fresh check follows a little later,
- * because the firewall may have changed since.
+ * because the firewall may have changed since that result.
  */
 export function watchPodCheckTwice(
   options: PodCheckOptions,

@@ -13,7 +13,7 @@ beforeEach(() => {
   for (const folder of ["bin", "Shop"]) mkdirSync(join(dir, folder));
 });
 
-/** Installs a program that is called like a builder, and notes its arguments in a file. */
+/** Installs a fake program with a builder's name. The program records its arguments in a file. */
 function install(builder: string, script: string): void {
   const program = join(dir, "bin", builder);
   writeFileSync(program, `#!/bin/sh\necho "$*" >>${dir}/calls\n${script}`);
@@ -28,7 +28,10 @@ const type = (...words: readonly string[]): Promise<Typed> =>
     { PATH: join(dir, "bin"), TMPDIR: dir },
   );
 
-/** A program that behaves like Docker with containerd's image store, which cannot save by the reported id. */
+/**
+ * Installs a fake Docker that uses containerd's image store. Such a Docker cannot save an image by
+ * the id that it reports.
+ */
 async function installDocker(): Promise<void> {
   writeFileSync(join(dir, "Shop/a"), "1");
   await type("build-from-folder", join(dir, "Shop"), "other:1");

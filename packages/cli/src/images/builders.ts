@@ -15,14 +15,14 @@ export type BuilderName = "buildah" | "podman" | "docker";
 
 interface BuiltImage {
   readonly id: string;
-  /** One of its names, with the tag. */
+  /** One of the image's names, including the tag. */
   readonly name: string;
 }
 
 interface Builder {
   /** Arguments that precede the flags. The flags are the same for all builders. */
   readonly build: readonly string[];
-  /** Arguments that write the image as an archive, whose layers are not compressed. */
+  /** Arguments that save the image as an archive with uncompressed layers. */
   readonly save: (image: BuiltImage, file: string) => readonly string[];
   /** Arguments that print the id and the name of each image in the builder's own store. */
   readonly list: readonly string[];

@@ -1,7 +1,7 @@
 /**
- * Patterns of `.dockerignore`, which `ignore` and `include` use, too. A pattern also matches
- * everything below a folder that it matches. Later patterns have priority, and `!` takes paths out
- * again. Pure.
+ * Patterns in `.dockerignore` syntax, which `ignore` and `include` use too. A pattern that matches
+ * a folder also matches everything below it. Later patterns have priority, and `!` excludes paths
+ * from the match. Pure.
  */
 export class FilePatterns {
   readonly #rules: readonly Rule[];
@@ -73,7 +73,10 @@ function expressionOf(parts: readonly string[]): RegExp {
   return parts.length === 0 ? /(?!)/ : new RegExp(`^${whole}(?:/.*)?$`, "s");
 }
 
-/** One file name: `*`, `?`, sets such as `[a-z]`, and backslashes before literal characters. */
+/**
+ * Converts the pattern for one file name. Supports `*`, `?`, sets such as `[a-z]`, and backslash
+ * escapes.
+ */
 function partExpression(part: string): string {
   return part.replaceAll(
     /\*+|\?|\[\^?[^\]]+\]|\\(.)|[\s\S]/g,

@@ -51,8 +51,8 @@ export const listCommand: Command = imageSubcommand<Flags>({
 });
 
 /**
- * The images to list. A pulled image has both a tag and a name by digest. The latter is only shown
- * if the tag has moved to another image.
+ * The images to list. A pulled image has both a tag and a name by digest. The name by digest is
+ * only shown if the tag has moved to another image.
  */
 function shownImages(images: readonly NamedImage[]): readonly NamedImage[] {
   const tagged = images.filter(({ name }) => !name.includes("@"));
@@ -64,8 +64,8 @@ function shownImages(images: readonly NamedImage[]): readonly NamedImage[] {
 }
 
 /**
- * Opens an image. Undefined if it is damaged or has no variant for this machine: it is still
- * listed, so that users can remove it.
+ * Opens an image. Returns undefined if the image is damaged or has no variant for this machine.
+ * Such an image is still listed, so that users can remove it.
  */
 async function tryOpenImage(
   { store }: ImageSession,

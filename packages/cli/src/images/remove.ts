@@ -20,7 +20,7 @@ export const removeCommand: Command = imageSubcommand({
     const tagged = new Set(
       others.filter(({ name }) => !name.includes("@")).map(({ target }) => target.digest),
     );
-    // A pull also creates a name by digest. It is removed together with the last tag.
+    // A pull also creates a name by digest. That name is removed together with the last tag.
     const left = others.filter(
       ({ name, target }) =>
         name.includes("@") &&

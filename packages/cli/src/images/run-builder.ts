@@ -1,4 +1,4 @@
-/** Builds an image with another program and takes the result into the image store. */
+/** Builds an image with another program, and imports the result into the image store. */
 import { spawn } from "node:child_process";
 import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -26,7 +26,7 @@ interface BuilderIo extends Io {
   readonly say: (line: string) => void;
 }
 
-/** Finds an installed builder. Rejects with the command that installs one. */
+/** Finds an installed builder. If there is none, the error names the command that installs one. */
 export function findBuilder(io: Io): BuilderName {
   // The keys of `BUILDERS` are the builder names.
   const names = Object.keys(BUILDERS) as BuilderName[];
@@ -40,8 +40,8 @@ export function findBuilder(io: Io): BuilderName {
 }
 
 /**
- * Builds the image and stores it under all its tags. Returns the exit code of the builder, whose
- * output has the reason if it failed.
+ * Builds the image and stores it under all its tags. Returns the builder's exit code. If the build
+ * fails, the reason is in the builder's output.
  */
 export function runBuilder(
   store: ImageStore,

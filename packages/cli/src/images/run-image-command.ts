@@ -27,7 +27,7 @@ export interface ImageCommand<Flags> {
   readonly examples: readonly string[];
   /** Adds arguments and flags. */
   readonly declare: (program: Program) => Program;
-  /** Returns the exit code if it is that of another program. */
+  /** Returns an exit code if the code comes from another program. */
   readonly run: (
     session: ImageSession,
     words: readonly string[],

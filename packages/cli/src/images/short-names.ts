@@ -1,6 +1,7 @@
 /**
- * Makes `FROM nginx` mean docker.io for buildah and podman, as it does for Docker. Debian gives them
- * no registry for short names. Fedora gives them several, and then they want to ask the user.
+ * Makes `FROM nginx` mean docker.io for buildah and podman, as it does for Docker. Debian
+ * configures no registry for short names. Fedora configures several, and the builders then try to
+ * ask the user.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";

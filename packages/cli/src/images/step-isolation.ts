@@ -9,8 +9,8 @@ const SECOND_CONTROLLERS = "/sys/fs/cgroup/unified/cgroup.controllers";
 
 /**
  * Returns the variables to add to the builder's environment. Builders run steps with crun if it is
- * installed, and crun refuses to run if both versions of control groups have controllers. Steps
- * then have a root folder of their own, but no control group. The user's choice comes first.
+ * installed, and crun refuses to run if both cgroup versions have controllers. In that case, steps
+ * get their own root folder, but no cgroup. The user's own choice takes priority.
  */
 export function stepIsolation(
   env: Io["env"],
@@ -34,8 +34,8 @@ export interface StepSettings {
 
 /**
  * Returns a line for the user if the steps must use this machine's network. Without root, builders
- * give steps a network with slirp4netns or pasta, which both need /dev/net/tun. The user's choice
- * of a network comes first, and steps in a chroot never have their own.
+ * give steps a network with slirp4netns or pasta, which both need /dev/net/tun. A network that the
+ * user chose takes priority. Steps in a chroot never have their own network.
  */
 export function sharedNetworkNotice(
   { dockerfile, flags, env }: StepSettings,

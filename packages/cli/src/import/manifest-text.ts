@@ -6,8 +6,9 @@ import { formatReadableYaml } from "@sagong/client/objects";
 import type { ManifestFile } from "@sagong/compose";
 
 /**
- * Prepares the files for being applied over an earlier import. Jobs come before the other workloads,
- * so that new pods do not take the earlier run of a Job for the one that they wait for.
+ * Prepares the files so that they can be applied over an earlier import. Jobs come before the other
+ * workloads. Otherwise a new pod that waits for a Job could mistake the Job's earlier run for the
+ * new run.
  */
 export function forRepeatedApply(files: readonly ManifestFile[]): readonly ManifestFile[] {
   const rankOf = ({ objects }: ManifestFile): number =>
@@ -26,7 +27,7 @@ function allowRecreation(object: KubeObject): KubeObject {
   return { ...object, metadata: { ...metadata, annotations } };
 }
 
-/** The objects as YAML documents. A comment above the first one has the remarks. */
+/** Formats the objects as YAML documents. The remarks go in a comment above the first document. */
 export function manifestText({ objects, remarks }: ManifestFile): string {
   const comment = remarks
     .filter(({ isBuild }) => !isBuild)

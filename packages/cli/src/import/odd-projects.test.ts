@@ -9,7 +9,7 @@ import { diskFiles } from "./disk-files.js";
 import { findRefusals } from "./find-refusals.js";
 import { forRepeatedApply, manifestText } from "./manifest-text.js";
 
-/** `npm run verify -- import-projects --generated N` tries more, and with kubectl. */
+/** `npm run verify -- import-projects --generated N` tries more projects, and also uses kubectl. */
 const PROJECTS = 20;
 
 it("prints manifests that the API accepts for projects with odd names and values", async () => {

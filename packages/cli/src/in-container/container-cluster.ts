@@ -1,7 +1,7 @@
 /**
- * A cluster in one privileged container. The engine knows whether it runs, so no process has to
- * keep running on this machine. Each start creates a new container. The data is on a volume of the
- * same name.
+ * A cluster in one privileged container. The engine knows whether the cluster runs, so no process
+ * has to keep running on this machine. Each start creates a new container. The data is on a volume
+ * with the container's name.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
@@ -44,7 +44,7 @@ export interface ContainerStart extends Omit<ContainerChoice, "engine"> {
   readonly portOffset: number;
   /** Further flags for `sagong start` in the container. */
   readonly startArgs: readonly string[];
-  /** Folders to share beside the current one. */
+  /** Folders to share in addition to the current folder. */
   readonly folders?: readonly string[];
 }
 
@@ -55,7 +55,7 @@ export interface ContainerContext {
 
 /** Maximum time of an orderly stop, after which the engine kills the container. */
 const STOP_SECONDS = 120;
-/** Number of lines of the container's output that explain a failed start. */
+/** Number of output lines from the container that are shown to explain a failed start. */
 const LAST_LINES = 20;
 const NAME_CHARACTERS_MAX = 30;
 
@@ -78,7 +78,10 @@ export class ContainerCluster {
     return record && new ContainerCluster(dataDir, record, context);
   }
 
-  /** The folder's cluster, or a new one. Throws `ClusterError` if the folder has anything else. */
+  /**
+   * Returns the folder's cluster, or a new cluster. Throws `ClusterError` if the folder contains
+   * anything else.
+   */
   static open(dataDir: string, engine: EngineName, context: ContainerContext): ContainerCluster {
     const refusal = (why: string): ClusterError =>
       new ClusterError(
@@ -178,7 +181,7 @@ export class ContainerCluster {
     return this.engine.run(["exec", ...flags, this.name, "sagong", ...args], call);
   }
 
-  /** Stops the cluster in order, and removes its container. Ctrl-C does not interrupt this. */
+  /** Stops the cluster gracefully, and removes its container. Ctrl-C does not interrupt this. */
   async stop(): Promise<void> {
     try {
       await this.engine.run(["stop", "-t", String(STOP_SECONDS), this.name]);
@@ -232,7 +235,10 @@ export class ContainerCluster {
   }
 }
 
-/** Some engines publish a port that is in use without an error. The cluster is then unreachable. */
+/**
+ * Some engines report no error when they publish a port that is already in use. The cluster is then
+ * unreachable.
+ */
 async function requireFreePorts(layout: ClusterLayout): Promise<void> {
   for (const { port } of clusterPorts(layout)) {
     if (await isPortFree(port)) continue;

@@ -12,7 +12,7 @@ export interface ContainerFlags {
 
 export interface ContainerChoice {
   readonly engine: EngineName;
-  /** Default: that of the last start. */
+  /** Default: the base image of the last start. */
   readonly baseImage?: string | undefined;
   /** Values for the engine's `--publish`. */
   readonly published: readonly string[];

@@ -17,7 +17,7 @@ export interface ContainerRecord {
   readonly baseImage?: string | undefined;
   /** `--port-offset` of the last start. */
   readonly portOffset?: number | undefined;
-  /** Whether the last start got ready, and has written the files for clients. */
+  /** Whether the last start became ready and wrote the files for clients. */
   readonly wasReady?: boolean | undefined;
   /** Number of store members. Undefined until the cluster has run. */
   readonly members?: number | undefined;

@@ -12,7 +12,7 @@ export interface EngineCall {
    */
   readonly signal?: AbortSignal | undefined;
   readonly input?: AsyncIterable<Uint8Array> | Iterable<Uint8Array> | undefined;
-  /** Gets both outputs as they arrive. */
+  /** Receives standard output and standard error as they arrive. */
   readonly show?: ((text: string) => void) | undefined;
 }
 
@@ -22,7 +22,7 @@ export interface EngineOutcome {
   readonly err: string;
 }
 
-/** Amount of each output that is kept, from its end. */
+/** Number of characters kept from the end of each output. */
 const OUTPUT_CHARACTERS_MAX = 1_000_000;
 
 export class Engine {
@@ -34,7 +34,9 @@ export class Engine {
     this.#env = env;
   }
 
-  /** Resolves with the output. Rejects with `ClusterError`, which has the engine's own words. */
+  /**
+   * Resolves with the output. Rejects with a `ClusterError` that contains the engine's own message.
+   */
   async run(args: readonly string[], call?: EngineCall): Promise<string> {
     const { isOk, out, err } = await this.attempt(args, call);
     if (isOk) return out;

@@ -1,6 +1,7 @@
 /**
- * The image of the cluster's container: a base image with Node, the tools of a node, and a copy of
- * the Sagong that runs here. Its tag is a checksum of all these, so a new version gets a new image.
+ * The image for the cluster's container. It consists of a base image with Node.js, the tools that a
+ * cluster node needs, and a copy of the running Sagong. The tag is a checksum of all these, so a
+ * new version gets a new image.
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -13,7 +14,10 @@ import type { Engine } from "./engine.js";
 import { copyFiles, programFiles } from "./program-files.js";
 import { DATA_VOLUME, LABEL, PROGRAM_FOLDER } from "./run-arguments.js";
 
-/** Installs the tools of a node. A base image that has them all needs no network. */
+/**
+ * Installs the tools that a node needs. No network is needed if the base image already has them
+ * all.
+ */
 const INSTALL_TOOLS = String.raw`set -e
 node -e 'parseInt(process.versions.node) >= 20 || (process.exitCode = 1)' ||
   { echo 'expected a base image with Node 20 or later' >&2; exit 1; }
@@ -64,7 +68,7 @@ done
 
 const TAG_CHARACTERS = 12;
 
-/** Builds the image unless the engine has it, and resolves with its name. */
+/** Builds the image unless the engine already has it. Resolves with the image name. */
 export async function ensureNodeImage(
   baseImage: string,
   context: { readonly engine: Engine; readonly progress: Progress; readonly signal: AbortSignal },

@@ -1,4 +1,4 @@
-/** The messages between `sagong` outside and inside of the container. */
+/** The messages between the `sagong` outside the container and the `sagong` inside it. */
 
 /** Answer of `access`. Certificates and keys are in PEM format. */
 export interface ClusterAccess {

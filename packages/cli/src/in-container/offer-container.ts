@@ -14,7 +14,10 @@ export interface ContainerOffer {
   readonly isNew: boolean;
 }
 
-/** Asks in a terminal before the first start. Otherwise prints the command. Undefined: no container. */
+/**
+ * Before the first start, asks the user if there is a terminal. Otherwise prints the command. An
+ * undefined result means that no container is used.
+ */
 export async function offerContainer(
   { obstacle, isNew }: ContainerOffer,
   { io, progress }: { readonly io: Io; readonly progress: Pick<Progress, "say"> },

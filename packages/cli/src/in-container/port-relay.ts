@@ -43,8 +43,9 @@ export async function openRelays(
 }
 
 /**
- * Returns a function that is false for pods and for the engine's other containers. Engines forward
- * connections from their gateway, from the container's own address, or from another network.
+ * Returns a filter that rejects pods and the engine's other containers. A connection that the
+ * engine forwards comes from its gateway, from the container's own address, or from another
+ * network.
  */
 export function userFilter({
   own,

@@ -4,7 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { programFiles } from "./program-files.js";
 
-/** The sources of the copy, for an installation of `app` that has these files. */
+/** Returns the source paths that are copied from an installation of `app` with these files. */
 function copyOf(files: Readonly<Record<string, object>>, arch?: string): Record<string, string> {
   const dir = realpathSync(mkdtempSync(join(tmpdir(), "sagong-program-")));
   onTestFinished(() => rmSync(dir, { recursive: true }));

@@ -1,7 +1,7 @@
 /**
- * Lists the files with which Sagong runs on another Linux machine: its own code, and its
- * dependencies as they are installed here. This machine may have another operating system, so addons
- * that were compiled here are left out. The libraries have prebuilt ones for Linux.
+ * Lists the files that Sagong needs on another Linux machine: its own code, and its dependencies as
+ * installed here. This machine may have another operating system, so addons that were compiled here
+ * are omitted. The libraries ship prebuilt addons for Linux.
  */
 import {
   chmodSync,
@@ -62,7 +62,7 @@ export function copyFiles(files: ProgramFiles, folder: string): void {
 }
 
 /**
- * Installed folders by their path in the copy. A second version of a package is nested in the
+ * Maps each path in the copy to an installed folder. A second version of a package is nested in the
  * package that depends on it.
  */
 function placeDependencies(packageDir: string, arch?: string): ReadonlyMap<string, string> {

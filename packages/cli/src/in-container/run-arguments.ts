@@ -30,7 +30,7 @@ export interface ClusterPort {
   readonly port: number;
   /** Port of its relay in the container. */
   readonly relayPort: number;
-  /** Whether clients need no credentials, so that only the user's machine may reach it. */
+  /** Whether the port needs no credentials. If so, only the user's machine may reach the port. */
   readonly isPrivate: boolean;
 }
 
@@ -99,7 +99,7 @@ export function clusterPorts(layout: ClusterLayout): readonly ClusterPort[] {
   ].map((port, index) => ({ ...port, relayPort: FIRST_RELAY_PORT + index }));
 }
 
-/** The folders to mount, without those that are part of another one. */
+/** The folders to mount. Omits folders that lie inside another mounted folder. */
 export function sharedFolders(wanted: readonly string[]): readonly string[] {
   const all = [...new Set(wanted)].filter(canShare);
   return all.filter(

@@ -4,7 +4,7 @@ import { Progress } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
 import { ContainerCluster } from "./container-cluster.js";
 
-/** Copies an image of this machine to the cluster's container, unless it is there. */
+/** Copies a local image to the cluster's container, unless the container already has the image. */
 export async function shareImage(
   cluster: ContainerCluster,
   image: NamedImage,

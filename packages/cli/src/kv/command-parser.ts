@@ -61,7 +61,7 @@ export async function runProgram(program: Program, args: readonly string[]): Pro
   }
 }
 
-/** Returns if help was requested, and throws otherwise. */
+/** Returns normally if help was requested. Throws in all other cases. */
 function translate(error: unknown, program: Program): void {
   if (!(error instanceof CommanderError)) throw error;
   if (error.code === "commander.helpDisplayed" || error.code === "commander.help") return;

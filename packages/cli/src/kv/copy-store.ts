@@ -1,6 +1,7 @@
 /**
- * Copies a store into an empty one. Only etcd's API is used, so either store may be Sagong or etcd.
- * The keys of one revision are copied, including their leases. Revisions and history start again.
+ * Copies a store into an empty store. Only etcd's API is used, so either store may be Sagong or
+ * etcd. The keys are copied as of one revision, together with their leases. In the target,
+ * revisions and history start afresh.
  */
 import {
   type ClientCallOptions,
@@ -30,7 +31,7 @@ const EVERYTHING = { key: new Uint8Array(1), rangeEnd: OPEN_END };
 /** Size of a page that is read and written at a time. Below the request limit of every etcd version. */
 const PAGE_BYTES = 1024 * 1024;
 const PAGE_KEYS_FIRST = 10;
-/** Small, because values may be larger on the next page. */
+/** The limit is small, because values may be larger on the next page. */
 const PAGE_KEYS_MAX = 250;
 /** Below etcd's default of --max-txn-ops. */
 const WRITE_KEYS_MAX = 100;
@@ -65,7 +66,10 @@ export async function copyStore(options: CopyOptions): Promise<CopyProgress> {
   return { keys, ofKeys, leases: leases.count, revision };
 }
 
-/** Creates leases in the target with the same ids and full TTLs, when a key first needs them. */
+/**
+ * Creates each lease in the target when a key first needs it. The lease keeps its id and gets its
+ * full TTL.
+ */
 class CopiedLeases {
   readonly #options: CopyOptions;
   readonly #known = new Map<bigint, boolean>();
@@ -75,7 +79,10 @@ class CopiedLeases {
     this.#options = options;
   }
 
-  /** Creates the lease if needed. Returns false if it has expired in the meantime, together with its keys. */
+  /**
+   * Creates the lease if needed. Returns false if the lease and its keys have expired in the
+   * meantime.
+   */
   async has(id: bigint): Promise<boolean> {
     const known = this.#known.get(id);
     if (known !== undefined) return known;

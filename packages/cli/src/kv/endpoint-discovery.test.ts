@@ -18,7 +18,7 @@ describe("discoverEndpoints", () => {
     expect(urls).toEqual(["https://a.example.org:2379", "http://a.example.org:2380"]);
   });
 
-  it("needs only one of the two SRV records, and reports both errors otherwise", async () => {
+  it("needs only one of the two SRV records, and reports both errors if both are missing", async () => {
     const one = await discoverEndpoints({ domain: "x", serviceName: "" }, (name) =>
       name.includes("ssl")
         ? Promise.reject(new Error("ENOTFOUND"))

@@ -1,6 +1,7 @@
 /**
  * `--discovery-srv`: finds members by a domain's SRV records, like etcd's clients.
- * `_etcd-client-ssl._tcp` lists members with TLS, `_etcd-client._tcp` those without.
+ * `_etcd-client-ssl._tcp` lists members with TLS, and `_etcd-client._tcp` lists members without
+ * TLS.
  */
 import type { SrvRecord } from "node:dns";
 import { resolveSrv } from "node:dns/promises";
@@ -15,7 +16,10 @@ export interface Discovery {
 
 type LookUp = (name: string) => Promise<readonly SrvRecord[]>;
 
-/** Endpoints as URLs, those with TLS first. Throws `KvError` if the domain has neither record. */
+/**
+ * Returns the endpoints as URLs, with TLS endpoints first. Throws `KvError` if the domain has
+ * neither record.
+ */
 export async function discoverEndpoints(
   { domain, serviceName }: Discovery,
   lookUp: LookUp = resolveSrv,

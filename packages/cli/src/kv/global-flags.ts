@@ -1,7 +1,7 @@
 /**
- * Prepares arguments for commander. Adds etcdctl's environment variables (`ETCDCTL_ENDPOINTS`, …)
- * as flags in front, so that given flags have priority, and rewrites Go's flag formats
- * (`--prefix=false`, `-w=json`).
+ * Prepares arguments for commander. Turns etcdctl's environment variables (`ETCDCTL_ENDPOINTS`, …)
+ * into flags and puts them first, so that the user's flags have priority. Also rewrites Go's flag
+ * formats (`--prefix=false`, `-w=json`).
  */
 import { parseGoBoolean } from "@sagong/base";
 import { type Command as Program, Option } from "commander";
@@ -130,7 +130,9 @@ function commandOf(program: Program, word: string): Program | undefined {
   return others.length === 0 ? only : undefined;
 }
 
-/** Finds a flag of the command or of its parents, whose flags are also valid after it. */
+/**
+ * Finds a flag of the command or of its parents. A parent's flags are also valid after the command.
+ */
 function optionOf(command: Program, name: string): Option | undefined {
   for (let at: Program | null = command; at; at = at.parent) {
     const option = at.options.find(({ long, short }) => long === name || short === name);

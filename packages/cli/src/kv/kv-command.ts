@@ -89,7 +89,10 @@ export function kvProgram(args: readonly string[], io: Io): Program {
   return program;
 }
 
-/** Number of words after `--`. Commander drops the first `--`, but a watch needs it. */
+/**
+ * Number of words after `--`. Commander drops the first `--`, but `watch` needs to know where it
+ * was.
+ */
 function wordsAfterDashes(args: readonly string[]): number {
   const at = args.indexOf("--");
   return at < 0 ? 0 : args.length - at - 1;

@@ -13,8 +13,9 @@ const CLUSTER_FOLDER = ".sagong";
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * etcdctl's variables for the cluster in the current folder, so that `sagong kv` uses it instead of
- * etcd's default port. Undefined if there is no cluster or if the caller names endpoints.
+ * Returns etcdctl's variables for the cluster in the current folder, so that `sagong kv` uses that
+ * cluster instead of etcd's default port. Undefined if there is no cluster or if the caller names
+ * endpoints.
  */
 export function clusterEnvironment(
   args: readonly string[],
@@ -37,9 +38,9 @@ export interface WholeStoreAccess {
 }
 
 /**
- * Credentials that also give access to the control plane's keys, which a complete backup needs.
- * Undefined unless the endpoints belong to a cluster whose folder is known: that in the current
- * folder, or that of KUBECONFIG.
+ * Credentials that also give access to the control plane's keys. A complete backup needs these
+ * keys. Undefined unless the endpoints belong to the cluster in the current folder or to
+ * KUBECONFIG's cluster.
  */
 export function wholeStoreAccess(
   endpoints: readonly string[],
@@ -79,7 +80,7 @@ function placeOf(endpoint: string): string {
   return endpoint.replace(/^https?:\/\//, "");
 }
 
-/** Advice for an error of the cluster in the current folder; undefined if there is none. */
+/** Advice for an error from the cluster in the current folder. Undefined if there is no advice. */
 export function clusterHint(code: StatusCode, cluster: Environment): string | undefined {
   const pki = `${CLUSTER_FOLDER}/pki/etcd`;
   switch (code) {

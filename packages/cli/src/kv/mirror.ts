@@ -1,7 +1,6 @@
 /**
- * Copies the keys of a store to another one, and then every change: the work of `make-mirror`.
- * Changes of one transaction are written in one transaction, up to the target's limit of
- * operations.
+ * Implements `make-mirror`: copies a store's keys to another store, and then copies every change.
+ * Changes from one transaction are written in one transaction, up to the target's operation limit.
  */
 import { concatBytes, encodeUtf8 } from "@sagong/base";
 import {
@@ -18,7 +17,7 @@ export interface MirrorSpec {
   readonly prefix: string;
   /** Replaces `prefix` in the target store. */
   readonly toPrefix: string;
-  /** First revision to copy. 0: all current keys and every later change. */
+  /** First revision to copy. With 0, all current keys are copied, and then every later change. */
   readonly fromRevision: number;
   readonly operationsMax: number;
   readonly signal: AbortSignal;

@@ -27,7 +27,7 @@ export async function askNewPassword(session: Session, user: string): Promise<st
   refuseArguments("given passwords are different");
 }
 
-/** Characters that a terminal in raw mode sends for keys that end or correct a line. */
+/** Characters that a raw-mode terminal sends for the keys that end or edit a line. */
 const KEYS = { enter: /^[\r\n]$/, erase: /^[\b\x7f]$/, interrupt: "\x03", end: "\x04" } as const;
 
 async function readHidden({ input }: Prompt): Promise<string> {

@@ -1,7 +1,7 @@
 /**
  * A place in a queue of keys below a common name. etcd's clients implement locks and elections in
- * this way. The key is attached to a lease that is renewed while the command runs, and disappears
- * with it.
+ * this way. The key is attached to a lease that is renewed while the command runs. The key
+ * disappears when the lease ends.
  */
 import { TaskGroup } from "@sagong/base";
 import { Queue, type RangeResponse } from "@sagong/kv/client";
@@ -26,8 +26,8 @@ export interface QueueSpec {
 }
 
 /**
- * Waits until the place is first, runs `action`, and gives up the place. Throws `KvError` if the
- * lease ends before that.
+ * Waits until this place is first in the queue, runs `action`, and gives up the place. Throws
+ * `KvError` if the lease ends before that.
  */
 export async function withFirstPlace(
   session: Session,
@@ -57,7 +57,8 @@ export async function withFirstPlace(
   } finally {
     stop.abort();
     await renewal.settled();
-    // The signal is not passed on, because it may be the reason for leaving. Revoking the lease deletes the key.
+    // Do not pass the signal on, because an abort may be the reason for leaving. Revoking the lease
+    // deletes the key.
     const { timeoutMs } = session.callOptions;
     await client.leaseRevoke(id, { timeoutMs }).catch((error: unknown) => {
       if (!String(error).includes("lease not found")) throw error;

@@ -12,7 +12,7 @@ export interface Failure {
   readonly exitCode: number;
 }
 
-/** Exit code of shells for a missing program. */
+/** The exit code that shells report for a missing program. */
 const NOT_FOUND = 127;
 /** Shells add the signal's number to this exit code. */
 const BY_SIGNAL = 128;

@@ -82,7 +82,7 @@ export class Session {
     return (result) => this.write(print(result));
   }
 
-  /** Texts are escaped. Bytes are keys and values, which stay exact in a pipe. */
+  /** Text is escaped. Bytes hold keys and values, and are written unchanged to a pipe. */
   write(pieces: Pieces, exemption: Exemption = EXEMPT.data): void {
     if (pieces.length === 0) return;
     const { out, outBytes } = this.io;
@@ -116,15 +116,18 @@ export class Session {
   }
 
   /**
-   * A client for one member. Machines of a control plane only accept TLS from each other, so the
-   * certificates are taken from the cluster's folder if it is on this machine.
+   * A client for one member. Control-plane machines accept TLS connections only from each other, so
+   * the certificates are taken from the cluster's folder if that folder is on this machine.
    */
   async memberClient(endpoint: string): Promise<EtcdClient> {
     const access = endpoint.startsWith("https:") ? await this.#accessOfFolder() : undefined;
     return this.clientOf([endpoint], access);
   }
 
-  /** A client for one member, for requests that a cluster's store accepts only with a certificate. */
+  /**
+   * A client for one member. Use it for requests that a cluster's store accepts only with a
+   * certificate.
+   */
   async administratorClient(endpoint: string): Promise<EtcdClient> {
     const hasCertificate = (this.#flags.cert ?? "") !== "";
     const access = hasCertificate ? undefined : wholeStoreAccess([endpoint], this.io.env);

@@ -40,7 +40,10 @@ const VALIDATIONS: Readonly<Record<string, "Strict" | "Warn" | "Ignore">> = {
   ignore: "Ignore",
   false: "Ignore",
 };
-/** kubectl's field managers. With other names, kubectl could not later migrate the fields that they own. */
+/**
+ * kubectl's field manager names. If we used other names, kubectl could not later migrate these
+ * managers' fields.
+ */
 const CLIENT_SIDE_MANAGER = "kubectl-client-side-apply";
 const SERVER_SIDE_MANAGER = "kubectl";
 
@@ -92,7 +95,7 @@ function check(words: readonly string[], flags: ApplyFlags): void {
   parseDryRun(flags.dryRun);
 }
 
-/** Applies all valid manifests, and reports the errors of the others at the end. */
+/** Applies all valid manifests. Reports the invalid manifests' errors at the end. */
 async function apply(session: Session, flags: ApplyFlags): Promise<void> {
   const { manifests, errors: unread } = await readManifests(flags, session.io);
   if (manifests.length === 0 && unread.length === 0) {

@@ -47,8 +47,8 @@ export function checkChoice({ words, flags, verb }: Omit<Choice, "bareTypeIsAll"
 }
 
 /**
- * Returns the objects. Objects that are given by name may not exist. Selected ones existed when
- * they were listed.
+ * Returns the objects. An object given by name may not exist. An object found by a selector existed
+ * when it was listed.
  */
 export async function chooseObjects(
   session: Session,
@@ -93,8 +93,8 @@ async function select(
 }
 
 /**
- * Runs `body` for each object. Errors are collected and thrown at the end, so that one object does
- * not prevent the others.
+ * Runs `body` for each object. Errors are collected and thrown at the end, so that one failure does
+ * not stop the other objects.
  */
 export async function forEachObject(
   chosen: readonly ChosenObject[],
@@ -103,7 +103,7 @@ export async function forEachObject(
   throwAll(await collectErrors(chosen, body));
 }
 
-/** Runs `body` for each object, and resolves with the errors that concern only one of them. */
+/** Runs `body` for each object. Resolves with the errors that affect only a single object. */
 export async function collectErrors<T>(
   objects: readonly T[],
   body: (object: T) => Promise<void>,

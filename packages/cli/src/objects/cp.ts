@@ -106,10 +106,10 @@ async function copyOut(session: Session, source: LogSource, { from, to }: Paths)
   const isInto = existsSync(to) && statSync(to).isDirectory();
   const name = posix.basename(from);
   const target = isInto ? join(to, name) : resolve(to);
-  // The named path may be a link, as in volumes. Then its target is copied.
+  // The named path may be a link, as in volumes. In that case, the link's target is copied.
   const words = (await isFolder(session, source, from)) ? [`${name}/.`] : ["-h", name];
-  // Next to the target, so that the result can be moved there by a rename. Paths in the archive
-  // cannot reach other places.
+  // Create the folder next to the target, so that a rename can move the result into place. Paths in
+  // the archive cannot reach other places.
   const folder = mkdtempSync(join(dirname(target), ".sagong-cp-"));
   try {
     const tar = spawn("tar", ["-C", folder, "-xf", "-"], { stdio: ["pipe", "ignore", "pipe"] });

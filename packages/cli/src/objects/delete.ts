@@ -208,7 +208,7 @@ class Delete {
   }
 }
 
-/** The uid of the object, or of the Status that confirms its deletion. */
+/** Reads the uid from the object, or from the Status that confirms its deletion. */
 function uidOf(answer: KubeObject): string | undefined {
   if (answer.kind !== "Status") return answer.metadata.uid;
   const { details } = answer as { details?: { uid?: string } }; // The format of a meta/v1 Status.

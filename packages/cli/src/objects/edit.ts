@@ -60,8 +60,8 @@ export const editCommand: Command = objectCommand<EditFlags>({
 });
 
 /**
- * Removes managedFields, which the server maintains. Otherwise the patch would delete them, because
- * they are not shown.
+ * Removes `managedFields`, which the server maintains. The editor does not show them, so the patch
+ * would otherwise delete them.
  */
 function dropManagedFields(object: KubeObject): KubeObject {
   const { managedFields: _managedFields, ...metadata } = object.metadata;

@@ -46,7 +46,7 @@ export const explainCommand: Command = objectCommand<ExplainFlags>({
 
 /**
  * Splits a word into resource and field path. In `deployments.apps.spec` a group precedes the
- * fields; `pod.spec` has none.
+ * fields. In `pod.spec` there is no group.
  */
 function explainedPart(
   resources: ResourceMap,

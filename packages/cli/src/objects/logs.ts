@@ -203,7 +203,7 @@ function formatOf({ timestamps, limitBytes }: LogFlags) {
   };
 }
 
-/** The part of a log that is already there. */
+/** Selects how much of the existing log to show. */
 function beginningOf({ since, sinceTime, selector, ...flags }: LogFlags) {
   const tail = flags.tail ?? (selector === undefined ? -1 : SELECTOR_TAIL);
   return {

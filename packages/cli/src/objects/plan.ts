@@ -75,7 +75,7 @@ export const planCommand: Command = objectCommand<PlanFlags>({
   run: (session, _words, flags) => plan(session, flags),
 });
 
-/** Plans all valid manifests, and reports the errors of the others at the end. */
+/** Plans all valid manifests. Reports the invalid manifests' errors at the end. */
 async function plan(session: Session, flags: PlanFlags): Promise<void> {
   const { output } = flags;
   const { manifests, errors: unread } = await readManifests(flags, session.io);

@@ -87,7 +87,7 @@ interface PortForwardOptions {
   readonly io: Io;
 }
 
-/** Listens on every available address, always with the same port. Rejects if none is available. */
+/** Listens on the same port at every available address. Rejects if no address is available. */
 async function listen(
   hosts: readonly string[],
   { local, port, podPorts, io }: PortForwardOptions,

@@ -85,7 +85,7 @@ async function scale(session: Session, chosen: ChosenObject, flags: ScaleFlags):
   const { replicas = 0 } = flags;
   const dryRun = parseDryRun(flags.dryRun);
   const key = keyIn(namespace, { resource, name });
-  // Read the object first, so that a missing one is reported by its own name.
+  // Read the object first, so that the error for a missing object names that object.
   await session.calls.get(resource, key);
   if (!resource.subresources.includes("scale")) {
     throw new CommandError(

@@ -92,7 +92,7 @@ async function joinPlace({ calls }: Session): Promise<ClusterInfo> {
     throw new CommandError(`no other machine can join this cluster: ${HOST_NETWORK}`);
   }
   const slice = (await calls.get(ENDPOINT_SLICES, API_SERVERS)) as EndpointSlice; // The resource determines the type.
-  // The published server address may belong to the machine that the new machine replaces.
+  // The published server address may belong to the old machine that is being replaced.
   return { ...info, server: chooseLiveServer({ ...info, loadBalancer }, serversOf(slice)) };
 }
 

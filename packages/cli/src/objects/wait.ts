@@ -24,7 +24,7 @@ interface WaitFlags extends ChoiceFlags {
 }
 
 const DEFAULT_TIMEOUT_MS = 30_000;
-/** Duration of a negative timeout, as in kubectl. */
+/** A negative timeout means this duration, as in kubectl. */
 const WEEK_MS = 7 * 24 * 3_600_000;
 
 export const waitCommand: Command = objectCommand<WaitFlags>({

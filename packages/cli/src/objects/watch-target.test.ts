@@ -42,7 +42,10 @@ interface Round {
   readonly version: string;
 }
 
-/** The output of `get --watch`, up to `last`, if the server once no longer has the requested version. */
+/**
+ * Captures the output of `get --watch` up to `last`. The server reports once that it no longer has
+ * the requested version.
+ */
 async function captureWatchOutput(
   output: string,
   last: string,

@@ -113,7 +113,10 @@ async function watchObjects(
 }
 
 interface Stream<T> {
-  /** Prints the objects that changed since that version, or all. Resolves with the list's version. */
+  /**
+   * Prints the objects that changed after `since`, or all objects if `since` is undefined. Resolves
+   * with the list's version.
+   */
   readonly list: (since: string | undefined) => Promise<string | undefined>;
   readonly open: (version: string | undefined) => AsyncIterable<RawEvent<T>>;
   readonly versionOf: (object: T) => string | undefined;
@@ -125,8 +128,8 @@ const MAX_FAILURES = 5;
 
 /**
  * Watches forever. After an interruption, the next watch continues after the last event. If the
- * server no longer has that version, a new list shows the changes in between. Only deletions in
- * that time are not reported.
+ * server no longer has that version, a new list shows the missed changes. Missed deletions are not
+ * reported.
  */
 async function listAndWatch<T>({ clock, signal }: Session, stream: Stream<T>): Promise<never> {
   let version = await stream.list(undefined);

@@ -1,6 +1,6 @@
 /**
  * `sagong why`: explains why objects are waiting, failing or not being deleted. Names the rule that
- * decides and what helps.
+ * is responsible, and suggests a fix.
  */
 import { prettyJson } from "@sagong/api/codec";
 import { renderTemplate } from "@sagong/api/json-path";
@@ -164,9 +164,8 @@ function formatValue(value: unknown, format: OutputFormat): string {
 }
 
 /**
- * Helps to find an object that does not exist: the name may be misspelt, or the namespace another one.
- *
- * Returns the error, with a hint if it says that the object does not exist.
+ * Returns the error, and adds a hint if the object does not exist. The name may be misspelt, or the
+ * object may be in another namespace.
  */
 async function withHelpToFind(
   error: unknown,

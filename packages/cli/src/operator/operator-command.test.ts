@@ -14,7 +14,7 @@ const type = (name: string, code: string, ...flags: string[]) => {
   return typeCommand(operatorCommand, ["manifests", path, ...flags]);
 };
 
-/** A controller as a module of the package would export it. */
+/** A controller in the form in which a module of the package would export it. */
 const SITES = `{
   name: "sites.example.com",
   kind: { group: "example.com", version: "v1", resource: "sites", kind: "Site", definition: { metadata: { name: "sites.example.com" } } },

@@ -70,7 +70,7 @@ async function load(path: string): Promise<object> {
   }
 }
 
-/** Checks the form, because the module may have its own copy of this package. */
+/** Checks the value's shape, because the module may have its own copy of this package. */
 function isController(value: unknown): value is Controller {
   return (
     typeof value === "object" &&

@@ -53,7 +53,7 @@ it("types prevents names from breaking out of comments and strings", async () =>
   expect(out.replaceAll(/"(?:[^"\\\n]|\\.)*"|\/\*[^]*?\*\//g, "")).not.toContain("run");
 });
 
-it("types says that a manifest defines nothing", async () => {
+it("types reports that a manifest contains no definitions", async () => {
   const { code, err } = await type("{ apiVersion: v1, kind: Namespace, metadata: { name: a } }");
   expect(code).toBe(1);
   expect(err).toContain("kinds.yaml: expected a CustomResourceDefinition");

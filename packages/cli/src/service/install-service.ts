@@ -16,7 +16,7 @@ export interface ServiceOptions {
 }
 
 export interface ServiceDependencies {
-  /** Folder for units. Default: that of the machine's administrator. */
+  /** Folder for unit files. Default: the folder for the administrator's own units. */
   readonly unitDir?: string;
   /** Runs systemctl. Tests replace it. */
   readonly run?: (program: string, args: readonly string[]) => Promise<string>;
@@ -24,8 +24,8 @@ export interface ServiceDependencies {
 
 const UNIT_DIR = "/etc/systemd/system";
 /**
- * Timeout of systemctl, which waits until a service has stopped. The extra time is for systemd
- * itself on a slow machine.
+ * Timeout for systemctl, which waits until a service has stopped. It includes extra time for
+ * systemd itself on a slow machine.
  */
 const SYSTEMCTL_MS = (STOP_SECONDS + 120) * 1_000;
 /** npx deletes the programs in such folders. */
@@ -82,7 +82,7 @@ export function isMachineFolder(dataDir: string): boolean {
   return readMachineRecord(dataDir) !== undefined || existsSync(join(dataDir, "membership.json"));
 }
 
-/** The data folder of this machine's service. Undefined if there is none that Sagong has written. */
+/** The data folder of this machine's service. Undefined if Sagong has not installed a service. */
 export function serviceFolder({ unitDir = UNIT_DIR }: ServiceDependencies = {}):
   | string
   | undefined {

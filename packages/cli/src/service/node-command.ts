@@ -2,9 +2,9 @@ import { existsSync, realpathSync } from "node:fs";
 import { isAbsolute } from "node:path";
 
 /**
- * Path with which this program starts Node again. It keeps the links through which Node was started,
- * unlike `execPath`. install.sh moves such a link to a new version, and later deletes the old one.
- * Services and restarted components must follow the link.
+ * The path that this program uses to start Node again. Unlike `execPath`, it keeps the links
+ * through which Node was started. install.sh points such a link at a new version, and later deletes
+ * the old version. Services and restarted components must follow the link.
  */
 export function nodeCommand({
   argv0,

@@ -4,7 +4,7 @@ import { ClusterError } from "@sagong/orchestrator/parts";
 import { EXIT_REMOVED, EXIT_USAGE } from "../terminal.js";
 
 export const SERVICE = "sagong.service";
-/** Maximum time in which the service stops, with all pods of the machine. */
+/** Timeout for stopping the service and all pods on the machine. */
 export const STOP_SECONDS = 120;
 
 export interface UnitOptions {
@@ -88,7 +88,10 @@ export function dataDirOf(unit: string): string | undefined {
   return value?.slice(DATA_FIELD.length + 1).replaceAll("%%", "%");
 }
 
-/** Fields with paths have no escapes: a line break would begin another field, and a final backslash would join two. */
+/**
+ * Path fields have no escapes. A line break would begin another field, and a final backslash would
+ * join two fields.
+ */
 function checkPath(path: string): void {
   if (escapeLine(path) === path && !/[\\ ]$/.test(path)) return;
   throw new ClusterError(

@@ -1,20 +1,32 @@
-/** The runs of all commands in the planted cluster, and the reasons for those that are not run. */
+/**
+ * Lists how each command is run in the planted cluster. For a command that is not run, gives the
+ * reason.
+ */
 
 export interface Run {
   /** Words after `sagong`. `$DIR`, `$EVIL`, `$MARKER` and `$PAST` are replaced. */
   readonly line: string;
   /** Exit code in the default format. Default: 0. */
   readonly code?: number;
-  /** Text that proves that the run has met what was planted. Commands that follow end when it appears. */
+  /**
+   * Text that proves that the command has reached the planted data. A command that follows its
+   * output is stopped when this text appears.
+   */
   readonly shows?: string;
   readonly follows?: true;
-  /** Whether the command prints stored text as it is into a pipe. */
+  /** Whether the command prints stored text unchanged into a pipe. */
   readonly isData?: true;
-  /** Whether planted line breaks are part of what the user asks for, or of an error's message. */
+  /**
+   * Whether planted line breaks are expected, because they are part of the requested data or of an
+   * error message.
+   */
   readonly hasLines?: true;
   /** Whether the user asks for the secret itself, in the formats that can show it. */
   readonly reveals?: true;
-  /** Whether other formats are left to another run, or do not apply to its flags. */
+  /**
+   * Whether only one format is tested. Another run covers the other formats, or they do not apply
+   * to these flags.
+   */
   readonly hasOneFormat?: true;
   readonly stdin?: string;
 }
@@ -103,7 +115,9 @@ export const RUNS: readonly Run[] = [
   { line: "kv endpoint status" },
 ];
 
-/** Commands that are not run in the cluster, by the reason. A name also stands for its subcommands. */
+/**
+ * Commands that are not run in the cluster, grouped by reason. A name also covers its subcommands.
+ */
 export const NOT_RUN: Readonly<Record<string, string>> = {
   "A daemon prints through the logger, whose own test plants escape sequences":
     "start, init, join, store, apiserver, controller-manager, scheduler, dns, ingress, proxy, node, registry, container-node",

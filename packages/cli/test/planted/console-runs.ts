@@ -10,8 +10,8 @@ const talker = place("pods", "talker");
 const node = { type: "nodes", name: "node-1" };
 
 /**
- * Returns the inputs of each call, or the reason why it has none. `yaml` is the secret with its
- * values.
+ * Returns each call's inputs, or the reason why the call has no inputs. `yaml` is the secret with
+ * its values.
  */
 export function callInputs(
   yaml: string,

@@ -173,7 +173,7 @@ export async function plantHostileText(cluster: ObjectsCluster): Promise<string>
       { type: "merge" },
     );
   });
-  // A header has no room for the other characters.
+  // A header cannot contain the other characters.
   const author = ["--as=evil\u009b2J", "--as-group=system:masters"];
   await run("apply", "-f", join(dir, "second.json"), ...author);
   const status = { status: { conditions: [condition] } };

@@ -59,7 +59,10 @@ export async function runCommand(
   return { code, ...texts };
 }
 
-/** The help of each command without subcommands, by its words: `kv lease grant`. */
+/**
+ * The help text of each command that has no subcommands, keyed by the command's words:
+ * `kv lease grant`.
+ */
 export async function helpOfAllCommands(): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   const visit = async (path: string): Promise<void> => {

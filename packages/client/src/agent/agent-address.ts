@@ -7,7 +7,7 @@ export interface AgentAddress {
   readonly nodeName: string;
   readonly host: string;
   readonly port: number;
-  /** Whether the agent is a kubelet of Kubernetes, and not Sagong's. */
+  /** Whether the agent is Kubernetes' kubelet instead of Sagong's agent. */
   readonly isKubelet: boolean;
   /**
    * Whether the agent knows the newest WebSocket protocols: version 5 of exec and attach, and
@@ -16,7 +16,7 @@ export interface AgentAddress {
   readonly hasNewProtocols: boolean;
 }
 
-/** Feature of kubelets with these protocols, which they declare in their node's status. */
+/** The feature that a kubelet declares in its node's status if it supports these protocols. */
 const NEW_PROTOCOLS = "ExtendWebSocketsToKubelet";
 
 /** Undefined if the status contains no address. */
@@ -31,7 +31,10 @@ export function agentAddress(node: Stored<Node>): AgentAddress | undefined {
   return { nodeName: metadata.name, host, port, isKubelet, hasNewProtocols };
 }
 
-/** Whether a kubelet of Kubernetes has registered the node. Sagong's agents name themselves in the version. */
+/**
+ * Whether Kubernetes' kubelet has registered the node. Sagong's agents put their own name in the
+ * version.
+ */
 function runsKubelet({ status }: Node): boolean {
   const version = status?.nodeInfo?.kubeletVersion;
   return version !== undefined && version !== "" && !version.includes("sagong");

@@ -64,7 +64,7 @@ describe("connectToAgent()", () => {
     }
   });
 
-  it("accepts foreign certificates from kubelets without a kubelet CA, but not from agents", async () => {
+  it("without a kubelet CA, accepts foreign certificates from kubelets but not from agents", async () => {
     expect(await tryConnect("foreign", true, ANY)).toBe(false);
     expect(await tryConnect("foreign", false, ANY)).toMatch(/certificate/);
   });

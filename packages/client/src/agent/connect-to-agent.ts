@@ -18,12 +18,11 @@ export interface NodeClient extends KeyPair {
 }
 
 /**
- * Connects to the agent. A certificate of the cluster's CA must be that of this node, even where
- * others are accepted. The address comes from the node's status, whose author could name any server
- * that trusts ours, even the API server itself (CVE-2022-3294).
- *
- * `authorized` of the connection is false if the certificate was not verified. Rejects with the
- * system's error, or with the reason of `signal`.
+ * Connects to the agent. A certificate from the cluster's CA must belong to this node, even if
+ * certificates from other CAs are accepted. The reason is that the address comes from the node's
+ * status. The author of that status could name any server that trusts our certificate, even the API
+ * server itself (CVE-2022-3294). The connection's `authorized` is false if the certificate was not
+ * verified. Rejects with the system's error, or with the reason of `signal`.
  */
 export async function connectToAgent(
   { host, port, nodeName, isKubelet }: AgentAddress,

@@ -32,7 +32,7 @@ export interface PodStats {
   readonly "ephemeral-storage"?: FsStats;
 }
 
-/** Counters of all interfaces, and in addition those of the default interface. */
+/** Counters for all interfaces, plus the default interface's counters. */
 export interface PodNetworkStats extends Partial<InterfaceStats> {
   readonly time: string;
   readonly interfaces: readonly InterfaceStats[];

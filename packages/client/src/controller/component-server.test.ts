@@ -34,7 +34,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** An API server that knows the token of a scraper, whose service account may read /metrics. */
+/** An API server that knows a scraper's token. The scraper's service account may read /metrics. */
 function reviewer(): ObjectClient {
   const create = async (
     { kind }: { readonly kind: string },

@@ -1,8 +1,8 @@
 /**
  * The HTTPS server of a scheduler or controller manager. /healthz, /livez and /readyz are open to
- * everybody; /metrics, /statusz and /flagz are for users whom the cluster's roles allow it, such as the service account of
- * Prometheus. The server uses the component's client certificate, which contains no host name.
- * Scrapers skip the host name check, as they do for the original components.
+ * everybody. /metrics, /statusz and /flagz require permission from the cluster's roles, for example
+ * for Prometheus' service account. The server uses the component's client certificate, which
+ * contains no host name. Scrapers skip the host name check, as they do for the original components.
  */
 import type { IncomingMessage } from "node:http";
 import { createServer } from "node:https";

@@ -37,8 +37,8 @@ export class ControllerContext {
   }
 
   /**
-   * Returns the context for a controller with its own service account. Its own requests use that
-   * account; the informers stay shared.
+   * Returns the context for a controller with its own service account. The controller's own
+   * requests use that account. The informers stay shared.
    */
   as(account: ControllerAccount): ControllerContext {
     const { clientFor } = this.#parts;
@@ -52,7 +52,7 @@ export class ControllerContext {
     return context;
   }
 
-  /** Returns the informer for a resource and selection. All callers share one. */
+  /** Returns the informer for a resource and selection. All callers share the same informer. */
   informer<T extends KubeObject>(
     resource: Resource<T>,
     selection: Omit<InformerOptions<T>, "resource"> = {},

@@ -1,4 +1,4 @@
-/** JSON, and formats for people that are derived from it: indented JSON and YAML. */
+/** JSON, and two human-readable formats derived from it: indented JSON and YAML. */
 import {
   escapeHtmlCharacters,
   KUBERNETES_YAML,

@@ -14,9 +14,9 @@ export const TURN: Uint8Array = new Uint8Array(0);
 
 export interface ListParts {
   readonly type: ObjectType;
-  /** All fields except kind, apiVersion and items. */
+  /** All fields except `kind`, `apiVersion` and `items`. */
   readonly head: Tree;
-  /** `items`, or `rows` of a Table. */
+  /** Name of the list field: `items`, or `rows` for a Table. */
   readonly itemsName: string;
   /** Returns the encoded items. Called again for each use. */
   readonly items: () => Iterable<Uint8Array>;
@@ -26,7 +26,7 @@ export interface ListParts {
 
 export interface Media {
   readonly contentType: string;
-  /** Format of the bytes from `body()`. Media with the same name can share them. */
+  /** Format of the bytes from `body()`. Media with the same `bodyName` can share these bytes. */
   readonly bodyName: "json" | "protobuf";
   /** Encodes a value without its kind and apiVersion. */
   body(type: ObjectType, value: Tree): Uint8Array;

@@ -53,7 +53,10 @@ export function protobufMedia(schema: Schema): StreamMedia {
   };
 }
 
-/** A meta/v1 WatchEvent, whose object is a RawExtension, after its length in four bytes. */
+/**
+ * Encodes a meta/v1 WatchEvent with a four-byte length prefix. The event's object is a
+ * RawExtension.
+ */
 function eventParts(type: string, object: Parts): Parts {
   const text = encodeUtf8(type);
   const length = object.reduce((sum, part) => sum + part.length, 0);

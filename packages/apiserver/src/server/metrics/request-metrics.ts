@@ -22,8 +22,8 @@ export interface AnsweredRequest extends RequestLabels {
   /** Undefined for watches and logs, which last as long as their clients want. */
   readonly seconds: number | undefined;
   /**
-   * Part of `seconds` in which the request waited for its priority level. Undefined if the request
-   * was refused before it was handled.
+   * The time within `seconds` that the request spent queued at its priority level. Undefined if the
+   * request was refused before it was handled.
    */
   readonly queuedSeconds: number | undefined;
 }
@@ -64,7 +64,7 @@ const CERTIFICATES = {
   ),
 };
 
-/** Metrics of requests with equal labels except the response code. */
+/** Metrics shared by requests whose labels differ only in the response code. */
 interface Series {
   readonly labels: Readonly<Record<string, string>>;
   readonly totals: Map<number, Counter>;
@@ -82,14 +82,14 @@ export class RequestMetrics {
     this.#certificates = registry.histogram(CERTIFICATES);
   }
 
-  /** Records the remaining lifetime of the certificate with which a request was sent. */
+  /** Records the remaining lifetime of a request's client certificate. */
   recordCertificateLifetime(seconds: number): void {
     this.#certificates.observe(seconds);
   }
 
   record({ code, seconds, queuedSeconds, ...answered }: AnsweredRequest): void {
     const { verb, group, version, resource, subresource, scope, dryRun } = answered;
-    // This code runs for every request, so the labels are only created for the first one of each kind.
+    // This code runs for every request, so the labels are created only once per combination.
     const key = `${verb} ${group} ${version} ${resource} ${subresource} ${scope} ${dryRun}`;
     let series = this.#series.get(key);
     if (!series) {

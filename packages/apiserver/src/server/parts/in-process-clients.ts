@@ -1,6 +1,6 @@
 /**
- * Clients in the API server's process. Each sends its requests as one user, with this user's rights
- * and entries in the audit log.
+ * Clients that run in the API server's process. Each client acts as one user: it has that user's
+ * rights, and the audit log names that user.
  */
 import type { User } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
@@ -14,9 +14,15 @@ import { InProcessClient, type InProcessDependencies } from "../../registry/in-p
 export interface InProcessClients {
   /** Acts for the server itself, which may do everything. */
   readonly own: ObjectClient;
-  /** Acts for `user`. `sender` is the component that sends the requests, if it may act for other users. */
+  /**
+   * Returns a client that acts for `user`. If a component may act for other users and sends the
+   * requests, `sender` is that component.
+   */
   clientFor(user: User, sender?: User): ObjectClient;
-  /** Acts for the user that `metadata` impersonates. Default: `sender`. Throws or rejects with `ApiError` if that is forbidden. */
+  /**
+   * Returns a client for the user that `metadata` impersonates, or else for `sender`. Throws or
+   * rejects with `ApiError` if the impersonation is forbidden.
+   */
   clientOf(sender: User, metadata: Metadata): ObjectClient | Promise<ObjectClient>;
 }
 

@@ -28,7 +28,9 @@ export interface OpenAggregationDependencies {
   readonly random: Random;
   readonly logger: Logger;
   readonly metrics?: MetricsRegistry | undefined;
-  /** Client certificate and CA for requests to node agents, which forward them to pods. */
+  /**
+   * Client certificate and CA for connecting to node agents. The agents forward requests to pods.
+   */
   readonly nodeClient: KeyPair & { readonly ca: string };
   /** Client certificate for aggregated servers. */
   readonly proxyClient: KeyPair;

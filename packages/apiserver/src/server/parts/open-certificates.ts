@@ -1,6 +1,6 @@
 /**
- * Opens the server's certificates, and renews them while it runs. After a renewal, the same objects
- * contain the new certificates, because clients read them for each connection.
+ * Opens the server's certificates, and renews them while the server runs. A renewal updates the
+ * existing objects in place, because clients read these objects for each connection.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
@@ -16,7 +16,10 @@ import type { ServerNetwork } from "./server-network.js";
 export interface ServerCertificates {
   /** The cluster's current certificates. */
   readonly pki: ClusterPki;
-  /** Returns the server's certificate for a new connection. The same object while nothing changes. */
+  /**
+   * Returns the server's certificate for a new connection. Returns the same object until something
+   * changes.
+   */
   readonly current: () => ServingCertificate;
   /** Client certificate for the servers of node agents. */
   readonly nodeClient: NodeClient;
@@ -32,8 +35,8 @@ export interface ServingCertificate extends KeyPair {
 }
 
 /**
- * Returns a function like `current` that also trusts the CAs in `trustedCa`. After a renewal, the
- * new CA is trusted in addition to these.
+ * Returns a function like `current` that also trusts the CAs in `trustedCa`. After a renewal, both
+ * the new CA and `trustedCa` are trusted.
  */
 export function addTrustedCa(
   trustedCa: string,

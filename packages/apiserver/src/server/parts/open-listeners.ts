@@ -16,7 +16,7 @@ export interface ListenerDependencies
   extends PartDependencies, Omit<ApiServerDependencies, "isStoreReady" | "metrics"> {
   readonly store: EtcdClient;
   readonly certificates: ServerCertificates;
-  /** All CAs whose client certificates connections accept, in PEM. */
+  /** All CAs that may sign client certificates, in PEM. */
   readonly trustedCa: string;
   /** Clients for the requests to the object service. */
   readonly clients: InProcessClients;

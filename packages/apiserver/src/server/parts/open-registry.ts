@@ -1,4 +1,7 @@
-/** Opens the registry of all served kinds, with the authorizers and the admission of its writes. */
+/**
+ * Opens the registry of all served kinds, together with the authorizers and the admission for
+ * writes.
+ */
 import { ResourceCatalogue, servedKinds, type ServiceRanges, SERVICES } from "@sagong/api";
 import { NAMESPACE, serviceKind } from "@sagong/api/kinds";
 import type { NodeClient } from "@sagong/client/agent";
@@ -33,7 +36,7 @@ export async function openRegistry(
 ): Promise<OpenedRegistry> {
   const { clock, random, logger, newUid, opened, schema, store, storage, history, nodeClient } =
     dependencies;
-  // Admission calls webhooks, which are services, and the registry knows the addresses of services.
+  // Admission calls webhooks. Webhooks are services, and the registry knows their addresses.
   const webhooks = new WebhookClient({
     clock,
     connectToService: (service, signal) =>

@@ -32,8 +32,8 @@ export function serverNetwork({
 }
 
 /**
- * The default address to advertise. If the server listens on all addresses, this is the first
- * non-loopback one.
+ * The default address to advertise. If the server listens on all addresses, the default is the
+ * first non-loopback address.
  */
 function defaultAddress(bindAddress: string): string {
   if (!EVERYWHERE.includes(bindAddress)) return bindAddress;

@@ -1,6 +1,6 @@
 /**
- * Connects the API server with a service of the cluster. Like for services/proxy, pods are reached
- * through the agents of their nodes. Endpoints that are not pods are reached at their address.
+ * Connects the API server to a service of the cluster. Pods are reached through their node agents,
+ * as for services/proxy. Endpoints that are not pods are reached at their address.
  */
 import { once } from "node:events";
 import { connect } from "node:net";

@@ -23,7 +23,9 @@ import {
 
 export interface TargetConnection {
   readonly connection: Duplex;
-  /** Resolves when the connection has ended, with the error of the other side, if any. */
+  /**
+   * Resolves when the connection has ended. The value is the other side's error, if there was one.
+   */
   readonly failure: Promise<string | undefined>;
 }
 
@@ -48,8 +50,8 @@ async function connectToNode(
   const connection = await connectToAgent(agent, nodeClient, signal).catch((error: unknown) => {
     throw unreachableService(errorText(error));
   });
-  // The user controls the request, and an unverified server could be any server. Allow it only at
-  // an address where a kubelet can run, as kube-apiserver does.
+  // The user controls the request, and an unverified server could be any server. Like
+  // kube-apiserver, accept an unverified server only at an address where a kubelet can run.
   if (!connection.authorized && specialIpError(agent.host) !== undefined) {
     connection.destroy();
     throw badRequest("address not allowed");
@@ -75,7 +77,7 @@ async function connectToPod(
   const ports = new SpdyConnection(carrier, { role: "client" });
   const { data, failure } = openForwardedPort(ports, { port, id: 0 });
   data.once("close", () => ports.close());
-  // Like kube-apiserver, does not verify the certificate: pods have no name that it could be checked against.
+  // Like kube-apiserver, do not verify the certificate: a pod has no name to check it against.
   const connection = isSecure ? connectTls({ socket: data, rejectUnauthorized: false }) : data;
   connection.on("error", () => {}); // The error is reported by `failure` or by the request on the connection.
   return { connection, failure: failure.then((text) => text && causeOf(text)) };

@@ -1,7 +1,7 @@
 /**
- * Forwards a user's request to the server of an APIService, and returns its response unchanged, as
- * fast as the client reads. Also supports watches and protocol upgrades (kube-aggregator,
- * handler_proxy.go).
+ * Forwards a user's request to the server of an APIService. The server's response is returned
+ * unchanged, as fast as the client reads. Also supports watches and protocol upgrades
+ * (kube-aggregator, handler_proxy.go).
  */
 import type { User } from "@sagong/api";
 import { type Clock, errorText } from "@sagong/base";
@@ -32,7 +32,10 @@ export interface ForwardDependencies {
   readonly identityHeaders?: RequestHeaderNames | undefined;
 }
 
-/** Resolves when the response is forwarded, or the client's connection is joined with that of the server. */
+/**
+ * Resolves when the response has been forwarded, or when the client's and the server's connections
+ * are joined.
+ */
 export async function forwardRequest(
   { request, response, url, user, signal }: ForwardedRequest,
   api: RemoteApi,

@@ -101,7 +101,7 @@ async function send(
   }
 }
 
-/** Maximum length of a response that is received completely before its status is sent. */
+/** Responses up to this length are received completely before their status is sent. */
 const WHOLE_BYTES_MAX = 64 * 1024;
 
 /**
@@ -132,7 +132,7 @@ async function sendAnswer(
   const body = isRewritten ? await rewritePage(whole, encoding, place) : whole;
   if (isRewritten) headers.delete("content-length");
   response.statusCode = answer.statusCode ?? 502;
-  // Adds our header to that of the server, like kube-apiserver. Clients apply the stricter one.
+  // Keep the server's header and add ours, like kube-apiserver. Clients apply the stricter one.
   headers.set("cache-control", ["no-cache, private", ...(headers.get("cache-control") ?? [])]);
   for (const [name, values] of headers) response.setHeader(name, values);
   await forwardBody(body, response);

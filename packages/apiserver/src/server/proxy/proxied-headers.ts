@@ -9,7 +9,7 @@ import { protocolsWithoutToken } from "../../authentication/bearer-tokens.js";
 
 /** Credentials of the client for the API server. A pod could misuse them. */
 const OF_IDENTITY = /^(?:authorization$|impersonate-|x-remote-(?:user|uid|group|extra))/;
-/** CORS headers. With them, pages of pods could open the API to other origins. */
+/** CORS headers. A page served by a pod could use them to open the API to other origins. */
 const OF_ORIGIN = /^access-control-allow-(?:credentials|headers|methods|origin)$/;
 
 export interface ProxiedRequest {

@@ -75,7 +75,7 @@ function splitId(id: string): IdParts | undefined {
   return { name, port, isSecure: scheme === "https" };
 }
 
-/** The address of the node's agent. Other ports of the node are refused. */
+/** Finds the address of the node's agent. Refuses any other port on the node. */
 async function ownPort(registry: Registry, name: string, port: string): Promise<AgentAddress> {
   const agent = await agentOf(registry, name);
   if (port === "" || port === String(agent.port)) return agent;

@@ -2,7 +2,10 @@
 import type { Readable } from "node:stream";
 import { isLink, type LinkContext, rewriteLink } from "./rewrite-links.js";
 
-/** Maximum amount of buffered data: an incomplete tag and output that the client has not read yet. */
+/**
+ * Maximum amount of buffered data. The buffer holds an incomplete tag, and output that the client
+ * has not read yet.
+ */
 const HELD_BYTES_MAX = 1024 * 1024;
 
 interface Span {

@@ -1,7 +1,7 @@
 /**
- * Rewrites links in responses of a server behind the proxy. The server does not know the proxy's
- * path, so its absolute links get that path as a prefix. All other links are kept (apimachinery,
- * pkg/util/proxy). Pure.
+ * Rewrites links in responses from a server behind the proxy. The server does not know the proxy's
+ * path, so this path is prepended to the server's absolute links. All other links are kept
+ * (apimachinery, pkg/util/proxy). Pure.
  */
 
 export interface LinkContext {

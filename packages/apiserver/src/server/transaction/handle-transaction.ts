@@ -37,7 +37,10 @@ import type { ResourceCall } from "../resource-request.js";
 import type { ServerParts } from "../server-parts.js";
 import { type InnerRequest, innerRequest, InnerResponse } from "./inner-exchange.js";
 
-/** Attempts for the whole transaction if other clients change the objects that it has read. */
+/**
+ * Maximum number of attempts. A transaction is retried if other clients change objects that it has
+ * read.
+ */
 const MAX_ATTEMPTS = 5;
 const VERBS: readonly string[] = ["create", "update", "patch", "delete"];
 
@@ -158,8 +161,8 @@ async function writeOne(one: InnerRequest, call: InnerCall): Promise<InnerRespon
 }
 
 /**
- * Creates the default service account if it is missing, because pods need one. In a namespace of
- * the same transaction, no controller has created it yet.
+ * Creates the default service account if it is missing, because pods need one. If the same
+ * transaction creates the namespace, no controller has created the account yet.
  */
 async function completeNamespace({ info, verb }: RequestRoute, registry: Registry): Promise<void> {
   if (info?.resource !== "pods" || verb === "delete" || info.namespace === undefined) return;
@@ -207,8 +210,8 @@ function* encodeObjects(objects: readonly KubeObject[], revision: number): Gener
 }
 
 /**
- * Replaces the placeholder version of changed objects with the store's revision. After a dry run
- * they have no version.
+ * Replaces the placeholder version of changed objects with the store's revision. After a dry run,
+ * the objects have no version.
  */
 function withFinalVersion(object: KubeObject, revision: number): KubeObject {
   if (object.metadata.resourceVersion !== String(PENDING_VERSION)) return object;

@@ -1,4 +1,7 @@
-/** A request within a transaction, in the form that handlers expect, and its response as a value. */
+/**
+ * Presents a request within a transaction in the form that handlers expect, and captures the
+ * response as a value.
+ */
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 

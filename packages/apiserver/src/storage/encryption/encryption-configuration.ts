@@ -136,7 +136,7 @@ function errorOfResource(name: string): string | undefined {
   return undefined;
 }
 
-/** Whether the wildcard includes the other resource. */
+/** Whether the wildcard covers the resource `name`. */
 function masks(wildcard: string, name: string): boolean {
   const { resource, group } = split(wildcard);
   return resource === "*" && (group === "*" || group === split(name).group);
@@ -158,7 +158,7 @@ function treeOf(value: unknown): Tree {
   return Object(value) as Tree; // `Object()` accepts any value.
 }
 
-/** Does not pass on the parser's message, because it contains the line, possibly with a secret. */
+/** Hides the parser's error message, because it quotes the line, which may contain a secret. */
 function parseConfigurationYaml(text: string): unknown {
   try {
     return parseKubernetesYaml(text);

@@ -1,8 +1,8 @@
 /**
- * Encryption of stored objects. For each resource, the first provider is used for writing and all
- * of them for reading. Thus keys can be changed while the cluster runs: add the new key after the
- * old one, make it the first, write all objects again, and remove the old key. Past values in the
- * `history` are not written again, so they need their old keys as long as they are read.
+ * Encryption of stored objects. For each resource, the first provider is used for writing, and all
+ * providers are used for reading. Thus keys can be changed while the cluster runs: add the new key
+ * after the old one, make it the first, write all objects again, and remove the old key. Past
+ * values in the `history` are not rewritten, so reading them still needs the old keys.
  */
 import { ApiError, type KubeObject } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
@@ -77,7 +77,10 @@ export class Encryption {
     throw decryptionError(key, mistakes.join("; ") || "no matching prefix found");
   }
 
-  /** The providers for a resource. Empty if no rule applies; then its values are not examined. */
+  /**
+   * The providers for a resource. Empty if no rule applies. The resource's values are then not
+   * examined.
+   */
   #providersOf(stored: StoredKind | undefined): readonly Provider[] {
     if (!stored) return [];
     const { group, resource } = stored;

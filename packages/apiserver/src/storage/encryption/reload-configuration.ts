@@ -26,7 +26,7 @@ const RELOADS = {
   help: "Total number of reload successes and failures of encryption configuration split by apiserver identity.",
 };
 
-/** Rejects with `EncryptionConfigurationError`, with the file's name. */
+/** Rejects with an `EncryptionConfigurationError` that names the file. */
 export async function reloadEncryption(
   { file, isReloaded }: EncryptionSettings,
   dependencies: {

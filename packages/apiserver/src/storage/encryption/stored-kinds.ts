@@ -1,6 +1,6 @@
 /**
- * Finds the kind of a key in the store. Encryption rules refer to it, and Kubernetes expects it in
- * encrypted values.
+ * Finds the kind that belongs to a store key. Encryption rules refer to the kind, and Kubernetes
+ * expects the kind in encrypted values.
  */
 import { apiVersionOf } from "@sagong/api";
 import { BUILT_IN_KINDS, isReview } from "@sagong/api/kinds";
@@ -27,7 +27,7 @@ export function storedKindOf(key: string): StoredKind | undefined {
 function builtInFolders(): ReadonlyMap<string, StoredKind> {
   const folders = new Map<string, StoredKind>();
   for (const kind of BUILT_IN_KINDS) {
-    // Kinds that are stored in the form of another kind use its folder.
+    // A kind that is stored as another kind uses the other kind's folder.
     if (isReview(kind) || kind.storage.isComputed || kind.storage.form) continue;
     const { group, resource, storage } = kind;
     const type = { kind: kind.kind, apiVersion: apiVersionOf(kind) };

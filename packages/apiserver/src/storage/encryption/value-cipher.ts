@@ -6,11 +6,13 @@ import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 
 export interface ValueCipher {
   /**
-   * Encrypts a value. `place` is its key in the store. If the cipher supports it, the value can
-   * only be decrypted with the same key.
+   * Encrypts a value. `place` is the value's store key. If the cipher supports it, the value can be
+   * decrypted only for the same `place`.
    */
   seal(plain: Uint8Array, place: string): Uint8Array;
-  /** Throws if the value was encrypted with another secret or for another key, or was changed. */
+  /**
+   * Throws if the value was changed, or was encrypted with another secret or for another `place`.
+   */
   open(sealed: Uint8Array, place: string): Uint8Array;
 }
 

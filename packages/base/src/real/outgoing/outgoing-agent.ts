@@ -1,4 +1,7 @@
-/** HTTPS connections to other machines: trusts the machine's authorities and uses its proxies. */
+/**
+ * HTTPS connections to other machines. They trust this machine's certificate authorities and use
+ * its proxies.
+ */
 import { request as httpRequest } from "node:http";
 import { Agent, type AgentOptions, request as httpsRequest, type RequestOptions } from "node:https";
 import type { Socket } from "node:net";
@@ -12,7 +15,7 @@ const PROXY_MS_MAX = 30_000;
 type OnConnection = (error: Error | null, stream: Duplex) => void;
 
 export interface OutgoingAgentOptions extends AgentOptions {
-  /** Time in which a proxy must have connected to the target. Default: 30 seconds. */
+  /** Timeout for a proxy to connect to the target. Default: 30 seconds. */
   readonly proxyMsMax?: number | undefined;
 }
 

@@ -34,18 +34,18 @@ export class OutgoingSettings {
     return (this.#authorities ??= readAuthorities(this.#env));
   }
 
-  /** Adds the trusted authorities to options that name none. */
+  /** Adds the trusted authorities to the options, unless the options already name their own. */
   withTrustedCas<Options extends Trust>(options: Options): Options & Trust {
     const { ca, secureContext, cert, pfx, rejectUnauthorized } = options;
     if (ca !== undefined || secureContext || rejectUnauthorized === false) return options;
-    // Creating a context is slow, so one is shared. A context with a client certificate cannot be
-    // shared.
+    // Creating a context is slow, so connections share one context. A context with a client
+    // certificate cannot be shared.
     if (cert !== undefined || pfx !== undefined) return { ...options, ca: [...this.authorities] };
     this.#context ??= createSecureContext({ ca: [...this.authorities] });
     return { ...options, secureContext: this.#context };
   }
 
-  /** The proxy for a request; undefined if it goes to its target directly. */
+  /** The proxy for a request. Undefined if the request goes directly to its target. */
   proxyFor(url: URL): URL | undefined {
     this.#proxyFor ??= proxyChoice(this.#env);
     return this.#proxyFor(url);
@@ -72,7 +72,7 @@ export function proxyCredentials({ username, password }: URL): Readonly<Record<s
 
 let own: OutgoingSettings | undefined;
 
-/** The settings of this process. Like Go programs, it reads its environment once. */
+/** Returns this process's settings. The environment is read only once, as in Go programs. */
 export function outgoingSettings(): OutgoingSettings {
   return (own ??= new OutgoingSettings(process.env));
 }

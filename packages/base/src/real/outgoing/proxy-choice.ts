@@ -54,7 +54,8 @@ function parseExclusion(entry: string): Exclusion {
   const name = bracketed ?? plain ?? text.replace(/^\[|\]$/g, "");
   const isPort = (port: string): boolean => onlyPort === undefined || port === onlyPort;
   if (isIP(name) !== 0) return (host, port) => host === name && isPort(port);
-  // `example.com` also excludes its subdomains. `.example.com` and `*.example.com` exclude only them.
+  // `example.com` excludes the domain and its subdomains. `.example.com` and `*.example.com`
+  // exclude only the subdomains.
   const domain = name.replace(/^\*\./, ".");
   const end = domain.startsWith(".") ? domain : `.${domain}`;
   return (host, port) => isPort(port) && (host === domain || host.endsWith(end));

@@ -1,6 +1,7 @@
 /**
- * The certificate authorities that programs trust by default: those of Node and those of the system,
- * where companies install their own. They are read where Go programs read them (crypto/x509).
+ * The certificate authorities that programs trust by default: Node's and the system's. Companies
+ * install their own authorities in the system. The system's authorities are read from the same
+ * places as in Go programs (crypto/x509).
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -7,8 +7,8 @@ import { hasCode } from "../../error-code.js";
 const TMPFS_MAGIC = 0x01021994;
 
 /**
- * Whether temporary files are on a disk that supports direct writes. If not, the tests that need
- * one are skipped with a message. Throws in CI, which must have one.
+ * Whether temporary files are on a disk that supports direct writes. If not, tests that need such a
+ * disk are skipped with a message. In CI, a missing disk throws instead.
  */
 export function hasDirectDisk(): boolean {
   if (isOnDisk(tmpdir()) && takesDirectWrites(tmpdir())) return true;

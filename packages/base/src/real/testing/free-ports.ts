@@ -1,4 +1,4 @@
-/** Ports for programs that need them as flags, and cannot let the system choose. */
+/** Finds ports for programs that take a port as a flag and cannot let the system choose one. */
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
@@ -9,7 +9,10 @@ import { createServer, type Server } from "node:net";
  */
 const PORTS = { first: 20_000, end: 30_000 } as const;
 
-/** Returns unused ports of 127.0.0.1. All of them are held until the last one is found, so that they differ. */
+/**
+ * Returns unused ports on 127.0.0.1. Each port is held until the last is found, so that no port is
+ * returned twice.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const held = new Map<number, Server>();
   while (held.size < count) {

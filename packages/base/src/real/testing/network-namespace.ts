@@ -1,4 +1,7 @@
-/** A separate network for a test, which disappears with it. The test cannot affect the machine's network. */
+/**
+ * A separate network that disappears when its test ends. The test cannot affect the machine's
+ * network.
+ */
 import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
 
@@ -15,8 +18,8 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Whether tests can create networks. If a program is missing, prints it and returns false. Throws
- * in CI, where all of them must exist.
+ * Whether tests can create networks. If a program is missing, prints its name and returns false. In
+ * CI, a missing program throws instead.
  */
 export function canMakeNetworks(): boolean {
   const missing = missingForNetworks();
@@ -46,8 +49,8 @@ export class NetworkNamespace {
   }
 
   /**
-   * Creates a network with an active loopback interface. It exists for as long as a child process
-   * that reads from this one.
+   * Creates a network with an active loopback interface. The network lives as long as a child
+   * process, which reads its input from this process.
    */
   static async open(): Promise<NetworkNamespace> {
     const script = "ip link set lo up && echo ready && exec cat";

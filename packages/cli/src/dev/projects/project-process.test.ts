@@ -65,7 +65,7 @@ it("serves only callers with the token, which other users cannot read", async ()
 it.each([
   ["a process that has ended", JSON.stringify({ pid: process.pid, startTime: "earlier" })],
   ["a power failure", ""],
-])("replaces the file of %s, but not that of a running process", async (_cause, text) => {
+])("replaces the file of %s, but not the file of a running process", async (_cause, text) => {
   writeFileSync(file(), text);
   expect(findProjectProcess(place)).toBeUndefined();
   await serve(async () => true);

@@ -1,7 +1,7 @@
 /**
- * The process of a running project, which publishes its ports and watches its files. Other commands
- * send it requests over a port of localhost. A file that only its user can read has the port and a
- * token. The file of a process that no longer exists is ignored.
+ * The process of a running project. It publishes the project's ports and watches its files. Other
+ * commands send it requests over a localhost port. The port and a token are stored in a file that
+ * only its owner can read. The file is ignored if its process no longer exists.
  */
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -39,14 +39,16 @@ export interface Caller {
 
 export type RequestHandler = (request: unknown, caller: Caller) => Promise<unknown>;
 
-/** A line of a response. Any number of texts precede the answer or the error. */
+/** One line of a response. Any number of text lines may precede the answer or the error. */
 type Reply = { readonly text: string } | { readonly error: string } | { readonly answer: unknown };
 
 const LOCALHOST = "127.0.0.1";
 /** A request contains the environment of its command. */
 const REQUEST_BYTES_MAX = 4 * 1024 * 1024;
 const POLL_MS = 25;
-/** Maximum time of an orderly end. A process in the foreground also removes its app and its cluster. */
+/**
+ * Timeout for a graceful shutdown. A foreground process also has to remove its app and its cluster.
+ */
 const END_LIMIT_MS = { background: 10_000, foreground: 200_000 };
 
 export function findProjectProcess(place: ProjectPlace): ProjectProcess | undefined {
@@ -62,8 +64,8 @@ export function findProjectProcess(place: ProjectPlace): ProjectProcess | undefi
 }
 
 /**
- * Makes this process that of the project. Resolves with the function that ends this. Rejects if
- * the project already has a process.
+ * Registers this process as the project's process. Resolves with a function that ends the
+ * registration. Rejects if the project already has a process.
  */
 export async function serveProject(
   place: ProjectPlace,
@@ -115,7 +117,7 @@ export async function askProjectProcess(
   throw new CommandError(`process ${pid} of this project has ended before it answered`);
 }
 
-/** Resolves when the project has no process. One that does not end in time is killed. */
+/** Resolves when the project has no process. Kills a process that does not end in time. */
 export async function endProjectProcess(
   place: ProjectPlace,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },

@@ -16,7 +16,7 @@ function project(name: string, path = name): ProjectIdentity {
 }
 const claim = (name: string, path = name) => claimProject(join(dir, "data"), project(name, path));
 
-it("gives the first project the namespace and the label of earlier releases", () => {
+it("gives the first project the namespace and label that earlier releases used", () => {
   const digest = createHash("sha256").update(join(dir, "shop")).digest("hex");
   expect(claim("shop")).toMatchObject({
     namespace: "default",

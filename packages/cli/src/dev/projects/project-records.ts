@@ -1,7 +1,7 @@
 /**
- * The projects that `sagong dev` has run in a cluster. Each has a record in the data folder, which
- * gives it a namespace and its volumes. A record stays when the project stops, so that the next start
- * finds the same data.
+ * The projects that `sagong dev` has run in a cluster. Each project has a record in the data
+ * folder, which assigns the project's namespace and volumes. A record stays when the project stops,
+ * so that the next start finds the same data.
  */
 import { createHash } from "node:crypto";
 import {
@@ -28,17 +28,23 @@ export interface ProjectIdentity {
 export interface ProjectRecord {
   readonly namespace: string;
   readonly name: string;
-  /** Relative to the data folder, because both are usually moved together. */
+  /**
+   * Relative to the data folder, because the project and its data folder are usually moved
+   * together.
+   */
   readonly folder: string;
-  /** Whether the name is that of the folder. Such a project stays the same if its folder is renamed. */
+  /**
+   * Whether the project is named after its folder. Such a project keeps its identity if the folder
+   * is renamed.
+   */
   readonly isNamedByFolder: boolean;
   /** Label of the project's objects. */
   readonly label: string;
   /** The folder of each named volume, relative to the folder of all volumes. */
   readonly volumes: Readonly<Record<string, string>>;
-  /** The volumes that have `name`. */
+  /** The volumes that have a `name` attribute in the compose file. */
   readonly shared?: readonly string[] | undefined;
-  /** The volumes whose folder was there before any project had recorded it. */
+  /** The volumes whose folder existed before any project recorded it. */
   readonly inherited?: readonly string[] | undefined;
   /** The folders of all volumes that were mounted since the project's start, external ones included. */
   readonly mounted?: readonly string[] | undefined;
@@ -52,7 +58,7 @@ export interface ProjectRecord {
 /** Namespace of a cluster's first project. */
 export const FIRST_NAMESPACE = "default";
 
-/** Folder in the cluster's data folder with the records. */
+/** Subfolder of the cluster's data folder. It holds the records. */
 const PROJECTS = "dev-projects";
 const ID_LENGTH = 12;
 /** Leaves room for a number at the end of a namespace. */
@@ -90,7 +96,9 @@ export function findProject(dataDir: string, project: ProjectIdentity): ProjectR
   );
 }
 
-/** Returns the project's record. A new project gets the first namespace that no other one has. */
+/**
+ * Returns the project's record. A new project gets the first namespace that no other project uses.
+ */
 export function claimProject(dataDir: string, project: ProjectIdentity): ProjectRecord {
   mkdirSync(join(dataDir, PROJECTS), { recursive: true });
   for (let attempt = 0; ; attempt++) {
@@ -110,7 +118,7 @@ export function claimProject(dataDir: string, project: ProjectIdentity): Project
   }
 }
 
-/** The fields of a record by which its project is found. */
+/** The record fields that identify a project. */
 export function describeProject(
   dataDir: string,
   project: ProjectIdentity,
@@ -132,7 +140,10 @@ export function findProjectVolume(
   return undefined;
 }
 
-/** Creates a complete file in one step, which only its owner can read. Returns false if it exists. */
+/**
+ * Creates a complete file in one step. Only the owner can read the file. Returns false if the file
+ * exists.
+ */
 export function createFile(path: string, text: string): boolean {
   const draft = `${path}.${process.pid}`;
   writeFileSync(draft, text, { mode: 0o600 });

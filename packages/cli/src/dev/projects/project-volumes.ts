@@ -1,6 +1,7 @@
 /**
- * Decides which folder a named volume has, and who may delete it. Earlier releases gave all projects
- * the folder with the volume's plain name, and recorded no owner. Such an inherited folder stays shared.
+ * Decides which folder a named volume uses, and which project may delete the folder. In earlier
+ * releases, all projects used the folder with the volume's plain name, and no owner was recorded.
+ * Such an inherited folder stays shared.
  */
 import { existsSync } from "node:fs";
 import { isAbsolute, join, relative, sep } from "node:path";
@@ -10,13 +11,13 @@ import { FIRST_NAMESPACE, listProjects, type ProjectRecord } from "./project-rec
 
 export interface NamedVolume {
   readonly name: string;
-  /** Whether the file gives it a `name`, which is the same for all projects. */
+  /** Whether the compose file gives the volume a `name`. That name is the same for all projects. */
   readonly isShared: boolean;
 }
 
 type Place = Pick<ProjectChoice, "dataDir" | "projectName">;
 
-/** Chooses the folder of a volume, and returns the record that has it. */
+/** Chooses a volume's folder, and returns the record that contains this choice. */
 export function placeVolume(
   place: Place,
   record: ProjectRecord,
@@ -29,7 +30,7 @@ export function placeVolume(
   const exists = existsSync(join(place.dataDir, VOLUMES, name));
   const isOld = exists && users.every((one) => one.inherited?.includes(name));
   const isFree = !exists && users.length === 0 && record.namespace === FIRST_NAMESPACE;
-  // Earlier releases had no `-p`, so a project with this flag has not written their data.
+  // Earlier releases had no `-p`, so their data cannot belong to a project that uses this flag.
   const isPlain = isShared || isFree || (isOld && place.projectName === undefined);
   const folder = isPlain ? name : `${record.namespace}_${name}`;
   const inherited = withMember(record.inherited, name, isOld && isPlain);
@@ -46,7 +47,10 @@ export function knownFolder(
   return isShared && folder !== name ? undefined : folder;
 }
 
-/** The folders of all volumes that the project's containers mount, also those of other projects. */
+/**
+ * The folders of all volumes that the project's containers mount, including other projects'
+ * volumes.
+ */
 export function mountedVolumes(dataDir: string, { manifests }: DevProject): readonly string[] {
   return manifests
     .flatMap(({ object }) => templateOf(object)?.spec?.volumes ?? [])
@@ -57,7 +61,7 @@ export function mountedVolumes(dataDir: string, { manifests }: DevProject): read
     .filter((folder) => folder !== "" && folder !== "..");
 }
 
-/** Undefined if the project may delete this folder of its volumes. */
+/** Returns the reason to keep this volume folder. Undefined if the project may delete it. */
 export function reasonToKeep(
   { dataDir, projectName }: Place,
   record: ProjectRecord,

@@ -25,11 +25,11 @@ export interface ClusterOptions extends ContainerFlags {
   readonly portOffset?: number | undefined;
   readonly network?: NetworkKind | undefined;
   readonly hostProcesses?: HostProcessPolicy | undefined;
-  /** Whether a cluster that is started outlives this program. */
+  /** Whether a newly started cluster outlives this program. */
   readonly isDetached: boolean;
 }
 
-/** Resolves with the function that opens the cluster, after all questions to the user. */
+/** Asks the user any questions, and then resolves with the function that opens the cluster. */
 export async function clusterOpener(
   options: ClusterOptions,
   project: Pick<DevProject, "workloads">,
@@ -81,7 +81,10 @@ function localOpener(options: ClusterOptions, context: CommandContext): () => Pr
   return () => (clusterProcess(options.dataDir)?.isReady ? open() : progress.step("Cluster", open));
 }
 
-/** Names of the other projects that run. A project of `-d` also runs if its process was killed. */
+/**
+ * Names of the other running projects. A project started with `-d` counts as running even if its
+ * process was killed.
+ */
 function otherProjects({ dataDir, namespace: own }: ProjectPlace): readonly string[] {
   return listProjects(dataDir)
     .filter(({ namespace }) => namespace !== own)

@@ -9,7 +9,7 @@ import { projectFile } from "./project-records.js";
 
 const POLL_MS = 20;
 
-/** Resolves when the process takes requests. It does nothing until the first one. */
+/** Resolves when the process accepts requests. The process does nothing until its first request. */
 export async function startInBackground(
   place: ProjectPlace,
   { io, clock }: Pick<CommandContext, "io" | "clock">,
@@ -30,7 +30,7 @@ export async function startInBackground(
   const end = (): void => void (state.hasEnded = true);
   child.once("exit", end).once("error", end).unref();
   for (;;) {
-    // The process of another command serves as well, if that one was faster.
+    // If another command started its process first, that process works just as well.
     const found = findProjectProcess(place);
     if (found) return found;
     if (state.hasEnded)

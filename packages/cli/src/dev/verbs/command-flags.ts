@@ -24,7 +24,7 @@ export function addCommandFlags(program: Program): Program {
         variable,
       )
       .option("-w, --workdir <folder>", "working folder of the command")
-      // Both are the default. Users of Docker type them anyway.
+      // Both flags are on by default. Docker users type them anyway.
       .addOption(new Option("-i, --interactive").hideHelp())
       .addOption(new Option("-t, --tty").hideHelp())
   );
@@ -39,7 +39,9 @@ export function hasTty(flags: CommandFlags, io: Io): boolean {
   return flags.TTY && io.isTerminal && io.terminal !== undefined;
 }
 
-/** The variables of `-e`. A name without a value is left out if the shell does not have it. */
+/**
+ * The variables given with `-e`. A name without a value is omitted if the shell does not define it.
+ */
 export function variablesOf(
   { env = [] }: CommandFlags,
   io: Pick<Io, "env">,

@@ -33,7 +33,10 @@ function write(project: string, volumes: Readonly<Record<string, object>>): void
   writeFileSync(fileOf(project), JSON.stringify({ services, volumes }));
 }
 
-/** Leaves the record and the folders of a start. Returns the folders that the project mounts. */
+/**
+ * Creates the record and the folders that a start leaves behind. Returns the folders that the
+ * project mounts.
+ */
 async function start(
   name: string,
   volumes: Readonly<Record<string, object>>,
@@ -53,7 +56,7 @@ async function start(
   return mounted;
 }
 
-it("deletes only the volumes that today's files have and do not call external", async () => {
+it("deletes only volumes that the current files declare and do not mark as external", async () => {
   await start("shop", { data: {}, cache: {}, former: {} });
   write("shop", { data: { external: true }, cache: {} });
   expect(await down("shop")).toBe(0);
@@ -88,14 +91,14 @@ it("keeps a volume for as long as another project mounts it", async () => {
   expect(exists("data")).toBe(false);
 });
 
-it("deletes a volume with a name, unless its folder is another project's own volume", async () => {
+it("deletes a volume that has `name`, unless its folder is another project's own volume", async () => {
   await start("shop", { data: {}, files: { name: "files" } });
   await start("blog", { data: { name: "data" }, files: { name: "files" } });
   await down("blog");
   expect(["data", "files"].filter(exists)).toEqual(["data"]);
 });
 
-it("leaves an earlier release's volume to its project, if a new project runs first", async () => {
+it("keeps an earlier release's volume for its project, even if a new project runs first", async () => {
   create("db-data");
   await start("new", { "db-data": {} });
   await down("new");

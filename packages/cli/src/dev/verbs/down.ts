@@ -47,7 +47,8 @@ async function down(
   const place = { dataDir, namespace };
   await endProjectProcess(place, { clock, signal: io.signal });
   const { name, runs, label, isCompose } = readProject(dataDir, namespace);
-  // The next start of a stopped cluster would bring the app back, so the cluster is started for its removal.
+  // A stopped cluster would bring the app back at its next start, so start the cluster to remove
+  // the app.
   const hasVolumesInCluster = !isCompose || ContainerCluster.find(dataDir, context) !== undefined;
   const needsCluster = runs !== undefined || (volumes && hasVolumesInCluster);
   if (!needsCluster && !(await isClusterRunning(dataDir, context))) {

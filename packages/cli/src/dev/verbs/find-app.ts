@@ -18,7 +18,10 @@ export function hasApp(path: string): boolean {
   );
 }
 
-/** Compose finds its file in a parent folder, too. The cluster is then that of this parent. */
+/**
+ * Compose also looks for its file in parent folders. In that case, the parent folder's cluster is
+ * used.
+ */
 export function defaultDataDir(workingDir: string): string {
   const own = resolve(workingDir, CLUSTER_FOLDER);
   if (existsSync(own) || hasApp(workingDir)) return own;

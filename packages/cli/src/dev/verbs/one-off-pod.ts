@@ -15,9 +15,9 @@ export interface OneOff {
   readonly namespace: string;
   /** Label of the project. */
   readonly label: string;
-  /** Empty: that of the service. */
+  /** If empty, the service's command is used. */
   readonly command: readonly string[];
-  /** Undefined: that of the service. */
+  /** If undefined, the service's entrypoint is used. */
   readonly entrypoint?: readonly string[] | undefined;
   readonly variables: ReadonlyMap<string, string>;
   readonly workdir?: string | undefined;
@@ -63,7 +63,8 @@ export function oneOffPod({ metadata = {}, spec }: PodTemplateSpec, oneOff: OneO
 function oneOffContainer(container: Container, oneOff: OneOff): Container {
   const { command, entrypoint, variables, workdir, tty } = oneOff;
   const { ports: _ports, readinessProbe: _probe, args, env = [], ...rest } = container;
-  // A new entrypoint also drops the service's command. An empty one makes the command the program.
+  // A new entrypoint also drops the service's command. With an empty entrypoint, the command runs
+  // as the program.
   const program = entrypoint && { command: [...entrypoint, ...command].map(literal) };
   const words = command.length > 0 ? command.map(literal) : args;
   return {
@@ -80,7 +81,7 @@ function oneOffContainer(container: Container, oneOff: OneOff): Container {
   };
 }
 
-/** Kubernetes substitutes `$(NAME)`, and replaces `$$` by one sign. */
+/** Kubernetes substitutes `$(NAME)`, and replaces `$$` with a single `$`. */
 function literal(text: string): string {
   return text.replaceAll("$", () => "$$");
 }

@@ -1,4 +1,4 @@
-/** The flags that choose a project, and the frame of all verbs. */
+/** The flags that select a project, and the code that all verbs share. */
 import { resolve } from "node:path";
 import type { Command as Program } from "commander";
 import { CLUSTER_FOLDER, clusterFolderOption } from "../../cluster-folder.js";
@@ -20,7 +20,7 @@ export interface ProjectFlags {
 
 /** Default of `--timeout`. */
 export const TIMEOUT_MS = 300_000;
-/** Exit code of shells for a program that SIGINT ended. */
+/** The exit code that shells report for a program ended by SIGINT. */
 export const EXIT_INTERRUPTED = 130;
 
 /** `taken` is a short flag that has another meaning after this verb. */

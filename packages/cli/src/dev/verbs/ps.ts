@@ -80,7 +80,7 @@ export function containersText(
     ]);
     return formatTable([["SERVICE", "IMAGE", "STATUS", "PORTS"], ...rows]).replaceAll(/ +$/gm, "");
   }
-  // The keys and the values of State and Health are those of Compose.
+  // The keys, and the values of `State` and `Health`, match Compose's output.
   const objects = shown.map(({ service, pod, state, ports }) => ({
     Service: service,
     Name: pod.metadata.name,

@@ -12,7 +12,7 @@ import { knownFolder, reasonToKeep, withMember } from "../projects/project-volum
 
 const NOT_DECLARED = "it is external, or no service of the active profiles has it";
 
-/** Names each volume that stays, with the reason. */
+/** Reports each volume that is kept, and says why. */
 export async function removeVolumes(
   choice: ProjectChoice,
   namespace: string,
@@ -45,7 +45,7 @@ export async function removeVolumes(
   }
 }
 
-/** The folders of the volumes in today's files, without the external ones. */
+/** The folders of the volumes that the current files declare, except external volumes. */
 async function declaredFolders(
   choice: ProjectChoice,
   record: ProjectRecord,
@@ -61,7 +61,8 @@ async function declaredFolders(
     return { folder, folders };
   };
   if (choice.projectName === undefined) return (await read(choice)).folders;
-  // `-p` finds a project from any folder. The files here may be missing, or those of another project.
+  // `-p` finds a project from any folder. The current folder may have no files, or another
+  // project's files.
   const home = resolve(choice.dataDir, record.folder);
   const here = await read(choice).catch((error: unknown) => {
     if (choice.isCompose || resolve(".") === home) throw error;

@@ -31,7 +31,7 @@ export function restartVerb(args: readonly string[], io: Io): Promise<number> {
     const exitCode = await withRunningProject(choice, context, async ({ session, apps: all }) => {
       const apps = chooseApps(all, program.args);
       const old = new Set((await listPods(session)).map(({ metadata }) => metadata.uid));
-      // A migration must not meet the old container of its database.
+      // A migration must not run against its database's old container.
       for (const app of apps.toSorted((a, b) => Number(runsOnce(a)) - Number(runsOnce(b))))
         await restart(session, app);
       await waitForStarts(session, apps, (pod) => !old.has(pod.metadata.uid));
@@ -55,7 +55,7 @@ async function restart(session: Session, app: App): Promise<void> {
     await recreate(session, { resource, name, namespace, object, source: service, place: "" });
     return;
   }
-  // A deleted pod would be replaced while it still runs, and both would use the same files.
+  // A deleted pod would be replaced while it still runs, and the two pods would use the same files.
   const annotations = { [RESTARTED_AT]: new Date(session.clock.wallMs()).toISOString() };
   const patch = { spec: { template: { metadata: { annotations } } } };
   await session.calls.patch(resource, keyIn(namespace, app), { type: "merge", patch });

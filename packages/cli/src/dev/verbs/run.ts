@@ -176,7 +176,7 @@ async function followToEnd(
   }
 }
 
-/** Resolves with the first result of `read`. Rejects if the pod cannot get there. */
+/** Resolves with the first defined result of `read`. Rejects if the pod cannot reach that state. */
 async function waitForPod<T>(
   session: Session,
   { name, service }: { readonly name: string; readonly service: string },

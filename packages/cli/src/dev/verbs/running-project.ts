@@ -37,7 +37,7 @@ export async function findRecord(
   try {
     return findProject(dataDir, await loadProject(choice, io));
   } catch (error) {
-    // A project must also be stopped while its files have an error.
+    // Users must be able to stop a project even if its files have an error.
     const here = all.filter(isHere);
     if (here.length !== 1) throw error;
     return here[0];
@@ -67,14 +67,17 @@ export function throwNotRunning({ env }: Io): never {
   );
 }
 
-/** The workloads of the named services, or all of them without names. */
+/** The workloads of the named services. If no service is named, returns all workloads. */
 export function chooseApps(apps: readonly App[], names: readonly string[]): readonly App[] {
   const services = apps.map(({ service }) => service);
   for (const name of names) checkService(name, services);
   return apps.filter(({ service }) => names.length === 0 || names.includes(service));
 }
 
-/** The pods of all namespaces, because manifests may name their own. The oldest comes first. */
+/**
+ * Lists pods in all namespaces, because manifests may name their own namespace. The oldest pod
+ * comes first.
+ */
 export async function listPods({ calls }: Session): Promise<readonly Pod[]> {
   const pods = (await calls.list(PODS)).items as readonly Pod[]; // The resource determines the type.
   const ageOf = ({ metadata }: Pod): string => `${metadata.creationTimestamp} ${metadata.name}`;

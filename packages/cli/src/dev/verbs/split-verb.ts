@@ -3,8 +3,9 @@ import type { Option } from "commander";
 import { hasApp } from "./find-app.js";
 
 /**
- * Undefined if the first word is no verb, or is a path with something to run. Flags may precede the
- * verb, as in Compose. They get their long names, because `-f` means something else after `logs`.
+ * Returns undefined if the first word is not a verb, or is a path that contains an app. Flags may
+ * precede the verb, as in Compose. Such flags are rewritten to their long names, because `-f` means
+ * something else after `logs`.
  */
 export function splitVerb(
   args: readonly string[],

@@ -86,7 +86,7 @@ export function upProgram(name: string, io: Io): Program {
     .addOption(new Option("--serve <namespace>", "be the background process of -d").hideHelp());
 }
 
-/** `words` tells what the arguments without a flag are. */
+/** `words` says what the positional arguments are. */
 export function upCommand(
   program: Program,
   { args, words }: { readonly args: readonly string[]; readonly words: "paths" | "services" },

@@ -52,7 +52,7 @@ describe("splitVerb()", () => {
   });
 });
 
-it("defaultDataDir() is that of the project, also in a folder below it", () => {
+it("defaultDataDir() returns the project's data folder, even from a subfolder", () => {
   const dir = folderWith({ "compose.yaml": "", "src/a.js": "", "k8s/a.yaml": "apiVersion: v1" });
   expect(defaultDataDir(join(dir, "src"))).toBe(join(dir, ".sagong"));
   expect(defaultDataDir(join(dir, "k8s"))).toBe(join(dir, "k8s/.sagong"));
@@ -76,7 +76,7 @@ describe("ps", () => {
   ];
   const flags = { all: false, services: false, format: "table" } as const;
 
-  it("lists running containers, and with -a all", () => {
+  it("lists running containers, and lists all containers with -a", () => {
     expect(containersText(containers, flags)).toBe(
       "SERVICE   IMAGE   STATUS    PORTS\nweb       a       healthy   localhost:8080->80\n",
     );
@@ -143,7 +143,7 @@ describe("oneOffPod()", () => {
     expect(spec?.containers[0]).not.toHaveProperty("ports");
   });
 
-  it("replaces the command and variables by literal texts", () => {
+  it("replaces the command and variables with literal text", () => {
     expect(containerOf({})).toMatchObject({ command: ["init"], args: ["serve"] });
     expect(
       containerOf({ command: ["echo", "$(A)"], variables: new Map([["A", "$$"]]) }),

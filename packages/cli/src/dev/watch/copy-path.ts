@@ -32,7 +32,9 @@ export interface StagedFiles {
   readonly source: string;
 }
 
-/** The path on this machine of a path in the container; undefined if it is not staged. */
+/**
+ * Maps a path in the container to its path on this machine. Undefined if the path is not staged.
+ */
 export function stagedPath(staged: readonly StagedFiles[], path: string): string | undefined {
   for (const { target, source } of staged) {
     const below = relative(target, path);

@@ -1,6 +1,6 @@
 import { hasCode } from "@sagong/base";
 
-/** The path does not exist, or one of its folders has become a file or a circle of links. */
+/** The path does not exist, or one of its folders has become a file or a symlink loop. */
 const MISSING = ["ENOENT", "ENOTDIR", "ELOOP"];
 
 /** Returns undefined if the file that `read` needs is not there. */

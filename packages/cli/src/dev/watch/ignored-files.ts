@@ -1,6 +1,6 @@
 /**
- * Decides which files of a watched folder are ignored: files of version control, installed packages
- * and editors, files that the rule ignores, and files in `.dockerignore`.
+ * Decides which files in a watched folder are ignored. These are version control files, installed
+ * packages, editor files, files that the rule ignores, and files in `.dockerignore`.
  */
 import { join, relative } from "node:path";
 import type { WatchRule, Workload } from "@sagong/compose";

@@ -1,6 +1,6 @@
 /**
- * Prepares the folders that containers share with this machine: the targets of `sync` rules with
- * the image's files, and single mounted files.
+ * Prepares the folders that containers share with this machine. These hold the targets of `sync`
+ * rules, filled with the image's files, and single mounted files.
  */
 import { execFileSync } from "node:child_process";
 import {
@@ -33,7 +33,10 @@ export interface StagingContext {
   /** Folder for the files of this service and image. */
   readonly folder: string;
   readonly signal: AbortSignal;
-  /** Whether the users of containers have subordinate ids, which this program cannot give to files. */
+  /**
+   * Whether container users have subordinate ids. This program cannot make such an id the owner of
+   * a file.
+   */
   readonly withoutRoot: boolean;
 }
 
@@ -70,16 +73,19 @@ interface StagedTarget {
 }
 
 /**
- * Makes the files writable for all users of a container. The files cannot belong to their owner in
- * the image, because this program must replace them. The permissions of a parent folder keep the
- * machine's other users out.
+ * Makes the files writable for all users in a container. The files cannot keep the owner that they
+ * have in the image, because this program must be able to replace them. A parent folder's
+ * permissions keep the machine's other users out.
  */
 function shareWithAllUsers(place: string): void {
   chmodSync(dirname(place), 0o700);
   execFileSync("chmod", ["-R", "go+u", "--", place]);
 }
 
-/** Outer folders come first. Folders that the container shares with this machine anyway need no copy. */
+/**
+ * Outer folders come first. A folder needs no copy if the container already shares it with this
+ * machine.
+ */
 function stagedTargets({ watch = [], mounts }: Workload): readonly StagedTarget[] {
   const paths = mountedPaths(mounts);
   const folders = paths.filter(({ source }) => !isFile(source));
@@ -108,7 +114,7 @@ async function unpackFolder(
     await unpackImage(store, opened, root, { within: target, signal });
   } catch (error) {
     if (!(error instanceof ImageError) || signal.aborted) throw error;
-    // A file there is a link to one elsewhere in the image.
+    // A file in that folder links to a file elsewhere in the image.
     await unpackImage(store, opened, root, { signal });
   }
   const found = join(root, target);

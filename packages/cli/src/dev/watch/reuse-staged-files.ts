@@ -1,6 +1,7 @@
 /**
- * Lets a later start use the files that an earlier one has unpacked for a service. It does so only
- * if their sources are the same, and if no container and no sync has changed them since.
+ * Lets a later start reuse the files that an earlier start unpacked for a service. The files are
+ * reused only if their sources are the same, and if no container and no sync has changed them
+ * since.
  */
 import { createHash } from "node:crypto";
 import {

@@ -27,9 +27,9 @@ export function effectOf({ action, target }: Pick<WatchRule, "action" | "target"
 }
 
 /**
- * Returns the rules of `develop.watch`, plus one rule per mounted file: a container keeps the old
- * file if an editor replaces it. Without any rules, a service with its own image is rebuilt after a
- * change.
+ * Returns the rules in `develop.watch`, plus one rule per mounted file. The extra rules are needed
+ * because a container keeps the old file if an editor replaces it. A service with its own image and
+ * no rules is rebuilt after a change.
  */
 export function rulesOf(
   { watch = [], mounts, build }: Workload,

@@ -7,7 +7,10 @@ import { copyPath, type StagedFiles, stagedPath } from "./copy-path.js";
 import { ifPresent } from "./if-present.js";
 
 export interface SyncResult {
-  /** Whether a mounted folder has become a file, or the reverse. A mount cannot follow that. */
+  /**
+   * Whether a mounted folder has become a file, or the reverse. An existing mount cannot follow
+   * such a change.
+   */
   readonly needsNewMount: boolean;
   /** A sentence for each path that could not be copied. */
   readonly errors: readonly string[];
@@ -48,7 +51,7 @@ function syncPath(from: Place, to: Place): boolean {
   const [source, copy] = [join(from.root, from.path), join(to.root, to.path)];
   const isFolderMount = lstatSync(to.root).isDirectory();
   if (to.path === "") {
-    // Containers would keep the deleted inode, so what they mount is never removed.
+    // Never remove a mounted path, because containers would keep the deleted inode.
     if (found && found.isDirectory() !== isFolderMount) return false;
     if (found?.isFile()) copyPath(source, copy, { isMounted: true });
     return true;

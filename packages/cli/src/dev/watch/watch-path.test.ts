@@ -39,7 +39,7 @@ function watched(path: string, sinceMs?: number): Set<string> {
   return seen;
 }
 
-it("watchPath() reports files in new folders, even after those were replaced", async () => {
+it("watchPath() reports files in new folders, even after the folders are replaced", async () => {
   mkdirSync(join(dir, "src"));
   const seen = watched("src");
   mkdirSync(join(dir, "src/a/b"), { recursive: true });
@@ -57,7 +57,7 @@ it("watchPath() reports files in new folders, even after those were replaced", a
   await expect.poll(() => [...seen]).toContain("three");
 });
 
-it("watchPath() follows a single file that an editor replaces, and no other files", async () => {
+it("watchPath() follows a single file that an editor replaces, and ignores other files", async () => {
   writeFileSync(join(dir, "app.conf"), "1");
   const seen = watched("app.conf");
   for (const text of ["2", "3"]) {

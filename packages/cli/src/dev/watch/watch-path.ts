@@ -21,8 +21,8 @@ export interface WatchPathOptions {
   /** Whether a relative path, and everything below it, is of no interest. */
   readonly isIgnored: (path: string) => boolean;
   /**
-   * Receives relative paths, folders before their content; "" for the watched path itself. They may
-   * no longer exist.
+   * Receives relative paths, with each folder before its content. An empty string means the watched
+   * path itself. The paths may no longer exist.
    */
   readonly onChange: (paths: readonly string[]) => void;
   readonly onError: (sentence: string) => void;
@@ -57,7 +57,10 @@ class PathWatch {
   #above: readonly FSWatcher[] = [];
   #hasRoot = false;
   readonly #pending = new Set<string>();
-  /** Missing paths of the last report. The listener may have found them there for a moment. */
+  /**
+   * Paths that were missing at the last report. The listener may have seen them while they briefly
+   * existed.
+   */
   #missing: readonly string[] = [];
   #events = 0;
   #timer: Timer | undefined;
@@ -110,7 +113,7 @@ class PathWatch {
     if (changed.size > 0) this.#guard(() => this.#options.onChange([...changed].toSorted()));
   }
 
-  /** Looks at a path again, and adds what was or is there to `changed`. */
+  /** Checks a path again. Adds its previous and current contents to `changed`. */
   #refresh(path: string, changed: Set<string>): void {
     // The old watchers end last, so that a folder which stays is always watched.
     const old = [...this.#forget(path, changed), ...(path === "" ? this.#above : [])];
@@ -195,7 +198,7 @@ class PathWatch {
     }
   }
 
-  /** No error ends the watch, or the command. */
+  /** Catches errors, so that they end neither the watch nor the command. */
   #guard(work: () => void): void {
     try {
       work();

@@ -114,7 +114,7 @@ async function runTrials(
     );
     return { overlay, container };
   } finally {
-    // Only root of the namespace may enter the work folders of overlays.
+    // Only the namespace's root user may enter an overlay's work folder.
     await run("rm", "-rf", folder).catch(() => rmSync(folder, { recursive: true }));
   }
 }

@@ -16,10 +16,10 @@ import type { MachineFacts } from "../rules/machine-facts.js";
 import type { FirewallFacts, PodNetworkFacts, PortFacts } from "../rules/network.js";
 import type { Target } from "../target.js";
 
-/** Clusters whose offsets are different multiples of this never share a port. */
+/** Two clusters never share a port if their offsets are different multiples of this step. */
 const OFFSET_STEP = 1_000;
 const OFFSET_MAX = 30_000;
-/** The lowest port of a service that every cluster has. */
+/** The lowest service port that exists in every cluster. */
 const DNS_PORT = 53;
 
 export function readPodNetworkFacts(machine: MachineFacts): PodNetworkFacts {
@@ -28,8 +28,8 @@ export function readPodNetworkFacts(machine: MachineFacts): PodNetworkFacts {
     requirePodNetworks({ binDirs: CNI_BIN_DIRS });
     return { obstacles: [] };
   } catch (error) {
-    // For root, only missing programs are an obstacle. The first obstacle names them, whoever the
-    // user is.
+    // For root, the only obstacle is missing programs. The first obstacle names these programs for
+    // any user.
     const fix = machine.install("containernetworking-plugins");
     const [first = { blocks: "networks", cause: errorText(error), fix }] = rootlessObstacles();
     return { obstacles: [first] };

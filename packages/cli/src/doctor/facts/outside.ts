@@ -23,7 +23,7 @@ export interface OutsideFacts {
 }
 
 export interface RegistryChoice {
-  /** Registries that flags name. */
+  /** Registries that are named in flags. */
   readonly named: readonly string[];
   readonly settings: RegistrySettings;
 }
@@ -59,7 +59,8 @@ export async function readOutsideFacts(
       .slice(0, SERVERS_MAX)
       .map((server) => askServer(server, name, context)),
   );
-  // A lookup of the C library cannot be cancelled, and would keep this process alive for a long time.
+  // A lookup through the C library cannot be cancelled, and would keep this process alive for a
+  // long time.
   const canLookUp = hasProxy || servers.some(({ error }) => error === undefined);
   const listed = namesOfHostsFile(existsSync(HOSTS_FILE) ? readFileSync(HOSTS_FILE, "utf8") : "");
   const isKnown = (one: string | undefined): boolean => !one || listed.has(one.toLowerCase());

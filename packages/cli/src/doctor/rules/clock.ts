@@ -1,4 +1,7 @@
-/** Judges the machine's clock by the cluster's certificates and by the time of registries. Pure. */
+/**
+ * Judges the machine's clock by comparing it with the cluster's certificates and the registries'
+ * clocks. Pure.
+ */
 import { humanDuration } from "@sagong/api/meta";
 import type { ListedCertificate } from "@sagong/client/pki";
 import {
@@ -15,7 +18,7 @@ import type { MachineFacts } from "./machine-facts.js";
 export interface ClockFacts {
   readonly nowMs: number;
   readonly certificates: readonly ListedCertificate[];
-  /** This machine's clock minus that of a registry. Undefined if none has answered. */
+  /** This machine's time minus a registry's time. Undefined if no registry has answered. */
   readonly registry: { readonly host: string; readonly aheadMs: number } | undefined;
 }
 

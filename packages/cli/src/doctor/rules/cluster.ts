@@ -30,11 +30,11 @@ export type ClusterFacts =
         readonly fault: string | undefined;
       }[];
       readonly checks: readonly NodeCheck[];
-      /** Number of ready nodes above the limit for pod checks. */
+      /** Number of ready nodes that were not checked, because of the limit on pod checks. */
       readonly unchecked: number;
     };
 
-/** Explains why no cluster can be asked. Undefined if one can. */
+/** Explains why the folder has no cluster to query. Undefined if it has one. */
 export function judgeFolder(target: Target): Finding | undefined {
   const { dataDir, unreadable, process, exists } = target;
   if (unreadable?.isForbidden)
@@ -91,7 +91,9 @@ export function judgeCluster(facts: ClusterFacts, target: Target): readonly Find
   return [...(faults.length === 0 ? [ready] : faults), ...more];
 }
 
-/** `fix` is a command from the other findings of the node's machine, if one of them applies. */
+/**
+ * `fix` is a command taken from another finding on the node's machine, if such a finding applies.
+ */
 export function judgePodCheck(
   { node, isOwn, result, error }: NodeCheck,
   { isRoot, fix: found }: { readonly isRoot: boolean; readonly fix: string | undefined },

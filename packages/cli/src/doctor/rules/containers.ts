@@ -50,7 +50,10 @@ export function judgeContainers(facts: ContainerFacts, machine: MachineFacts): r
   ];
 }
 
-/** The obstacle that forbids user namespaces. Undefined if the user may create one, or needs none. */
+/**
+ * The obstacle that forbids user namespaces. Undefined if the user may create a namespace or does
+ * not need one.
+ */
 export function namespaceObstacle({ obstacles }: MachineFacts): RootlessObstacle | undefined {
   return obstacles.find(({ cause }) => cause.includes("user namespaces"));
 }

@@ -1,4 +1,4 @@
-/** Judges the disk of the data folder, by the limits at which the store refuses writes. Pure. */
+/** Judges the data folder's disk against the limits at which the store refuses writes. Pure. */
 import { type DiskReserve, neededBytesOf, shellWord } from "@sagong/base";
 import { asRoot, type Finding, okFinding, problemFinding, warningFinding } from "../finding.js";
 import type { MachineFacts } from "./machine-facts.js";

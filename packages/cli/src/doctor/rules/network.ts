@@ -23,12 +23,12 @@ export interface FirewallFacts {
 }
 
 export interface PortFacts {
-  /** The command that opens ports below 1024. Undefined if services can use them. */
+  /** The command that opens ports below 1024. Undefined if services can already use these ports. */
   readonly lowPortsFix: string | undefined;
   /** Undefined if the cluster may be using its ports. */
   readonly ports?: {
     readonly taken: readonly { readonly port: number; readonly part: string }[];
-    /** Sentences about ports of ingresses, without which a cluster still starts. */
+    /** Sentences about ingress ports. A cluster starts even if these ports are unavailable. */
     readonly ingress: readonly string[];
     readonly freeOffset: number | undefined;
   };
@@ -65,7 +65,7 @@ export function judgeFirewall(
         "firewall",
         `${cause.replace(/, so .*$/, "")}. A node adds rules that let its pods through`,
       );
-    // An earlier rule that is not understood may accept the packets.
+    // An earlier rule that this analysis does not understand may accept the packets.
     if (podsWork)
       return warningFinding("firewall", `${cause}. The pod check has passed all the same`, fix);
     return problemFinding("firewall", cause, fix);

@@ -22,13 +22,16 @@ export interface DnsFacts {
 export type EndpointFacts = { readonly host: string } & (
   | { readonly outcome: "unasked" }
   | { readonly outcome: "failed"; readonly error: string }
-  /** `aheadMs`: this machine's clock minus that of the registry. */
+  /** `aheadMs`: this machine's time minus the registry's time. */
   | { readonly outcome: "answered"; readonly aheadMs: number | undefined }
 );
 
 export interface RegistryFacts {
   readonly name: string;
-  /** False for Docker Hub if it is only the default. A machine may do without it. */
+  /**
+   * False for Docker Hub if it is only the default and was not chosen. A machine may work without
+   * Docker Hub.
+   */
   readonly isChosen: boolean;
   /** Mirrors first, then the registry itself. */
   readonly endpoints: readonly EndpointFacts[];

@@ -1,4 +1,4 @@
-/** Machines that test/machines/doctor.test.ts cannot make for real. */
+/** Tests for machines that test/machines/doctor.test.ts cannot really create. */
 import { rootlessObstacles } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../finding.js";

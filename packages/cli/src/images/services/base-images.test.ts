@@ -23,7 +23,7 @@ FROM scratch`;
   expect(baseImages(BUILD, dockerfile)).toEqual({ names, isComplete: true });
 });
 
-it("says if it cannot tell a base image", () => {
+it("reports when it cannot determine a base image", () => {
   expect(baseImages(BUILD, "ARG A=a.b\nFROM ${A%.*}").isComplete).toBe(false);
 });
 
@@ -33,7 +33,7 @@ it("compares names without the registries that builders add", () => {
   expect(isSameImage("node:22", "node:20")).toBe(false);
 });
 
-it("tells mounts of files from those of caches and secrets", () => {
+it("distinguishes file mounts from cache and secret mounts", () => {
   expect(hasBindMounts("RUN --mount=target=/src make")).toBe(true);
   expect(hasBindMounts("RUN --mount=type=cache,target=/c --mount=id=a,type=secret a")).toBe(false);
 });

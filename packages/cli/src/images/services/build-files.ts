@@ -20,7 +20,7 @@ export function readDockerfile(build: BuildFiles): string | undefined {
   return build.dockerfileText ?? readText(dockerfilePath(build));
 }
 
-/** The files that may list the ignored files. The first one that exists counts. */
+/** The files that may contain ignore patterns. The first one that exists is used. */
 export function ignoreFiles(build: BuildFiles): readonly string[] {
   if (isRemoteContext(build.context)) return [];
   const dockerfile = dockerfilePath(build);
@@ -32,7 +32,7 @@ export function ignoreFiles(build: BuildFiles): readonly string[] {
 }
 
 /**
- * The patterns of the context's ignored files. They include the cluster's data folder, which
+ * The patterns for files that the context ignores. They include the cluster's data folder, which
  * changes all the time and contains private keys.
  */
 export function ignoredPatterns(build: BuildFiles, dataDir: string): readonly string[] {

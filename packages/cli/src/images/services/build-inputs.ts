@@ -27,7 +27,7 @@ export interface BuildInputs {
   readonly files: readonly ContextFile[];
   /** Digest of the files' attributes. */
   readonly stats: string;
-  /** Whether the files are so old that another change would give them other times. */
+  /** Whether the files are old enough that any further change would give them new timestamps. */
   readonly isSettled: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface InputsRecord {
 }
 
 const ANNOTATION = "sagong.dev/build-inputs";
-/** The coarsest file times, those of FAT, have steps of two seconds. */
+/** FAT has the coarsest file timestamps, in steps of two seconds. */
 const TIME_STEP_MS = 2_000;
 
 /** Undefined if the inputs cannot be known. Throws if one of them cannot be read. */
@@ -83,7 +83,9 @@ export function idsOf(name: string, images: readonly BuilderImage[]): readonly s
     .toSorted();
 }
 
-/** Reads the files only if no image of `known` has the same attributes. */
+/**
+ * Reads the files' content only if no image in `known` has a record with the same file attributes.
+ */
 export async function describeInputs(
   { settings, files, stats, isSettled }: BuildInputs,
   { bases, known }: { readonly bases: string; readonly known: readonly NamedImage[] },

@@ -1,4 +1,4 @@
-/** Collects the output of a builder without secret values, and reports the steps in it. Pure. */
+/** Collects a builder's output, masks secret values in it, and reports the build steps. Pure. */
 import { stripVTControlCharacters } from "node:util";
 
 /** Number of lines that an error shows. */

@@ -14,7 +14,10 @@ export interface BuildFlags extends Pick<
   "buildArgs" | "target" | "platform" | "cache"
 > {
   readonly flags: readonly string[];
-  /** Variables for the builder. They carry the secret values, which all users could read in arguments. */
+  /**
+   * Environment variables for the builder. They carry the secret values, because all users could
+   * read secrets in arguments.
+   */
   readonly variables: Readonly<Record<string, string>>;
 }
 
@@ -61,7 +64,7 @@ export function buildFlags(
   };
 }
 
-/** The keys of `build` that this builder does not carry out, each with the reason. */
+/** The keys of `build` that this builder ignores, each with the reason. */
 export function ignoredKeys(
   build: Build,
   { builder, isChroot }: BuilderTraits,

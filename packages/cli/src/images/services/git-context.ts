@@ -50,7 +50,7 @@ export async function checkOut(
 }
 
 function git(words: readonly string[], { env, signal }: GitIo): Promise<string> {
-  // Builds run side by side, so none of them can ask for a password.
+  // Builds run concurrently, so no build may ask for a password.
   const silent = { env: { ...env, GIT_TERMINAL_PROMPT: "0" }, signal };
   return runForOutput([["git", ...words]], "a context in a Git repository needs git", silent);
 }

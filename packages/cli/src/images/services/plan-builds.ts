@@ -36,7 +36,7 @@ export function planBuilds(
   return [...planned.values()];
 }
 
-/** The other builds whose images `one` uses, with `service:` or by their names. */
+/** The other builds whose images `one` uses, either through `service:` or by image name. */
 export function findNeededBuilds(
   one: PlannedBuild,
   all: readonly PlannedBuild[],
@@ -46,8 +46,8 @@ export function findNeededBuilds(
 }
 
 /**
- * The settings that determine an image. Like in the builders' caches, the values of secrets do not
- * count.
+ * The settings that determine an image. Secret values do not count, just as in the builders'
+ * caches.
  */
 export function settingsText(build: Build): string {
   return JSON.stringify({

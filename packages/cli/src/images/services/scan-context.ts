@@ -31,8 +31,8 @@ export function scanContext(folder: string, ignored: FilePatterns): readonly Con
 }
 
 /**
- * A digest that needs no reading. No program can change a file and keep its ctime. The times of a
- * folder do not count, because ignored files change them, too.
+ * A digest that does not require reading the files. No program can change a file and keep its
+ * ctime. A folder's timestamps do not count, because ignored files change them too.
  */
 export function digestOfStats(files: readonly ContextFile[]): string {
   const hash = createHash("sha256");

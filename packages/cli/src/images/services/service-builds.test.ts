@@ -19,7 +19,7 @@ function write(name: string, text: string): void {
   writeFileSync(join(dir, name), text);
 }
 
-/** Installs a program that is called like a builder. Its builds run the script `during`. */
+/** Installs a fake program with a builder's name. Each of its builds runs the script `during`. */
 function install(builder: string): void {
   const script = `#!/bin/sh
 PATH=/usr/bin:/bin; cd ${dir}
@@ -109,7 +109,7 @@ it("builds different images side by side", async () => {
   expect(await build("services: {a: {build: .}, b: {build: {target: b}}}")).toHaveLength(2);
 });
 
-it("builds only after a change of something that the build reads", async () => {
+it("builds only after one of the build's inputs has changed", async () => {
   write("shop/.dockerignore", "*.log\n!keep.log\ncompose.yaml\nDockerfile\n");
   write("shop/Dockerfile", "FROM base");
   const steps: readonly (readonly [string, () => void, number])[] = [
@@ -142,7 +142,7 @@ it("builds again if a file changed during the build, even if the change was undo
   expect(await build(WEB)).toHaveLength(1);
 });
 
-it("builds the image of another service first, and refuses a circle", async () => {
+it("builds another service's image first, and refuses a dependency cycle", async () => {
   const compose = `services:
   app: {build: {dockerfile_inline: FROM shop-web}}
   web: {build: {additional_contexts: {base: "service:base"}}}

@@ -24,7 +24,7 @@ export interface UpdateContext extends BuildContext {
   /** Whether other builds need the image in the builder's store. */
   readonly isBase: boolean;
   readonly listBuilderImages: () => Promise<readonly BuilderImage[]>;
-  /** Called when the builder has ended, because its images are different then. */
+  /** Called when the builder has ended, because the builder's images have changed by then. */
   readonly onBuilt: () => void;
 }
 
@@ -96,7 +96,7 @@ async function confirmRecord(
   return hasSameBases ? after.record : undefined;
 }
 
-/** An input that cannot be read only leads to a build. The builder may not need it. */
+/** If an input cannot be read, the image is simply built. The builder may not need that input. */
 async function tryToRead<T>(
   { services, dockerfile }: PlannedBuild,
   { io, say }: UpdateContext,

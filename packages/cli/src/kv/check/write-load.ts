@@ -45,7 +45,7 @@ export async function runWriteLoad(
   let nextMs = startMs;
   const work = async (client: LoadClient): Promise<void> => {
     while (begun < load.count && !signal.aborted) {
-      // Delays are not made up for: the rate never exceeds its limit.
+      // The load does not catch up after a delay, so the rate never exceeds its limit.
       const dueMs = Math.max(nextMs, clock.monotonicMs());
       if (dueMs >= endMs) return;
       nextMs = dueMs + intervalMs;

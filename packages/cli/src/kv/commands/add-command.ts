@@ -55,7 +55,10 @@ export function expectWords(words: readonly string[], count: number, otherwise: 
   if (words.length !== count) refuseArguments(otherwise);
 }
 
-/** Returns the only word. Throws `KvError` with the message `otherwise` if there are more or none. */
+/**
+ * Returns the only word. Throws `KvError` with the message `otherwise` unless there is exactly one
+ * word.
+ */
 export function requireOneWord(words: readonly string[], otherwise: string): string {
   expectWords(words, 1, otherwise);
   return words[0] ?? "";

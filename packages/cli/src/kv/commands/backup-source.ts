@@ -12,7 +12,9 @@ export interface SourceFlags {
   readonly revision?: string;
 }
 
-/** The wanted moment. Throws `KvError` before any reading if the flags are invalid. */
+/**
+ * Returns the requested moment. If the flags are invalid, throws `KvError` before anything is read.
+ */
 export function wantedOf({ at, revision }: SourceFlags): Wanted {
   if (at !== undefined && revision !== undefined) {
     refuseArguments("--at and --revision cannot be combined");
@@ -29,7 +31,9 @@ export function wantedOf({ at, revision }: SourceFlags): Wanted {
   refuseArguments(`--revision is "${revision}", expected a whole number of at least 1`);
 }
 
-/** Whether `path` is a folder. A missing path counts as a file, whose absence is reported later. */
+/**
+ * Whether `path` is a folder. A missing path counts as a file, and is reported as missing later.
+ */
 export async function isFolder(path: string): Promise<boolean> {
   try {
     return (await stat(path)).isDirectory();

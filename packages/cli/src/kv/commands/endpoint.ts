@@ -1,6 +1,6 @@
 /**
  * `sagong kv endpoint …`: queries each member separately. Members that do not answer are listed on
- * standard error, and the exit code reports them. The others are still shown.
+ * standard error, and affect the exit code. Members that answer are still shown.
  */
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { EtcdClient } from "@sagong/kv/client";
@@ -66,7 +66,7 @@ export function addClusterFlag(command: Program): Program {
   return command.option("--cluster", "use all members of the cluster, not only --endpoints");
 }
 
-/** The given endpoints, or those of all members of their cluster. */
+/** The given endpoints, or the endpoints of all members in their cluster. */
 export async function endpointsOf(
   session: Session,
   isCluster: boolean,

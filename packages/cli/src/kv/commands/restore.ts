@@ -1,5 +1,5 @@
 /**
- * `sagong kv snapshot restore`: creates a member's data directory, or those of all members of a
+ * `sagong kv snapshot restore`: creates the data directory for one member, or for all members of a
  * cluster. The source is a saved file, or a moment in a folder of `sagong kv backup`. After an
  * error nothing is left behind.
  */
@@ -66,7 +66,10 @@ export function addRestoreFlags(command: Program): Program {
     .option("--revision <revision>", "revision to restore from a backup folder");
 }
 
-/** Flags that are not allowed for a cluster's folder, because its record contains their values. */
+/**
+ * Flags that are not allowed for a cluster's folder, because the folder already records their
+ * values.
+ */
 const MEMBER_FLAGS = [
   ["name", "--name"],
   ["initialCluster", "--initial-cluster"],
@@ -126,7 +129,7 @@ export async function restore(
   );
 }
 
-/** Restores all members of a cluster. `read` opens the backup once for all of them. */
+/** Restores all members of a cluster. `read` opens the backup only once for all members. */
 async function restoreCluster(
   session: Session,
   dataDir: string,

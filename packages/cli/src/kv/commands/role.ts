@@ -149,7 +149,7 @@ function permittedRange(
     if (fromKey) refuseArguments("unexpected endkey argument with --from-key flag");
     return { key: encodeUtf8(first), rangeEnd: encodeUtf8(end) };
   }
-  // Permissions cannot contain an empty key. The smallest possible key replaces it, and the range
+  // Permissions cannot contain an empty key, so use the smallest possible key instead. The range
   // ends after the last key.
   const all = prefixRange(EMPTY_BYTES);
   if (first === "") return { ...all, ...(prefix || fromKey ? {} : { rangeEnd: EMPTY_BYTES }) };

@@ -13,8 +13,8 @@ import { isFolder, withFile } from "./backup-source.js";
 import { addRestoreFlags, restore, type RestoreFlags } from "./restore.js";
 
 /**
- * `namesEndpoints`: whether the endpoints come from a flag, and not from a variable or the
- * cluster's folder.
+ * `namesEndpoints` is true if the endpoints come from a flag, and false if they come from a
+ * variable or the cluster's folder.
  */
 export function addSnapshotCommands(
   program: Program,

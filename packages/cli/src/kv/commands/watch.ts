@@ -59,7 +59,10 @@ async function open(session: Session, spec: WatchSpec, signal: AbortSignal): Pro
   return client.watch({ ...spec, signal });
 }
 
-/** Prints events until the watch is aborted, or until the store ends it, which is reported. */
+/**
+ * Prints events until the watch is aborted or the store ends it. If the store ends the watch, that
+ * is reported.
+ */
 async function follow(
   session: Session,
   watch: StoreWatch,
@@ -89,7 +92,10 @@ async function follow(
   }
 }
 
-/** Runs until the input ends. As in etcdctl, that is an error, and it ends the watches. */
+/**
+ * Runs until the input ends. As in etcdctl, the end of the input is an error, and it stops the
+ * watches.
+ */
 async function watchInteractively(session: Session): Promise<void> {
   const stop = new AbortController();
   let failure: unknown;
@@ -139,7 +145,10 @@ type LineRequest =
   | { readonly spec: WatchSpec; readonly command: readonly string[] }
   | undefined;
 
-/** Parses one line of input. An unknown line is reported and returns undefined; invalid flags end the command. */
+/**
+ * Parses one line of input. For an unknown line, prints an error and returns undefined. Invalid
+ * flags end the command.
+ */
 function parseLine(session: Session, line: string): LineRequest {
   const words = splitWords(line.trim());
   const { err, env } = session.io;

@@ -18,8 +18,9 @@ export function parseOutputFormat(text: string): OutputFormat {
 }
 
 /**
- * The function that prints results of `kind`. Throws `KvError` if the format does not support them.
- * Call it before sending a request, so that no write happens whose result cannot be printed.
+ * Returns the function that prints results of `kind`. Throws `KvError` if the format does not
+ * support that kind. Call this before sending a request, so that nothing is written if the result
+ * cannot be printed.
  */
 export function choosePrinter<Kind extends keyof Results>(
   kind: Kind,

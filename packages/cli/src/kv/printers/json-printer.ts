@@ -1,8 +1,8 @@
 /**
- * `-w json`: responses in the format of Go's encoding/json for the structs of etcd's client,
- * because scripts parse it. The field names of these structs follow no common style: `cluster_id`,
- * `ID`, `granted-ttl`, `ResponsePut`, … Responses about leases contain the header's fields next to
- * their own.
+ * `-w json`: prints responses as Go's encoding/json prints the etcd client's structs, because
+ * scripts parse this output. The structs' field names follow no common style: `cluster_id`, `ID`,
+ * `granted-ttl`, `ResponsePut`, … Lease responses contain the header's fields next to their own
+ * fields.
  */
 import type {
   Event,

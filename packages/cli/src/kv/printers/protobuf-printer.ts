@@ -41,7 +41,7 @@ export const PROTOBUF_PRINTER: Printer = {
   "lease list": (response) => [LeaseLeasesResponse.encode(response)],
   "lease keep-alive": (response) => [LeaseKeepAliveResponse.encode(response)],
   "member list": (response) => [MemberListResponse.encode(response)],
-  // Changes that only return the current members use the message of a list.
+  // Changes that return only the current members use the same message as a member list.
   "member change": ({ response: { header, member, members } }) =>
     member
       ? [MemberAddResponse.encode({ header, member, members })]

@@ -100,7 +100,10 @@ export interface EndpointHash {
 /** Output in writing order. Bytes are written unchanged. */
 export type Pieces = readonly (string | Uint8Array)[];
 
-/** An output format: one function per kind of result. Results without a function are not supported. */
+/**
+ * An output format, with one function per kind of result. The format does not support kinds that
+ * have no function.
+ */
 export type Printer = {
   readonly [Kind in keyof Results]?: (result: Results[Kind]) => Pieces;
 };

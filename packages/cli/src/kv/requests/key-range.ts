@@ -1,7 +1,10 @@
 import { EMPTY_BYTES, prefixEnd } from "@sagong/base";
 import { refuseArguments } from "../kv-error.js";
 
-/** Means the smallest possible key if used as a key, and "up to the last key" if used as a range end. */
+/**
+ * Used as a key, this means the smallest possible key. Used as a range end, it means "up to the
+ * last key".
+ */
 const ZERO_BYTE: Uint8Array = new Uint8Array(1);
 
 export interface KeyRange {

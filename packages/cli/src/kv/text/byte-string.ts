@@ -9,7 +9,7 @@ export function toByteString(bytes: Uint8Array): string {
 }
 
 export function fromByteString(text: string): Uint8Array {
-  // Copied from the Buffer, because a Buffer's `slice` shares its memory, unlike that of other arrays.
+  // Copy the bytes out of the Buffer. Unlike in other arrays, a Buffer's `slice` shares its memory.
   return new Uint8Array(Buffer.from(text, "latin1"));
 }
 

@@ -1,6 +1,9 @@
 const SUFFIXES = ["B", "kB", "MB", "GB", "TB", "PB"] as const;
 
-/** Formats a size like etcdctl: powers of 1000, with one decimal below ten (20 kB, 1.3 MB). */
+/**
+ * Formats a size like etcdctl. Uses powers of 1000, and shows one decimal for numbers below ten (20
+ * kB, 1.3 MB).
+ */
 export function humanBytes(bytes: number): string {
   if (bytes < 10) return `${bytes} B`;
   const power = Math.min(Math.floor(Math.log10(bytes) / 3 + 1e-12), SUFFIXES.length - 1);

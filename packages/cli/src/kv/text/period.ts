@@ -2,7 +2,10 @@ import { parseDurationMs } from "@sagong/base";
 
 const DAY_MS = 86_400_000;
 
-/** Parses `7d` or a Go duration, which has no days, into milliseconds. Undefined if it is neither. */
+/**
+ * Parses a number of days (`7d`) or a Go duration into milliseconds. Go durations have no days.
+ * Undefined if the text is neither.
+ */
 export function parsePeriodMs(text: string): number | undefined {
   const [, days] = /^(\d+(?:\.\d+)?)d$/.exec(text) ?? [];
   return days === undefined ? parseDurationMs(text) : Number(days) * DAY_MS;

@@ -95,7 +95,7 @@ export function unquoteAt(text: string, start: number): UnquoteResult | undefine
   return undefined;
 }
 
-/** Characters by the letter of their escape. */
+/** Maps each escape letter to its character. */
 const UNESCAPED: ReadonlyMap<string, string> = new Map(
   [...SHORT_ESCAPES].map(([code, escape]) => [escape.charAt(1), String.fromCharCode(code)]),
 );
@@ -104,7 +104,7 @@ function escapeAt(text: string, at: number): UnquoteResult | undefined {
   const short = UNESCAPED.get(text.charAt(at + 1));
   if (short !== undefined) return { value: short, end: at + 2 };
   const rest = text.slice(at, at + "\\U0010ffff".length);
-  // The escape's letter is case-sensitive (\u and \U differ), its digits are not.
+  // The escape's letter is case-sensitive: \u and \U differ. Its digits are not case-sensitive.
   const [long, hex, unicode, wide, octal] =
     /^\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-3][0-7]{2}))/.exec(rest) ?? [];
   if (long === undefined) return undefined;

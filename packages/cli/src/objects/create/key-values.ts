@@ -22,7 +22,10 @@ export function pairsOf(
   return Object.fromEntries(texts.map((text) => keyValue(text, flag)));
 }
 
-/** Returns digits as a number. For ports, and for counts that may also be percentages. */
+/**
+ * Converts a string of digits to a number. Used for ports, and for counts that may also be
+ * percentages.
+ */
 export function numberOrText(text: string): number | string {
   return /^\d+$/.test(text) ? Number(text) : text;
 }

@@ -14,8 +14,8 @@ export interface DataFlags {
 }
 
 /**
- * Maximum size of a file. Much larger than the limit of an object, so that the server reports that
- * one with its own message.
+ * Maximum size of a file. It is much larger than the object size limit, so that the server reports
+ * an oversized object with its own message.
  */
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 
@@ -23,7 +23,7 @@ export interface DataChoice {
   readonly flags: DataFlags;
   /** The object that gets the data, for errors: `ConfigMap "a"`. */
   readonly of: string;
-  /** Provides the values of keys in --from-env-file that have none. */
+  /** Provides the values for keys that have no value in --from-env-file. */
   readonly env: Io["env"];
 }
 
@@ -41,7 +41,7 @@ export function readData({ flags, of, env }: DataChoice): ReadonlyMap<string, Ui
     data.set(key, value);
   };
   for (const literal of fromLiteral) {
-    // The error must not quote a password that lacks its key.
+    // The error must not quote a password that was given without its key.
     const isHidden = of.startsWith("Secret") && literal.indexOf("=") <= 0;
     const [key, value] = keyValue(isHidden ? HIDDEN : literal, "literal source");
     add(key, Buffer.from(value, "utf8"));

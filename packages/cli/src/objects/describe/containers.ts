@@ -1,4 +1,4 @@
-/** Containers in the output of `describe`: with their state for pods, without it for templates. Pure. */
+/** Describes containers for `describe`. Shows their state for pods, but not for templates. Pure. */
 import type {
   Container,
   ContainerState,

@@ -103,7 +103,10 @@ function selectedBy({ metadata, spec }: Deployment | ReplicaSet): ListCall {
   return { namespace: metadata.namespace, labelSelector: selectorText(spec?.selector ?? {}) };
 }
 
-/** The lease of a node. Undefined if the node has never connected; then the fields stay unset. */
+/**
+ * Reads a node's lease. Undefined if the node has never connected. The lease fields then stay
+ * unset.
+ */
 async function leaseOf({ calls }: Session, name: string): Promise<Lease | undefined> {
   const key = { namespace: "kube-node-lease", name };
   return (await ifFound(calls.get(LEASES, key))) as Lease | undefined; // The resource determines the type.

@@ -1,4 +1,7 @@
-/** Kinds with few details in the output of `describe`, and all kinds without a specific describer. Pure. */
+/**
+ * `describe` output for kinds with few details, and for all kinds that have no specific describer.
+ * Pure.
+ */
 import type { KubeObject } from "@sagong/api";
 import type { ConfigMap, Namespace, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import { valueText } from "@sagong/api/json-path";

@@ -13,7 +13,10 @@ type Labels = Readonly<Record<string, string>> | undefined;
 export class DescribeText {
   #text = "";
 
-  /** Writes one line. Line breaks in the text continue in its last column, so that they add no field or row. */
+  /**
+   * Writes one line. After a line break, the text continues in the line's last column, so that it
+   * cannot add a field or row.
+   */
   line(level: number, text: string): void {
     const indent = "  ".repeat(level);
     const [first = "", ...more] = text.split("\n");
@@ -52,7 +55,7 @@ export class DescribeText {
     this.annotations(0, metadata.annotations);
   }
 
-  /** Writes the events. Undefined: the user did not want them. */
+  /** Writes the events. `events` is undefined if the user did not want them. */
   events(events: readonly Event[] | undefined, nowMs: number): void {
     if (!events) return;
     if (events.length === 0) {
@@ -94,7 +97,10 @@ export class DescribeText {
   }
 }
 
-/** Maximum length of an annotation on one line. Longer ones get separate lines, each of which is shortened. */
+/**
+ * Maximum length of an annotation on one line. A longer annotation is printed on separate lines,
+ * and each line is shortened.
+ */
 const MAX_ANNOTATION = 140;
 
 function valueLines(key: string, value: string, separator: string): string {

@@ -107,7 +107,7 @@ async function placesOf(
     .map((resource) => ({ resource, namespace }));
 }
 
-/** Resources that follow from other objects or change constantly. */
+/** Resources that are derived from other objects or change constantly. */
 const DERIVED_RESOURCES: ReadonlySet<string> = new Set([
   "controllerrevisions",
   "endpoints",
@@ -116,7 +116,10 @@ const DERIVED_RESOURCES: ReadonlySet<string> = new Set([
   "leases",
 ]);
 
-/** Objects by file name. Objects that a controller created are omitted, because they follow from their owner. */
+/**
+ * Objects by file name. Objects that a controller created are omitted, because they are derived
+ * from their owner.
+ */
 async function objectsAt(
   calls: ApiCalls,
   { resource, namespace, name }: ObjectLocation,

@@ -25,7 +25,7 @@ export function withComments(text: string, failures: readonly string[]): string 
   );
 }
 
-/** Removes the comments at the top. Comments within the text are part of it. */
+/** Removes the comments at the top. Comments further down are kept as part of the text. */
 export function withoutComments(text: string): string {
   return text.replaceAll(/\r\n?/g, "\n").replace(/^(#.*\n|\s*\n)*/, "");
 }

@@ -20,7 +20,7 @@ const podWith = (name: string, ...runs: readonly string[]): Pod => ({
   },
 });
 
-/** Logs by query, each of which ends at once. */
+/** Creates a follower. `answer` returns the log for each request, and each log ends at once. */
 function followLogs(answer: (path: string) => string) {
   const shown: string[] = [];
   const errors: unknown[] = [];

@@ -1,7 +1,7 @@
 /**
- * Follows the logs of all containers of a changing set of pods. Each run of a container is shown
- * once and completely, also if it ended before the next change was seen. The runs of a container
- * are shown one after the other.
+ * Follows the logs of all containers in a changing set of pods. Each run of a container is shown
+ * once and completely, even if it ended before the next change was seen. A container's runs are
+ * shown one after the other.
  */
 import { isApiError, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -43,7 +43,7 @@ export class LogFollower {
     this.#options = options;
   }
 
-  /** Follows what is new in `pods`. */
+  /** Starts following any new container runs in `pods`. */
   update(pods: Iterable<Pod>): void {
     for (const pod of pods) {
       for (const [container, run] of runsOf(pod)) {
@@ -106,7 +106,7 @@ function runsOf({ status = {} }: Pod): readonly (readonly [container: string, ru
     ...(status.ephemeralContainerStatuses ?? []),
   ];
   return all.flatMap(({ name, state, lastState, containerID }) => {
-    // While a container waits for its next run, its id is that of the last one.
+    // While a container waits for its next run, it still has the last run's id.
     const run =
       state?.running || state?.terminated ? containerID : lastState?.terminated?.containerID;
     return run === undefined || run === "" ? [] : [[name, run] as const];

@@ -81,7 +81,7 @@ describe("readManifests()", () => {
     expect(errors).toEqual([expect.stringContaining("cannot parse STDIN: document 2, line 5")]);
   });
 
-  it("says what to do with a URL", async () => {
+  it("explains what to do if the argument is a URL", async () => {
     const { errors } = await readManifestNames(["https://example.com/x.yaml"]);
     expect(errors[0]).toContain("download it and pipe it to -f -");
   });

@@ -1,4 +1,7 @@
-/** Reads and parses the files of `-f` in kubectl's order: arguments as given, the files of a folder by name. */
+/**
+ * Reads and parses the files given with `-f`, in kubectl's order. Arguments keep their order, and a
+ * folder's files are sorted by name.
+ */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { extname, join } from "node:path";
 import { errorText } from "@sagong/base";

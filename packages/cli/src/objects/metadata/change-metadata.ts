@@ -1,4 +1,4 @@
-/** Common code of `label` and `annotate`, which differ only in the changed map. */
+/** Shared code for `label` and `annotate`, which differ only in the map that they change. */
 import { hideSecretValues, type KubeObject } from "@sagong/api";
 import { mergePatch } from "@sagong/api/patch";
 import { escapeLine } from "@sagong/base";
@@ -26,7 +26,7 @@ export interface MetadataCommand {
   readonly field: "annotations" | "labels";
   readonly description: string;
   readonly examples: readonly string[];
-  /** Text about the result for an object. `removesOnly`: no value was set. */
+  /** Describes the result for an object. `removesOnly` is true if no value was set. */
   readonly outcome: (change: { readonly isSame: boolean; readonly removesOnly: boolean }) => string;
 }
 
@@ -150,7 +150,7 @@ async function list(
 export interface ChangedPairs {
   /** The changes as a merge patch: null removes a key. */
   readonly patch: Readonly<Record<string, string | null>>;
-  /** Keys to remove that do not exist. */
+  /** Keys that the user wants to remove, but that do not exist. */
   readonly missing: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Parses the changes of `label` and `annotate`, which follow the objects: `KEY=VALUE` sets, `KEY-`
- * removes. Pure.
+ * Parses the change arguments of `label` and `annotate`, which come after the objects. `KEY=VALUE`
+ * sets a key, and `KEY-` removes it. Pure.
  */
 import { CommandError } from "../session/errors.js";
 

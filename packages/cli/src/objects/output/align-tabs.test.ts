@@ -25,7 +25,7 @@ describe("alignTabs()", () => {
     );
   });
 
-  it("aligns an inner column only among lines that share the outer ones", () => {
+  it("aligns an inner column only among lines that share the outer columns", () => {
     expect(alignTabs("a\tbb\tc\nx\ty\nlong\tz\tw", DESCRIBE_STYLE)).toBe(
       "a     bb  c\nx     y\nlong  z  w",
     );

@@ -26,7 +26,7 @@ export function formatTable(rows: readonly Row[], style: TabStyle = TABLE_STYLE)
 }
 
 export function alignTabs(text: string, style: TabStyle): string {
-  // Escaped first, because escapes have a width.
+  // Escape the text first, because escapes add to the width.
   const rows = escapeText(text)
     .split("\n")
     .map((line) => line.split("\t"));

@@ -20,7 +20,10 @@ export interface FoundObject {
 
 export interface PrintOptions {
   readonly format: ObjectFormat;
-  /** Whether one object was requested by name. It is printed alone, everything else as a List. */
+  /**
+   * Whether one object was requested by name. Such an object is printed alone. All other results
+   * are printed as a List.
+   */
   readonly isSingle: boolean;
   readonly showManagedFields?: boolean;
   readonly noHeaders?: boolean;
@@ -36,7 +39,7 @@ export function printObjects(
   printFormatted({ out }, options.format, objectsText(found, options));
 }
 
-/** Prints text in a format of `-o`. Only templates print values without quotes, for scripts. */
+/** Prints text in a `-o` format. Only templates print values without quotes, for use in scripts. */
 export function printFormatted(
   { out }: Pick<Io, "out">,
   { kind }: OutputFormat,

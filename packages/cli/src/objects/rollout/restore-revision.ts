@@ -10,7 +10,9 @@ import { revisionAt } from "./revisions.js";
 
 export interface RestorePlan {
   readonly replicaSet: ReplicaSet;
-  /** JSON patch for the deployment; undefined if its template already equals that of the revision. */
+  /**
+   * JSON patch for the deployment. Undefined if the deployment already has the revision's template.
+   */
   readonly patch: readonly object[] | undefined;
 }
 

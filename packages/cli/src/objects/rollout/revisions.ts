@@ -13,8 +13,8 @@ import type { Session } from "../session/session.js";
 const CHANGE_CAUSE = "kubernetes.io/change-cause";
 
 /**
- * Replica sets by revision, oldest first. Those without a revision are ignored: the controller has
- * not processed them yet.
+ * Replica sets by revision, oldest first. A replica set without a revision is ignored, because the
+ * controller has not processed it yet.
  */
 export async function revisionsOf(
   { calls }: Session,

@@ -15,8 +15,7 @@ export class CommandError extends ObjectError {
 }
 
 /**
- * The error for arguments of a command that accepts none. Files need a flag: `-f`, or `flag` for
- * other commands.
+ * The error for a command that accepts no arguments but got some. For a file name, suggests `flag`.
  */
 export function unexpectedArgumentsError(
   words: readonly string[],
@@ -49,7 +48,10 @@ export class CommandErrors extends Error {
   }
 }
 
-/** Throws a single error as it is, and several ones together. Does nothing without errors. */
+/**
+ * Throws a single error unchanged, and combines several errors into one. Does nothing if there are
+ * no errors.
+ */
 export function throwAll(errors: readonly unknown[]): void {
   if (errors.length === 1) throw errors[0];
   if (errors.length > 1) throw new CommandErrors(errors);

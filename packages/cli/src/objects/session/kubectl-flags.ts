@@ -5,7 +5,10 @@
 import { type Integer, parseInteger } from "@sagong/api/codec";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 
-/** A flag of a command, with the arguments of commander's `option()`: a default, or a parser and a default. */
+/**
+ * Declares a flag of a command. Takes the arguments of commander's `option()`: either a default, or
+ * a parser and a default.
+ */
 export function option<T>(
   flags: string,
   description: string,
@@ -35,8 +38,9 @@ export function addOptions(program: Program, options: readonly Option[]): Progra
 }
 
 /**
- * Rewrites arguments for commander. `optionals` are flags with an optional value, which kubectl
- * accepts only after `=`. The map contains the value of a flag without one.
+ * Rewrites arguments for commander. `optionals` lists the flags with an optional value, which
+ * kubectl accepts only after `=`. It maps each flag to the value that applies if the user gives
+ * none.
  */
 export function kubectlArguments(
   args: readonly string[],

@@ -83,7 +83,7 @@ describe("parseTargets()", () => {
   });
 });
 
-it("formatObjectName() is the singular, with its group", () => {
+it("formatObjectName() uses the singular name and adds the group", () => {
   expect(formatObjectName(RESOURCES.find("po"), "a")).toBe("pod/a");
   expect(formatObjectName(RESOURCES.find("deploy"), "a")).toBe("deployment.apps/a");
   expect(formatObjectName(RESOURCES.find("rafts"), "a")).toBe("raft.example.com/a");

@@ -59,7 +59,10 @@ export interface ObjectCommand<F> {
   readonly failureCode?: number;
   /** Checks the command line before the client connects. */
   readonly check?: (words: readonly string[], flags: F) => void;
-  /** Runs a command line that needs no API server, and resolves with the exit code; undefined for all others. */
+  /**
+   * Runs a command line that needs no API server, and resolves with the exit code. Returns
+   * undefined for a command line that needs the server.
+   */
   readonly runOffline?: (flags: F, io: Io) => Promise<number> | undefined;
   readonly run: (
     session: Session,
@@ -68,7 +71,7 @@ export interface ObjectCommand<F> {
   ) => Promise<void>;
 }
 
-/** Exit code of shells for a program that SIGINT ended. */
+/** The exit code that shells report for a program ended by SIGINT. */
 const EXIT_INTERRUPTED = 130;
 
 export function objectCommand<F>(command: ObjectCommand<F>): Command {
@@ -132,7 +135,9 @@ function declareConnection<F>(program: Program, command: ObjectCommand<F>): Prog
     );
 }
 
-/** Applies the impersonation flags. They replace those of the kubeconfig completely. */
+/**
+ * Applies the impersonation flags. They completely replace the kubeconfig's impersonation settings.
+ */
 function withImpersonation(config: Kubeconfig, flags: ConnectionFlags): Kubeconfig {
   const { as: name, asUid: uid, asGroup: groups = [] } = flags;
   if (name !== undefined)

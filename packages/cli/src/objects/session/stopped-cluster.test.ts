@@ -17,7 +17,7 @@ const startFolder = process.cwd();
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(`${tmpdir()}/sagong-stopped-`);
-  // The clone may have a cluster of `npm start` in ./.sagong.
+  // This repository clone may have a cluster from `npm start` in ./.sagong.
   process.chdir(folder);
   const pair = { cert: "c", key: "k" };
   writeKubeconfig(`${folder}/kubeconfig`, { server, ca: "ca", user: "u", pair });

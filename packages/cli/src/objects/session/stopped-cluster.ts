@@ -1,7 +1,7 @@
 /**
- * Explains a refused connection if the kubeconfig belongs to a cluster on this machine that `sagong
- * start` created and that is not running. Loaded only after a connection error, because most
- * commands do not need the modules for cluster folders.
+ * Explains a refused connection if the kubeconfig belongs to a stopped local cluster from
+ * `sagong start`. This module is loaded only after a connection error, because most commands do not
+ * need the modules for cluster folders.
  */
 import { dirname, resolve } from "node:path";
 import { hasCode, shellQuoted } from "@sagong/base";
@@ -21,8 +21,8 @@ import { CommandError } from "./errors.js";
 const CLUSTER_FOLDER = ".sagong";
 
 /**
- * The error with the command that starts the cluster. Undefined if the cause is different, the
- * server belongs to another cluster, or the cluster is starting or stopping.
+ * Returns an error that names the command to start the cluster. Undefined if the cause is
+ * different, the server belongs to another cluster, or the cluster is starting or stopping.
  */
 export function explainStoppedCluster(
   error: unknown,

@@ -2,7 +2,10 @@ import { startDeadline } from "@sagong/client/objects";
 import { CommandError } from "./errors.js";
 import type { Session } from "./session.js";
 
-/** Runs `work` with a signal that is aborted after `ms` (0: never), and then rejects with `message()`. */
+/**
+ * Runs `work` with a signal. After `ms`, aborts the signal and rejects with `message()`. An `ms` of
+ * 0 means no timeout.
+ */
 export async function withTimeout(
   { clock, signal }: Pick<Session, "clock" | "signal">,
   { ms, message }: { readonly ms: number; readonly message: () => string },

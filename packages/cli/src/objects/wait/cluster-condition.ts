@@ -9,7 +9,9 @@ import { withTimeout } from "../session/with-timeout.js";
 
 const POLL_MS = 50;
 
-/** A script may have started the cluster just before, so a missing data folder is no error. */
+/**
+ * A missing data folder is not an error, because a script may have only just started the cluster.
+ */
 export async function clusterCondition(
   { dataDir, timeoutMs }: { readonly dataDir: string; readonly timeoutMs: number },
   io: Pick<Io, "out" | "err" | "env" | "signal">,

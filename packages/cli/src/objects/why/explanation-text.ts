@@ -1,4 +1,7 @@
-/** Prints answers: first the object and its problem, then the causes, and finally what helps. Pure. */
+/**
+ * Prints answers: first the object and its problem, then the causes, and finally the suggested
+ * fixes. Pure.
+ */
 import { escapeLine } from "@sagong/base";
 import { allHelp, type Answer, type NodeFit } from "@sagong/insight/why";
 import { rewriteCommandHints } from "../../typed-commands.js";

@@ -18,7 +18,7 @@ const TYPES = [
   "services",
   "ingresses.networking.k8s.io",
 ];
-/** Owners of pods whose answers include those about their pods. */
+/** Kinds that own pods. The answer about such an owner includes the answers about its pods. */
 const OWNERS: ReadonlySet<string> = new Set(["ReplicaSet", "StatefulSet", "DaemonSet", "Job"]);
 
 export interface Overview {
@@ -29,7 +29,10 @@ export interface Overview {
   readonly unseen: readonly string[];
 }
 
-/** Without `namespace`: the control plane and all namespaces, or only the session's if the user may not read all. */
+/**
+ * Without `namespace`, covers the control plane and all namespaces. If the user may not read all
+ * namespaces, falls back to the session's namespace.
+ */
 export async function overviewObjects(
   session: Session,
   { namespace, selector }: { readonly namespace?: string; readonly selector?: string },
@@ -74,7 +77,7 @@ interface ComponentStatusList {
 async function unhealthyParts({ calls }: Session): Promise<readonly Answer[]> {
   const path = "/api/v1/componentstatuses";
   try {
-    // The server warns that the type is deprecated. It defines this format.
+    // The server warns that this type is deprecated. The server also defines the response's format.
     const list = await calls.withoutWarnings().json({ method: "GET", path });
     const { items } = list as ComponentStatusList;
     return items.flatMap(({ metadata, conditions = [] }) => {

@@ -5,7 +5,7 @@ import { workloadWord } from "./workload-words.js";
 
 const unknown = new UnknownTypeError("api", []);
 
-/** `kinds` have an object with the name. */
+/** Each of the `kinds` has an object with this name. */
 function wordAmong(kinds: readonly string[], words = ["api"]): Promise<string> {
   const get = async ({ kind }: Resource) => {
     if (!kinds.includes(kind)) throw new ApiError("NotFound", "not found");
@@ -15,11 +15,11 @@ function wordAmong(kinds: readonly string[], words = ["api"]): Promise<string> {
   return workloadWord(unknown, words, session as unknown as Parameters<typeof workloadWord>[2]);
 }
 
-it("workloadWord() finds the one workload with a name", async () => {
+it("workloadWord() finds the workload if only one has the name", async () => {
   expect(await wordAmong(["Deployment", "Service"])).toBe("deployments.apps/api");
 });
 
-it("workloadWord() lists several workloads with a name", async () => {
+it("workloadWord() lists the workloads if several have the name", async () => {
   await expect(wordAmong(["Job", "Pod"])).rejects.toThrow("one of jobs.batch/api, pods/api");
 });
 

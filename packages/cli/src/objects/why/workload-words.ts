@@ -24,8 +24,8 @@ const WORKLOADS: readonly Resource[] = [
 ];
 
 /**
- * Returns `TYPE/NAME` for a word that `error` reports as an unknown type, if it is the only word and
- * the name of one workload in the namespace. Throws otherwise.
+ * `error` reports a word as an unknown type. Returns `TYPE/NAME` if that word is the only word, and
+ * exactly one workload in the namespace has that name. Throws otherwise.
  */
 export async function workloadWord(
   error: unknown,
