@@ -9,9 +9,9 @@ export interface ServingKeyPair {
 }
 
 /**
- * Returns a function that provides the current certificate and CA of a kubeconfig for each new
- * connection. The file is rewritten before they expire. If it cannot be read, the previous ones are
- * used.
+ * Returns a function that provides a kubeconfig's current certificate and CA for each new
+ * connection. The kubeconfig is rewritten before the certificates expire. If the file cannot be
+ * read, the previous certificates are used.
  */
 export function currentCertificate(
   path: string,

@@ -18,9 +18,9 @@ export interface ListOptions extends RequestOptions {
   /** Default or "": the latest version. "0": any cached version. "N": at least version N. */
   readonly resourceVersion?: string | undefined;
   readonly limit?: number | undefined;
-  /** Path below the resource, `name/part`, which the metrics of custom.metrics.k8s.io use. */
+  /** Path below the resource, in the form `name/part`. Used for custom.metrics.k8s.io. */
   readonly below?: string | undefined;
-  /** Label selector for these metrics. */
+  /** Label selector for custom metrics. */
   readonly metricLabelSelector?: string | undefined;
   readonly continue?: string | undefined;
 }
@@ -29,14 +29,20 @@ export interface WatchOptions extends RequestOptions {
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
-  /** Reports events after this version. Default with `sendInitialEvents`: starts with the current state. */
+  /**
+   * Reports events after this version. If it is unset and `sendInitialEvents` is true, the watch
+   * starts with the current state.
+   */
   readonly resourceVersion?: string | undefined;
   /** Sends ADDED for every existing object, then a BOOKMARK with the annotation initial-events-end. */
   readonly sendInitialEvents?: boolean | undefined;
   readonly allowWatchBookmarks?: boolean | undefined;
   /** The server ends the watch after this time. Default: 30 to 60 minutes. */
   readonly timeoutSeconds?: number | undefined;
-  /** Whether the client keeps the objects. Then the event of a deletion may contain only the object's identity. */
+  /**
+   * Whether the client caches the objects. If so, a deletion event may contain only the object's
+   * identity.
+   */
   readonly keepsObjects?: boolean | undefined;
 }
 
@@ -46,7 +52,10 @@ export interface WriteOptions extends RequestOptions {
 }
 
 export interface CreateOptions extends WriteOptions {
-  /** Whether the caller ignores the result. Then the returned object may equal the given one. */
+  /**
+   * Whether the caller ignores the result. If so, the call may return the object that was passed
+   * in.
+   */
   readonly isUnread?: boolean | undefined;
 }
 
@@ -68,7 +77,9 @@ export interface PatchOptions extends UpdateOptions {
 }
 
 export interface DeleteOptions extends RequestOptions {
-  /** Condition that is added to a pod's status before its deletion, such as the reason. */
+  /**
+   * Condition to add to a pod's status before deleting the pod, for example to record the reason.
+   */
   readonly condition?: PodCondition | undefined;
   readonly gracePeriodSeconds?: number | undefined;
   readonly propagationPolicy?: "Background" | "Foreground" | "Orphan" | undefined;
@@ -82,7 +93,7 @@ export { INITIAL_EVENTS_END } from "@sagong/api";
 
 export interface OtherResources {
   readonly resources: readonly Resource[];
-  /** Reasons for unavailable groups, by `group/version`. */
+  /** Maps each unavailable `group/version` to the reason. */
   readonly failures: Readonly<Record<string, string>>;
 }
 
@@ -145,12 +156,15 @@ export interface ObjectClient {
   ): Promise<KubeObject>;
 
   /**
-   * All served resources that can be listed, watched and deleted. The deletion of namespaces and
-   * the garbage collection use them.
+   * All served resources that can be listed, watched and deleted. Used for namespace deletion and
+   * garbage collection.
    */
   resources(options?: RequestOptions): Promise<readonly Resource[]>;
 
-  /** Resources of aggregated API servers that can be listed and deleted. They are part of a namespace, too. */
+  /**
+   * Resources of aggregated API servers that can be listed and deleted. Namespaces contain their
+   * objects, too.
+   */
   otherResources(options?: RequestOptions): Promise<OtherResources>;
 
   close(): Promise<void>;

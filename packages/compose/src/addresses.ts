@@ -1,7 +1,8 @@
 /**
- * Completes the ports of workloads. The Service of a Marathon app needs ports that the file often does
- * not name, so they are also taken from references in other apps (`redis:6379`) and from a list of
- * well-known images. Compose services need no such guesses: their names lead to all ports. Pure.
+ * Fills in missing ports of workloads. A Marathon app's Service needs ports that the file often
+ * omits. They are inferred from references in other apps (`redis:6379`) and from a list of
+ * well-known images. Compose services need no such guesses, because all their ports are reachable
+ * by service name. Pure.
  */
 import { decodeUtf8 } from "@sagong/base";
 import type { Workload, WorkloadPort } from "./workload.js";

@@ -14,7 +14,7 @@ export interface Build {
   readonly platform?: string | undefined;
   /** Additional contexts by name: folders or URLs, such as `docker-image://alpine`. */
   readonly contexts: Readonly<Record<string, string>>;
-  /** Additional contexts that are the images of other services, by name. */
+  /** Additional contexts that use another service's image, by context name. */
   readonly serviceContexts: Readonly<Record<string, ServiceBuild>>;
   readonly secrets: readonly BuildSecret[];
   /** Agents and keys, as `ID` or `ID=PATH`. */
@@ -35,7 +35,7 @@ export interface Build {
   readonly isAlwaysBuilt: boolean;
 }
 
-/** The build of a service. Its profile may be disabled. */
+/** The build settings of a service. The service's profile may be disabled. */
 export interface ServiceBuild {
   readonly service: string;
   readonly image: string;

@@ -280,7 +280,7 @@ secrets: {key: {external: true}}
     ]);
   });
 
-  it("shares a volume between services on any node, and says that other clusters leave it empty", () => {
+  it("shares a volume between services on any node, and warns that the volume starts empty on other clusters", () => {
     const { objects, notes } = imported(
       "services: {php: {image: php, volumes: ['app:/app']}, web: {image: nginx, volumes: ['app:/app:ro']}}\nvolumes: {app: }",
     );

@@ -25,13 +25,13 @@ describe("the user of a service", () => {
     );
   });
 
-  it("is root if the variables of $UID:$GID are not set", () => {
+  it("is root if $UID and $GID are not set", () => {
     expect(imported(service('user: ":"')).objects["Deployment/a"]).toMatchObject(
       container({ securityContext: { runAsUser: 0 } }),
     );
   });
 
-  it("has further groups by id and by name", () => {
+  it("has supplementary groups by id and by name", () => {
     const { objects, notes } = imported(service("group_add: [audio, 7, video]"));
     expect(objects["Deployment/a"]).toMatchObject(
       annotated({ "sagong.dev/group-add": "audio,video" }),
@@ -50,7 +50,7 @@ describe("the user of a service", () => {
 });
 
 describe("the secrets and configs of a service", () => {
-  it("gives uid, gid and mode to those from a variable or with content", () => {
+  it("applies uid, gid and mode to files that come from a variable or from inline content", () => {
     const text = service(
       'secrets: [{source: s, uid: "101", mode: 0400}], configs: [{source: c, target: etc/c}]',
       "secrets: {s: {environment: S}}\nconfigs: {c: {content: x}}",
@@ -96,7 +96,7 @@ describe("the volumes of a service", () => {
     );
   });
 
-  it("borrows the volumes of other services, also anonymous ones", () => {
+  it("borrows the volumes of other services, including anonymous volumes", () => {
     const { objects } = imported(`
 services:
   a: {image: x, volumes: [/www, "db:/d"]}

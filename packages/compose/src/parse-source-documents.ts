@@ -71,7 +71,10 @@ class Expansion {
     return this.#textOf(node);
   }
 
-  /** The members of a map. Its own have priority over merged ones, and earlier merges over later. */
+  /**
+   * Returns the members of a map. The map's own members override merged ones, and earlier merges
+   * override later ones.
+   */
   #membersOf(map: YAMLMap, path: SourcePath, depth: number): ReadonlyMap<string, unknown> {
     const members = new Map<string, unknown>();
     for (const { key, value } of map.items) {

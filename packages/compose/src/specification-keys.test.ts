@@ -16,7 +16,7 @@ interface Group {
 
 const GROUPS: readonly Group[] = parse(SPECIFICATION_KEYS, { merge: true });
 
-/** Keys that change nothing, because their meaning is kept without them. */
+/** Keys that do not change the output, because dropping them loses nothing. */
 const KEPT_ANYWAY: Readonly<Record<string, string>> = {
   version: "Compose ignores it, too",
   "networks.n.attachable": "every pod can join a network",
@@ -57,7 +57,7 @@ describe.each([
   ],
   ["sagong dev", { volumesFolder: "/volumes" }, {}],
 ])("%s", (_command, live, keptHere) => {
-  it("carries out each key of the Compose specification, or names it in a warning", () => {
+  it("converts each key of the Compose specification, or reports it in a warning", () => {
     const silent = GROUPS.flatMap((group) => {
       const before = convert(group, {}, live);
       return Object.entries(group.keys).flatMap(([key, value]) => {
@@ -95,7 +95,7 @@ function dotted(path: string): string {
   return path.replace(/^services\.web\b/, "web").replaceAll(/\["?(.*?)"?\]/g, ".$1");
 }
 
-/** Whether the warning names the key, a key in it, or a map around it other than the service. */
+/** Whether the warning names the key, a nested key, or an enclosing map other than the service. */
 function isAbout(loss: Remark, path: string): boolean {
   const named = dotted(loss.path);
   return `${named}.`.startsWith(`${path}.`) || (named !== "web" && path.startsWith(`${named}.`));
@@ -133,7 +133,10 @@ function convert(
   }
 }
 
-/** Returns a copy of the tree with the value at the path. A number in the path is a list's only index. */
+/**
+ * Returns a copy of the tree with the value set at the path. A number in the path stands for a list
+ * with one item.
+ */
 function withValue(tree: unknown, [key, ...rest]: readonly string[], value: unknown): unknown {
   if (key === undefined) return value;
   const map = (tree ?? {}) as Values; // Paths lead only through maps and lists.

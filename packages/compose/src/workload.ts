@@ -1,14 +1,14 @@
 /**
- * The intermediate format between the readers for compose files and Marathon apps and the writer of
- * manifests: programs with their data and network access. Settings of single containers and pods
- * already have Kubernetes' format.
+ * The intermediate format of an import. The Compose and Marathon readers produce it, and the
+ * manifest writer consumes it. It describes programs with their data and network access. Container
+ * and pod settings already have Kubernetes' format.
  */
 import type { Container, EnvVar, PodSpec, Volume } from "@sagong/api/gen/core-v1";
 import type { AwaitedWorkload, FileOwner, HealthSettings, RestartPolicy } from "@sagong/api/types";
 import type { Build } from "./build.js";
 
 export interface Workload {
-  /** A DNS label, under which other workloads reach it. */
+  /** The DNS label under which other workloads reach this one. */
   readonly name: string;
   /** Name in the source file. References in that file use this name. */
   readonly sourceName: string;
@@ -22,7 +22,7 @@ export interface Workload {
   /** Sets of variables. Later ones have priority. */
   readonly variableSets: readonly DataSet[];
   readonly ports: readonly WorkloadPort[];
-  /** Whether other Marathon apps refer to it, even though no port is known. */
+  /** Whether other Marathon apps refer to this workload, even though no port is known. */
   readonly isAddressed?: boolean;
   /** Set for services of a Compose file, which are reached by name on all ports. */
   readonly network?: WorkloadNetwork | undefined;
@@ -32,10 +32,13 @@ export interface Workload {
   readonly rollout?: Rollout | undefined;
   /** Docker's restart policy. Default: Kubernetes' rules. */
   readonly restart?: RestartPolicy | undefined;
-  /** Set if the container is checked by Docker's rules, with its readiness probe or its image's test. */
+  /**
+   * Set if Docker's health check rules apply to the container. The check runs the readiness probe
+   * or the image's test.
+   */
   readonly health?: HealthSettings | undefined;
   readonly routes: readonly Route[];
-  /** Workloads that must have started before its pods do. */
+  /** Workloads that must start before this workload's pods do. */
   readonly waitsFor?: readonly AwaitedWorkload[] | undefined;
   /** Settings for building its image, if the source has a Dockerfile. */
   readonly build?: Build | undefined;
@@ -68,21 +71,23 @@ export type ContainerSettings = Omit<
 export type PodSettings = Partial<Omit<PodSpec, "containers" | "volumes">>;
 
 export interface Variable extends EnvVar {
-  /** Whether the value belongs into a Secret. */
+  /** Whether the value belongs in a Secret. */
   readonly isSecret?: boolean;
 }
 
 export interface WorkloadNetwork {
-  /** Annotations of the pods with their names. */
+  /** Pod annotations that carry the workload's network names. */
   readonly annotations: Readonly<Record<string, string>>;
   readonly pod: PodSettings;
-  /** Whether it runs in the network of another workload, and is reached through that one. */
+  /**
+   * Whether this workload runs in another workload's network, and is reached through that workload.
+   */
   readonly isJoined: boolean;
   /** Name of the Service for the public ports. */
   readonly publicName: string;
-  /** Destinations of its own connections. */
+  /** The destinations that this workload may connect to. */
   readonly reach: "everything" | "namespace" | "nothing";
-  /** Workloads that share no network with it. */
+  /** Workloads that share no network with this one. */
   readonly separatedFrom: readonly string[];
 }
 
@@ -95,14 +100,14 @@ export interface WorkloadPort {
   readonly servicePort?: number | undefined;
   /** Whether the port is reachable from outside of the cluster. */
   readonly isPublic: boolean;
-  /** Port of the machine on which Compose would publish it. */
+  /** The host port on which Compose would publish this port. */
   readonly published?: PublishedPort | undefined;
 }
 
 export interface PublishedPort {
   /** Undefined: any free port. */
   readonly number?: number | undefined;
-  /** Whether only this machine may reach it. */
+  /** Whether only this machine may reach the port. */
   readonly isLoopback: boolean;
   /** A loopback address other than 127.0.0.1. */
   readonly address?: string | undefined;
@@ -166,6 +171,6 @@ export interface DataSet {
   readonly isSecret: boolean;
   /** Undefined if the object already exists and need not be created. */
   readonly entries?: Readonly<Record<string, string | Uint8Array>> | undefined;
-  /** Paths below the mount by key, for files whose key differs from their path. */
+  /** Maps keys to paths inside the mount. Lists only files whose key differs from their path. */
   readonly paths?: Readonly<Record<string, string>> | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * All controllers with their accounts and event sources, in two groups: those that a first pod needs,
- * and those that start later.
+ * All controllers with their accounts and event sources. One group starts at once, because the
+ * cluster's first pod needs it. The other group starts later.
  */
 import type { KeyObject } from "node:crypto";
 import {
@@ -71,8 +71,8 @@ export interface ControllerSettings {
    */
   readonly loadBalancerPool?: readonly string[] | undefined;
   /**
-   * Returns the current CA certificate with which pods verify the API server, in PEM format.
-   * Default: none is published.
+   * Returns the current CA certificate in PEM format. Pods use it to verify the API server.
+   * Default: no certificate is published.
    */
   readonly rootCa?: TokenSecretParts["rootCa"];
   /** Key and settings for signing certificates. Default: no certificates are signed. */
@@ -91,7 +91,7 @@ export interface ControllerSettings {
 
 export interface ControllerParts {
   readonly context: ControllerContext;
-  /** Creates a recorder that writes as this account. Default for `component`: the account's name. */
+  /** Creates a recorder that writes as this account. `component` defaults to the account's name. */
   readonly recorder: (account: ControllerAccount, component?: string) => EventRecorder;
 }
 
@@ -146,10 +146,10 @@ export function firstControllers(
 }
 
 /**
- * Controllers that start after a cluster's first pods. For example, the garbage collector watches
- * every resource, and no first pod needs a signed certificate. `resources` lists what the API
- * server serves. An informer for any other resource would never sync, for example if
- * --runtime-config disables its group.
+ * Controllers that start after a cluster's first pods. For example, the garbage collector is costly
+ * because it watches every resource, and the first pods need no signed certificates. `resources`
+ * lists what the API server serves. An informer for any other resource would never sync, for
+ * example if --runtime-config disables its group.
  */
 export function laterControllers(
   settings: ControllerSettings,

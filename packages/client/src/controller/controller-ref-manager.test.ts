@@ -40,7 +40,7 @@ const names = (plan: ReturnType<typeof planClaim>): Record<string, (string | und
   );
 
 describe("planClaim()", () => {
-  it("owns, adopts and releases by selector and owner, within the namespace", () => {
+  it("owns, adopts and releases objects of its namespace according to their labels and owners", () => {
     expect(names(planClaim(owner, selector, all))).toEqual({
       owned: ["owned"],
       adopt: ["orphan"],

@@ -95,8 +95,8 @@ export async function applyClaim<T extends KubeObject, O extends KubeObject>(
 }
 
 /**
- * Checks with the API server that the owner still exists. The cached owner may be deleted or
- * replaced by another one of the same name, and must then not adopt.
+ * Checks with the API server that the owner still exists. The cached owner may have been deleted or
+ * replaced by another one of the same name. Such an owner must not adopt objects.
  */
 async function recheckOwner<O extends KubeObject>({ client, resource, owner }: Claimant<O>) {
   const { uid, name } = owner.metadata;
@@ -142,8 +142,8 @@ function withoutFinalizer(
 }
 
 /**
- * Changes exactly the version that was planned. A Conflict is thrown, and the newer version is
- * planned again.
+ * Changes only the version that the plan was made for. If the object has changed, this throws a
+ * Conflict, and the caller plans again.
  */
 async function changeOwners<T extends KubeObject>(
   client: ObjectClient,

@@ -74,7 +74,7 @@ describe("surplusRevisions()", () => {
 });
 
 describe("dataOf()", () => {
-  it("returns the patch that kubectl compares as text, which restores the template", () => {
+  it("returns a patch that restores the template, in the exact text that kubectl compares", () => {
     const data = dataOf({ spec: { containers: [{ name: "c", image: "i" }] }, metadata: {} });
     expect(JSON.stringify(data)).toBe(
       '{"spec":{"template":{"$patch":"replace","metadata":{},"spec":{"containers":[{"image":"i","name":"c"}]}}}}',

@@ -36,7 +36,7 @@ export type RevisionPlan =
 
 const DEFAULT_LIMIT = 10;
 
-/** The change after which the newest revision contains the owner's current template. */
+/** Plans the change that puts the owner's current template into the newest revision. */
 export function planRevision(
   { spec }: RevisionedWorkload,
   revisions: readonly Stored<ControllerRevision>[],

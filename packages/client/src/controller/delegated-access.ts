@@ -1,7 +1,7 @@
 /**
- * Authentication and authorization that a component leaves to the API server, as kubelets and
- * kube-schedulers do. Clients present a certificate of the cluster, or a bearer token such as the
- * one of Prometheus' service account.
+ * Delegates a component's authentication and authorization to the API server, as kubelets and
+ * kube-schedulers do. Clients present a cluster certificate or a bearer token, such as Prometheus'
+ * service account token.
  */
 import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";

@@ -12,7 +12,7 @@ import type { ComponentDependencies, RunningComponent } from "./component.js";
 import { ControllerContext } from "./controller-context.js";
 import { LeaderElector, type LeaderElectorOptions } from "./leader-elector.js";
 
-/** A component whose informers are requested, but which does not work yet. */
+/** A component that has requested its informers but has not started working. */
 export interface PreparedComponent {
   start(): void;
   /** Stops the component. Also called if it was never started. */
@@ -53,7 +53,7 @@ export function startElectedComponent(
   };
 }
 
-/** One attempt: from the first informer until the leadership ends. */
+/** One attempt to lead. Lasts from the start of the first informer until the leadership ends. */
 class Attempt {
   readonly #context: ControllerContext;
   readonly #closing = new AbortController();

@@ -50,8 +50,8 @@ export class SliceControl {
 }
 
 /**
- * Compares only the fields that the plan sets. If the plan has no annotations, annotations of
- * others are kept.
+ * Compares only the fields that the plan sets. If the plan has no annotations, existing annotations
+ * are kept.
  */
 function isSame(old: EndpointSlice, wanted: EndpointSlice): boolean {
   const { annotations } = wanted.metadata;

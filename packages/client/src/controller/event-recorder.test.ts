@@ -109,7 +109,7 @@ describe("EventRecorder", () => {
     expect(countsOf(await closeAndListEvents())["later"]).toBe(1);
   });
 
-  it("record() throttles an object to one write per five minutes after 25, and counts all", async () => {
+  it("record() throttles an object to one write per five minutes after 25 events, but counts every event", async () => {
     for (let i = 1; i <= 40; i++) record("noise");
     record("calm", { about: podReference("q") });
     expect(countsOf(await closeAndListEvents())).toEqual({ noise: 25, calm: 1 });
@@ -156,7 +156,7 @@ describe("EventRecorder", () => {
     expect(countsOf(await closeAndListEvents())["stopping"]).toBe(1);
   });
 
-  it("record() uses a state's start as first timestamp, and starts a new Event if it recurs", async () => {
+  it("record() uses the start of a state as the first timestamp, and creates a new Event if the state recurs", async () => {
     const timesOf = (events: readonly Event[]) =>
       events.map(({ firstTimestamp, count }) => [firstTimestamp, count]);
     clock.advance(60_000);

@@ -33,8 +33,8 @@ export interface RecordedEvent {
   readonly reason: string;
   readonly message: string;
   /**
-   * Time at which the reported state began. An earlier recorder may have reported it, too.
-   * A later time than before begins a new Event.
+   * Time at which the reported state began. An earlier recorder may have reported the same state.
+   * If this time moves forward, a new Event is created.
    */
   readonly sinceMs?: number | undefined;
 }
@@ -42,7 +42,10 @@ export interface RecordedEvent {
 interface Budget {
   tokens: number;
   atMs: number;
-  /** The latest content of throttled Events by name, longest waiting first. */
+  /**
+   * The latest content of each throttled Event, by name. The Event that has waited longest comes
+   * first.
+   */
   readonly held: Map<string, Event>;
 }
 
@@ -65,20 +68,23 @@ interface SimilarEvents {
  */
 const BURST = 25;
 const REFILL_MS = 300_000;
-/** client-go's aggregator: this many different messages within ten minutes are combined. */
+/**
+ * Messages are combined once this many different ones arrive within ten minutes, as in client-go's
+ * aggregator.
+ */
 const SIMILAR = 10;
 const SIMILAR_MS = 600_000;
 const COMBINED = "(combined from similar events): ";
 /**
- * Maximum number of remembered messages and reasons. If an older one returns, it gets a new Event.
+ * Maximum number of cached messages and reasons. If an evicted message recurs, it gets a new Event.
  */
 const MAX_KNOWN = 4_096;
 /**
- * Maximum number of events that wait to be written, about 10 MB. Further events are dropped. A pod
- * that preempts three others causes five events.
+ * Maximum number of queued events, about 10 MB. Further events are dropped. For scale: a pod that
+ * preempts three other pods causes five events.
  */
 const MAX_WAITING = 10_000;
-/** Maximum number of events written at the same time: the limit of one call to the API server. */
+/** Maximum number of events per batch. One call to the API server accepts no more. */
 const MAX_TOGETHER = 256;
 const NS_PER_MS = 1_000_000n;
 /**

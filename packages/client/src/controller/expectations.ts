@@ -1,7 +1,7 @@
 /**
- * Remembers the creations and deletions that the informer has not reported yet. Until it has
- * reported them, or five minutes have passed, the controller creates and deletes nothing more.
- * Otherwise a late informer would lead to duplicate pods.
+ * Remembers the creations and deletions that the informer has not reported yet. The controller
+ * creates and deletes nothing more until the informer reports them or five minutes pass. Otherwise
+ * a lagging informer would lead to duplicate pods.
  */
 import type { Clock } from "@sagong/base";
 

@@ -92,7 +92,7 @@ const lease = (): Promise<Lease> =>
   cluster.client.get(LEASES, { namespace: "kube-system", name: "test" });
 
 describe("LeaderElector", () => {
-  it("the first candidate leads, the second waits, and takes over once the first is released", async () => {
+  it("the first candidate leads, and the second takes over once the first releases the lease", async () => {
     const a = candidate("a");
     await elapse(clock, 10);
     const b = candidate("b");

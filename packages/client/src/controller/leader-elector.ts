@@ -36,9 +36,9 @@ export interface LeaderElectorDependencies {
   /** Called at each check of the lease while another instance leads. Can prepare a quick start. */
   readonly onWait?: () => void;
   /**
-   * Starts the work. This may take long, because the lease is renewed in the meantime. `signal` is
-   * aborted when the leadership ends. `version` is the resource version at which the lease became
-   * ours; the previous leader has changed nothing after it.
+   * Starts the work. The start may be slow, because the lease is renewed in the meantime. `signal`
+   * is aborted when the leadership ends. `version` is the resource version at which this instance
+   * acquired the lease. The previous leader has changed nothing after that version.
    */
   readonly onStart: (signal: AbortSignal, version: string) => Promise<void>;
   readonly onStop: () => Promise<void>;
@@ -50,8 +50,8 @@ const RENEW_DEADLINE_MS = 10_000;
 const ATTEMPT_LIMIT_MS = RENEW_DEADLINE_MS / 2;
 const RETRY_MS = 2_000;
 /**
- * Delay of retries until the API server has responded for the first time. The normal delay would
- * slow down the start.
+ * Retry delay until the API server responds for the first time. The normal delay would slow down
+ * the start.
  */
 const FIRST_RETRY_MS = 100;
 /**
@@ -99,8 +99,8 @@ export class LeaderElector {
   }
 
   /**
-   * Stops the work, and then releases the lease, so that the next leader does not have to wait for
-   * its end.
+   * Stops the work, and then releases the lease, so that the next leader need not wait for the
+   * lease to expire.
    */
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
@@ -294,8 +294,8 @@ export class LeaderElector {
       : { acquireTime: nowText, leaseTransitions: (spec?.leaseTransitions ?? 0) + 1 };
     this.#mayHold = true;
     const ours = { ...lease, spec: { ...spec, ...held, ...acquired } };
-    // The update is limited to the version that was read. If two instances find a free lease, one
-    // of them gets a Conflict and checks again.
+    // The update succeeds only for the version that was read. If two instances find a free lease,
+    // one of them gets a Conflict and checks again.
     return this.#setHeld(await client.update(LEASES, ours, { signal }));
   }
 

@@ -1,7 +1,7 @@
 /**
- * Objects that a controller has written, until its informer shows them. With the informer alone a
- * controller would plan as if its last write had not happened. Versions of one resource are
- * compared as numbers, as KEP-5504 allows.
+ * Caches the objects that a controller has written until its informer reports them. With the
+ * informer alone, a controller would plan as if its last write had not happened. Versions of one
+ * resource are compared as numbers, as KEP-5504 allows.
  */
 import { keyOf, keyText, type KubeObject, type Stored } from "@sagong/api";
 import type { Informer } from "../informer/informer.js";
@@ -10,8 +10,8 @@ import type { IndexDefinition } from "../informer/object-index.js";
 export class MutationCache<T extends KubeObject> {
   readonly #informer: Informer<T>;
   /**
-   * Written objects by `namespace/name`. Objects that the informer has caught up with are removed
-   * at the next read.
+   * Written objects by `namespace/name`. Once the informer has caught up with an object, the next
+   * read removes its entry.
    */
   readonly #written = new Map<string, Stored<T>>();
 

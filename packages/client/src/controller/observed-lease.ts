@@ -1,6 +1,7 @@
 /**
- * Calculates when a candidate may take a lease. The time since the last observed change counts, on
- * our own clock; the holder's timestamps are ignored. Pure: the time is passed in.
+ * Calculates when a candidate may take a lease. Only the time since the last observed change
+ * counts, measured on the local clock. The holder's timestamps are ignored. Pure: the time is
+ * passed in.
  */
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 

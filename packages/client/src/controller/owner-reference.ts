@@ -18,7 +18,7 @@ export function controllerRef(
   };
 }
 
-/** Reference to the object of an event. */
+/** Builds the reference by which an event names its object. */
 export function referenceTo(resource: Resource, { metadata }: KubeObject): ObjectReference {
   const { name, namespace, uid } = metadata;
   return { apiVersion: apiVersionOf(resource), kind: resource.kind, name, namespace, uid };
@@ -34,8 +34,8 @@ export function isBeingDeleted({ metadata }: KubeObject): boolean {
 }
 
 /**
- * Hash of a template for the names of the objects created from it. A collision count changes the
- * hash.
+ * Hashes a template. The hash goes into the names of objects created from the template. A collision
+ * count changes the hash.
  */
 export function templateHash(template: PodTemplateSpec | undefined, collisionCount = 0): string {
   return safeEncode(hashText(writeJson(template) + collisionCount));

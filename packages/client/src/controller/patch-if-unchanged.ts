@@ -12,8 +12,8 @@ export interface ObjectChanges {
 }
 
 /**
- * Changes an object in exactly the version that was read. Rejects with `ApiError` Conflict if it has
- * changed since, and never changes another object of the same name.
+ * Patches an object only if it still has the version that was read. Otherwise rejects with
+ * `ApiError` Conflict. Never changes another object of the same name.
  */
 export function patchIfUnchanged<T extends KubeObject>(
   client: ObjectClient,

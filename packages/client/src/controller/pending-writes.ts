@@ -1,14 +1,13 @@
 /**
- * Remembers writes without a response, by the owner for which they were made. Such a write may have
- * succeeded or may still succeed, and the informer cannot tell. Until the API server has been
- * asked, the controller must not decide anything that depends on the write. Otherwise it could
- * create surplus pods or scale twice.
+ * Tracks writes that got no response, per owner. Such a write may have succeeded or may still
+ * succeed, and the informer cannot tell. The controller must ask the API server before it decides
+ * anything that depends on the write. Otherwise it could create surplus pods or scale twice.
  */
 import { isApiError } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 
 /**
- * Time until the API server is asked. An aborted request may still be on its way, so an earlier
+ * Delay before asking the API server. An aborted request may still be in flight, so an earlier
  * answer would be unreliable.
  */
 const SETTLE_MS = 1_000;

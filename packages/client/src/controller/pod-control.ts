@@ -86,8 +86,8 @@ export class PodControl<O extends KubeObject> {
       enqueue(keyText(keyOf(latest)));
     });
     this.#pods.onChange((now, before) => {
-      // Enqueues the previous owner, the current owner and, if there is no owner, the owners that
-      // may adopt the pod.
+      // Enqueues the previous and the current owner. For an orphan, also enqueues every owner that
+      // may adopt it.
       if (before && controllerOf(before)?.uid !== (now && controllerOf(now)?.uid)) {
         this.#observe(before, { isGoing: true, enqueue });
       }
@@ -177,8 +177,8 @@ export class PodControl<O extends KubeObject> {
   }
 
   /**
-   * Reads the owner's pods from the API server after a creation or deletion without a response.
-   * Afterwards it is known which changes the informer still has to report.
+   * Reads the owner's pods from the API server after a creation or deletion got no response. The
+   * result shows which changes the informer still has to report.
    */
   async #resyncFromServer(owner: Stored<O>): Promise<void> {
     const uid = uidOf(owner);
@@ -190,8 +190,8 @@ export class PodControl<O extends KubeObject> {
     this.#expectations.reset(uid);
     for (const pod of own) {
       const isShown = this.#pods.get(keyText(keyOf(pod)))?.metadata.uid === pod.metadata.uid;
-      // If the informer is already past this version and does not show the pod, the pod is gone
-      // again.
+      // If the informer has passed this version and lacks the pod, the pod has already been
+      // deleted.
       const isLate = Number(pod.metadata.resourceVersion ?? "0") > version;
       if (!isShown && isLate) this.#expectations.expectCreation(uid, uidOf(pod));
     }

@@ -1,8 +1,8 @@
 /**
  * Publishes a component as a Service without a selector, and an EndpointSlice with the component's
  * address. Both are created again if they are deleted. User changes to the service are kept, except
- * for its ports. With a selector, the service belongs to the user, and has no slice of the
- * component.
+ * for its ports. If a user adds a selector, the service belongs to that user, and the component's
+ * slice is removed.
  */
 import {
   ENDPOINT_SLICES,
@@ -57,13 +57,16 @@ export interface PublishedAddress {
 }
 
 /**
- * Delay after a change of the slices. If two components publish the same service, this keeps them
- * from overwriting each other all the time.
+ * Delay before reacting to changed slices. Keeps two components that publish the same service from
+ * overwriting each other constantly.
  */
 const OTHERS_MS = 5_000;
-/** Timeout of the write that withdraws an endpoint. A component must also stop without an API server. */
+/**
+ * Timeout of the write that withdraws an endpoint. A component must be able to stop even if no API
+ * server answers.
+ */
 const WITHDRAW_MS = 2_000;
-/** Time in which the service proxies of all nodes learn that an endpoint is withdrawn. */
+/** Time allowed for the service proxies on all nodes to notice a withdrawn endpoint. */
 const PROXIES_MS = 1_000;
 const WITHDRAWN = { ready: false, serving: true, terminating: true } as const;
 const MANAGED_BY = "component.sagong.dev";
@@ -133,8 +136,8 @@ export class PublishedService implements Controller {
 
   /**
    * Removes this component's endpoint, so that new connections go to other nodes, and stops this
-   * controller. Call it while the component still accepts connections. Without other components the
-   * endpoint stays.
+   * controller. Call it while the component still accepts connections. If the endpoint is the only
+   * one, it stays.
    */
   async withdraw(): Promise<void> {
     if (!this.#hasStarted || this.#place === undefined || this.service === undefined) return;
@@ -172,8 +175,8 @@ export class PublishedService implements Controller {
   }
 
   /**
-   * Publishes the service and its slice. Returns false if it must continue after the informer has
-   * reported the service.
+   * Publishes the service and its slice. Returns false if the work must continue later, once the
+   * informer has reported the service.
    */
   async #publish(place: PublishedAddress): Promise<boolean> {
     const { client, logger } = this.#context;
@@ -226,7 +229,7 @@ function portsOf({ ports }: Pick<PublishedServiceOptions, "ports">): readonly Se
 }
 
 /**
- * The port without the fields that the server adds: nodePort, and the targetPort, which has no
+ * The port without the fields that the server adds: nodePort and targetPort. targetPort has no
  * meaning without pods.
  */
 function asPublished({ name, protocol, port, appProtocol }: ServicePort): ServicePort {

@@ -131,8 +131,8 @@ export class RevisionHistory<O extends RevisionedWorkload> {
     } catch (error) {
       if (!isApiError(error, "AlreadyExists")) throw error;
     }
-    // The name is taken. Either the revision is our own and its creation got no response, or it is
-    // foreign and the hash must change.
+    // The name is taken. Either we created the revision and lost the response, or the revision
+    // belongs to someone else and the hash must change.
     const there = await client.get(CONTROLLER_REVISIONS, keyOf(made));
     const isOurs = controllerOf(there)?.uid === owner.metadata.uid;
     if (isOurs && equalTemplates(templateOf(there), template)) return there;

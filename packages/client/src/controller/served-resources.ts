@@ -19,7 +19,9 @@ export class ServedResources {
   readonly #queue: WorkQueue;
   #known: readonly Resource[];
 
-  /** `known`: the resources that are served at first. Changes are reported after `start()`. */
+  /**
+   * `known` lists the resources that are served initially. Changes are reported after `start()`.
+   */
   constructor(
     context: ControllerContext,
     known: readonly Resource[],

@@ -1,6 +1,6 @@
 /**
- * Names and rules for attaching driver volumes to nodes, shared by the controller and the node
- * agent.
+ * Names and rules for attaching CSI volumes to nodes. The controller and the node agent both use
+ * them.
  */
 import { createHash } from "node:crypto";
 import type { CSIDriver } from "@sagong/api/gen/storage-v1";
@@ -11,8 +11,8 @@ export interface VolumeId {
 }
 
 /**
- * Name of the VolumeAttachment. Kubernetes uses the same name, so that either side can be replaced
- * by the original.
+ * Name of the VolumeAttachment. Kubernetes uses the same name, so its own components can replace
+ * either the controller or the node agent.
  */
 export function attachmentName({ driver, handle }: VolumeId, nodeName: string): string {
   return `csi-${createHash("sha256").update(`${handle}${driver}${nodeName}`).digest("hex")}`;

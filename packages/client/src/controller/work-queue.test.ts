@@ -58,7 +58,7 @@ describe("WorkQueue", () => {
     expect(begun).toEqual(["a", "a"]);
   });
 
-  it("processes keys in arrival order, with at most one per worker", async () => {
+  it("processes keys in arrival order, and each worker handles one key at a time", async () => {
     const { begun, work, end } = createGatedWork();
     const { queue } = open(work, 2);
     for (const key of ["a", "b", "c", "d"]) queue.add(key);

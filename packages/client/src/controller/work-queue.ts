@@ -31,11 +31,14 @@ export interface WorkQueueDependencies {
 const RETRY: BackoffPolicy = { firstMs: 5, maxMs: 1_000_000 };
 /**
  * Length of the pause as a multiple of the processing time. One key thus uses at most a tenth of a
- * CPU core. Keys with fewer than 100 objects have no pause.
+ * CPU core. A key that reads fewer than 100 objects gets no pause.
  */
 const REST_SHARE = 10;
 const MAX_REST_MS = 1_000;
-/** Number of Forbidden errors after which a permission counts as missing. A new one takes time to apply. */
+/**
+ * Number of Forbidden errors after which a permission counts as missing. A newly granted permission
+ * takes time to apply.
+ */
 const REFUSALS_MIN = 10;
 
 export class WorkQueue {
@@ -48,14 +51,14 @@ export class WorkQueue {
   readonly #failures = new Map<string, number>();
   readonly #delayed = new Map<string, { readonly atMs: number; readonly timer: Timer }>();
   /**
-   * End of the pause by key. Entries of deleted objects are removed when the deletion adds their
-   * key once more.
+   * End time of each key's pause. Deleting an object queues its key once more, and that run removes
+   * the entry.
    */
   readonly #throttledUntilMs = new Map<string, number>();
   readonly #workers: number;
   readonly #tasks: TaskGroup;
   readonly #metrics: QueueMetrics | undefined;
-  /** Whether the log has a warning about a missing right. */
+  /** Whether a warning about a missing permission has been logged. */
   #hasWarned = false;
   #starting = false;
   #closed = false;
@@ -108,9 +111,9 @@ export class WorkQueue {
   }
 
   /**
-   * Delays the next processing of a key whose processing reads many objects. Changes that arrive
-   * during the pause are processed together. Otherwise a change of each single object would lead to
-   * reading all of them. `eachUs`: processing time per object in microseconds.
+   * Delays the next run for a key that reads many objects. Changes that arrive during the pause are
+   * processed together. Otherwise every change to one object would cause all objects to be read.
+   * `eachUs` is the processing time per object in microseconds.
    */
   throttle(key: string, objects: number, eachUs = 1): void {
     const restMs = Math.min(Math.floor((objects * eachUs * REST_SHARE) / 1_000), MAX_REST_MS);
@@ -184,7 +187,7 @@ export class WorkQueue {
   }
 }
 
-/** Whether the user lacks a right. Quotas and admission plug-ins also answer "Forbidden". */
+/** Whether the user lacks a permission. Quotas and admission plugins also answer "Forbidden". */
 function isAuthorizationError(error: unknown): boolean {
   return isApiError(error, "Forbidden") && /: User ".*" cannot /.test(error.message);
 }

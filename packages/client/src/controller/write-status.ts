@@ -31,8 +31,8 @@ export async function writeStatus<T extends WithStatus>(
 }
 
 /**
- * The status with the previous observedGeneration. Used while the counts do not include all changes
- * yet, so that readers do not take them for the counts of the current generation.
+ * Returns the status with the previous observedGeneration. Use it while the counts are still
+ * incomplete, so that readers do not attribute them to the current generation.
  */
 export function keepObservedGeneration<
   S extends { readonly observedGeneration?: number | undefined },

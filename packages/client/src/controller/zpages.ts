@@ -9,7 +9,7 @@ import { type Clock, KUBERNETES_VERSION } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
 import { stringify } from "yaml";
 
-/** Names of flags without dashes, and their values as on a command line. */
+/** Maps flag names, without leading dashes, to their values in command-line form. */
 export type FlagTexts = Readonly<Record<string, string>>;
 
 export interface ZPagesOptions {
@@ -17,7 +17,7 @@ export interface ZPagesOptions {
   readonly component: string;
   /** Other paths of the component's server. */
   readonly paths: readonly string[];
-  /** Default: /flagz shows no flags. */
+  /** Flags to show on /flagz. Default: no flags. */
   readonly flags?: FlagTexts | undefined;
   readonly clock: Pick<Clock, "wallMs">;
 }
@@ -47,13 +47,15 @@ export class ZPages {
     this.#startMs = options.clock.wallMs();
   }
 
-  /** Returns /statusz in a format of the Accept header. Throws `ApiError` NotAcceptable. */
+  /**
+   * Returns /statusz in a format that the Accept header allows. Throws `ApiError` NotAcceptable.
+   */
   statusz(accept: string | undefined): ZPage {
     const status = this.#status();
     return this.#page({ kind: "Statusz", accept, fields: status, lines: statusLines(status) });
   }
 
-  /** Returns /flagz in a format of the Accept header. Throws `ApiError` NotAcceptable. */
+  /** Returns /flagz in a format that the Accept header allows. Throws `ApiError` NotAcceptable. */
   flagz(accept: string | undefined): ZPage {
     const { flags = {} } = this.#options;
     const sorted = Object.entries(flags).toSorted(([a], [b]) => (a < b ? -1 : 1));

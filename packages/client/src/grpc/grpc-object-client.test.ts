@@ -40,7 +40,7 @@ describe("createGrpcObjectClient()", () => {
   const connect = (endpoint: string, tls: { ca: string; cert: string; key: string }) =>
     createGrpcObjectClient({ endpoint, tls }, { clock });
 
-  it("acts as the subject of its certificate", async () => {
+  it("authenticates as the subject of its certificate", async () => {
     const admin = await cluster.clientOf("kubernetes-admin", "system:masters");
     await admin.list(CONFIG_MAPS);
     const eve = await cluster.clientOf("eve", "boaters");
@@ -173,7 +173,7 @@ describe("createGrpcObjectClient()", () => {
     });
   });
 
-  it("create() receives as many of hundreds of validation errors as fit", async () => {
+  it("create() reports as many validation errors as fit when there are hundreds", async () => {
     const containers = Array.from({ length: 400 }, (_, i) => ({ name: `Not valid ∂ ${i}` }));
     const pod = { metadata: { namespace: "default", name: "bad" }, spec: { containers } };
     await expect(client.create(PODS, pod)).rejects.toMatchObject({

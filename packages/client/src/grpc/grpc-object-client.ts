@@ -87,7 +87,8 @@ export function createGrpcObjectClient(
 }
 
 /**
- * Maximum size of a message. Fits an object of 3 MiB, plus the server's parts and batches of 1 MiB.
+ * Maximum size of a message. Leaves room for a 3 MiB object, plus the 1 MiB parts and batches that
+ * the server sends.
  */
 const MAX_MESSAGE_BYTES = 8 * 1024 * 1024;
 /** kube-apiserver's limit for requests other than watches. */
@@ -371,7 +372,9 @@ export class GrpcObjectClient implements ObjectClient {
     return signal ? { signal, ...options } : options;
   }
 
-  /** The server's own error, or a Kubernetes error that describes the connection's failure. */
+  /**
+   * Returns the server's own error, or a Kubernetes error that describes the connection failure.
+   */
   #translateError(error: unknown): unknown {
     if (!(error instanceof RpcError)) return error;
     const refused = apiErrorOf(error);
@@ -408,7 +411,10 @@ const BROKEN_CODES: readonly StatusCode[] = [
   StatusCode.internal, // The code that grpc-js uses for a stream that was reset.
 ];
 
-/** Whether a stream ended without an error from the server: it is shutting down, or the connection is lost. */
+/**
+ * Whether a stream ended because the server is shutting down or the connection was lost, and not
+ * with an API error.
+ */
 function isBroken(error: unknown): boolean {
   return (
     error instanceof RpcError &&

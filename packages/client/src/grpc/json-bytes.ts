@@ -8,8 +8,8 @@ export function toJsonBytes(value: unknown): Uint8Array {
 }
 
 /**
- * Encodes an object for a component. Managed fields are omitted, because no component reads them
- * and they are half of many objects. An update without them keeps the existing ones.
+ * Encodes an object for a component. Managed fields are omitted: no component reads them, and they
+ * often make up half of the object. An update without managed fields keeps the stored ones.
  */
 export function toObjectBytes(object: KubeObject): Uint8Array {
   const { managedFields: _managedFields, ...metadata } = object.metadata;

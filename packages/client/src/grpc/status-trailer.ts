@@ -1,7 +1,7 @@
 /**
- * Transports an `ApiError` over gRPC: a status code for its general type, and a trailer with the
- * exact Kubernetes Status. An error without the trailer does not come from the API server but from
- * the connection.
+ * Transports an `ApiError` over gRPC. The status code gives the general type, and a trailer carries
+ * the exact Kubernetes Status. An error without the trailer comes from the connection, not from the
+ * API server.
  */
 import { ApiError, type StatusReason } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
@@ -10,7 +10,9 @@ import { RpcError, StatusCode } from "@sagong/rpc";
 /** Names that end in `-bin` allow binary values. Messages may contain non-ASCII characters. */
 export const STATUS_TRAILER = "sagong-status-bin";
 
-/** gRPC peers may refuse more than 8 KiB of metadata, and base64 makes it a third larger. */
+/**
+ * gRPC peers may refuse more than 8 KiB of metadata, and base64 makes the status a third larger.
+ */
 const MAX_STATUS_BYTES = 5 * 1024;
 /**
  * Maximum length of the gRPC message, which generic tools show. The trailer has the complete text.

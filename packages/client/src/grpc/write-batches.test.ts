@@ -45,7 +45,7 @@ describe("WriteBatches", () => {
     return new GrpcObjectClient(channel, { endpoint: "memory", clock });
   };
 
-  it("write() batches the writes of one turn, and each gets its own response", async () => {
+  it("write() batches the writes of one event loop turn, and each write gets its own response", async () => {
     await Promise.all(["a", "b"].map((name) => cluster.client.create(PODS, pod(name))));
     const client = connect();
     const bind = (name: string, node: string): Promise<unknown> => {
@@ -81,7 +81,7 @@ describe("WriteBatches", () => {
     expect(items.map(({ metadata }) => metadata.name)).toEqual(["kept"]);
   });
 
-  it("renews a lease at once and unbatched, despite a thousand other writes", async () => {
+  it("sends a lease renewal at once and unbatched while a thousand other writes are pending", async () => {
     const client = connect();
     const others = Array.from({ length: 1_000 }, (_, i) =>
       client.create(CONFIG_MAPS, configMap(`c${i}`)),

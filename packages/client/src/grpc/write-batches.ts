@@ -1,7 +1,7 @@
 /**
- * Combines writes of the same event loop turn into one call. Each write gets its own response as
- * soon as it is available. For both sides, a call costs more than most writes. A single write is
- * sent as a normal call.
+ * Combines writes from the same event loop turn into one call, because the overhead of a call costs
+ * client and server more than most writes do. Each write gets its own response as soon as it is
+ * available. A single write is sent as a normal call.
  */
 import { ApiError } from "@sagong/api";
 import {
@@ -26,7 +26,7 @@ interface QueuedWrite {
 }
 
 const NOTHING = new Uint8Array();
-/** Limits of the service for one request. */
+/** The service's limits for one request. */
 const MAX_WRITES = 256;
 const MAX_BYTES = 1024 * 1024;
 
@@ -95,7 +95,7 @@ export class WriteBatches {
     const release = batch.map((one, index) => rejectOnAbort(one, () => open.delete(index)));
     const writes = batch.map(({ write }) => ObjectWrite.create({ write }));
     const request = WriteObjectsRequest.create({ writes });
-    // Aborting a write only ends its own waiting; the others continue.
+    // Aborting one write only stops waiting for that write. The rest of the batch continues.
     const { signal: _signal, ...options } = batch[0]?.options ?? {};
     try {
       const parts = this.#channel.serverStream(ObjectService.methods.write, request, options);

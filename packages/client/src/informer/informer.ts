@@ -46,9 +46,9 @@ export interface InformerDependencies {
 }
 
 /**
- * Handles a change. `now` is undefined after a deletion, `before` for a new object. Both always
- * belong to the same object: if another object gets the same name, the deletion of the old one is
- * reported first. `latest` is `now`, or `before` after a deletion.
+ * Handles a change. `now` is undefined after a deletion, and `before` is undefined for a new
+ * object. Both always belong to the same object: if another object gets the same name, the deletion
+ * of the old one is reported first. `latest` is `now`, or `before` after a deletion.
  */
 export type InformerHandler<T> = (now: T | undefined, before: T | undefined, latest: T) => void;
 
@@ -76,7 +76,7 @@ export class Informer<T extends KubeObject> {
   #version: string | undefined;
   #hasSynced = false;
   readonly #backoff = new Backoff(RETRY);
-  /** The last error in the log, until a watch succeeds. */
+  /** The last logged error. Reset when a watch succeeds. */
   #reported = "";
 
   constructor(options: InformerOptions<T>, dependencies: InformerDependencies) {
@@ -107,16 +107,16 @@ export class Informer<T extends KubeObject> {
     return this.#hasSynced;
   }
 
-  /** Version of the last change or bookmark. The copy contains all earlier changes. */
+  /** Version of the last change or bookmark. The cache contains all earlier changes. */
   get version(): string | undefined {
     return this.#version;
   }
 
   /**
-   * Resolves when the copy contains every change up to `version`, or when it is closed. A watch
-   * only reports changes of its own resource, so it is restarted: Sagong's server then reports the
-   * current version immediately. If a server does not (kube-apiserver does so once a minute), all
-   * objects are read again.
+   * Resolves when the cache contains every change up to `version`, or when the informer is closed.
+   * A watch reports only changes to its own resource, so this method restarts the watch. Sagong's
+   * server then reports the current version immediately. kube-apiserver does so only once a minute.
+   * If no report comes, all objects are listed again.
    */
   async waitForVersion(version: string): Promise<void> {
     if (this.#isAt(Number(version)) || this.#closing.signal.aborted) return;
@@ -201,7 +201,7 @@ export class Informer<T extends KubeObject> {
     this.#reported = error;
   }
 
-  /** Watches with all existing objects as initial events. */
+  /** Starts a watch that first reports every existing object. */
   async #listAndWatch(): Promise<void> {
     const fresh = new Map<string, Stored<T>>();
     let complete = false;

@@ -30,7 +30,10 @@ export class ObjectIndex<T> {
     return [...this.#found.keys()];
   }
 
-  /** Updates the index after a change. `now` is undefined after a deletion, `before` for a new object. */
+  /**
+   * Updates the index after a change. `now` is undefined after a deletion, and `before` is
+   * undefined for a new object.
+   */
   change(name: string, now: T | undefined, before: T | undefined): void {
     const keys = now === undefined ? [] : this.#keysOf(now);
     for (const key of before === undefined ? [] : this.#keysOf(before)) {

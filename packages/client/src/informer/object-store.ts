@@ -13,7 +13,10 @@ export class ObjectStore<T> {
     return [...this.#objects.values()];
   }
 
-  /** Returns the index, which is created at the first call. A definition must be a constant of its module. */
+  /**
+   * Returns the index, and creates it on the first call. `definition` must be a module-level
+   * constant.
+   */
   index(definition: IndexDefinition<T>): Pick<ObjectIndex<T>, "get" | "has" | "keys"> {
     const known = this.#indexes.get(definition);
     if (known) return known;

@@ -1,6 +1,6 @@
 /**
- * Requests of commands, over one REST connection. Objects of any kind are returned as the server
- * sends them. The server's warnings go to `onWarning`.
+ * Sends the requests of CLI commands over one REST connection. Objects of any kind are returned as
+ * the server sends them. The server's warnings go to `onWarning`.
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
@@ -69,7 +69,10 @@ export interface RawEvent<T> {
 
 /** Objects per page of a list, as in kubectl. */
 const CHUNK = 500;
-/** Rows per further page of a table. Its first rows are shown already, and each page costs a round trip. */
+/**
+ * Rows per table page after the first. These pages are larger, because the first rows are already
+ * shown and each page costs a round trip.
+ */
 const NEXT_ROWS = 5_000;
 /** Maximum size of a response. */
 const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
@@ -127,7 +130,7 @@ export class ApiCalls {
     });
   }
 
-  /** Reports a warning of the client, like those of the server. */
+  /** Reports a client-side warning in the same way as a server warning. */
   warn(text: string): void {
     this.#onWarning(text);
   }
@@ -160,7 +163,9 @@ export class ApiCalls {
     return { ...first, metadata: last.metadata, items };
   }
 
-  /** Table rows for one object if `name` is given, else for all, in pages. */
+  /**
+   * Yields table rows page by page: for one object if `name` is given, otherwise for all objects.
+   */
   async *tables(
     resource: Resource,
     { name, ...call }: ListCall & { readonly name?: string | undefined },
@@ -234,12 +239,15 @@ export class ApiCalls {
     return this.#connection.channels({ path, count, signal: this.#signal });
   }
 
-  /** Opens a connection with another protocol, which `headers` request. */
+  /** Opens a connection and upgrades it to the protocol that `headers` request. */
   upgrade(path: string, headers: Readonly<Record<string, string>>): Promise<Duplex> {
     return this.#connection.upgrade({ path, headers, signal: this.#signal });
   }
 
-  /** Returns a client for the same server that passes writes to `take` and returns its result. */
+  /**
+   * Returns a client for the same server that diverts writes to `take`. Each write resolves with
+   * the result of `take`.
+   */
   taking(take: (request: RestRequest) => unknown): ApiCalls {
     const options = { onWarning: this.#onWarning, signal: this.#signal, root: this.#root };
     return new ApiCalls(this.#connection, { ...options, take });
@@ -303,7 +311,7 @@ export class ApiCalls {
   }
 }
 
-/** Adds the type to list items, which Kubernetes' API server omits. */
+/** Adds the type to list items, because Kubernetes' API server omits it. */
 function withItemType(item: Stored, list: ObjectList): Stored {
   if (item.kind !== undefined || !list.kind?.endsWith("List")) return item;
   return { apiVersion: list.apiVersion, kind: list.kind.slice(0, -"List".length), ...item };

@@ -27,7 +27,7 @@ export interface ServerSideOptions extends Omit<ApplyOptions, "schema"> {
 
 export interface ApplyResult {
   readonly outcome: "created" | "configured" | "recreated" | "unchanged" | "serverside-applied";
-  /** The current object, or with a dry run the predicted one. */
+  /** The current object, or the predicted object in a dry run. */
   readonly object: KubeObject;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Applies several manifests in one transaction: all of them, or none. The change of each is planned
- * as for a single manifest. Requires Sagong's API server.
+ * Applies several manifests in one transaction, so that either all or none take effect. Each change
+ * is planned as for a single manifest. Requires Sagong's API server.
  */
 import { ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
 import { assertDefined } from "@sagong/base";
@@ -37,8 +37,8 @@ const SENT_FIRST: ReadonlyMap<string, number> = new Map(
 const MAX_ATTEMPTS = 5;
 
 /**
- * Resolves in the order of the manifests. Rejects with the first error, which names the file and
- * line of its manifest.
+ * Resolves with the results in manifest order. Rejects with the first error, which names the file
+ * and line of its manifest.
  */
 export async function applyTogether(
   session: ObjectSession,

@@ -48,7 +48,10 @@ function pod({
   };
 }
 
-/** The result for pods with these states at the first and at later looks, and the number of looks. */
+/**
+ * Runs the check on pods that have the given states at the first poll and at later polls. Returns
+ * the result and the number of polls.
+ */
 async function look(
   [first, then = first]: readonly [readonly PodHistory[], (readonly PodHistory[])?],
   resource: typeof DEPLOYMENTS | typeof SERVICES | typeof PODS = DEPLOYMENTS,

@@ -28,9 +28,9 @@ const WORKLOADS = [
 ];
 
 /**
- * Undefined if the pods keep running, else the reason as the end of a sentence. On a slow machine,
- * a failing program also needs more time to fail. Therefore the check waits as long as the object
- * took to become ready (`waitedMs`), within limits.
+ * Returns undefined if the pods keep running. Otherwise returns the reason, worded as the end of a
+ * sentence. On a slow machine, a program takes longer to fail. The check therefore waits as long as
+ * the object took to become ready (`waitedMs`), within limits.
  */
 export async function whyPodsStop(
   session: ObjectSession,

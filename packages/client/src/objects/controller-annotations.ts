@@ -1,4 +1,4 @@
-/** Separates annotations in which controllers record their state from those that users set. Pure. */
+/** Separates the annotations that controllers write from the annotations that users set. Pure. */
 import type { KubeObject } from "@sagong/api";
 
 /** Annotations that controllers write, for example the current revision or the chosen volume. */

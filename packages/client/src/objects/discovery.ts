@@ -196,8 +196,8 @@ export class ResourceMap {
 }
 
 /**
- * Finds a resource by name. The plural has priority over singular and kind, and these over short
- * names, independent of the order of groups.
+ * Finds a resource by name. Tries plural names first, then singular names and kinds, then short
+ * names. The order of API groups does not affect this priority.
  */
 function findByName(
   resources: readonly ServerResource[],

@@ -64,7 +64,7 @@ export async function execInPod(
   return exitCodeOf(text);
 }
 
-/** Returns a function that ends the repetition. */
+/** Calls `action` repeatedly, and returns a function that stops the calls. */
 function repeat(action: () => void, clock: Clock): () => void {
   const next = (): Timer =>
     clock.schedule(PING_MS, () => {

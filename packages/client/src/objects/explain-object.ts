@@ -1,7 +1,7 @@
 /**
- * Explains why an object is not ready, with the information that a user would look up next: its
- * last event, and for pods that are not ready the states of their containers, the last event and
- * the lines of the log that say why a program has failed.
+ * Explains why an object is not ready, with the information that a user would look up next. Shows
+ * the object's last event. For each unready pod, also shows the container states, the last event,
+ * and the log lines that say why the program failed.
  */
 import { isApiError, type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import type { ContainerStateTerminated, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
@@ -15,9 +15,9 @@ import { readinessOf } from "./readiness.js";
 import { splitLines } from "./split-lines.js";
 
 const MAX_PODS = 3;
-/** Lines of a log that are searched for an error. Long stack traces may follow it. */
+/** Number of log lines to search for an error. A long stack trace may follow the error. */
 const SEARCHED_LINES = 200;
-/** Lines of a log that are shown. */
+/** Number of log lines to show. */
 const LOG_LINES = 10;
 
 /** Returns the explanation as lines without newlines. */
@@ -92,7 +92,7 @@ function endText({ exitCode, reason, message }: ContainerStateTerminated): strin
   return `ended with exit code ${exitCode}${why}${message ? `: ${message}` : ""}`;
 }
 
-/** Reasons of events that every pod has. */
+/** Event reasons that occur for every pod. */
 const COURSE = ["Scheduled", "Pulled", "ImageNotUnpacked", "Created", "Started", "Killing"];
 /** Reasons of events that only report the symptom. Other events explain the cause. */
 const SYMPTOMS = ["BackOff", "Unhealthy"];
@@ -128,7 +128,9 @@ async function lastLines(
   }
 }
 
-/** The end of a log. It begins at the error if a stack trace would otherwise hide it. */
+/**
+ * Returns the end of a log. If a stack trace would hide the error, the excerpt begins at the error.
+ */
 function relevantLines(log: readonly string[]): readonly string[] {
   const [cause = ""] = causeLines(log);
   const [end, error] = [Math.max(0, log.length - LOG_LINES), log.lastIndexOf(cause)];

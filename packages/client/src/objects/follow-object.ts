@@ -10,8 +10,8 @@ const PAUSE_MS = 200;
 type Watcher = Pick<ObjectSession, "calls" | "clock">;
 
 /**
- * Yields the object, and again after every change; undefined if it does not exist. Never ends by
- * itself. Rejects when `signal` is aborted, or if the object cannot be read.
+ * Yields the object now and after every change. Yields undefined if the object does not exist.
+ * Never ends by itself. Rejects when `signal` is aborted, or if the object cannot be read.
  */
 export async function* followObject(
   session: Watcher,

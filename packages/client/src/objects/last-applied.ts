@@ -1,6 +1,6 @@
 /**
- * The annotation in which `apply` stores the applied manifest, in exactly kubectl's format, so that
- * both can be used on the same object.
+ * The annotation in which `apply` stores the applied manifest. The format is exactly kubectl's, so
+ * that Sagong and kubectl can manage the same object.
  */
 import type { KubeObject } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
@@ -26,8 +26,8 @@ export function lastApplied(object: KubeObject): unknown {
 }
 
 /**
- * Renames `stringData` to `data` in the last applied manifest of a Secret, if the new manifest has
- * moved from the one to the other. The patch then removes the keys that the manifest has dropped.
+ * Renames `stringData` to `data` in a Secret's last applied manifest if the new manifest has
+ * switched to `data`. The patch then removes the keys that the manifest has dropped.
  */
 export function withSecretData(applied: unknown, manifest: KubeObject): unknown {
   const isSecret = manifest.apiVersion === "v1" && manifest.kind === "Secret";

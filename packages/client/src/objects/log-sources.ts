@@ -1,4 +1,6 @@
-/** Finds the containers whose logs are requested: of a pod, of a workload's pods, or of selected pods. */
+/**
+ * Finds the containers whose logs are requested. The user can name a pod, a workload or a selector.
+ */
 import { PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { DEFAULT_CONTAINER, defaultContainer } from "./default-container.js";
@@ -14,7 +16,7 @@ export interface LogChoice {
   readonly container?: string | undefined;
   readonly allContainers?: boolean;
   readonly allPods?: boolean;
-  /** Called with a message if one of several pods or containers was chosen. */
+  /** Called with a message if there were several pods or containers to choose from. */
   readonly note: (text: string) => void;
 }
 

@@ -18,7 +18,10 @@ export interface ManifestTarget {
   readonly place: string;
 }
 
-/** Throws `ObjectError` if the server does not know the kind, or if the namespaces contradict each other. */
+/**
+ * Throws `ObjectError` if the server does not know the kind, or if the manifest's namespace
+ * conflicts with the requested one.
+ */
 export function manifestTarget(
   manifest: Manifest,
   { resources, namespace, isNamespaceGiven }: ObjectSession,

@@ -1,6 +1,6 @@
 /**
- * The history of an object, as types for programs. Independent of Node.js' types, which a program
- * may not have installed.
+ * Public types for the history of an object. They avoid Node.js' types, which a program may not
+ * have installed.
  */
 import type { KubeObject } from "@sagong/api";
 import type { FieldChange } from "@sagong/api/patch";

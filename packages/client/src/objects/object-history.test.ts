@@ -53,7 +53,7 @@ describe("describeChanges()", () => {
     expect(told).toMatchObject({ fields: [], status: [{ field, before: "1", after: "2" }] });
   });
 
-  it("begins with the object as it was when history begins", () => {
+  it("starts from the object's state at the beginning of the history", () => {
     const [told] = describeChanges({
       first: workload(1, "kubectl"),
       changes: [{ revision: 9, object: workload(3, "kubectl") }],
@@ -61,7 +61,7 @@ describe("describeChanges()", () => {
     expect(told).toMatchObject({ what: "changed", fields: [{ before: 1, after: 3 }] });
   });
 
-  it("names no manager if the only changed entry merely lost fields", () => {
+  it("names no manager if the only changed managedFields entry just lost fields", () => {
     const entry = (fields: object): object => ({
       manager: "kubectl-client-side-apply",
       operation: "Update",

@@ -23,8 +23,8 @@ interface HistoryPage extends ObjectHistory {
 }
 
 /**
- * The latest changes of an object, from as many pages as they need. Rejects with `ApiError` NotFound
- * if the object never existed.
+ * Reads the latest changes to an object, across as many pages as needed. Rejects with `ApiError`
+ * NotFound if the object never existed.
  */
 export async function historyOf(
   calls: ApiCalls,
@@ -45,7 +45,9 @@ export async function historyOf(
   }
 }
 
-/** Objects that were deleted and do not exist now, latest first. Default: of all namespaces. */
+/**
+ * Objects that were deleted and do not exist now, latest first. Searches all namespaces by default.
+ */
 export async function deletionsOf(
   calls: ApiCalls,
   resource: Resource,
@@ -81,18 +83,15 @@ export function authorText({ user, manager }: Pick<ToldChange, "user" | "manager
   return isItself ? user : `${user} (${manager})`;
 }
 
-/**
- * The object without the annotations in which controllers record their state, because these belong
- * to the status.
- */
+/** Removes the annotations in which controllers record their state. They count as status. */
 function withoutControllerAnnotations(object: KubeObject | undefined): KubeObject | undefined {
   const annotations = object && annotationsOf(object).wanted;
   return object && { ...object, metadata: { ...object.metadata, annotations } };
 }
 
 /**
- * The manager of a change: the one whose entry is new or has a new time. An entry that only lost
- * fields belongs to a manager whose fields were taken over.
+ * Finds the manager that made a change: its entry is new or has a new time. An entry that only lost
+ * fields does not count, because another manager took those fields.
  */
 function managerOf(
   before: KubeObject | undefined,
@@ -112,14 +111,17 @@ function placeOf({ manager, operation, apiVersion, subresource }: ManagedFieldsE
 }
 
 /**
- * Times have a resolution of one second. Within the same second, the entry of the writing manager
- * becomes longer.
+ * Timestamps have a resolution of one second. Within one second, the writer is recognized by its
+ * entry becoming longer.
  */
 function fieldsLength({ fieldsV1 = {} }: ManagedFieldsEntry): number {
   return JSON.stringify(fieldsV1).length;
 }
 
-/** The status as a map, with conditions by type (`status.conditions.Ready`), and the annotations of controllers. */
+/**
+ * Returns the status and the controllers' annotations as a map. Conditions are keyed by type
+ * (`status.conditions.Ready`).
+ */
 function statusOf(object: KubeObject | undefined): Readonly<Record<string, unknown>> {
   const status = object && "status" in object && isRecord(object.status) ? object.status : {};
   const { conditions } = status;

@@ -71,7 +71,7 @@ function flattenLists(value: unknown, place: DocumentLocation): readonly ParsedM
   return [{ apiVersion, kind, object: { ...value, metadata }, ...place }];
 }
 
-/** Adds the kind to items of a typed list such as PodList, where it is optional. */
+/** Adds the kind to the items of a typed list such as PodList, whose items may omit it. */
 function withKind(
   item: Readonly<Record<string, unknown>>,
   list: { readonly apiVersion: string; readonly kind: string },

@@ -36,7 +36,9 @@ export async function openPastSession<S extends ObjectSession>(
   };
 }
 
-/** Explains the error of other API servers, which do not know these paths. */
+/**
+ * Adds an explanation to the error from a non-Sagong API server, which does not know these paths.
+ */
 export async function ofSagong<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer;

@@ -1,4 +1,4 @@
-/** Sends an edited object as a patch, so that changes of others in the meantime are kept. */
+/** Sends an edited object as a patch, so that concurrent changes by other clients are kept. */
 import type { KubeObject } from "@sagong/api";
 import type { Schema } from "@sagong/api/schema";
 import { keyIn, type ServerResource } from "./discovery.js";

@@ -1,4 +1,4 @@
-/** Finds the port of a pod that a user means, as kubectl port-forward does. */
+/** Resolves the port that a user names to a pod port, as kubectl port-forward does. */
 import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";

@@ -21,7 +21,10 @@ export type Readiness =
 
 const READY: Readiness = { state: "ready" };
 
-/** A resource with its `subresources` from discovery, which tell whether a custom resource has a status. */
+/**
+ * A resource with its `subresources` from discovery. They tell whether a custom resource has a
+ * status.
+ */
 export interface ReadinessResource extends Resource {
   readonly subresources?: readonly string[];
 }
@@ -84,15 +87,15 @@ function endpointsReadiness({ subsets = [] }: Endpoints): Readiness {
   };
 }
 
-/** Groups of Kubernetes' own kinds contain no dot, or end with `.k8s.io`. */
+/** Built-in API groups either contain no dot or end with `.k8s.io`. */
 function isCustom({ group }: Resource): boolean {
   return group.includes(".") && !group.endsWith(".k8s.io");
 }
 
 /**
- * Follows the rules of kstatus (sigs.k8s.io/cli-utils pkg/kstatus) with one exception. A kind with
- * a status subresource must have a status, because otherwise its controller has not processed the
- * object yet.
+ * Follows the rules of kstatus (sigs.k8s.io/cli-utils pkg/kstatus) with one exception: a kind with
+ * a status subresource must have a status. A missing status means that the controller has not
+ * processed the object yet.
  */
 function customReadiness({ subresources }: ReadinessResource, object: KubeObject): Readiness {
   const status = isRecord(object) && isRecord(object["status"]) ? object["status"] : undefined;

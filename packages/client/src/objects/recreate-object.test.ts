@@ -7,7 +7,7 @@ import { applyOrRecreate } from "./recreate-object.js";
 const metadata = { name: "migrate", namespace: "shop", annotations: { [RECREATE]: "true" } };
 const job = { apiVersion: "batch/v1", kind: "Job", metadata };
 
-/** Applies a changed job. Another client writes the job after each check, as `change` says. */
+/** Applies a changed job. After each check, another client writes `change` to the job. */
 async function applyDuring(change: { readonly status?: object; readonly uid?: string }) {
   let live = { ...job, status: {}, metadata: { ...metadata, uid: "a", resourceVersion: "1" } };
   const deletions: unknown[] = [];

@@ -61,7 +61,8 @@ async function recreate(
     );
   const recorded = withLastApplied(object);
   const write = { fieldManager, fieldValidation, dryRun: true };
-  // The server validates before it looks for the name. An invalid manifest must delete nothing.
+  // The server validates the object before it checks whether the name is taken. An invalid manifest
+  // must delete nothing.
   await calls.create(resource, recorded, write).catch((error: unknown) => {
     if (!isApiError(error, "AlreadyExists")) throw error;
   });

@@ -1,7 +1,7 @@
 /**
- * Rewrites the error for a refused patch to the error that a new object would get. The server's
- * message shows the patch, which the user has not written, and names neither the object nor the
- * file. Pure.
+ * Rewrites the error for a refused patch into the error that creating the object would give. The
+ * server's own message shows the patch, which the user did not write. It names neither the object
+ * nor the file. Pure.
  */
 import { ApiError, isApiError } from "@sagong/api";
 import type { ManifestTarget } from "./manifest-target.js";
@@ -10,7 +10,7 @@ export interface PatchedManifest extends Pick<ManifestTarget, "name" | "source">
   readonly resource: Pick<ManifestTarget["resource"], "kind" | "version">;
 }
 
-/** The error to show. Other errors than a refused patch stay as they are. */
+/** Returns the error to show. Only errors for refused patches are rewritten. */
 export function explainRefusedPatch(error: unknown, manifest: PatchedManifest): unknown {
   const fault = patchFault(error, manifest);
   if (fault === undefined) return error;
@@ -25,7 +25,7 @@ export function patchFault(
   { resource: { kind, version }, name }: Omit<PatchedManifest, "source">,
 ): string | undefined {
   if (!isApiError(error, "Invalid") || error.details?.kind) return undefined;
-  // Ignores the cause with the request index, which a transaction adds.
+  // Ignores the extra cause in which a transaction reports the request index.
   const causes = error.details?.causes?.filter(({ field = "" }) => !field.startsWith("requests["));
   const [cause, ...others] = causes ?? [];
   if (cause?.field !== "patch" || others.length > 0) return undefined;

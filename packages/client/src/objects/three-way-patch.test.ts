@@ -127,7 +127,7 @@ describe("threeWayPatch() of lists with keys", () => {
     expect(strategicMergePatch(schema, typeName, { document: current, patch })).toEqual(manifest);
   });
 
-  it("sends an atomic map without a directive, because the server knows to replace it", () => {
+  it("sends an atomic map without a directive, because the server replaces it anyway", () => {
     const typeName = "io.k8s.api.policy.v1.PodDisruptionBudgetSpec";
     const selector = (app: string) => ({ selector: { matchLabels: { app } } });
     const versions = { original: selector("a"), modified: selector("b"), current: selector("a") };

@@ -174,7 +174,7 @@ class Differ {
     }
   }
 
-  /** Whether the live item already contains everything in the manifest. */
+  /** Whether the live item already contains everything that the manifest specifies. */
   #isWithin({ type }: PatchField, modified: unknown, current: unknown): boolean {
     const versions = { original: undefined, modified, current };
     return Object.keys(this.tree(type, versions)).length === 0;
@@ -196,7 +196,7 @@ interface KeyedLists {
   readonly current: readonly unknown[];
 }
 
-/** The field type of items in a merged list, which are merged, too. */
+/** Describes the items of a merged list. The items are merged, too. */
 function itemOf(field: PatchField): PatchField {
   return { ...field, strategy: undefined };
 }
@@ -210,7 +210,7 @@ function hasDuplicateKeys(items: readonly unknown[], mergeKey: string): boolean 
   return new Set(keys).size < keys.length;
 }
 
-/** Whether the existing items of `wanted` have the wanted order. */
+/** Whether the items of `wanted` that already exist are in the right order. */
 function isOrdered(wanted: readonly unknown[], present: readonly unknown[]): boolean {
   const common = wanted.filter((value) => present.includes(value));
   const found = present.filter((value) => wanted.includes(value));

@@ -70,7 +70,10 @@ interface ObservedObject {
   readonly readiness: Readiness;
 }
 
-/** The last state: when the object is ready, can never become ready, or the timeout is over. */
+/**
+ * Resolves with the last state once the object is ready, can never become ready, or the timeout
+ * expires.
+ */
 async function waitForFinalState(
   session: ObjectSession,
   resource: ReadinessResource,

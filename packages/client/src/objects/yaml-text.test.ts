@@ -87,7 +87,7 @@ it("withoutManagedFields() strips them from an object and from the items of a li
   });
 });
 
-it("formatReadableYaml() keeps values and comments within their lines", () => {
+it("formatReadableYaml() does not let values or comments spill onto other lines", () => {
   const text = "a\u2028kind: Other\rb\u0085";
   const escaped = String.raw`a\u2028kind: Other\rb\u0085`;
   expect(formatReadableYaml({ a: text }, text)).toBe(`# ${escaped}\na: "${escaped}"\n`);

@@ -12,11 +12,14 @@ export function yamlText(value: unknown): string {
   return documentOf(sortFields(value)).toString({ ...STYLE, indentSeq: false });
 }
 
-/** YAML in the style of a person: fields in their given order, indented lists, and a comment at the top. */
+/**
+ * Formats YAML as a person would write it: fields in their given order, indented lists, and a
+ * comment at the top.
+ */
 export function formatReadableYaml(value: unknown, comment: string): string {
   const document = documentOf(value);
   visit(document, {
-    // Within brackets, Kubernetes' reader takes `:` and `?` in a plain text for parts of a map.
+    // Inside brackets, Kubernetes' parser treats `:` and `?` in an unquoted string as map syntax.
     Seq: (_key, node) => {
       const scalars = node.items.filter(isScalar);
       node.flow =
@@ -66,7 +69,7 @@ function documentOf(value: unknown): Document {
 /** Maximum length of a number, boolean or time in YAML. */
 const MAX_MISREAD = 40;
 
-/** Numbers as Go parses them. Kubernetes' reader removes all underscores before. */
+/** Matches numbers as Go parses them. Kubernetes' parser removes all underscores first. */
 const GO_NUMBER =
   /^[-+]?(?:0x[\da-f]+|0o[0-7]+|0b[-+]?[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
 

@@ -1,6 +1,6 @@
 /**
- * Bootstrap tokens, with which machines request to become nodes. They have the form `id.secret` and
- * are stored in secrets `bootstrap-token-<id>` of kube-system (k8s.io/cluster-bootstrap). Pure.
+ * Bootstrap tokens, which machines use to join as nodes. A token has the form `id.secret` and is
+ * stored in the Secret `bootstrap-token-<id>` in kube-system (k8s.io/cluster-bootstrap). Pure.
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { User } from "@sagong/api";
@@ -40,7 +40,7 @@ export function clusterInfoSignature(content: string, { id, secret }: BootstrapT
   return `${head}..${hash}`;
 }
 
-/** The token in a secret, if it is allowed for this use and has not expired. */
+/** Returns the secret's token if the token is allowed for this use and has not expired. */
 export function usableToken(
   secret: Secret,
   use: BootstrapUse,

@@ -1,4 +1,7 @@
-/** Checks whether a certificate was issued by certain CAs, for connections that also trust others. */
+/**
+ * Checks whether specific CAs issued a certificate. Needed for connections that also trust other
+ * CAs.
+ */
 import { X509Certificate } from "node:crypto";
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;

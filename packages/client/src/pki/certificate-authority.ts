@@ -1,6 +1,7 @@
 /**
- * A certificate authority as `ca.crt` and `ca.key` in a folder. Its certificate is renewed before it
- * expires. The key and the name stay, so that everything that the CA has signed remains valid.
+ * A certificate authority, stored as `ca.crt` and `ca.key` in a folder. Its certificate is renewed
+ * before it expires. A renewal keeps the key and the name, so everything that the CA has signed
+ * remains valid.
  */
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { join } from "node:path";
@@ -28,8 +29,8 @@ import {
 export const DAY_MS = 86_400_000;
 export const CA_DAYS = 3_650;
 /**
- * Time before the expiry at which a CA is renewed. Nodes of other machines get the new CA with their
- * next certificate, which takes up to a year.
+ * A CA is renewed this many days before it expires. Nodes on other machines receive the new CA with
+ * their next certificate, which can take up to a year.
  */
 const RENEW_CA_DAYS = 730;
 
@@ -68,10 +69,10 @@ export function openAuthority(dir: string, { clock, subject, say }: AuthorityOpt
 }
 
 /**
- * Replaces the certificate of the CA in this folder by one that is valid for ten years again. The key
- * and the name stay. So all certificates that it has signed remain valid, and clients that only know
- * the old CA certificate trust new ones until it expires. Undefined if the folder has no CA, or one
- * that another authority has signed.
+ * Replaces the CA certificate in this folder with one that is valid for another ten years. The key
+ * and the name stay the same, so all certificates that the CA has signed remain valid. Clients that
+ * know only the old CA certificate trust new certificates until the old one expires. Returns
+ * undefined if the folder has no CA, or if another authority signed the CA.
  */
 export function renewAuthority(dir: string, { clock, say }: RenewalOptions): Authority | undefined {
   const known = readAuthority(dir);
@@ -100,9 +101,9 @@ export function isFromFuture({ validFrom }: X509Certificate, clock: Clock): bool
 }
 
 /**
- * The validity of a new certificate. If the replaced certificate is dated in the future, the new
- * one expires after it. The clock may be behind now, and nodes accept a published CA only if it
- * expires later.
+ * Returns the validity period for a new certificate. If the old certificate is dated in the future,
+ * the new one still expires later than the old one. The reason: the clock may be behind now, and
+ * nodes accept a published CA only if it expires later.
  */
 export function validityOf(days: number, clock: Clock, before?: X509Certificate): Validity {
   const nowMs = clock.wallMs();

@@ -1,6 +1,6 @@
 /**
- * Parses PKCS #10 certificate requests (RFC 2986): their subject, and whether they are signed with
- * their own key.
+ * Parses PKCS #10 certificate requests (RFC 2986). Reads the subject, and checks that a request is
+ * signed with its own key.
  */
 import { createPublicKey, type KeyObject, verify } from "node:crypto";
 import { ASN1Class, type ASN1Value, encodeASN1, parseASN1 } from "@oslojs/asn1";

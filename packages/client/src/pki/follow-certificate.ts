@@ -1,4 +1,7 @@
-/** Keeps the certificate of a server equal to that of its kubeconfig, which is rewritten before it expires. */
+/**
+ * Keeps a server's certificate in sync with its kubeconfig. The kubeconfig is rewritten before the
+ * certificate expires.
+ */
 import type { Clock, Logger } from "@sagong/base";
 import type { ServingKeyPair } from "../current-certificate.js";
 import { renewCertificates } from "./renew-certificates.js";

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { type Issuer, subjectKeyId, subjectName } from "@sagong/rpc/x509";
 import type { KeyPair } from "./pki.js";
 
-/** A CA in the form that signing needs. */
+/** Converts a CA to the form needed for signing. */
 export function issuerOf(authority: KeyPair): Issuer {
   const certificate = new X509Certificate(authority.cert);
   return {

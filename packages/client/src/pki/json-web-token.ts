@@ -1,7 +1,7 @@
 /**
- * Encodes and decodes JSON Web Tokens (RFC 7519) in their compact form. The key determines the
- * signature algorithm: tokens that name another one are refused. The cryptography is that of
- * Node.js.
+ * Encodes and decodes JSON Web Tokens (RFC 7519) in their compact form, using Node.js'
+ * cryptography. The key determines the signature algorithm. Tokens that name another algorithm are
+ * refused.
  */
 import { sign, verify } from "node:crypto";
 import type { ServiceAccountKey } from "./service-account-keys.js";
@@ -21,12 +21,17 @@ export interface TokenClaims {
     readonly pod?: NamedUid;
     readonly secret?: NamedUid;
     readonly node?: Partial<NamedUid>;
-    /** The requested expiry, if the token is valid longer for clients that do not renew it. */
+    /**
+     * The expiry that was requested. Set if the token's lifetime was extended for clients that do
+     * not renew tokens.
+     */
     readonly warnafter?: number;
   };
 }
 
-/** Claims of a token that is stored in a secret and is valid as long as that exists. */
+/**
+ * Claims of a token that is stored in a Secret. The token is valid as long as the Secret exists.
+ */
 export interface SecretTokenClaims {
   readonly iss: "kubernetes/serviceaccount";
   readonly sub: string;

@@ -1,6 +1,6 @@
 /**
- * Writes kubeconfigs with embedded certificates. Those of components belong to Sagong alone. Users
- * may add their own namespace, contexts and users to the admin's kubeconfig.
+ * Writes kubeconfigs with embedded certificates. Only Sagong edits the components' kubeconfigs.
+ * Users may add their own namespace, contexts and users to the admin's kubeconfig.
  */
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { replaceFile } from "@sagong/base/real";
@@ -39,8 +39,8 @@ export function writeKubeconfig(path: string, file: KubeconfigFile): void {
 }
 
 /**
- * Updates the cluster, user and context in a file that may contain others, and keeps the rest
- * unchanged. A file that is not a kubeconfig is moved aside and replaced, which `say` reports.
+ * Updates Sagong's cluster, user and context, and leaves the rest of the file unchanged. A file
+ * that is not a kubeconfig is moved aside and replaced, and `say` reports this.
  */
 export function renewKubeconfig(
   path: string,
@@ -91,7 +91,7 @@ function updateKubeconfigText(text: string, file: KubeconfigFile): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** The entry with this name in a list of the file. It is added if it is missing. */
+/** Returns the list entry with this name, and adds the entry if it is missing. */
 function getOrAddEntry(document: Document, list: string, name: string): YAMLMap {
   const found = entriesIn(document, list).find((one) => one.get("name") === name);
   if (found) return found;

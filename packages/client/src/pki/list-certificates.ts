@@ -11,7 +11,7 @@ export interface ListedCertificate {
   readonly endMs: number;
 }
 
-/** Throws if a file is no certificate. */
+/** Throws if a file is not a certificate. */
 export function listCertificates(dir: string): readonly ListedCertificate[] {
   if (!existsSync(dir)) return [];
   const files = readdirSync(dir, { recursive: true, encoding: "utf8" });

@@ -6,8 +6,8 @@ import { hasCode } from "@sagong/base";
 import { keyText, PkiError, writeFile } from "./key-pair-files.js";
 
 /**
- * Opens or creates the key. The API servers that use the same folder share it, so each accepts the
- * tokens of the others. Throws `PkiError` if the file is damaged.
+ * Opens or creates the key. API servers that use the same folder share the key, so they accept each
+ * other's tokens. Throws `PkiError` if the file is damaged.
  */
 export function openServiceAccountKey(dir: string): KeyObject {
   const path = join(dir, "sa.key");
@@ -18,7 +18,7 @@ export function openServiceAccountKey(dir: string): KeyObject {
   // Synced to disk first: otherwise a power failure could leave an empty key.
   writeFile(own, keyText(privateKey), 0o600);
   try {
-    // A link appears with its complete content, and never replaces the key of another server.
+    // Linking makes the complete file appear at once, and never overwrites another server's key.
     linkSync(own, path);
   } catch (error) {
     if (!hasCode(error, "EEXIST")) throw error;

@@ -50,7 +50,7 @@ describe("openPki()", () => {
     expect(certificate.checkHost("example.com")).toBeUndefined();
   });
 
-  it("the API server's certificate includes extra names, and is kept while it has them", async () => {
+  it("the API server's certificate includes extra names, and is reused as long as it covers them", async () => {
     const names = ["api.example.com", "*.example.org"];
     const openNamed = (): Promise<ClusterPki> => openPki(join(dir, "pki"), { clock, names });
     const { apiServer } = await openNamed();
@@ -143,7 +143,7 @@ describe("openPki()", () => {
     expect(new X509Certificate(fresh.apiServer.cert).verify(ca.publicKey)).toBe(true);
   });
 
-  it("a node named like a client does not get that client's certificate", async () => {
+  it("a node with the same name as a client does not get that client's certificate", async () => {
     const pki = await open();
     const admin = await pki.clientCertificate("admin", ADMIN);
     const node = await pki.nodeCertificate("admin", ["127.0.0.1"]);
@@ -194,7 +194,7 @@ describe("makeStoreCertificates()", () => {
   const read = (name: string): X509Certificate =>
     new X509Certificate(readFileSync(join(dir, "etcd", `${name}.crt`)));
 
-  it("issues them from a CA that is separate from the cluster's", async () => {
+  it("issues the store's certificates from a CA that is separate from the cluster's", async () => {
     make();
     const ca = read("ca");
     for (const name of ["member", "apiserver", "admin"]) {
@@ -212,7 +212,7 @@ describe("makeStoreCertificates()", () => {
     expect(admin.verify(ca.publicKey)).toBe(false);
   });
 
-  it("keeps them for as long as a store may run", () => {
+  it("keeps the store's certificates for as long as a store may run", () => {
     make();
     const first = read("member").fingerprint256;
     clock.advance(3_000 * DAY_MS);

@@ -32,16 +32,19 @@ export { PkiError } from "./key-pair-files.js";
 
 export interface ClusterPki {
   readonly ca: string;
-  /** The CA with its key, which allows creating admins. */
+  /** The CA with its private key. Anyone who holds the key can create admin certificates. */
   readonly authority: KeyPair;
   readonly apiServer: KeyPair;
   /** A client certificate with this subject, created at its first use. */
   clientCertificate(name: string, subject: Subject): Promise<KeyPair>;
-  /** A certificate for both server and client, for a node agent. */
+  /** A node agent's certificate, valid for both server and client authentication. */
   nodeCertificate(nodeName: string, addresses: readonly string[]): Promise<KeyPair>;
 }
 
-/** File names without `.crt` and `.key` in the folder of `makeStoreCertificates`. The CA's name is `ca`. */
+/**
+ * Base names of the files that `makeStoreCertificates` writes, without `.crt` and `.key`. The CA's
+ * name is `ca`.
+ */
 export const STORE_CERTIFICATES = {
   /** Used by every member for clients and peers. */
   member: "member",
@@ -51,7 +54,7 @@ export const STORE_CERTIFICATES = {
 } as const;
 
 const LEAF_DAYS = 365;
-/** Time before the expiry at which a certificate is renewed. */
+/** A certificate is renewed this many days before it expires. */
 const RENEW_DAYS = 30;
 const AUTHORITY: Subject = { commonName: "kubernetes", organization: "" };
 const STORE_AUTHORITY: Subject = { commonName: "etcd-ca", organization: "" };
@@ -65,9 +68,9 @@ const SERVER_NAMES = [
 ];
 
 export interface PkiOptions extends RenewalOptions {
-  /** IP addresses of the API server in addition to loopback, including that of its service. */
+  /** The API server's IP addresses besides loopback, including the IP of its Service. */
   readonly addresses?: readonly string[];
-  /** DNS names of the API server in addition to those that every cluster has. May begin with `*.`. */
+  /** Extra DNS names for the API server, besides the standard ones. A name may begin with `*.`. */
   readonly names?: readonly string[];
 }
 
@@ -91,7 +94,7 @@ export async function openPki(
     apiServer,
     clientCertificate: (name, subject) => leaf(name, { subject, names: [], addresses: [] }),
     nodeCertificate: (nodeName, addresses) =>
-      // With a prefix, because a node could have the same name as another certificate.
+      // The prefix keeps a node's name from colliding with another certificate's name.
       leaf(`node-${nodeName}`, {
         subject: { commonName: `system:node:${nodeName}`, organization: "system:nodes" },
         names: [nodeName, "localhost"],
@@ -110,9 +113,9 @@ export interface FrontProxy {
 export const FRONT_PROXY_NAME = "front-proxy-client";
 
 /**
- * The client certificate for aggregated API servers, which trust its holder to name the user of a
- * request. It has a separate CA, so that no other certificate of the cluster is trusted in this
- * way.
+ * Opens the client certificate for requests to aggregated API servers. These servers trust its
+ * holder to say which user sent a request. The certificate has a separate CA, so that no other
+ * cluster certificate is trusted in this way.
  */
 export function openFrontProxy(dir: string, { clock }: Pick<PkiOptions, "clock">): FrontProxy {
   mkdirSync(dir, { recursive: true, mode: 0o700 });
@@ -128,9 +131,9 @@ export function openFrontProxy(dir: string, { clock }: Pick<PkiOptions, "clock">
 }
 
 /**
- * Creates the store's certificates, for members that listen at `addresses`. Each of them gives full
- * access to all keys. They are valid as long as their CA, because members that run for years must
- * continue to accept each other.
+ * Creates the store's certificates, for members that listen at `addresses`. Each certificate gives
+ * full access to all keys. The certificates are valid as long as their CA, because members that run
+ * for years must continue to accept each other.
  */
 export function makeStoreCertificates(
   dir: string,
@@ -187,7 +190,10 @@ function openLeaf(dir: string, { name, spec, authority, clock, days }: LeafReque
   return pair;
 }
 
-/** Whether the certificate was issued by this CA for the wanted names, and is valid for some more time. */
+/**
+ * Whether this CA issued the certificate for the wanted names, and the certificate is not about to
+ * expire.
+ */
 function isCurrent(
   certificate: X509Certificate,
   { spec, authority, clock }: Omit<LeafRequest, "name" | "days">,

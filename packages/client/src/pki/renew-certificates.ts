@@ -1,4 +1,7 @@
-/** Renews certificates periodically. Opening the folder of certificates renews those that will expire soon. */
+/**
+ * Renews certificates by reopening their folder periodically. Opening the folder renews any
+ * certificate that will expire soon.
+ */
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 
 /** `openPki()` renews certificates a month before they expire, so a longer interval would also be sufficient. */

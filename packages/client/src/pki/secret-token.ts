@@ -7,7 +7,7 @@ import { type SecretTokenClaims, signToken } from "./json-web-token.js";
 import { serviceAccountKeyOf } from "./service-account-keys.js";
 
 export const TOKEN_SECRET_TYPE = "kubernetes.io/service-account-token";
-/** Annotations of such a secret. */
+/** Annotations on a service account token secret. */
 export const ACCOUNT_NAME = "kubernetes.io/service-account.name";
 export const ACCOUNT_UID = "kubernetes.io/service-account.uid";
 

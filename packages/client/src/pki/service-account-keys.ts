@@ -1,6 +1,7 @@
 /**
- * The keys of service account tokens. One key signs, all of them verify. Thus a new key can be
- * introduced while tokens of the old one are still in use (`--service-account-key-file`).
+ * Keys for service account tokens. One key signs tokens, and all keys verify them. A new key can
+ * thus be introduced while tokens signed by the old key are still in use
+ * (`--service-account-key-file`).
  */
 import { createHash, createPublicKey, type KeyObject } from "node:crypto";
 
@@ -40,7 +41,7 @@ export class ServiceAccountKeys {
     return (this.#signing ??= serviceAccountKeyOf(this.#options.openKey()));
   }
 
-  /** Public keys for verification. That of `signing` comes first. */
+  /** Public keys for verification. The signing key comes first. */
   get verifying(): readonly ServiceAccountKey[] {
     if (this.#verifying) return this.#verifying;
     const own = serviceAccountKeyOf(createPublicKey(this.signing.key));

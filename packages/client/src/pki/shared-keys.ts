@@ -1,7 +1,6 @@
 /**
- * Keys that all machines of a control plane share, as files of the `pki` folder: both CAs with
- * their keys, and the key for service account tokens. Each machine creates all other certificates
- * itself.
+ * The files in the `pki` folder that all control plane machines share: both CAs with their keys,
+ * and the key for service account tokens. Each machine creates all other certificates itself.
  */
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { replaceFile } from "@sagong/base/real";

@@ -18,12 +18,15 @@ export interface SigningPolicy {
 /** Certificates are backdated by this time, for machines whose clocks are behind. */
 const BACKDATE_MS = 300_000;
 /**
- * Certificates with a shorter lifetime than this do not lose the backdated time from their
+ * For certificates with a shorter lifetime than this, backdating does not count against the
  * lifetime.
  */
 const SHORT_MS = 8 * 3_600_000;
 
-/** Returns a PEM certificate. `authority` is an ECDSA P-256 pair. Throws if it has expired. */
+/**
+ * Returns a PEM certificate. `authority` is an ECDSA P-256 pair. Throws if the authority has
+ * expired.
+ */
 export function signCertificateRequest(
   request: CertificateRequest,
   { nowMs, lifetimeMs, usages }: SigningPolicy,

@@ -15,7 +15,7 @@ const config = (name: string): string =>
 
 beforeAll(() => {
   home = mkdtempSync(`${tmpdir()}/sagong-home-`);
-  // The clone may have a cluster of `npm start` in ./.sagong.
+  // `npm start` may have left a cluster in the checkout's ./.sagong.
   process.chdir(home);
   mkdirSync(`${home}/.kube`);
   for (const name of ["a", "b"]) writeFileSync(`${home}/${name}`, config(name));

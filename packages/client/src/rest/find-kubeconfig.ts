@@ -1,7 +1,7 @@
 /**
- * Finds the cluster of a command or program, in kubectl's order: the given kubeconfig, $KUBECONFIG,
- * ./.sagong/kubeconfig, ~/.kube/config. Without any of them, the cluster whose pod the program runs
- * in.
+ * Finds the cluster for a command or program, in kubectl's order: the given kubeconfig,
+ * $KUBECONFIG, ./.sagong/kubeconfig, ~/.kube/config. If none exists and the program runs in a pod,
+ * that pod's cluster is used.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ export interface KubeconfigChoice {
 
 /**
  * Throws `KubeconfigError`. If $KUBECONFIG names several files, the first one with the context is
- * used. Unlike kubectl, the clusters of one file are not combined with the users of another.
+ * used. Unlike kubectl, this does not combine clusters from one file with users from another.
  */
 export function findKubeconfig(choice: KubeconfigChoice): Kubeconfig {
   const { context } = choice;

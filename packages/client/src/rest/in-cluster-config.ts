@@ -1,5 +1,5 @@
 /**
- * The API server and the service account of the pod in which the program runs, like client-go's
+ * Finds the API server and the service account for a program that runs in a pod, like client-go's
  * `InClusterConfig`.
  */
 import { existsSync, readFileSync } from "node:fs";

@@ -8,7 +8,7 @@ const read = (user: string) => () =>
     clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1', extensions: [${EXTENSION}]}}],
     users: [{name: u, user: ${user}}]}`;
 
-it("reads the impersonated user, and then does not use the object service", () => {
+it("reads the impersonated user, and disables the object service for it", () => {
   const user = "{as: ada, as-uid: '7', as-groups: [dev], as-user-extra: {team: [a, b]}}";
   const { impersonated, objectServer } = loadKubeconfig({ path: "k", readFile: read(user) });
   expect(impersonated).toEqual({

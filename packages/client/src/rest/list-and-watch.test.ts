@@ -1,4 +1,4 @@
-/** Watches of servers that cannot send initial events, such as Kubernetes 1.20. */
+/** Tests watches against servers that cannot send initial events, such as Kubernetes 1.20. */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { CONFIG_MAPS } from "@sagong/api";
@@ -10,7 +10,7 @@ const objectNamed = (name: string, resourceVersion: string): object => ({
   metadata: { name, resourceVersion },
 });
 
-it("watch() lists the objects in pages if the server refuses to send them", async () => {
+it("watch() lists the objects in pages if the server refuses to send initial events", async () => {
   const asked: string[] = [];
   const server = createServer((request, response) => {
     const { searchParams: query } = new URL(request.url ?? "", "http://server");

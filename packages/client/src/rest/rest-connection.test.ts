@@ -67,7 +67,10 @@ it("a write is not sent twice", async () => {
 });
 
 describe("a write on a new TLS connection", () => {
-  /** Closes the first connections in their handshake, and others at a request for `/cut`. */
+  /**
+   * Closes the first connections during their handshake. Closes later connections when they request
+   * `/cut`.
+   */
   async function closingServer(closedHandshakes: number): Promise<RestConnection> {
     const authority = testAuthority();
     const { cert, key } = authority.issue({ addresses: ["127.0.0.1"] });
@@ -92,7 +95,7 @@ describe("a write on a new TLS connection", () => {
     return client;
   }
 
-  it("is sent on another one if the handshake was cut off", async () => {
+  it("is sent on another connection if the handshake was cut off", async () => {
     const client = await closingServer(1);
     expect(await client.json({ method: "POST", path: "/", body: {} })).toEqual({});
     expect(asked).toEqual(["POST"]);

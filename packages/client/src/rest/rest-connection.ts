@@ -136,8 +136,8 @@ export class RestConnection {
 
   /**
    * Opens Kubernetes' channels over a WebSocket. With version 5 of the protocol, the client can
-   * close its channels separately. They are cut when `signal` is aborted. Rejects with `ApiError`
-   * or `ConnectionError`.
+   * close each channel separately. Aborting `signal` cuts all channels. Rejects with `ApiError` or
+   * `ConnectionError`.
    */
   async channels({ path, count, signal }: ChannelRequest): Promise<Channels> {
     this.#renew();
@@ -156,7 +156,8 @@ export class RestConnection {
     });
     signal.addEventListener("abort", () => socket.terminate());
     const closed = new Promise<void>((resolve) => void socket.once("close", () => resolve()));
-    // Opened before the connection is established, because the server may send immediately.
+    // Opens the channels before the connection is established, because the server may send data
+    // immediately.
     const channels = openChannels(socket, { count, encoding: "binary", tellsEnds: true });
     return new Promise((resolve, reject) => {
       socket.once("open", () => resolve({ channels, closed, ping: pingOf(socket) }));
@@ -247,9 +248,11 @@ export class RestConnection {
     } catch (error) {
       if (request.signal?.aborted) throw request.signal.reason;
       if (!hasCode(error, "ECONNRESET")) throw this.#unreachableError(error);
-      // The server has closed an idle connection at the same moment. Requests without side effects are repeated.
+      // The server closed the idle connection just as it was reused. Requests without side effects
+      // are retried.
       if (request.method === "GET" && call.reusedSocket) return this.#send(request, isRepeated);
-      // A server that stops closes new connections, too. A balancer gives the next one to another server.
+      // A server that is shutting down also closes new connections. A load balancer sends the retry
+      // to another server.
       if (isUnsent() && !isRepeated) return this.#send(request, true);
       throw this.#unreachableError(error);
     }
@@ -277,7 +280,10 @@ export class RestConnection {
   }
 }
 
-/** Returns a function that tells whether the call still waits for TLS, so that no server has seen it. */
+/**
+ * Returns a function that tells whether the call is still waiting for the TLS handshake. If it is,
+ * no server has seen the call.
+ */
 function watchHandshake(call: ClientRequest): () => boolean {
   let isWaiting = false;
   call.once("socket", (socket) => {
@@ -309,7 +315,7 @@ function readToken(path: string): string {
   }
 }
 
-/** Without authorities in the kubeconfig, those of the machine are trusted. */
+/** If the kubeconfig names no CAs, the system's CAs are trusted. */
 function authoritiesOf({ caData, skipTlsVerify }: Kubeconfig): string | string[] | undefined {
   return caData === undefined && !skipTlsVerify ? [...outgoingSettings().authorities] : caData;
 }

@@ -40,7 +40,7 @@ const PATCH_MEDIA_TYPES: Readonly<Record<PatchOptions["type"], string>> = {
   apply: "application/apply-patch+yaml", // JSON is a subset of YAML.
 };
 
-/** Number of objects in each page of a list that replaces initial events. */
+/** Page size when a list is used instead of initial events. */
 const PAGE_OBJECTS = 500;
 
 export class RestObjectClient implements ObjectClient {
@@ -289,7 +289,7 @@ export class RestObjectClient implements ObjectClient {
   }
 }
 
-/** Verbs that a resource must support for the deletion of namespaces and for garbage collection. */
+/** Verbs that a resource must support for namespace deletion and garbage collection. */
 const WALKED = ["list", "watch", "delete"];
 const DELETABLE = ["list", "delete"];
 

@@ -1,6 +1,6 @@
 /**
- * Encodes a user in headers. A front proxy reports the authenticated user in this way (client-go,
- * transport.SetAuthProxyHeaders), and a client names the user to impersonate
+ * Encodes a user in headers. A front proxy uses such headers to report the authenticated user
+ * (client-go, transport.SetAuthProxyHeaders). A client uses them to name the user to impersonate
  * (transport.NewImpersonatingRoundTripper). Pure.
  */
 import type { User } from "@sagong/api";

@@ -21,8 +21,8 @@ const REASON_BYTES_MAX = 123;
 const WAITING_MESSAGES_MAX = 16;
 
 /**
- * `request` must have a connection to take. Resolves with undefined after an invalid handshake, to
- * which this function has already responded.
+ * `request` must have a connection that can be taken over. If the handshake is invalid, sends the
+ * error response and resolves with undefined.
  */
 export async function acceptWebsocket(
   request: HttpRequest,

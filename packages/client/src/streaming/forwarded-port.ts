@@ -1,7 +1,7 @@
 /**
- * A connection to a port of a pod within a port-forward connection (kubelet,
- * pkg/cri/streaming/portforward). It consists of a data stream and a stream for the error of the
- * pod's side.
+ * One connection to a pod's port, carried inside a port-forward connection (kubelet,
+ * pkg/cri/streaming/portforward). It consists of a data stream and an error stream, on which the
+ * pod's side reports failures.
  */
 import type { Duplex } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
@@ -20,7 +20,7 @@ export const PORT_FORWARD_HEADERS: Readonly<Record<string, string>> = {
   "x-stream-protocol-version": "portforward.k8s.io",
 };
 
-/** Maximum wait for the error of a connection that has ended without data. */
+/** Maximum wait for an error message after a connection has ended without data. */
 const LATE_ERROR_MS = 2_000;
 
 export interface ForwardedPortOptions {
@@ -60,7 +60,7 @@ export function openForwardedPort(
   return { data, failure };
 }
 
-/** The system's error text, without the kubelet's text before it. */
+/** Extracts the system's error message by removing the kubelet's prefix. */
 export function causeOf(failure: string): string {
   return failure.replace(/^error forwarding port \d+ to pod .*?, uid .*?: /, "");
 }

@@ -22,7 +22,7 @@ export async function answerOf(
   const answered = once(request, "response");
   for (const one of [upgraded, answered]) one.catch(() => {}); // An error rejects both promises.
   request.on("error", () => {}); // The reader of the response handles later errors.
-  // The types are those of the arguments of node:http's events.
+  // The cast matches the arguments of node:http's events.
   const [answer, connection, head] = (await Promise.race([upgraded, answered])) as [
     IncomingMessage,
     Duplex?,

@@ -47,7 +47,7 @@ describe("openChannels()", () => {
     expect(String((await once(client, "message"))[0])).toBe("\u0001out");
   });
 
-  it("closes one channel on the client's request, and all with the connection", async () => {
+  it("closes one channel on the client's request, and all channels when the connection closes", async () => {
     const { client, channels } = await connectPair("binary");
     const ended = channels.map(() => vi.fn<() => void>());
     for (const [index, channel] of channels.entries())

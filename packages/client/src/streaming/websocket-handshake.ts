@@ -14,16 +14,16 @@ export interface Handshake {
 }
 
 export interface HandshakeOptions {
-  /** The selected subprotocol of those that the client offers. Undefined: none. */
+  /** The subprotocol chosen from the client's offers. Undefined if none was chosen. */
   readonly protocol: string | undefined;
   /** Maximum size of a message. A larger one ends the connection. */
   readonly maxMessageBytes: number;
 }
 
-/** Maximum size of a message of streams into pods. Kubernetes' own clients send 32 KiB. */
+/** Maximum message size on streams into pods. Kubernetes' own clients send 32 KiB. */
 export const STREAM_MESSAGE_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/** Resolves with undefined after an invalid handshake, to which this function has already responded. */
+/** If the handshake is invalid, sends the error response and resolves with undefined. */
 export async function completeHandshake(
   { request, connection, head = Buffer.alloc(0) }: Handshake,
   { protocol, maxMessageBytes }: HandshakeOptions,

@@ -1,8 +1,11 @@
-/** A connection inside a WebSocket, whose messages contain the bytes (kubectl port-forward). */
+/**
+ * Tunnels a connection through a WebSocket (kubectl port-forward). The messages carry the
+ * connection's bytes.
+ */
 import type { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
 
-/** Subprotocol for port-forward connections. The messages contain those of SPDY. */
+/** Subprotocol for port-forward connections. The WebSocket messages carry SPDY frames. */
 export const TUNNEL_PROTOCOL = "SPDY/3.1+portforward.k8s.io";
 
 export async function tunnelThrough(socket: WebSocket): Promise<Duplex> {

@@ -33,7 +33,8 @@ export function canonicalFile(tree: SourceMap, place: ServicePlace): SourceMap {
   };
   const services = section("services", (service) => {
     const own = contentOf(service);
-    // Older versions of Compose took these for extensions, in which files keep their anchors.
+    // Older versions of Compose treated these entries as extensions, where files keep their YAML
+    // anchors.
     if (service.path.startsWith("services.x-") && !isRunnable(own)) {
       remarks.note(service.path, "is ignored: it has neither image nor build");
       return undefined;
@@ -78,7 +79,10 @@ function isRunnable(tree: SourceTree): boolean {
   return ["image", "build", "extends"].some((key) => asMap(tree)[key] !== undefined);
 }
 
-/** Definitions of all named volumes. The first version of the format has none. */
+/**
+ * Builds definitions for all named volumes, because the first version of the format does not define
+ * them.
+ */
 function usedVolumes(services: SourceMap): SourceMap {
   const names = Object.values(services)
     .flatMap((service) => Object.values(asMap(asMap(service)["volumes"])).map(asMap))

@@ -1,7 +1,7 @@
 /**
- * Converts a service of a compose file to a canonical form, so that services of several files can
- * be merged by field. Short forms become long forms, paths are resolved, and lists in which later
- * entries replace earlier ones become maps. complete-service.ts does the rest after the merge. Pure.
+ * Converts a compose service to a canonical form, so that services from several files can be merged
+ * field by field. Short forms become long forms, and paths are resolved. A list becomes a map if
+ * its later entries replace earlier ones. complete-service.ts does the rest after the merge. Pure.
  */
 import { Fields, memberPath, unexpected } from "../source/fields.js";
 import type { Remarks } from "../source/remarks.js";
@@ -81,7 +81,7 @@ const FORMS: Readonly<Record<string, Canonical>> = {
   volumes: indexVolumes,
 };
 
-/** Maximum number of ports of a range that are listed, because each one becomes an entry of a Service. */
+/** Maximum number of ports listed for one range. Each port becomes an entry in a Service. */
 export const MAX_RANGE = 1_000;
 
 function indexPorts(tree: SourceTree, path: string, { remarks }: ServicePlace): SourceTree {
@@ -156,7 +156,10 @@ function namesToMap(tree: SourceTree, path: string, entry: SourceTree): SourceTr
   return Object.fromEntries(tree.map((item, index) => [textOf(item, `${path}[${index}]`), entry]));
 }
 
-/** References of a service to configs or secrets. `folder` is their default place in the container. */
+/**
+ * Indexes a service's references to configs or secrets. `folder` is their default location in the
+ * container.
+ */
 function indexReferences(tree: SourceTree, path: string, folder: string): SourceTree {
   if (!isSourceList(tree)) throw unexpected(path, tree, "a list");
   const found = tree.map((item, index) => ({

@@ -1,6 +1,7 @@
 /**
  * Finds fields that contradict each other, and spellings that the specification forbids. Compose
- * refuses such a project. Here it runs with a warning, unless it could never start. Pure.
+ * refuses such a project. Sagong runs it with a warning, unless the project could never start.
+ * Pure.
  */
 import { Fields, unexpected } from "../source/fields.js";
 import { sizeQuantity } from "../source/quantities.js";
@@ -66,7 +67,7 @@ function checkService(service: Fields): void {
   }
 }
 
-/** Fields for which Compose accepts no single text. */
+/** Fields for which Compose requires a list and refuses a single string. */
 const LISTS = ["cap_add", "cap_drop", "expose", "links", "profiles"];
 /** Lists in which Compose also refuses a repeated item. */
 const UNIQUE_LISTS = [
@@ -102,7 +103,7 @@ function checkSpellings(service: Fields): void {
   }
 }
 
-/** Fields of a service, and the fields below `deploy.resources` with the same meaning. */
+/** Pairs each service field with its equivalent below `deploy.resources`. */
 const LIMITS = [
   { key: "cpus", group: "limits", name: "cpus", read: Number },
   { key: "pids_limit", group: "limits", name: "pids", read: Number },

@@ -46,7 +46,7 @@ volumes: {visits: }
   expect(losses).toEqual([]);
 });
 
-it("a dependency on a service of an inactive profile is reported", () => {
+it("a dependency on a service in an inactive profile is reported", () => {
   const { losses } = imported(
     "services: {web: {image: x, depends_on: [debug]}, debug: {image: x, profiles: [dev]}}",
   );

@@ -1,6 +1,6 @@
 /**
- * Checks that services, volumes, networks, configs and secrets exist when a service refers to them
- * by name. Compose refuses such a project, too. Pure.
+ * Checks that the services, volumes, networks, configs and secrets that a service names exist.
+ * Compose also refuses a project with a missing reference. Pure.
  */
 import { didYouMean } from "@sagong/base";
 import { type Fields, unexpected } from "../source/fields.js";

@@ -57,7 +57,7 @@ export function chooseFiles(choice: FileChoice): ChosenFiles {
   const shell = { ...environment, PWD: environment["PWD"] ?? current };
   const envFilesFor = (variables: Variables): readonly string[] =>
     usesDefault(variables) ? defaultEnvFile(start, files) : given;
-  // Compose first takes its own variables from the env files, and then reads the files again.
+  // Compose first reads its own settings from the env files, and then reads the env files again.
   const read = withEnvFiles(shell, envFilesFor(shell), { files, remarks: new Remarks() });
   const settings = Object.entries(read).filter(([name]) => name.startsWith("COMPOSE_"));
   const configured = { ...Object.fromEntries(settings), ...shell };
@@ -66,12 +66,15 @@ export function chooseFiles(choice: FileChoice): ChosenFiles {
     isFolder(path, files) ? filesForFolder(path, known, choice) : [path],
   );
   const folder = files.folderOf(paths[0] ?? "");
-  // The `.env` that names the files has priority over the one beside them.
+  // The `.env` that names the compose files has priority over the `.env` next to those files.
   const beside = usesDefault(known) && folder !== start ? defaultEnvFile(folder, files) : [];
   return { paths, folder, variables: withEnvFiles(known, beside, choice) };
 }
 
-/** Adds the variables of files. Later files have priority over earlier ones, and `around` over all. */
+/**
+ * Adds the variables from env files. Later files override earlier ones, and `around` overrides all
+ * files.
+ */
 export function withEnvFiles(
   around: Variables,
   paths: readonly string[],

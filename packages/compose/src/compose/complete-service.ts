@@ -84,7 +84,7 @@ function withPairMaps(
   });
 }
 
-/** A later device replaces an earlier one with the same path in the container. */
+/** If two devices have the same path in the container, the later one wins. */
 function lastOfEachDevice(devices: readonly SourceTree[]): readonly SourceTree[] {
   const targetOf = (device: SourceTree): SourceTree | undefined =>
     typeof device === "string"

@@ -10,13 +10,14 @@ export interface LiveSettings {
   /** Folder of this machine for named volumes. */
   readonly volumesFolder: string;
   /**
-   * Chooses the name of a volume's folder, so that projects have separate volumes. A volume with
-   * `name` is shared by all projects. Not called for external volumes. Default: `name`.
+   * Chooses the folder name for a volume, so that projects have separate volumes. A volume with an
+   * explicit `name` is shared by all projects. Not called for external volumes. Default: returns
+   * the `name` argument.
    */
   readonly volumeName?: ((name: string, isShared: boolean) => string) | undefined;
   /** Finds the folder of another project's volume by the name that Docker gives it: `shop_data`. */
   readonly findVolume?: ((name: string) => string | undefined) | undefined;
-  /** Processor of this machine, with Kubernetes' name. */
+  /** This machine's CPU architecture, as Kubernetes names it. */
   readonly architecture?: string | undefined;
 }
 

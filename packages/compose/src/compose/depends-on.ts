@@ -8,10 +8,10 @@ const CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   service_completed_successfully: "complete",
 };
 
-/** For each service: the conditions with which other services depend on it. */
+/** Maps each service to the `depends_on` conditions that other services place on it. */
 export type Needs = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** The conditions under which other services depend on each service, by name. */
+/** Collects the `depends_on` conditions that other services place on each service. */
 export function needsOf(services: readonly Fields[]): Needs {
   const found = new Map<string, Set<string>>();
   const addCondition = (name: string, condition: string): void => {
@@ -33,9 +33,9 @@ export function needsOf(services: readonly Fields[]): Needs {
 }
 
 /**
- * The workloads that a service waits for. `labels` has the names of all converted services. Skipped
- * services, such as those of other profiles, are not waited for. This is reported unless they are
- * optional.
+ * Returns the workloads that a service waits for. `labels` has the names of all converted services.
+ * A dependency on a skipped service, such as one in another profile, is dropped. This is reported
+ * unless the dependency is optional.
  */
 export function awaitedWorkloads(
   service: Fields,

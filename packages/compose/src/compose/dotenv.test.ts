@@ -67,7 +67,7 @@ describe("parseDotenv()", () => {
     expect(found).toEqual([expect.stringContaining(`.env: line 2 ${warning}`)]);
   });
 
-  it("keeps a value if its name is repeated without one", () => {
+  it("keeps a variable's value if its name is repeated without a value", () => {
     expect(parse("A=1\nA\n")).toEqual({ A: "1" });
   });
 
@@ -81,7 +81,7 @@ describe("parseDotenv()", () => {
     },
   );
 
-  it("counts the inserted characters of all lines together", () => {
+  it("counts substituted characters across all lines", () => {
     const copies = Array.from({ length: 9 }, (_, at) => `COPY${at}=$V`);
     const text = [`V=${"a".repeat(1024 * 1024)}`, ...copies].join("\n");
     expect(() => parse(text)).toThrow(".env: line 10 uses the variable V, which exceeds the limit");

@@ -9,7 +9,7 @@ export interface DotenvOptions {
   readonly source: string;
   /** Variables for references and for names without a value. They have priority over the file's own. */
   readonly around: Variables;
-  /** Variables of earlier files. The file's own have priority over them. */
+  /** Variables from earlier files. This file's variables override them. */
   readonly earlier?: Variables;
   /** Whether values are used literally, including quotes and dollar signs. */
   readonly isRaw?: boolean;
@@ -50,7 +50,10 @@ class DotenvReader {
   readonly #text: string;
   readonly #options: DotenvOptions;
   readonly #found = new Map<string, string>();
-  /** Values of references. Without a prototype, `__proto__` is a name like any other. */
+  /**
+   * Values that references can expand to. The object has no prototype, so `__proto__` is an
+   * ordinary name.
+   */
   readonly #known: Record<string, string | undefined>;
   readonly #inserted: Inserted = { characters: 0 };
   #at = 0;

@@ -10,7 +10,7 @@ import { type Fields, unexpected } from "../source/fields.js";
 import type { NamedService } from "./compose-context.js";
 
 export interface ServiceHealth {
-  /** Undefined if all checks are turned off, also that of the image. */
+  /** Undefined if all health checks are disabled, including the image's check. */
   readonly health?: HealthSettings;
   /** Undefined if the service has no test of its own. */
   readonly readinessProbe?: Probe;
@@ -49,7 +49,10 @@ export function durationSeconds(text: string, path: string): number {
   return toSeconds(parseMs(text, path));
 }
 
-/** The times are for other clusters. Kubernetes' default timeout of a second would be too short. */
+/**
+ * Only other clusters use the probe's timings. Kubernetes' default timeout of one second would be
+ * too short.
+ */
 function probeOf(command: readonly string[], health: HealthSettings): Probe {
   const {
     intervalMs,

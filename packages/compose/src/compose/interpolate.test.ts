@@ -47,7 +47,7 @@ describe("interpolate()", () => {
   });
 });
 
-it("interpolateTree() counts the inserted characters of all values together", () => {
+it("interpolateTree() counts substituted characters across all values", () => {
   const tree = { command: Array.from({ length: 9 }, () => "$BIG") };
   const variables = { BIG: "a".repeat(1024 * 1024) };
   expect(() => interpolateTree(tree, variables, { path: "", remarks: new Remarks() })).toThrow(

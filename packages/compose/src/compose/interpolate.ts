@@ -1,6 +1,7 @@
 /**
- * Substitutes variables in the values of a compose file: `$NAME` and `${NAME}`, with the operators
- * `:-`, `-`, `:+`, `+`, `:?` and `?`, whose text may contain variables, too. `$$` is a dollar sign.
+ * Substitutes variables in the values of a compose file. Supports `$NAME` and `${NAME}`, and the
+ * operators `:-`, `-`, `:+`, `+`, `:?` and `?`. The text after an operator may also contain
+ * variables. `$$` is a literal dollar sign.
  */
 import { ImportError } from "../source/import-error.js";
 import type { Remarks } from "../source/remarks.js";
@@ -76,7 +77,10 @@ export function interpolate(text: string, variables: Variables, context: Context
 }
 
 const MAX_DEPTH = 20;
-/** The text after a dollar sign: a second one, a name, or a brace with a name and an operator. */
+/**
+ * Matches what follows a dollar sign: another dollar sign, a name, or a brace with a name and an
+ * operator.
+ */
 const VARIABLE = /\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)?(:?[-+?]|\})?/y;
 
 class Interpolation {
@@ -155,9 +159,9 @@ class Interpolation {
 }
 
 /**
- * Position of the brace that ends an operator's text; -1 if there is none. Compose counts nested
- * braces, except the character after an opening one. If they are not balanced, the last brace of
- * the line ends the text.
+ * Position of the brace that ends an operator's text, or -1. Compose counts nested braces, but
+ * skips the character after each opening brace. If the braces are unbalanced, the last brace on the
+ * line ends the text.
  */
 function closingBrace(text: string, start: number): number {
   let open = 1;

@@ -1,4 +1,4 @@
-/** The rules in these tests are those that test/compose-config finds in `docker-compose config`. */
+/** These tests cover the rules that test/compose-config observes in `docker-compose config`. */
 import { describe, expect, it } from "vitest";
 import { type ImportChoice, importFiles } from "../import-files.js";
 import { container, imported, memoryFiles } from "../testing/imported.js";
@@ -29,7 +29,7 @@ describe("the choice of files", () => {
     expect(load(texts).project.files).toEqual(["/shop/compose.yaml", "/shop/compose.override.yml"]);
   });
 
-  it("looks in parent folders, and prefers the .env of the folder where it starts", () => {
+  it("searches parent folders, and prefers the .env in the starting folder", () => {
     const texts = { "compose.yml": web("hostname: $A$B"), ".env": "A=a\nB=b", "sub/.env": "A=c" };
     const { project, model } = load(texts, { paths: ["/shop/sub"] });
     expect(project).toEqual({ name: "shop", folder: "/shop", files: ["/shop/compose.yml"] });
@@ -51,7 +51,7 @@ describe("the choice of files", () => {
     expect(load(texts, { environment, projectName: "flag" }).project.name).toBe("flag");
   });
 
-  it("lets .env refer to a variable of Compose that it sets later", () => {
+  it("lets .env refer to one of Compose's own variables that the file sets later", () => {
     const texts = { "compose.yaml": web("hostname: $A"), ".env": "A=$COMPOSE_X\nCOMPOSE_X=x" };
     expect(load(texts).model?.services["web"]).toMatchObject({ hostname: "x" });
   });
@@ -112,7 +112,7 @@ describe("merging", () => {
 });
 
 describe("variables", () => {
-  it("lets an env file use an earlier one, and environment unset a variable", () => {
+  it("lets an env file use variables from an earlier file, and lets `environment` unset a variable", () => {
     const [one] = load({
       "compose.yaml": web("env_file: [a, b], environment: {X: , OWN: o}"),
       a: "A=1\nX=old\n",
@@ -131,7 +131,7 @@ describe("variables", () => {
     ]);
   });
 
-  it("ends a command at an operator of a shell, with a warning", () => {
+  it("cuts a command off at a shell operator, with a warning", () => {
     const { objects, losses } = imported(web("command: a 'b;' && c"));
     expect(objects["Deployment/web"]).toMatchObject(container({ args: ["a", "b;"] }));
     expect(losses).toEqual([expect.stringContaining("services.web.command: ends before &")]);

@@ -13,7 +13,7 @@ import { FileMerger } from "./merge-files.js";
 import { projectName } from "./project-name.js";
 
 export interface ComposeInput extends FileChoice {
-  /** Enabled profiles; `*` enables all. If there are none, `COMPOSE_PROFILES` names them. */
+  /** Enabled profiles; `*` enables all. If the list is empty, `COMPOSE_PROFILES` is used. */
   readonly profiles: readonly string[];
   /** Has priority over `COMPOSE_PROJECT_NAME` and `name`. */
   readonly projectName?: string | undefined;
@@ -68,7 +68,10 @@ export function loadProject(chosen: ChosenFiles, input: ComposeInput): ComposePr
   return project;
 }
 
-/** Without any profile, the empty one is enabled. Projects use `profiles: ["", x]` for that. */
+/**
+ * If no profile is given, the empty profile is enabled. Projects rely on this with `profiles: ["",
+ * x]`.
+ */
 function enabledProfiles(given: readonly string[], variables: Variables): readonly string[] {
   if (given.length > 0) return given;
   return (variables["COMPOSE_PROFILES"] ?? "").split(",").map((name) => name.trim());

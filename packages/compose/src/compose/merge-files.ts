@@ -27,7 +27,7 @@ import { readUnquotedValues } from "./unquoted-values.js";
 const MAX_FILES = 1_000;
 const MAX_EXTENDS_DEPTH = 100;
 
-/** The surroundings of a file. An included project has its own. */
+/** The context in which a file is read. An included project has its own context. */
 interface Around {
   /** Base folder of relative paths. */
   readonly folder: string;
@@ -36,7 +36,7 @@ interface Around {
   readonly above: readonly string[];
 }
 
-/** The services that `extends` without a file can name. */
+/** The services that `extends` can name when it gives no file. */
 interface Scope {
   readonly path: string;
   readonly services: SourceMap;
@@ -168,7 +168,10 @@ export class FileMerger {
   }
 }
 
-/** The tags of a file change an included service or volume only if the file has one of that name. */
+/**
+ * A file's YAML tags affect an included service or volume only if the file defines one with the
+ * same name.
+ */
 function shadowed(replaced: readonly SourcePath[], file: SourceMap): readonly SourcePath[] {
   return replaced.filter(
     ([part = "", name]) =>

@@ -9,7 +9,10 @@ import {
   type SourceTree,
 } from "../source/source-tree.js";
 
-/** Fields that are a map, or a list of `NAME=value`. A field's path has `*` for the name of its owner. */
+/**
+ * Fields that are either a map or a list of `NAME=value`. In the paths, `*` stands for the name of
+ * the field's owner.
+ */
 export const PAIR_FIELDS: ReadonlySet<string> = new Set([
   ...["annotations", "environment", "labels", "sysctls", "deploy.labels"].map(ofServices),
   ...["additional_contexts", "args", "labels"].map((key) => ofServices(`build.${key}`)),
@@ -82,7 +85,7 @@ export function withoutPaths(map: SourceMap, paths: readonly SourcePath[]): Sour
   });
 }
 
-/** The rest of the paths that begin with `key`. */
+/** Selects the paths that begin with `key`, and strips `key` from them. */
 export function pathsBelow(paths: readonly SourcePath[], key: string): readonly SourcePath[] {
   return paths.filter(([first]) => first === key).map((path) => path.slice(1));
 }

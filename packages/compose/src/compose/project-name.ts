@@ -4,7 +4,7 @@ import { asMap, type SourceDocument } from "../source/source-tree.js";
 import type { ChosenFiles } from "./choose-files.js";
 import { interpolate } from "./interpolate.js";
 
-/** Name of a project whose folder has none of the allowed characters. */
+/** Project name to use if the folder name contains no allowed character. */
 const FALLBACK_NAME = "default";
 
 interface NameSources extends ChosenFiles {

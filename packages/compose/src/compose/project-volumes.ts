@@ -65,8 +65,8 @@ export function namedStorage(source: string, context: ComposeContext): Storage {
 }
 
 /**
- * The name in `external: true` or in the older `external: {name: …}`; undefined if the project
- * creates the object itself.
+ * Returns the external name, from `external: true` or the older `external: {name: …}`. Undefined if
+ * the project creates the object itself.
  */
 export function externalName(fields: Fields): string | undefined {
   const own = fields.text("name") ?? "";

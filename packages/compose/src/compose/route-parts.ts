@@ -7,7 +7,7 @@ export function isRouteHost(host: string): boolean {
   return !parseIp(host) && dnsSubdomainError(host.replace(/^\*\./, "a.")) === undefined;
 }
 
-/** Also excludes the patterns of proxies, such as `/{id}`. */
+/** Also rejects proxy-specific patterns such as `/{id}`. */
 export function isRoutePath(path: string): boolean {
   return path.startsWith("/") && !/\/\/|\/\.\.?(?:\/|$)|%2f|[{}\s]/i.test(path);
 }

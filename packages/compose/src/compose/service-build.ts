@@ -26,7 +26,7 @@ const UNSUPPORTED_KEYS: Readonly<Record<string, string>> = {
   sbom: "is ignored: the image gets no attestations",
 };
 
-/** Keys that a command line of `sagong image build` can express. */
+/** Build keys that can be passed to `sagong image build` on the command line. */
 const COMMAND_KEYS = ["context", "dockerfile", "target", "args"];
 
 export function imageOf(
@@ -56,7 +56,7 @@ function imageName({ name, service }: Service, { project }: ComposeContext): str
   return service.text("image") || `${project.name}-${name}`.toLowerCase();
 }
 
-/** `users` are the services that need this one as a context. */
+/** `users` are the services that use this service's image as a build context. */
 function readBuild(
   { name, service }: Service,
   context: ComposeContext,
@@ -206,7 +206,10 @@ function ulimitsOf(ulimits: Fields): readonly string[] {
   });
 }
 
-/** Undefined if no command line can express the build, or if it would show a secret. */
+/**
+ * Returns undefined if no command line can express the build, or if the command would reveal a
+ * secret.
+ */
 function commandOf(image: string, build: Build, fields: Fields): string | undefined {
   const { context, dockerfile: file, target, platform, args } = build;
   const given = fields.pairs("args");

@@ -72,7 +72,7 @@ function size(fields: Fields, key: string): string | undefined {
   throw unexpected(fields.at(key), text, "a size such as 512m or 2g");
 }
 
-/** The resource name is that of NVIDIA's device plug-in. */
+/** Uses the resource name of NVIDIA's device plugin. */
 function gpus(service: Fields, reservations: Fields): Quantities {
   const { remarks } = service;
   const isAll = service.tree("gpus") === "all";

@@ -81,8 +81,8 @@ function wantedAccess(reference: Fields): Access {
 }
 
 /**
- * Compose mounts a `file` as it is on this machine. Its owner is left out if everybody can read it,
- * so that the manifests do not depend on who has imported them.
+ * Compose mounts a `file` with the owner and mode that it has on this machine. If everybody can
+ * read the file, the owner is omitted, so that the manifests do not depend on who imported them.
  */
 function accessOfFile(reference: Fields, found: FileAccess | undefined): Access {
   const why = "is ignored for a file, as by Docker Compose: the file keeps its own owner and mode";

@@ -12,7 +12,8 @@ export function namespacesOf(service: Fields): PodSettings {
     if (/^(?:|host|private|shareable)$/.test(mode)) continue;
     remarks.lose(service.at(key), `${mode} is ignored: each pod has its own namespace`);
   }
-  // The first process of the pod then reaps orphans. With `pid: host`, the machine's does.
+  // The pod's first process then reaps orphans. With `pid: host`, the machine's first process reaps
+  // them.
   const hasInit = service.flag("init") === true && pid !== "host";
   return {
     ...(pid === "host" ? { hostPID: true } : {}),

@@ -1,4 +1,4 @@
-/** Converts `labels` and `annotations` of a service to those of its pods. Pure. */
+/** Converts a service's `labels` and `annotations` to pod labels and annotations. Pure. */
 import { qualifiedNameErrors } from "@sagong/api/meta";
 import type { Fields } from "../source/fields.js";
 import { splitLabels } from "../source/split-labels.js";

@@ -4,7 +4,10 @@ import { type Fields, unexpected } from "../source/fields.js";
 import type { Workload } from "../workload.js";
 import type { NamedService } from "./compose-context.js";
 
-/** Other words for a policy. Nobody stops a container by hand here, so `unless-stopped` is `always`. */
+/**
+ * Alternative names for restart policies. Nobody stops a container by hand here, so
+ * `unless-stopped` means `always`.
+ */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ["none", "no"],
   ["false", "no"],
@@ -13,8 +16,8 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The restart policy of the service, and whether it is a Job. The latter follows from the
- * conditions of dependent services and from an explicit `restart: "no"`.
+ * Returns the service's restart policy, and whether the service becomes a Job. The Job decision
+ * depends on the conditions of dependent services and on an explicit `restart: "no"`.
  */
 export function lifeOf(
   { name, service, needs }: NamedService,

@@ -1,8 +1,8 @@
 /**
- * Converts `volumes`, `volumes_from` and `tmpfs` of a service. Folders and files of this machine are
- * replaced by suitable objects. Configuration becomes a config map or secret, data becomes a claim,
- * and mounted source code is omitted if the image is built from it. Only other paths remain paths
- * of the node.
+ * Converts a service's `volumes`, `volumes_from` and `tmpfs`. Local folders and files are replaced
+ * by suitable objects. Configuration becomes a config map or secret, and data becomes a claim.
+ * Mounted source code is omitted if the image is built from it. All other paths remain host paths
+ * on the node.
  */
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { IMAGE_VOLUMES } from "@sagong/api/types";
@@ -63,8 +63,8 @@ function volumeMounts(
   const left = volumes.filter((one) => typeof one === "string");
   const own = volumes
     .filter((one) => typeof one !== "string")
-    // An anonymous volume that protects a folder of the image (node_modules) is not needed without
-    // the surrounding mount.
+    // An anonymous volume can shield an image folder (node_modules) from a surrounding mount.
+    // Without that mount, the volume is not needed.
     .filter(({ path, storage }) => !(isScratch(storage) && left.some((at) => isBelow(path, at))));
   const chain = [...borrowers, named.name];
   const borrowed = lendersOf(named.service, context, chain).flatMap((lender) =>
@@ -159,12 +159,12 @@ function tmpfsMount(text: string, service: Fields): Mount {
   return { path, isReadOnly: options.includes("ro"), storage };
 }
 
-/** Options that hold for a tmpfs of a pod, apart from its size. */
+/** Options, other than the size, that are already in effect for a pod's tmpfs. */
 const TMPFS_OPTION = /^(?:|ro|rw|exec|suid|dev|mode=0?1?777)$/;
 
 function memoryMount(service: Fields): readonly Mount[] {
   const size = service.text("shm_size") ?? "";
-  // Zero means Docker's default, which is also that of a pod.
+  // Zero means Docker's default size, which is also a pod's default.
   if (/^(?:|0[a-z]*)$/i.test(size)) return [];
   if (sizeQuantity(size) === undefined)
     throw unexpected(service.at("shm_size"), size, "a size such as 512m or 2g");

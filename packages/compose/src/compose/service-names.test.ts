@@ -118,13 +118,13 @@ networks: {front: , back: {internal: true}}
     expect(objects["NetworkPolicy/agent"]).toBeUndefined();
   });
 
-  it("keeps a service with only internal networks in its namespace", () => {
+  it("confines a service with only internal networks to its namespace", () => {
     expect(objects["NetworkPolicy/db"]).toMatchObject({
       spec: { ingress: [except("proxy")], egress: [{ to: [{ podSelector: {} }] }, {}] },
     });
   });
 
-  it("closes a service without a network in both directions", () => {
+  it("blocks traffic in both directions for a service without a network", () => {
     expect(objects["NetworkPolicy/alone"]).toHaveProperty("spec", {
       podSelector: { matchLabels: { [LABEL]: "alone" } },
       policyTypes: ["Ingress", "Egress"],
@@ -135,7 +135,7 @@ networks: {front: , back: {internal: true}}
     expect(objects["Service/alone"]).toBeUndefined();
   });
 
-  it("runs a service in the network of the one that it names", () => {
+  it("runs a service in the network of the service that it names", () => {
     const offered = JSON.stringify(objects["Deployment/db"]).match(
       /offer-network":"(db\.\w+)"/,
     )?.[1];

@@ -1,6 +1,6 @@
 /**
- * Converts the names of services to the annotations that the cluster's DNS and nodes carry out. No
- * value of the file is rewritten: programs use the names that they use in Docker. Pure.
+ * Converts service names to annotations that the cluster's DNS and nodes act on. No value in the
+ * file is rewritten, so programs use the same names as in Docker. Pure.
  */
 import { parseIp } from "@sagong/api/meta";
 import {
@@ -46,7 +46,7 @@ export function workloadNetworks(
       const isApart = ({ name }: Service): boolean =>
         networks.get(name)?.every((other) => !own?.some((mine) => mine.name === other.name)) ===
         true;
-      // A service without any network is stopped by its own policy.
+      // A service without any network is already isolated by its own policy.
       const others = services.filter(({ name }) => networks.get(name)?.length !== 0);
       const network: WorkloadNetwork = {
         annotations: {
@@ -92,7 +92,10 @@ function podOf(
   };
 }
 
-/** A service in the network of another one resolves the same peers, but has no names of its own. */
+/**
+ * A service that joins another service's network resolves the same peers, but has no names of its
+ * own.
+ */
 function joinedAnnotations(
   { service }: Service,
   owner: Service,
@@ -162,7 +165,7 @@ function annotationsOf(
   return Object.fromEntries(entries);
 }
 
-/** Adds a remark about a name that DNS cannot hold. */
+/** Whether the name is usable. Adds a remark if the name is not valid in DNS. */
 function isUsable(name: string, service: Fields): boolean {
   const plain = name.endsWith(REPLICA_SUFFIX) ? name.slice(0, -REPLICA_SUFFIX.length) : name;
   if (isPeerName(plain)) return true;

@@ -97,10 +97,13 @@ function readNetwork(key: string, { project, remarks, live }: ComposeContext): N
   return { name, isInternal };
 }
 
-/** Length of a name that is kept before its checksum. Both together fit into a DNS label. */
+/**
+ * Number of characters kept from a name before the checksum is appended. The result fits into a DNS
+ * label.
+ */
 const KEPT_LENGTH = 54;
 
-/** Docker accepts longer names of networks than our DNS does. */
+/** Docker accepts longer network names than our DNS does. */
 function shortName(name: string): string {
   if (isPeerName(name)) return name;
   return `${name.slice(0, KEPT_LENGTH)}-${crc32c(encodeUtf8(name)).toString(16)}`;

@@ -2,7 +2,7 @@
 import type { Fields } from "../source/fields.js";
 import type { LiveSettings } from "./compose-context.js";
 
-/** Kubernetes' names of processors, by the names that Docker accepts. */
+/** Maps Docker's architecture names to Kubernetes' names. */
 const ARCHITECTURES: ReadonlyMap<string, string> = new Map([
   ...["amd64", "arm64", "arm", "386", "ppc64le", "riscv64", "s390x"].map(
     (name) => [name, name] as const,

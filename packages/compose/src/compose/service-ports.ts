@@ -61,7 +61,7 @@ function publishedPorts(port: Fields): readonly WorkloadPort[] {
   return [{ number, protocol, name, isPublic: true, published: onMachine }];
 }
 
-/** The port on this machine. Of a range such as `8000-8010`, the first one is used. */
+/** The port on this machine. For a range such as `8000-8010`, the first port is used. */
 function publishedNumber(port: Fields): number | undefined {
   const text = port.text("published") ?? "";
   if (text === "" || text === "0") return undefined;

@@ -31,7 +31,7 @@ describe("labels for Traefik", () => {
     });
   });
 
-  it("close a protected route, also if another router has the same rule", () => {
+  it("close a protected route, even if another router has the same rule", () => {
     const { objects, losses } = withLabels({
       "http.routers.all.rule": "Host(`a`)",
       "http.routers.admin.rule": "Host(`a`) && PathPrefix(`/admin`)",
@@ -49,7 +49,7 @@ describe("labels for Traefik", () => {
     expect(losses[0]).toContain("so the Ingress refuses these requests");
   });
 
-  it("keep a route open without its harmless settings, and name each of them", () => {
+  it("keep a route open when harmless settings are dropped, and report each dropped setting", () => {
     const { objects, losses } = withLabels({
       "http.routers.a.rule": "Host(`a`)",
       "http.routers.a.middlewares": "strip",
@@ -68,7 +68,7 @@ describe("labels for Traefik", () => {
     [{ enable: "false" }, 0],
     [{ "http.routers.a.service": "api@internal" }, 1],
     [{ "http.routers.a.rule": "Host(`a`) && ClientIP(`10.0.0.1`)" }, 1],
-  ])("give no Ingress with %j", (labels, warnings) => {
+  ])("produce no Ingress for %j", (labels, warnings) => {
     const { objects, losses } = withLabels({ "http.routers.a.rule": "Host(`a`)", ...labels });
     expect(objects).not.toHaveProperty("Ingress/web");
     expect(losses).toHaveLength(warnings);

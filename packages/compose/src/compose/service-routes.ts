@@ -1,4 +1,4 @@
-/** Finds HTTP routes from outside in the settings for common reverse proxies. */
+/** Finds external HTTP routes in the settings for common reverse proxies. */
 import { Fields, memberPath } from "../source/fields.js";
 import type { Route, Workload } from "../workload.js";
 import type { ComposeContext } from "./compose-context.js";

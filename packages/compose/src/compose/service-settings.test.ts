@@ -26,14 +26,14 @@ describe("the settings of a service", () => {
     ["sysctls: {net.core.somaxconn: 9}", "securityContext", "nodes refuse pods that set it"],
     ["platform: wasi/wasm", "nodeSelector", "no node runs wasi/wasm"],
     ["platform: linux/amd64", "nodeSelector", "the image for arm64 is used"],
-  ])("leave out %s, with which no pod would start", (settings, field, warning) => {
+  ])("omit %s, which would keep the pod from starting", (settings, field, warning) => {
     const live = { volumesFolder: "/volumes", architecture: "arm64" };
     const { objects, losses } = imported(project(settings), { live });
     expect(objects["Deployment/web"]).not.toHaveProperty(`spec.template.spec.${field}`);
     expect(losses).toEqual([expect.stringContaining(warning)]);
   });
 
-  it("name an order of updates that a StatefulSet ignores", () => {
+  it("report an update order that a StatefulSet ignores", () => {
     const { losses } = imported(
       `${project("volumes: ['data:/v'], deploy: {update_config: {order: start-first}}")}\nvolumes: {data: }`,
     );

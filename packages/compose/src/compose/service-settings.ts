@@ -39,8 +39,8 @@ export function containerSettings(service: Fields): ContainerSettings {
 }
 
 /**
- * Converts `entrypoint` and `command`. In Compose, an empty value disables the image's own.
- * Kubernetes treats an empty list as missing, and would use the image's value.
+ * Converts `entrypoint` and `command`. In Compose, an empty value disables the image's default.
+ * Kubernetes treats an empty list as missing, and would use the image's default.
  */
 function programOf(service: Fields): Pick<ContainerSettings, "command" | "args"> {
   const isEmptied = (key: string): boolean =>
@@ -117,7 +117,7 @@ export function podSettings(service: Fields): PodSettings {
     ...namesSettings(service),
     ...namespacesOf(service),
     ...some("runtimeClassName", runtimeClassOf(service)),
-    // Kubernetes accepts a stop signal only in a pod that names its system.
+    // Kubernetes accepts a stop signal only in a pod that names its operating system.
     ...(stopSignalOf(service) === undefined ? {} : { os: { name: "linux" } }),
     ...some(
       "terminationGracePeriodSeconds",

@@ -28,7 +28,7 @@ export function userAnnotations(service: Fields): Readonly<Record<string, string
   if (names.length > 0) service.remarks.note(service.at("group_add"), `has ${why}`);
   return {
     ...(typeof user === "string" ? { [RUN_AS]: user } : {}),
-    // With a group, even a numeric one, Docker leaves out the user's groups in /etc/group.
+    // If a group is given, even a numeric one, Docker ignores the user's groups in /etc/group.
     ...(group === undefined ? {} : { [RUN_AS]: `${user}:${group}` }),
     ...(names.length > 0 ? { [GROUP_ADD]: names.join(",") } : {}),
   };

@@ -45,7 +45,7 @@ export function variablesOf(
   return { variables, variableSets };
 }
 
-/** Converts the variables of a file to a ConfigMap and, for the secret ones, a Secret. */
+/** Converts an env file to a ConfigMap for plain variables and a Secret for secret variables. */
 function setsOf(
   path: string,
   variables: ReadonlyMap<string, string>,

@@ -1,11 +1,16 @@
-/** Converts `network_mode: service:NAME`, with which a service runs in the network of another. Pure. */
+/**
+ * Converts `network_mode: service:NAME`, which runs a service in another service's network. Pure.
+ */
 import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/types";
 import { crc32c, encodeUtf8 } from "@sagong/base";
 import type { ComposeContext, NamedService } from "./compose-context.js";
 
 export type Service = Pick<NamedService, "name" | "label" | "service">;
 
-/** The service that has the network, for each service that joins one. Chains are followed. */
+/**
+ * Maps each service that joins a network to the service that owns it. Follows chains of such
+ * references.
+ */
 export function networkOwners(services: readonly Service[]): ReadonlyMap<Service, Service> {
   const next = ({ service }: Service): Service | undefined => {
     const mode = service.text("network_mode");
@@ -28,8 +33,8 @@ export function networkOwners(services: readonly Service[]): ReadonlyMap<Service
 }
 
 /**
- * The network's name contains a checksum of the owner's settings. A change of them then replaces the
- * other services, too, which would otherwise stay in the old pod's network.
+ * The network's name contains a checksum of the owner's settings. Changing the settings therefore
+ * also replaces the services that joined. They would otherwise stay in the old pod's network.
  */
 export function sharingAnnotations(
   one: Service,

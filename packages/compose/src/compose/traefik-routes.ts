@@ -1,4 +1,4 @@
-/** Converts the labels for Traefik to routes, and names each label that has no effect. Pure. */
+/** Converts Traefik labels to routes, and reports each label that has no effect. Pure. */
 import { memberPath } from "../source/fields.js";
 import type { Remarks } from "../source/remarks.js";
 import type { Route } from "../workload.js";
@@ -15,7 +15,7 @@ export interface TraefikPlace {
   readonly defaultPort: () => number;
 }
 
-/** Types of middlewares that keep no client out. All other types count as protection. */
+/** Middleware types that never block a client. All other types count as protection. */
 const HARMLESS =
   /^(?:addprefix|buffering|circuitbreaker|compress|contenttype|errors|grpcweb|headers|inflightreq|ratelimit|redirectregex|redirectscheme|replacepath|replacepathregex|retry|stripprefix|stripprefixregex)$/;
 const ROUTER_RULE = /^traefik\.http\.routers\.([^.]+)\.rule$/;
@@ -119,7 +119,9 @@ class TraefikLabels {
     this.#place = place;
   }
 
-  /** Returns the first group of each label name that matches. */
+  /**
+   * Matches the label names against `pattern`, and returns the first capture group of each match.
+   */
   namesIn(pattern: RegExp): readonly string[] {
     return [...this.#labels.keys()].flatMap((key) => pattern.exec(key)?.[1] ?? []);
   }

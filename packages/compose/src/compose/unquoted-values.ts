@@ -1,6 +1,6 @@
 /**
- * Handles the scalars without quotes that Compose reads as booleans, numbers or dates. Compose
- * passes `1.10` to a program as `1.1`, and `0755` as `493`. We keep such a text, and warn. Pure.
+ * Handles unquoted scalars that Compose reads as booleans, numbers or dates. Compose passes `1.10`
+ * to a program as `1.1`, and `0755` as `493`. We keep the original text, and warn. Pure.
  */
 import { memberPath } from "../source/fields.js";
 import type { Remarks } from "../source/remarks.js";
@@ -64,7 +64,7 @@ function valueAt(tree: SourceTree | undefined, path: SourcePath): SourceTree | u
   }, tree);
 }
 
-/** `changes` has the new texts by their path in JSON. */
+/** `changes` maps JSON-encoded paths to the new texts. */
 function withChanges(
   tree: SourceTree,
   path: SourcePath,

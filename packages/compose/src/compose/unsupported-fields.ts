@@ -1,11 +1,11 @@
-/** Names the fields of a service that no reader has carried out. Pure. */
+/** Reports the fields of a service that no reader has converted. Pure. */
 import type { Fields } from "../source/fields.js";
 import type { ComposeContext } from "./compose-context.js";
 
 /** Must be called after all readers. */
 export function loseUnsupported(service: Fields, { live, remarks }: ComposeContext): void {
   const deploy = service.fields("deploy");
-  // The Service of a Compose service is headless, which is `dnsrr`.
+  // A Compose service becomes a headless Service, which behaves like `dnsrr`.
   if (deploy.text("endpoint_mode") === "vip")
     remarks.lose(deploy.at("endpoint_mode"), "is ignored: the name leads directly to the pods");
   deploy.loseRest({ rollback_config: "has no equivalent: use kubectl rollout undo" });

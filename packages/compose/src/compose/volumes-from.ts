@@ -9,7 +9,7 @@ export interface Lender {
   readonly isReadOnly: boolean;
 }
 
-/** `chain` has the names of the service and of all that borrow from it. */
+/** `chain` names this service and every service that borrows volumes from it. */
 export function lendersOf(
   service: Fields,
   { project, remarks }: ComposeContext,

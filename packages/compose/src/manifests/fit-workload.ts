@@ -1,4 +1,4 @@
-/** Changes the variables and mounts of a workload that Docker accepts and Kubernetes refuses. Pure. */
+/** Adjusts variables and mounts that Docker accepts but Kubernetes refuses. Pure. */
 import { configKeyErrors, variableNameErrors } from "@sagong/api/meta";
 import type { Remarks } from "../source/remarks.js";
 import type { Mount, Workload } from "../workload.js";
@@ -19,7 +19,10 @@ export function fitWorkload(workload: Workload, remarks: Remarks): Workload {
 
 const MAX_KEY = 253;
 
-/** Returns the key of a variable in a Secret. A key allows fewer characters than a name. */
+/**
+ * Returns the Secret key for a variable. Keys allow a smaller set of characters than variable names
+ * do.
+ */
 export function secretKeyOf(name: string): string {
   if (configKeyErrors(name).length === 0) return name;
   const escaped = name.replaceAll(/\W/g, (character) => `.${character.charCodeAt(0)}.`);

@@ -2,7 +2,7 @@
 import type { HTTPIngressPath, Ingress } from "@sagong/api/gen/networking-v1";
 import type { Route, Workload } from "../workload.js";
 
-/** Sagong and Traefik refuse the requests of an Ingress whose middlewares they do not have. */
+/** Sagong and Traefik refuse requests to an Ingress if they lack one of its middlewares. */
 const MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares";
 
 /** Routes with different guards need separate Ingresses, because an annotation covers all paths. */

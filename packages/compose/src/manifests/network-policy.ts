@@ -1,16 +1,22 @@
 /**
- * Creates the NetworkPolicy that keeps a workload within its Compose networks. Most projects have one
- * network, and get none. Pure.
+ * Creates the NetworkPolicy that confines a workload to its Compose networks. Most projects have
+ * one network and need no policy. Pure.
  */
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import type { Workload } from "../workload.js";
 
 type PolicySpec = NonNullable<NetworkPolicy["spec"]>;
 
-/** Policies see the port of the DNS server, not of its Service. Sagong's own server has 10053. */
+/**
+ * Policies match the DNS server's own port, not its Service's port. Sagong's DNS server listens on
+ * 10053.
+ */
 const DNS_PORTS = [53, 10_053].flatMap((port) => [{ port, protocol: "UDP" }, { port }]);
 
-/** Policies select by a label of their own, because the pods of `sagong dev run` have no label `app`. */
+/**
+ * Policies select pods by a dedicated label, because pods started by `sagong dev run` have no `app`
+ * label.
+ */
 const POLICY_LABEL = "sagong.dev/network-policy";
 
 /** The labels that the workload's pods need for the policies. */
@@ -40,8 +46,8 @@ export function networkPolicyOf(workload: Workload): readonly NetworkPolicy[] {
 }
 
 /**
- * Excludes the services of other networks, so that other pods, such as an ingress controller, still
- * connect. Published and routed ports are open to all.
+ * Blocks only the services in other networks, so that unrelated pods such as an ingress controller
+ * can still connect. Published and routed ports are open to all.
  */
 function ingressRules({ network, ports, routes }: Workload): PolicySpec["ingress"] {
   if (network?.reach === "nothing") return [];

@@ -10,8 +10,8 @@ import type { Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
 type ServicePorts = NonNullable<NonNullable<Service["spec"]>["ports"]>;
 
 /**
- * Maximum number of ports with a node port each, and in a headless Service, where they are only
- * informative. A cluster has fewer than 3,000 node ports.
+ * Limits the ports that a headless Service lists, where they are only informative. A Service with
+ * more published ports than this gets no node ports, because a cluster has fewer than 3,000.
  */
 const LISTED_PORTS_MAX = 100;
 
@@ -21,7 +21,7 @@ export function servicesOf(workload: Workload, isStateful: boolean): readonly Ku
   return network ? composeServices(workload, network) : marathonServices(workload, isStateful);
 }
 
-/** Names and published ports lead to the containers whether they are healthy or not, as in Docker. */
+/** Names and published ports reach the containers even if they are unhealthy, as in Docker. */
 function composeServices(
   { name, ports, routes }: Workload,
   { publicName, reach, isJoined }: WorkloadNetwork,

@@ -21,7 +21,7 @@ import { secretKeyOf } from "./fit-workload.js";
 import { policyLabels } from "./network-policy.js";
 
 export interface WorkloadNeeds {
-  /** Name of the Secret with its secret variables. */
+  /** Name of the Secret that holds the workload's secret variables. */
   readonly secretName: string;
   /** Claims that are created from templates of the workload. */
   readonly ownClaims: readonly Extract<Storage, { readonly kind: "claim" }>[];
@@ -41,7 +41,7 @@ export function workloadObject(
       kind: "Job",
       metadata,
       spec: {
-        // The node carries out the restart policy. Only a pod that was evicted is replaced.
+        // The node applies the restart policy. Only an evicted pod is replaced.
         backoffLimit: 0,
         podFailurePolicy: {
           rules: [
@@ -227,8 +227,8 @@ function literalProbe(probe: Probe, literal: (text: string) => string): Probe {
 }
 
 /**
- * Escapes dollar signs that Kubernetes would interpret: it substitutes `$(NAME)`, and replaces `$$`
- * by a single one.
+ * Escapes dollar signs that Kubernetes would interpret. Kubernetes expands `$(NAME)` and turns `$$`
+ * into `$`.
  */
 function withoutReferences(text: string, names: ReadonlySet<string>): string {
   return text.replaceAll(/\$\$+|\$(?=\(([^)]*)\))/g, (signs, name?: string) =>

@@ -92,7 +92,10 @@ export function writeManifests(
   return [{ name, objects: [...shared.values()], remarks: rest }, ...files];
 }
 
-/** Names the replicas and the order of updates if the object's kind has no field for them. */
+/**
+ * Reports the replica count and the update order as lost if the object's kind has no field for
+ * them.
+ */
 function loseUnusedScaling(
   { path, rollout, replicas = 1 }: Workload,
   { kind }: KubeObject,
@@ -110,7 +113,7 @@ const isAbout = (path: string, owner: string): boolean =>
 const dataId = ({ isSecret, name }: DataSet): string => `${isSecret ? "secret" : "map"} ${name}`;
 const claimId = ({ name }: Claim): string => `claim ${name}`;
 
-/** The workloads that use each data set and claim, keyed by its id. */
+/** Maps the id of each data set and claim to the workloads that use it. */
 function usersOf(workloads: readonly Workload[]): ReadonlyMap<string, ReadonlySet<Workload>> {
   const users = new Map<string, Set<Workload>>();
   for (const workload of workloads) {

@@ -1,16 +1,19 @@
-/** Converts `portMappings` and `portDefinitions`, and the names under which load balancers lead to them. */
+/**
+ * Converts `portMappings` and `portDefinitions`, and the names under which load balancers expose
+ * these ports.
+ */
 import type { Fields } from "../source/fields.js";
 import type { Route, Variable, WorkloadPort } from "../workload.js";
 
-/** First port for apps that use any port that Marathon assigns. */
+/** First port to assign to apps that let Marathon choose their ports. */
 const FIRST_FREE_PORT = 8080;
 
 export interface AppPorts {
   readonly ports: readonly WorkloadPort[];
-  /** Port numbers in the app's order, to which `portIndex` refers. */
+  /** Port numbers in the app's order. `portIndex` is an index into this list. */
   readonly numbers: readonly number[];
   readonly names: readonly (string | undefined)[];
-  /** Variables with which Marathon tells the app its ports, if it uses them. */
+  /** Marathon's port variables, if the app uses them. */
   readonly variables: readonly Variable[];
 }
 

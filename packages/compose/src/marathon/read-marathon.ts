@@ -79,7 +79,7 @@ function absoluteId(id: string, group: string): string {
   return `/${parts.filter((part) => part !== "").join("/")}`;
 }
 
-/** The shortest unique name for each id, made of its last parts. */
+/** Builds the shortest unique name for each id from the id's last segments. */
 function shortNames(ids: readonly string[]): ReadonlyMap<string, string> {
   const taken = new ObjectNames();
   const endings = (id: string): readonly string[] => {

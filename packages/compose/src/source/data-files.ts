@@ -16,7 +16,7 @@ const MAX_DEPTH = 10;
 
 export interface DataFiles {
   readonly entries: Readonly<Record<string, Uint8Array>>;
-  /** Paths below the folder by key, for files whose key differs from their path. */
+  /** Maps keys to paths inside the folder. Lists only files whose key differs from their path. */
   readonly paths: Readonly<Record<string, string>>;
 }
 
@@ -63,7 +63,7 @@ export function textOf(bytes: Uint8Array): string | undefined {
   return equalBytes(encodeUtf8(text), bytes) && !text.includes("\0") ? text : undefined;
 }
 
-/** Size of an entry as kubectl writes it, which escapes the characters of HTML. */
+/** Size of an entry as kubectl writes it. kubectl escapes HTML special characters. */
 function jsonSize(key: string, bytes: Uint8Array, isSecret: boolean): number {
   const text = isSecret ? undefined : textOf(bytes);
   const value = text ?? "x".repeat(Math.ceil(bytes.length / 3) * 4);

@@ -20,8 +20,8 @@ export class Fields {
   readonly #map: SourceMap;
   readonly #read = new Set<string>();
   /**
-   * Readers of nested maps. All callers share them, so a field that one caller reads counts as
-   * read.
+   * Cached readers for nested maps. All callers share them, so a field that any caller reads counts
+   * as read.
    */
   readonly #inner = new Map<string, Fields>();
 
@@ -120,12 +120,16 @@ export class Fields {
     );
   }
 
-  /** Returns a reader for another map. Errors name it as `place` below this map's path. */
+  /**
+   * Returns a reader for another map. Errors refer to that map as `place` below this map's path.
+   */
   with(tree: SourceTree, place: string): Fields {
     return new Fields(tree, this.path === "" ? place : `${this.path}.${place}`, this.remarks);
   }
 
-  /** Marks fields as read. Only for fields whose meaning is kept without them. */
+  /**
+   * Marks fields as read. Use it only for fields that can be dropped without changing the behavior.
+   */
   pass(...keys: readonly string[]): void {
     for (const key of keys) this.#read.add(key);
   }
@@ -138,7 +142,8 @@ export class Fields {
       const reason = entryReason(reasons, key);
       const known = [...this.#read, ...Object.keys(reasons)];
       const suggestion = reason === undefined ? didYouMean(key, known) : "";
-      // A switch that is off needs no equivalent, unless its name is misspelled.
+      // A flag that is set to false needs no equivalent, so it is reported only if its name looks
+      // misspelled.
       if (tree === "false" && suggestion === "") continue;
       this.remarks.lose(this.at(key), reason ?? `is unknown${suggestion}`);
     }
@@ -159,7 +164,7 @@ export function unexpected(
   return new ImportError(`${path} is ${previewText(found)}, expected ${expected}`);
 }
 
-/** The path `a.b`, or `a["b c"]` for other names. */
+/** Returns `a.b`, or `a["b c"]` if the key has special characters. */
 export function memberPath(path: string, key: string): string {
   if (!/^[\w-]+$/.test(key)) return `${path}[${JSON.stringify(key)}]`;
   return path === "" ? key : `${path}.${key}`;

@@ -13,7 +13,7 @@ export class NodeRules {
   readonly #apart: string[] = [];
   readonly #app: Readonly<Record<string, string>>;
 
-  /** `app` is the value of the label that the workload's pods have. */
+  /** `app` is the value of the `app` label on the workload's pods. */
   constructor(app: string) {
     this.#app = { app };
   }
@@ -48,7 +48,7 @@ export class NodeRules {
     });
   }
 
-  /** Never places two pods on nodes with the same value of the label. */
+  /** Never places two pods on nodes that have the same value for the label. */
   apart(label: string): void {
     this.#apart.push(label);
   }

@@ -15,7 +15,7 @@ export type SourcePath = readonly (string | number)[];
 export interface SourceDocument {
   /** The content, without the fields that have the tag `!reset`. */
   readonly tree: SourceTree;
-  /** Fields with the tag `!reset` or `!override`. They discard the values of earlier files. */
+  /** Fields tagged `!reset` or `!override`. They discard the values from earlier files. */
   readonly replaced: readonly SourcePath[];
   /** Scalars without quotes. Other programs may read them as numbers or booleans. */
   readonly unquoted: readonly SourcePath[];

@@ -4,7 +4,10 @@ import type { Remarks } from "./remarks.js";
 
 const VALUE = /^(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/;
 
-/** Separates labels that are valid in Kubernetes from others, which become annotations. */
+/**
+ * Separates the labels that Kubernetes accepts from the invalid ones. Invalid labels become
+ * annotations.
+ */
 export function splitLabels(
   given: Readonly<Record<string, string>>,
   { path, remarks }: { readonly path: string; readonly remarks: Remarks },

@@ -1,6 +1,7 @@
 /**
- * Every key of the Compose specification, with a value that asks for something. A group has the path
- * of a map (`web` is short for `services.web`), its `keys`, and in `with` the values that they need.
+ * Every key of the Compose specification, each with a value that should have an effect. A group
+ * gives the path of a map (`web` is short for `services.web`) and the map's `keys`. `with` holds
+ * other values that those keys need.
  */
 export const SPECIFICATION_KEYS = `
 - at: ""

@@ -1,6 +1,6 @@
 /**
- * Repeats a request when its subject changes. A change does not cancel a running request. Otherwise
- * a subject that changes constantly would never get an answer. Pure.
+ * Repeats a request when the data behind it changes. A change does not cancel a running request, or
+ * constantly changing data would never get an answer. Pure.
  */
 export interface RepeatedCall {
   /** Asks now, or again after the current answer. */

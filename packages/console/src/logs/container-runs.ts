@@ -1,4 +1,4 @@
-/** The runs of containers that have a log. A container has another run after each restart. Pure. */
+/** Lists the container runs that have a log. Each restart of a container begins a new run. Pure. */
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 
 export interface ContainerRun {

@@ -3,7 +3,7 @@ import { addLines, MAX_LINES } from "./log-buffer.js";
 
 const line = (time: string, pod = "a") => ({ time, pod, container: "main", text: time });
 
-it("addLines() sorts lines of different pods by time, and ties by arrival", () => {
+it("addLines() sorts lines of different pods by time, and breaks ties by arrival order", () => {
   const lines = addLines([line("1"), line("3")], [line("2", "b"), line("3", "b")]);
   expect(lines.map(({ time, pod }) => time + pod)).toEqual(["1a", "2b", "3a", "3b"]);
 });

@@ -3,7 +3,7 @@ import type { LogLine } from "../protocol/logs.js";
 
 export const MAX_LINES = 10_000;
 
-/** Returns the old lines with the new ones. The oldest are dropped. */
+/** Merges the new lines into the existing ones, and drops the oldest lines. */
 export function addLines(lines: readonly LogLine[], added: readonly LogLine[]): readonly LogLine[] {
   const all = [...lines, ...added];
   const isInOrder = all.every((line, index) => index === 0 || timeOf(all, index - 1) <= line.time);

@@ -1,4 +1,6 @@
-/** The frame of the console: the cluster above, the types at the side, and the current page. */
+/**
+ * The console's layout: the cluster at the top, the object types at the side, and the current page.
+ */
 import { signal, useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { ClusterSummary, ObjectType } from "../protocol/calls.js";

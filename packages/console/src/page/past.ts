@@ -9,18 +9,24 @@ const moment = signal<PastMoment | undefined>(undefined);
 /** The moment in the past that is shown, or undefined for the present. */
 export const past: ReadonlySignal<PastMoment | undefined> = moment;
 
-/** Time for ages on the page. Moves on only while the console shows the present. */
+/**
+ * The time from which ages on the page are computed. Advances only while the console shows the
+ * present.
+ */
 export const nowMs: ReadonlySignal<number> = computed(() =>
   moment.value ? Date.parse(moment.value.time) : tick.value,
 );
 
 /**
- * Number of times that a moment was chosen. Only the latest choice applies, in whichever order the
- * answers arrive.
+ * Counts how often a moment was chosen. Only the latest choice applies, even if responses arrive
+ * out of order.
  */
 let choices = 0;
 
-/** Shows the whole console as it was at this time. Rejects before the history begins. */
+/**
+ * Shows the whole console as it was at this time. Rejects if the time is before the start of the
+ * history.
+ */
 export async function goTo(atMs: number): Promise<void> {
   const choice = ++choices;
   const found = await call("moment", { atMs });

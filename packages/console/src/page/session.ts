@@ -1,11 +1,11 @@
 /**
- * The token of this browser. It is in the tab's session storage, and goes to other tabs of the same
- * page on request, so that links can be opened in a new tab.
+ * This browser's token. It is kept in the tab's session storage. Other console tabs can request it,
+ * so that links can be opened in a new tab.
  */
 import type { CallError, CallInput, CallName, CallOutput } from "../protocol/calls.js";
 
 const TOKEN_KEY = "token";
-/** Time in which another tab must answer. */
+/** Timeout for a reply from another tab. */
 const OTHER_TABS_MS = 300;
 
 type TabMessage = { readonly kind: "ask" } | { readonly kind: "token"; readonly token: string };
@@ -22,8 +22,9 @@ export class CallFailure extends Error {
 }
 
 /**
- * Signs in with the code in the address, or with the token of an earlier visit or another tab.
- * Rejects with `CallFailure` if the code is not valid. Resolves with false if there is neither.
+ * Signs in with the code in the URL, or with a token from an earlier visit or another tab. Rejects
+ * with `CallFailure` if the code is invalid. Resolves with false if there is neither a code nor a
+ * token.
  */
 export async function signIn(): Promise<boolean> {
   const [, code] = /^#code=([\w-]+)$/.exec(location.hash) ?? [];
@@ -76,7 +77,7 @@ async function post(path: string, input: unknown, signal?: AbortSignal): Promise
   throw new CallFailure(response.status, (output as CallError).message);
 }
 
-/** Resolves with false if no tab answers in time. After a later answer, the page is loaded again. */
+/** Resolves with false if no tab answers in time. A late answer reloads the page. */
 function askOtherTabs(tabs: BroadcastChannel): Promise<boolean> {
   return new Promise((resolve) => {
     let isLate = false;

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 
-/** Explains how to get an address that signs in. */
+/** Explains how to get a sign-in URL. */
 export function SignInHelp({ reason }: { readonly reason?: string }): JSX.Element {
   return (
     <main class="sign-in">

@@ -34,26 +34,28 @@ export interface ConsoleCalls {
   readonly why: { readonly input: ObjectPlace; readonly output: Explanation };
   /** Latest first. */
   readonly events: { readonly input: ObjectPlace; readonly output: readonly ObjectEvent[] };
-  /** Finds the top-level owner of an object, and everything that it owns. */
+  /** Finds an object's top-level owner, and everything below that owner. */
   readonly family: { readonly input: ObjectPlace; readonly output: OwnerTreeNode };
-  /** Says what saving would change, also for pods and nodes. Changes nothing. */
+  /**
+   * Previews what saving would change, including the effects on pods and nodes. Changes nothing.
+   */
   readonly plan: { readonly input: EditedObject; readonly output: EditPlan };
   readonly act: {
     readonly input: ObjectPlace & { readonly action: ObjectAction };
     readonly output: object;
   };
   readonly save: { readonly input: EditedObject; readonly output: object };
-  /** Lists the fields that are possible at a place of an object. Empty without OpenAPI documents. */
+  /** Lists the fields that are allowed at a path in an object. Empty without OpenAPI documents. */
   readonly fields: { readonly input: FieldQuery; readonly output: FieldList };
-  /** Says how much of a node its pods request and use. */
+  /** Reports how much of a node's resources its pods request and use. */
   readonly nodeUse: { readonly input: ObjectPlace; readonly output: NodeUsage };
-  /** Says what draining a node would lead to. Changes nothing. */
+  /** Predicts the effects of draining a node. Changes nothing. */
   readonly drain: { readonly input: ObjectPlace; readonly output: Outcome };
-  /** Lists the running containers of a pod, or of the best pod of an object. */
+  /** Lists the running containers of a pod. For other objects, uses the object's healthiest pod. */
   readonly containers: { readonly input: ObjectPlace; readonly output: readonly string[] };
   /** Lists the ports of a service, or of the pods of an object. */
   readonly ports: { readonly input: ObjectPlace; readonly output: readonly OfferedPort[] };
-  /** Opens a port of this machine that leads to a pod. Resolves with its URL. */
+  /** Forwards a local port to a pod. Resolves with the local URL. */
   readonly forwardPort: {
     readonly input: PortChoice;
     readonly output: { readonly address: string };
@@ -90,7 +92,7 @@ export interface ClusterSummary {
   readonly server: string;
   /** Version of the API server, such as `v1.36.0`. */
   readonly version: string;
-  /** User in whose name the console acts. Undefined if the server does not tell. */
+  /** The user that the console acts as. Undefined if the server does not report it. */
   readonly user?: string | undefined;
   /** Namespace of the kubeconfig's context. */
   readonly namespace: string;

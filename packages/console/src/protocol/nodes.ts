@@ -4,7 +4,7 @@ import type { Health } from "./table.js";
 export interface NodeUsage {
   /** Amounts that the node can give to pods. */
   readonly allocatable: Amounts;
-  /** Pods that have not ended, those with the largest use first. */
+  /** Pods that have not terminated, sorted by usage, highest first. */
   readonly pods: readonly PodUsage[];
   /** Reason why the present use is unknown. */
   readonly unknown?: string | undefined;
@@ -21,6 +21,6 @@ export interface PodUsage {
   readonly name: string;
   readonly health: Health;
   readonly requested: Amounts;
-  /** Undefined if the node does not tell. */
+  /** Undefined if the node does not report its usage. */
   readonly used?: Amounts | undefined;
 }

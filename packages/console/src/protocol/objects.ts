@@ -14,9 +14,9 @@ export interface ObjectPlace {
 
 export interface Explanation {
   readonly answer: Answer;
-  /** Objects in the answer, by their texts such as `pod/web-1`. */
+  /** Objects mentioned in the answer, keyed by display text such as `pod/web-1`. */
   readonly places: Readonly<Record<string, ObjectPlace>>;
-  /** Advice of all causes, the most helpful first. */
+  /** Advice collected from all causes, most helpful first. */
   readonly help: readonly string[];
   /** Resources that the user may not read. The answer may be incomplete. */
   readonly unseen: readonly string[];
@@ -30,7 +30,7 @@ export interface ObjectEvent {
   readonly count: number;
 }
 
-/** An object with those that it owns. */
+/** An object and the objects that it owns. */
 export interface OwnerTreeNode extends ObjectPlace {
   readonly kind: string;
   readonly health?: Health | undefined;
@@ -39,7 +39,9 @@ export interface OwnerTreeNode extends ObjectPlace {
 
 /** An edited object, as YAML. */
 export interface EditedObject extends ObjectPlace {
-  /** The object when the edit began, so that changes of others in the meantime are kept. */
+  /**
+   * The object as it was when the edit began. Used to preserve concurrent changes by other clients.
+   */
   readonly before: string;
   readonly after: string;
 }
@@ -50,5 +52,8 @@ export interface EditPlan {
   readonly outcome?: Outcome | undefined;
 }
 
-/** `restart`: replace all pods of a workload. `force`: delete without the confirmation of a pod's node. */
+/**
+ * `restart` replaces all pods of a workload. `force` deletes a pod without waiting for its node to
+ * confirm.
+ */
 export type ObjectAction = "restart" | "delete" | "force";

@@ -1,6 +1,6 @@
 /** Messages about the fields that objects of a type can have. */
 
-/** Step of a path into a list. Other steps are names of fields. */
+/** The path segment for a list item. All other segments are field names. */
 export const ITEM = "[]";
 
 export interface FieldQuery {
@@ -15,14 +15,14 @@ export type AllowedValues = readonly string[];
 
 export interface FieldList {
   readonly fields: readonly FieldHelp[];
-  /** Describes the fields of a map whose names are free, such as labels. */
+  /** Describes the entries of a map with arbitrary keys, such as labels. */
   readonly anyField?: FieldHelp | undefined;
   /** The allowed values of the path itself. */
   readonly values: AllowedValues;
 }
 
 export interface FieldHelp {
-  /** Empty for a free name. */
+  /** Empty if the field can have any name. */
   readonly name: string;
   /** Type in Go's notation, as in `sagong explain`: `[]Container`. */
   readonly type: string;

@@ -1,6 +1,6 @@
 /**
- * The store below the API server, or any other etcd: its members and keys. Keys are texts in the
- * form of `keyText()`.
+ * Messages about the members and keys of the API server's store, or of any other etcd. Keys are
+ * strings in the format of `keyText()`.
  */
 import type { ObjectPlace } from "./objects.js";
 
@@ -26,7 +26,7 @@ export interface MemberStatus {
 }
 
 export interface KeyRange {
-  /** First key of the range, or the beginning of all its keys. */
+  /** First key of the range, or the prefix that all its keys share. */
   readonly from: string;
   /** Key after the range. Undefined: all keys that begin with `from`. */
   readonly to?: string | undefined;
@@ -58,11 +58,11 @@ export interface StoredValue {
   readonly modRevision: number;
   /** Number of writes since the key was created. */
   readonly version: number;
-  /** Hexadecimal ID of the lease that the key ends with. */
+  /** Hexadecimal ID of the key's lease. The key is deleted when the lease ends. */
   readonly lease?: string | undefined;
   readonly sizeBytes: number;
   readonly content: ValueContent;
-  /** Whether the key belongs to the API server, which has rules for its changes. */
+  /** Whether the key belongs to the API server, which enforces rules on changes to it. */
   readonly isGuarded: boolean;
 }
 
@@ -70,7 +70,10 @@ export type ValueContent =
   | { readonly kind: "text" | "JSON"; readonly text: string }
   /** An object of the API server. `place` is undefined if the API server does not serve its type. */
   | { readonly kind: "object"; readonly yaml: string; readonly place?: ObjectPlace | undefined }
-  /** The beginning of a value that is no text or too long. `reason` says why it is not shown as a whole. */
+  /**
+   * The beginning of a value that is binary or too long. `reason` says why the value is not shown
+   * in full.
+   */
   | { readonly kind: "part"; readonly text: string; readonly reason: string };
 
 /** A change of one key, which fails if somebody else has changed it in the meantime. */

@@ -1,6 +1,6 @@
 /**
- * Messages over the WebSocket of a page, as JSON. The page opens parts of its view with ids of its
- * choice, and gets their updates until it closes them.
+ * JSON messages on a page's WebSocket. The page opens parts of its view under ids that it chooses,
+ * and receives updates for each part until it closes that part.
  */
 import type { LogLine } from "./logs.js";
 import type { ObjectPlace } from "./objects.js";
@@ -37,9 +37,12 @@ export type StreamUpdate =
   | { readonly kind: "table"; readonly id: number; readonly update: TableUpdate }
   /** The object as YAML. Undefined if it does not exist. */
   | { readonly kind: "object"; readonly id: number; readonly yaml?: string | undefined }
-  /** Further lines. Those of different containers may overlap in time. */
+  /** New log lines. Lines from different containers may overlap in time. */
   | { readonly kind: "logs"; readonly id: number; readonly lines: readonly LogLine[] }
-  /** Changes in the store. `omitted`: number of earlier ones since the last update. */
+  /**
+   * Changes in the store. `omitted` counts the older changes that were skipped since the last
+   * update.
+   */
   | {
       readonly kind: "keys";
       readonly id: number;

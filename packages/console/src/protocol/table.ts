@@ -56,7 +56,7 @@ export interface TableUpdate {
   /** Number of objects that match the search and are not healthy. */
   readonly troubled: number;
   readonly first: number;
-  /** Visible rows. A number is a row of the previous update: its index there. */
+  /** Visible rows. A number stands for the row at that index in the previous update. */
   readonly rows: readonly (TableRow | number)[];
   readonly state: SourceState;
 }
@@ -65,6 +65,6 @@ export interface TableUpdate {
 export type SourceState =
   | { readonly kind: "loading" }
   | { readonly kind: "live" }
-  /** The objects are those of an earlier time. */
+  /** The objects show a past state. */
   | { readonly kind: "past" }
   | { readonly kind: "broken"; readonly message: string; readonly sinceMs: number };

@@ -11,9 +11,9 @@ export interface ShellRequest {
 }
 
 export interface ShellPosition {
-  /** Name of the shell, which only its page knows. */
+  /** Name of the shell. Only the page that opened the shell knows it. */
   readonly shell: string;
-  /** Number of characters of its output that the page has. */
+  /** Number of output characters that the page has received. */
   readonly received: number;
 }
 

@@ -11,7 +11,7 @@ export interface TimelineQuery {
 export interface Timeline {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Workloads first, and those in trouble before the others. */
+  /** Workloads come first, and unhealthy ones come before healthy ones. */
   readonly rows: readonly TimelineRow[];
   /** Number of changed objects that are not in `rows`. */
   readonly omitted: number;
@@ -100,8 +100,8 @@ export interface PastMoment {
 }
 
 export interface UndoRequest extends ObjectPlace {
-  /** The object becomes what it was before this revision. */
+  /** The undo restores the object's state from before this revision. */
   readonly revision: number;
-  /** Whether to only say what would change. */
+  /** Whether to only preview the change. */
   readonly isPlan: boolean;
 }

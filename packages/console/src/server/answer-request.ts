@@ -1,7 +1,7 @@
 /**
- * Answers the requests of the page: its files, the sign-in, and calls. Everything except the files
- * and the sign-in needs a token in the `Authorization` header. There are no cookies, which programs
- * on other ports of this machine would also receive.
+ * Serves the page's requests: static files, sign-in and calls. Every request except for files and
+ * sign-in needs a token in the `Authorization` header. Cookies are not used, because programs on
+ * other ports of this machine would also receive them.
  */
 import { gunzipSync } from "node:zlib";
 import { isApiError } from "@sagong/api";
@@ -34,7 +34,7 @@ interface Answer {
 /** Maximum size of a request. An object has at most 3 MiB, as in the API server. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 
-/** The routes beside the calls and the files of the page. Each needs a row in docs/operate/access.md. */
+/** The routes other than calls and static files. Each needs a row in docs/operate/access.md. */
 export const CONSOLE_PATHS = { stream: "/stream", signIn: "/sign-in" } as const;
 
 const MAX_MESSAGE_BYTES = 64 * 1024;

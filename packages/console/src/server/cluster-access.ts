@@ -1,4 +1,4 @@
-/** The connection to the cluster in the name of the user, with the types that the cluster has now. */
+/** The user's connection to the cluster, together with the cluster's current types. */
 import type { ObjectKey } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import {
@@ -88,8 +88,9 @@ export class ClusterAccess {
   }
 
   /**
-   * The cluster as it was at a revision of the store. Undefined: as it is now. Rejects with
-   * `ObjectError` for other API servers than Sagong's, and with `ApiError` before the history begins.
+   * The cluster as it was at a store revision, or as it is now if `revision` is undefined. Rejects
+   * with `ObjectError` if the API server is not Sagong's. Rejects with `ApiError` if the revision
+   * is older than the history.
    */
   async at(revision: number | undefined): Promise<ClusterAccess> {
     if (revision === undefined) return this;

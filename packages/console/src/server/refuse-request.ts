@@ -18,7 +18,7 @@ export function refusalOf({
   if (!LOCAL_HOST.test(host)) {
     return `Host is "${host}", expected localhost or a loopback address such as 127.0.0.1`;
   }
-  // Programs that are no browsers send no Origin. They need a token like everybody else.
+  // Clients other than browsers send no Origin. They still need a token.
   if (origin === undefined || origin.toLowerCase() === `http://${host.toLowerCase()}`) {
     return undefined;
   }

@@ -1,4 +1,7 @@
-/** One-time codes and the tokens that browsers get for them. Both are only in memory. */
+/**
+ * One-time codes, and the tokens that browsers get in exchange. Codes and tokens are kept only in
+ * memory.
+ */
 import { createHash } from "node:crypto";
 import type { Clock } from "@sagong/base";
 
@@ -8,9 +11,12 @@ export interface SignInDependencies {
   readonly newSecret: () => string;
 }
 
-/** Time in which a new address must be opened. */
+/** Time limit for opening a new sign-in URL. */
 export const CODE_LIFE_MS: number = 10 * 60_000;
-/** Number of unused codes, and of signed-in browsers. The oldest are dropped. */
+/**
+ * Maximum number of unused codes, and maximum number of signed-in browsers. The oldest entries are
+ * dropped.
+ */
 const MAX_SECRETS = 100;
 
 export class SignIn {
@@ -55,7 +61,7 @@ export class SignIn {
   }
 }
 
-/** The secrets themselves are never compared, so the time of a comparison says nothing about them. */
+/** Only digests are compared, so the timing of a comparison reveals nothing about the secrets. */
 function digest(secret: string): string {
   return createHash("sha256").update(secret).digest("base64");
 }

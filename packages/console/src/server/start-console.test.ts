@@ -101,7 +101,7 @@ describe("startConsole()", () => {
     },
   );
 
-  it("refuses a foreign Origin, also with a valid token or code", async () => {
+  it("refuses a foreign Origin, even with a valid token or code", async () => {
     const headers = { origin: "http://other.example", authorization: `Bearer ${await newToken()}` };
     expect((await send("/call/cluster", { headers })).status).toBe(403);
     const code = newCode();

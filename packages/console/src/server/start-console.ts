@@ -23,7 +23,7 @@ export interface ConsoleOptions {
   readonly store: StoreChoice;
   /** Port on 127.0.0.1. 0: any free port. Default: `CONSOLE_PORT`, or any free port if it is in use. */
   readonly port?: number | undefined;
-  /** One-time code of an address that a user has already seen. */
+  /** The one-time code in a URL that the user has already seen. */
   readonly firstCode?: string | undefined;
 }
 

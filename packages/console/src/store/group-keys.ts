@@ -16,7 +16,7 @@ export function groupKeys(keys: readonly FoundKey[], prefix: string): readonly G
   for (const found of keys) {
     if (folder !== undefined && found.key.startsWith(folder)) continue;
     const slash = found.key.indexOf("/", prefix.length);
-    // The first slash of a key such as `/registry/pods` groups nothing.
+    // A leading slash, as in `/registry/pods`, does not end a folder.
     const end = slash === 0 ? found.key.indexOf("/", 1) : slash;
     folder = end < 0 ? undefined : found.key.slice(0, end + 1);
     groups.push(

@@ -1,6 +1,6 @@
 /**
- * Keys of the store as text that people can read and type. Keys are bytes: those that are no
- * printable UTF-8 become `\x00`, and a backslash becomes two. Pure.
+ * Converts store keys to text that people can read and type. Keys are bytes. A byte that is not
+ * printable UTF-8 is escaped like `\x00`, and a backslash is doubled. Pure.
  */
 import { concatBytes, decodeUtf8, encodeUtf8, equalBytes } from "@sagong/base";
 

@@ -3,18 +3,18 @@ import type { Column } from "../protocol/table.js";
 
 export interface FittedColumn {
   readonly name: string;
-  /** Index of its cells. */
+  /** Index of the column's cell in each row. */
   readonly index: number;
   readonly widthPx: number;
 }
 
 const CHARACTER_PX = 8.5;
-/** Headings are smaller. */
+/** Headings use a smaller font. */
 const HEADING_PX = 7.5;
 /** A heading needs space for its sort arrow. */
 const ARROW_CHARACTERS = 2;
 const PADDING_PX = 24;
-/** The first column also has the mark of the health, and a wider margin. */
+/** The first column also holds the health mark, and has a wider margin. */
 const MARK_PX = 32;
 const MAX_CHARACTERS = 48;
 /** Width to which a column can shrink if it does not fit. */
@@ -23,7 +23,10 @@ const MIN_CUT_PX = 160;
  * Columns that show an object's state or what has happened. Earlier entries get their space first.
  */
 const IMPORTANT: readonly string[] = ["Status", "Ready", "Message"];
-/** The first column is the name. It may take this share, so that the state is always visible. */
+/**
+ * The largest share of the width that the name column may take, so that the state is always
+ * visible.
+ */
 const FIRST_SHARE = 0.55;
 
 /**

@@ -7,7 +7,7 @@ export interface OwnedObject extends Omit<OwnerTreeNode, "owned"> {
   readonly owners: readonly string[];
 }
 
-/** The order of `objects` stays. An object with several owners is below each of them. */
+/** Keeps the order of `objects`. An object with several owners appears below each owner. */
 export function ownerTree(top: OwnedObject, objects: readonly OwnedObject[]): OwnerTreeNode {
   const byOwner = new Map<string, OwnedObject[]>();
   for (const object of objects) {

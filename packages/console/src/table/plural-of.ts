@@ -1,6 +1,9 @@
 /** Names of types as headings, in the plural: `NetworkPolicy` becomes `Network policies`. */
 
-/** Between two words. An abbreviation ends before the capital that begins the next word: `CSI|Driver`. */
+/**
+ * Matches the boundary between two words. An abbreviation ends before the capital that begins the
+ * next word: `CSI|Driver`.
+ */
 const WORD_BOUNDARY = /(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z]{2})(?=[A-Z][a-z])/;
 /** Abbreviations keep their capitals. */
 const ABBREVIATION = /[A-Z]{2}|^[A-Z]$/;

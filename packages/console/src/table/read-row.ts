@@ -1,4 +1,4 @@
-/** Reads the rows of Kubernetes' tables, which every API server makes for every kind. Pure. */
+/** Reads the rows of Kubernetes tables. Every API server provides tables for every kind. Pure. */
 import type { Cell } from "../protocol/table.js";
 import { rowHealth } from "./row-health.js";
 import type { ViewedRow } from "./table-view.js";
@@ -24,9 +24,9 @@ interface PrintedMetadata {
   readonly ownerReferences?: readonly { readonly uid: string }[] | undefined;
 }
 
-/** Conditions that a node adds to its status `Ready`. */
+/** Node conditions that are appended to the status `Ready`. */
 const PRESSURES: readonly string[] = ["DiskPressure", "MemoryPressure", "PIDPressure"];
-/** Columns whose whole text is the time since a moment. */
+/** Columns whose cells contain only an age. */
 const AGES: readonly string[] = ["Age", "Last Seen", "First Seen", "Last Schedule"];
 
 const DURATION =
@@ -34,7 +34,10 @@ const DURATION =
 const WHOLE = new RegExp(`^(?<text>)(?=\\d)${DURATION}$`);
 const AFTER_TEXT = new RegExp(`^(?<text>.+) \\((?=\\d)${DURATION} ago\\)$`);
 
-/** `nowMs`: time of the answer. The server writes ages, which would be outdated soon. */
+/**
+ * `nowMs` is the time of the response. It is needed because the server reports ages, which soon
+ * become outdated.
+ */
 export function readRow(
   { cells, object }: PrintedRow,
   columns: readonly string[],

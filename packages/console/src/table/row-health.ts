@@ -1,4 +1,7 @@
-/** The state of an object, from the words that kubectl prints for it. Pure, and the same for every kind. */
+/**
+ * Derives an object's health from the words that kubectl prints for it. The rules are the same for
+ * every kind. Pure.
+ */
 import type { Cell, Health } from "../protocol/table.js";
 
 /** Columns with a state, the most informative first. */
@@ -11,7 +14,7 @@ const BAD =
 const BUSY =
   /pending|creating|initializing|^init:|terminating|progressing|waiting|released|disabled|suspended|pressure/i;
 
-/** Undefined if no column tells a state. */
+/** Undefined if no column contains a state. */
 export function rowHealth(columns: readonly string[], cells: readonly Cell[]): Health | undefined {
   const [desired, ready] = ["Desired", "Ready"].map((name) => cells[columns.indexOf(name)]);
   if (typeof desired === "number" && typeof ready === "number")
@@ -39,7 +42,7 @@ function isRunning(columns: readonly string[], cells: readonly Cell[]): boolean 
   return cells[columns.indexOf("Status")] === "Running";
 }
 
-/** A deployment of which all pods are ready may still have pods of its former template. */
+/** Even if all its pods are ready, a deployment may still have pods from its previous template. */
 function isRollingOut(columns: readonly string[], cells: readonly Cell[]): boolean {
   const [ready, updated] = ["Ready", "Up-to-date"].map((name) => cells[columns.indexOf(name)]);
   const [, wanted] = /^\d+\/(\d+)$/.exec(typeof ready === "string" ? ready : "") ?? [];

@@ -32,7 +32,7 @@ describe("TableView", () => {
     expect(view.window(1, 1)).toEqual({ rows: [row("web-2")], matching: 3 });
   });
 
-  it("sorts by a column in both directions, and equal cells by name", () => {
+  it("sorts by a column in both directions, and breaks ties by name", () => {
     const rows = [row("c", 1), row("b", 20), row("a", 1), row("d", 3)];
     const sort = { column: "Restarts", isDescending: true };
     expect(names(viewOf({ ...ALL, sort }, rows))).toEqual(["b", "d", "a", "c"]);

@@ -26,7 +26,7 @@ export class TableView {
   /** The matching rows that are shown, in sort order. */
   #sorted: ViewedRow[] = [];
   #troubled = 0;
-  /** Keys that have changed since the last call of `window`, with the row that is in `#sorted`. */
+  /** Maps each key that changed since the last `window` call to its row in `#sorted`. */
   readonly #changed = new Map<string, ViewedRow | undefined>();
 
   /** `columns`: names of the columns, in the order of the cells. */
@@ -96,7 +96,9 @@ function isTroubled(row: TableRow | undefined): boolean {
 
 type Compare = (a: TableRow, b: TableRow) => number;
 
-/** Orders by a cell, and rows with equal cells by namespace and name. No two objects are equal. */
+/**
+ * Orders rows by one cell, and breaks ties by namespace and name. No two objects compare as equal.
+ */
 function rowOrder(column: number | undefined, isDescending: boolean): Compare {
   if (column === undefined) return byName;
   const sign = isDescending ? -1 : 1;

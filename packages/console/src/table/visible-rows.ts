@@ -1,7 +1,10 @@
 /** Encodes and decodes table updates, so that only rows that the page lacks are sent. Pure. */
 import type { TableRow, TableUpdate } from "../protocol/table.js";
 
-/** Replaces rows that were visible before by their previous index. Unchanged rows are the same object. */
+/**
+ * Replaces each row that was already visible with its previous index. An unchanged row is
+ * recognized by object identity.
+ */
 export function rowChanges(
   before: readonly TableRow[],
   now: readonly TableRow[],

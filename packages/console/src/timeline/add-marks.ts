@@ -2,7 +2,7 @@
 import type { RestartMark, TimelineRow, WarningMark } from "../protocol/timeline.js";
 import { possibleOwners } from "./owner-names.js";
 
-/** Marks of objects without a row get rows of their own, after the others. */
+/** If a mark's object has no row, a new row is added at the end. */
 export function addMarks(
   rows: readonly TimelineRow[],
   marks: readonly (WarningMark | RestartMark)[],

@@ -18,7 +18,7 @@ const pod = (restartCount: number, exitCode = 0, reason = "Error"): Pod => ({
   },
 });
 
-it("findRestarts() finds each restart with its reason, and none when a pod is created", () => {
+it("findRestarts() finds each restart with its reason, and does not count a pod's creation", () => {
   const states = [undefined, pod(0), pod(1, 1), pod(1, 1), pod(2, 137, "OOMKilled"), undefined];
   expect(findRestarts(states.map((one, index) => ({ fromMs: index, pod: one })))).toEqual([
     { atMs: 2, container: "main", count: 1, text: "exit code 1" },

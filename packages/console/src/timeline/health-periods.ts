@@ -52,7 +52,7 @@ export function healthOf(object: KubeObject | undefined): FoundHealth | undefine
   return { health, text: `${ready} of ${wanted} pods ready` };
 }
 
-/** Conditions of a node that reduce its use while it is ready. */
+/** Node conditions that limit a node's usefulness even though it is ready. */
 const PRESSURES: readonly unknown[] = ["DiskPressure", "MemoryPressure", "PIDPressure"];
 
 function nodeHealth({ conditions }: Tree): FoundHealth {

@@ -1,6 +1,7 @@
 /**
- * A deletion starts with a user's request. Afterwards controllers remove the finalizers and the
- * object. Shows this as one change, by the user who requested it. Pure.
+ * Merges the steps of a deletion into one change, attributed to the user who requested it. A
+ * deletion starts with that request, and controllers then remove the finalizers and the object.
+ * Pure.
  */
 import type { KubeObject } from "@sagong/api";
 import type { ToldChange } from "@sagong/client/objects";

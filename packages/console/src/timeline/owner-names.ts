@@ -1,4 +1,4 @@
-/** Finds the workload of a pod by its name, because lists of all pods are large. Pure. */
+/** Infers a pod's workload from the pod's name, because listing all pods is expensive. Pure. */
 
 export interface NamedObject {
   readonly kind: string;

@@ -1,4 +1,4 @@
-/** Shows a row of the timeline, which was read earlier, in another period. Pure. */
+/** Adapts a previously read timeline row to another period. Pure. */
 import type { TimelineMark, TimelineRow } from "../protocol/timeline.js";
 
 interface Range {

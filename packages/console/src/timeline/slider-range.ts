@@ -1,4 +1,7 @@
-/** Positions of the slider that goes back in time: seconds until now, which is 0. Pure. */
+/**
+ * Positions of the time slider. A position is an offset in seconds from now, so 0 is the present.
+ * Pure.
+ */
 
 export interface SliderRange {
   /** The first position. A multiple of the step, so that the slider reaches both ends. */
@@ -8,7 +11,7 @@ export interface SliderRange {
 }
 
 const MINUTE = 60;
-/** Up to this length of the history, the slider has a position for each second. */
+/** For a history up to this long, the slider has one position per second. */
 const SHORT = 15 * MINUTE;
 
 export function sliderRange(firstMs: number, nowMs: number): SliderRange {

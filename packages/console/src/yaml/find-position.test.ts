@@ -25,7 +25,7 @@ spec:
 const CONTAINER = ["spec", "containers", "[]"];
 
 describe("findPosition()", () => {
-  it("finds the list item around an empty line, and its fields above and below", () => {
+  it("finds the list item that contains an empty line, and the item's fields above and below that line", () => {
     expect(at(POD)).toEqual({
       parent: CONTAINER,
       expects: "entry",

@@ -1,7 +1,7 @@
 /**
- * Finds where a position in a YAML text is, for help while somebody types. The text may be
- * incomplete, so it is read line by line, upwards from the position. Understands block style, which
- * Kubernetes' tools write. Pure.
+ * Determines the context of a position in a YAML text, for editor help. The text may be incomplete,
+ * so it is read line by line, upwards from the position. Supports block style, which Kubernetes'
+ * tools write. Pure.
  */
 import { ITEM } from "../protocol/schema.js";
 import { indentOf, readLine, type YamlLine } from "./read-line.js";
@@ -11,11 +11,11 @@ export interface YamlPosition {
   readonly parent: readonly string[];
   /** Field whose name or value is at the position. Undefined in a line without a name. */
   readonly field?: string | undefined;
-  /** Possible input. `entry`: the name of a field, or the whole value of `parent`. */
+  /** The kind of input allowed here. `entry` means a field name, or the whole value of `parent`. */
   readonly expects: "entry" | "value" | "nothing";
-  /** Position in the text where the word begins that is being typed. */
+  /** Start offset of the word that is being typed. */
   readonly from: number;
-  /** Column of the names in the map around the position. */
+  /** The column in which the enclosing map's field names start. */
   readonly column: number;
   /** Names that the map has already. */
   readonly siblings: readonly string[];
@@ -65,7 +65,10 @@ interface YamlContext {
   readonly isText: boolean;
 }
 
-/** Follows the indentation upwards. `dashes` are those before the position in its own line. */
+/**
+ * Follows the indentation upwards. `dashes` are the list dashes before the position on the same
+ * line.
+ */
 function findAround(
   above: readonly string[],
   dashes: readonly number[],

@@ -2,20 +2,23 @@
 export interface YamlLine {
   /** Column of each `-` that begins a list item. */
   readonly dashes: readonly number[];
-  /** Column of the text after them. Without text: the end of the line. */
+  /** Column of the text after the dashes, or the end of the line if there is no text. */
   readonly column: number;
   /** Name of the field, if the line has one. */
   readonly field?: string | undefined;
-  /** Column of the colon after the name. Without a field: -1. */
+  /** Column of the colon after the field name, or -1 if the line has no field. */
   readonly colon: number;
-  /** Value of the field. Without a field: the whole text. */
+  /** The field's value, or the whole text if the line has no field. */
   readonly value: string;
   readonly valueColumn: number;
   /** Undefined if the line has no comment. */
   readonly commentColumn?: number | undefined;
 }
 
-/** An unfinished quotation ends with the line. Apostrophes inside words are no quotation. */
+/**
+ * An unclosed quote ends at the end of the line. An apostrophe inside a word does not start a
+ * quote.
+ */
 const QUOTED_OR_COMMENT = /(?<!\w)(?:"(?:[^"\\]|\\.)*(?:"|$)|'(?:[^']|'')*(?:'|$))|(?<=^|\s)#/g;
 const FIELD = /^("(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|[^\s"'#[\]{},&*!|>%@`].*?)\s*:(?=\s|$)/;
 
@@ -47,7 +50,7 @@ function commentIn(text: string): number | undefined {
   return [...text.matchAll(QUOTED_OR_COMMENT)].find(([found]) => found === "#")?.index;
 }
 
-/** Column of the first character from `start` that is no space. */
+/** Column of the first non-space character at or after `start`. */
 export function indentOf(text: string, start = 0): number {
   let column = start;
   while (text[column] === " ") column++;

@@ -62,7 +62,7 @@ const listAttachedNodes = async (): Promise<readonly string[]> =>
   (await cluster.client.list(ATTACHMENTS)).items.map(({ spec }) => spec.nodeName);
 
 describe("AttachDetachController", () => {
-  it("attaches a volume to its pod's node, and to no other while it is mounted", async () => {
+  it("attaches a volume to its pod's node, and to no other node while the volume is mounted", async () => {
     await run("one", "n1");
     const [attachment] = (await cluster.client.list(ATTACHMENTS)).items;
     expect(attachment?.spec).toEqual({

@@ -15,7 +15,7 @@ export interface Approval {
   readonly message: string;
 }
 
-/** The possible approvals, in the order in which they are tried. Empty if a person must decide. */
+/** The possible approvals, in the order to try them. Empty if a person must decide. */
 export function planApproval({ spec, status }: CertificateSigningRequest): readonly Approval[] {
   const isDecided = status?.conditions?.some(
     ({ type }) => type === "Approved" || type === "Denied",

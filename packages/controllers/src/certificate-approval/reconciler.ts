@@ -1,7 +1,8 @@
 /**
- * Approves the certificate requests of kubelets. Client certificates of nodes need permission for
- * the subresource `selfnodeclient` (the node itself) or `nodeclient` (kube-controller-manager's
- * csrapproving). Serving certificates are approved if all addresses belong to the node.
+ * Approves kubelets' certificate requests. For a node client certificate, the requester needs
+ * permission for the subresource `selfnodeclient` (if it is the node itself) or `nodeclient`, as in
+ * kube-controller-manager's csrapproving. A serving certificate is approved if all its addresses
+ * belong to the node.
  */
 import {
   CERTIFICATE_SIGNING_REQUESTS,
@@ -60,8 +61,7 @@ export class CertificateApprovalController implements Controller {
   }
 
   /**
-   * Reads the current addresses with plain requests. Certificate requests are too rare for an
-   * informer.
+   * Reads the current addresses directly. Certificate requests are too rare to justify an informer.
    */
   async #readKnownAddresses(): Promise<KnownAddresses> {
     const { client } = this.#context;

@@ -26,8 +26,8 @@ export interface RequestedServer {
 const USER = "system:node:";
 
 /**
- * The node and the addresses of a serving certificate request. Undefined if a person must decide,
- * because the author is not that node or the request also contains names.
+ * Extracts the node and the addresses from a serving certificate request. Undefined if a person
+ * must decide, because the requester is not that node or the request also contains names.
  */
 export function parseServingRequest({
   spec,

@@ -1,7 +1,7 @@
 /**
- * Updates the rules of cluster roles with an `aggregationRule`. Any role can be part of any of
- * them, even an aggregated one. Each change therefore checks all aggregated roles; there are only
- * few.
+ * Updates the rules of cluster roles that have an `aggregationRule`. Any role, even an aggregated
+ * one, can contribute to any aggregated role. Each change therefore checks all aggregated roles, of
+ * which there are few.
  */
 import { CLUSTER_ROLES } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";

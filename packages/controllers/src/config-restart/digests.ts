@@ -11,8 +11,8 @@ export interface UsedConfiguration {
 }
 
 /**
- * The digest includes the uids of secrets. Users who may read only the workload do not know them,
- * and so cannot test guesses of a password against it.
+ * The digest includes the secrets' uids. A user who may read only the workload does not know the
+ * uids, and so cannot check password guesses against the digest.
  */
 export function digestsOf({ configMaps, secrets }: UsedConfiguration): Digests {
   const data = [

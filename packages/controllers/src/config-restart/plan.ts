@@ -1,4 +1,4 @@
-/** Decides whether a change of their configuration must restart pods. Pure. */
+/** Decides whether a configuration change must restart a workload's pods. Pure. */
 import { CONFIGURATION_DIGEST } from "@sagong/api/types";
 
 /** Annotation of a workload whose pods restart when their configuration changes. */
@@ -6,13 +6,17 @@ export const RESTART_ON_CHANGE = "sagong.dev/restart-on-change";
 
 export interface Digests {
   readonly current: string;
-  /** The digest of the same configuration in earlier releases. An upgrade restarts no pods. */
+  /**
+   * The digest that earlier releases computed for the same configuration. Accepting it keeps an
+   * upgrade from restarting pods.
+   */
   readonly withoutUids: string;
 }
 
 /**
- * The merge patch for a workload whose configuration has the given digest; undefined if its pods
- * have it. The first digest is only recorded, because the pods are new.
+ * Returns the merge patch that applies this configuration digest to a workload. Undefined if the
+ * pods already have that digest. The first digest is recorded without a restart, because the pods
+ * are new.
  */
 export function restartPatch(
   known: string | undefined,

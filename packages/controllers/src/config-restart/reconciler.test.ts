@@ -35,7 +35,7 @@ it("ConfigRestartController replaces pods only when data that they use changes",
       },
     });
   }
-  /** The configuration in the template, which changes with each restart. */
+  /** The configuration digest in the pod template. It changes with each restart. */
   const restartOf = async (name: string): Promise<string | undefined> => {
     await cluster.elapse(1_000);
     const { spec } = await client.get(DEPLOYMENTS, inDefault(name));
@@ -55,7 +55,7 @@ it("ConfigRestartController replaces pods only when data that they use changes",
   const secrets = [{ metadata: {}, data: { a: "MQ==" } }];
   const guess = digestsOf({ configMaps: [{ metadata: {}, data: { A: "2" } }], secrets }).current;
   expect(second).not.toBe(guess);
-  // An earlier release has recorded the digest that everybody can compute.
+  // An earlier release recorded the digest without uids, which anybody can compute.
   const older = { metadata: { annotations: { [CONFIGURATION_DIGEST]: guess } } };
   const { metadata: before } = await client.patch(DEPLOYMENTS, inDefault("web"), older, {
     type: "merge",

@@ -36,7 +36,7 @@ export class ConfigRestartController implements Controller {
     readonly resource: Resource<Workload>;
     readonly informer: Informer<Workload>;
   }[];
-  /** Namespaces whose ConfigMaps and Secrets are followed. Others cost no memory. */
+  /** Namespaces whose ConfigMaps and Secrets are watched. Other namespaces use no memory. */
   readonly #followed = new Set<string>();
 
   constructor(shared: ControllerContext) {

@@ -30,11 +30,12 @@ export class CronJobController implements Controller {
   readonly #queue: WorkQueue;
   readonly #cronJobs;
   readonly #jobs;
-  /** Own writes, which count immediately and not only after the informers report them. */
+  /** This controller's own writes. They take effect in plans before the informers report them. */
   readonly #writtenCronJobs: MutationCache<CronJob>;
   readonly #writtenJobs: MutationCache<Job>;
   /**
-   * The last observed schedule by the cron job's UID, and the time of its change, if it changed.
+   * Maps each cron job's UID to its last observed schedule and, if the schedule changed, the time
+   * of the change.
    */
   readonly #schedules = new Map<string, { readonly text: string; readonly sinceMs?: number }>();
 

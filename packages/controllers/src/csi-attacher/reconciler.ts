@@ -1,7 +1,7 @@
 /**
- * Lets storage drivers attach and detach volumes if the driver is installed without its own sidecar
- * (kubernetes-csi/external-attacher). The attach-detach controller creates the VolumeAttachments
- * that say which node needs which volume.
+ * Calls storage drivers to attach and detach volumes, for drivers installed without their own
+ * sidecar (kubernetes-csi/external-attacher). The attach-detach controller creates the
+ * VolumeAttachments that say which node needs which volume.
  *
  * A1 The attachment records the volume and node IDs before the driver is called. Its finalizer is
  *    removed after the driver has detached the volume, even if the node and the volume are gone by

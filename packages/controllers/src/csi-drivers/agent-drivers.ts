@@ -7,7 +7,7 @@ import { DriverError, type DriverLocation, type StorageDrivers } from "./storage
 
 export interface AgentDriversDependencies {
   readonly clock: Clock;
-  /** Opens a client for node agents with the identity of the controllers' user. */
+  /** Opens a client for node agents that authenticates as the controllers' user. */
   readonly openNodeClient: () => Promise<NodeClient>;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Interface through which controllers call storage drivers, which listen on sockets on the nodes.
- * Controllers call only drivers that are installed without their own sidecars (external-attacher,
- * external-provisioner, external-resizer, csi-snapshotter). An annotation of the CSIDriver says so.
+ * The interface that controllers use to call storage drivers. Drivers listen on sockets on the
+ * nodes. Controllers call only drivers that are installed without their own sidecars
+ * (external-attacher, external-provisioner, external-resizer, csi-snapshotter). An annotation on
+ * the CSIDriver marks such drivers.
  */
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";

@@ -1,6 +1,6 @@
 /**
- * Decides with which content a claim's new volume starts: a snapshot, or a copy of another claim's
- * volume. If the source is not usable yet, the reason has the same words as in
+ * Chooses the initial content of a claim's new volume: a snapshot, or a copy of another claim's
+ * volume. If the source is not usable yet, the reason is worded as in
  * kubernetes-csi/external-provisioner. Pure.
  */
 import { VOLUME_SNAPSHOTS } from "@sagong/api";

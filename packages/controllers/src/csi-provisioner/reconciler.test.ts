@@ -171,7 +171,7 @@ it("protects the source claim of a clone until the driver has copied it", async 
   expect((await cluster.client.get(CLAIMS, DATA)).metadata.finalizers).toContain(CLONE_PROTECTION);
   await cluster.client.delete(CLAIMS, DATA);
   await cluster.client.patch(CLAIMS, DATA, patch, { type: "merge" });
-  // The driver may still be copying even after the claim for the copy was deleted.
+  // The driver may still be copying even after the clone's claim was deleted.
   const free = { metadata: { finalizers: [] } };
   await cluster.client.patch(CLAIMS, { ...DATA, name: "copy" }, free, { type: "merge" });
   await cluster.client.delete(CLAIMS, { ...DATA, name: "copy" });

@@ -50,7 +50,7 @@ import { errorOf, volumeNameOf, volumeOf, volumeRequest, volumeSecrets } from ".
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: ({ spec }) => (spec?.volumeName ? [] : [""]),
 };
-/** Pending claims, indexed by the claim that they copy. */
+/** Pending claims, indexed by the source claim that they clone. */
 const COPIES: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: (claim) => {
     const key = copiedClaimOf(claim);
@@ -58,7 +58,7 @@ const COPIES: IndexDefinition<PersistentVolumeClaim> = {
   },
 };
 const RETRY_MS = 10_000;
-/** Time for which the scheduler avoids nodes whose driver had no room. */
+/** The scheduler avoids a node for this long after the node's driver had no room. */
 const AVOIDED_MS = 60_000;
 /** Finalizer of a claim that is being copied. external-provisioner uses the same name. */
 export const CLONE_PROTECTION = "provisioner.storage.kubernetes.io/cloning-protection";
@@ -82,9 +82,9 @@ export class CsiProvisioner implements Controller {
   readonly #classes;
   readonly #snapshots;
   readonly #contents;
-  /** Calls without a final result from the driver, by the key of the claim. */
+  /** Calls that have no final result from the driver yet, by claim key. */
   readonly #open = new Map<string, ProvisionInput>();
-  /** Time from which nodes without room may be tried again, by the key of the claim. */
+  /** Per claim key, the time after which full nodes may be tried again. */
   readonly #avoidedUntilMs = new Map<string, number>();
 
   constructor(shared: ControllerContext, events: EventRecorder, calls: StorageDrivers) {
@@ -226,7 +226,7 @@ export class CsiProvisioner implements Controller {
       .call(driver, createVolume, request)
       .catch(async (error: unknown) => {
         if (!(error instanceof DriverError)) throw error;
-        // On another node the driver may have room, if the volume depends on the node at all.
+        // If the volume is tied to a node, the driver may have room on another node.
         const isFull =
           error.code === StatusCode.resourceExhausted && request.accessibilityRequirements;
         if (error.isFinal || (isFull && selected)) this.#open.delete(key);
@@ -309,7 +309,7 @@ export class CsiProvisioner implements Controller {
   }
 }
 
-/** Key of the claim that this claim copies. */
+/** Key of the source claim that this claim clones. */
 function copiedClaimOf({ metadata, spec }: PersistentVolumeClaim): string | undefined {
   const { kind, apiGroup = "", name = "" } = spec?.dataSource ?? {};
   const isClaim = kind === CLAIMS.kind && apiGroup === CLAIMS.group;

@@ -1,6 +1,6 @@
 /**
- * Lets storage drivers delete the data of released volumes. The PersistentVolume is removed after the
- * driver has deleted its data.
+ * Calls storage drivers to delete the data of released volumes. The PersistentVolume is removed
+ * after the driver has deleted its data.
  */
 import { PERSISTENT_VOLUMES as VOLUMES, VOLUME_ATTACHMENTS } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
@@ -61,8 +61,8 @@ export class VolumeRemover implements Controller {
   }
 
   /**
-   * Removes a released volume in this order: deletes the object, which stays because of its
-   * finalizer; lets the driver delete the data; removes the finalizer.
+   * Removes a released volume in three steps. First deletes the object, which its finalizer keeps
+   * in place. Then asks the driver to delete the data. Finally removes the finalizer.
    */
   async #reconcile(name: string): Promise<void> {
     const volume = this.#volumes.get(name);

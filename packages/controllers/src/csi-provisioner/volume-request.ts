@@ -30,7 +30,7 @@ import {
 import { referenceTo } from "@sagong/client/controller";
 import { secretReference } from "../volume-snapshot/secret-reference.js";
 
-/** Annotations of a volume that name the secret for its deletion. */
+/** Volume annotations that name the secret needed to delete the volume. */
 export const REMOVAL_SECRET = {
   name: "volume.kubernetes.io/provisioner-deletion-secret-name",
   namespace: "volume.kubernetes.io/provisioner-deletion-secret-namespace",

@@ -1,7 +1,7 @@
 /**
- * Lets storage drivers expand the volumes of claims that request more storage, if the driver is
- * installed without its own sidecar (kubernetes-csi/external-resizer). The node that mounts the
- * volume expands the file system.
+ * Calls storage drivers to expand the volumes of claims that request more storage. Applies to
+ * drivers installed without their own sidecar (kubernetes-csi/external-resizer). The node that
+ * mounts the volume expands the file system.
  */
 import {
   keyOf,
@@ -44,7 +44,7 @@ import type { ClaimEvent } from "../persistent-volume/plan.js";
 import { EXPANDED } from "../persistent-volume/plan-expansion.js";
 
 const RETRY_MS = 10_000;
-/** Condition of a claim whose file system the node still has to expand. */
+/** Claim condition that means that the node still has to expand the file system. */
 const NODE_IS_NEXT = "FileSystemResizePending";
 
 interface Expansion {
@@ -148,8 +148,8 @@ export class CsiResizer implements Controller {
     const wanted: PersistentVolumeClaimStatus = isNodeNext
       ? { ...done, conditions: [...(done.conditions ?? []), this.#resizePendingCondition()] }
       : { ...done, capacity: { ...done.capacity, storage } };
-    // `onlyThisVersion`: the node may have expanded the file system meanwhile. Then the claim no
-    // longer has to wait for it.
+    // `onlyThisVersion` is needed because the node may have expanded the file system meanwhile. In
+    // that case, the claim must not be marked as waiting for the node.
     await writeStatus(client, CLAIMS, { object: claim, wanted, onlyThisVersion: true });
     this.#recordEvent(claim, isNodeNext ? FILE_SYSTEM_IS_LEFT : EXPANDED);
   }

@@ -51,7 +51,7 @@ import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers
 const BY_HANDLE: IndexDefinition<PersistentVolume> = {
   keysOf: ({ spec }) => (spec?.csi ? [`${spec.csi.driver} ${spec.csi.volumeHandle}`] : []),
 };
-/** Time until the retry after a refusal, and until an unfinished snapshot is checked again. */
+/** Delay before retrying a refused call, and before checking an unfinished snapshot again. */
 const RETRY_MS = 10_000;
 const UNREADY_MS = 2_000;
 const NS_PER_SECOND = 1e9;
@@ -232,7 +232,7 @@ export class CsiSnapshotter implements Controller {
     });
   }
 
-  /** The driver on the node that has the snapshot, if the snapshot belongs to one node only. */
+  /** Finds the driver. If the snapshot is local to one node, uses the driver on that node. */
   #driverOf({ metadata, spec }: VolumeSnapshotContent): Promise<FoundDriver> {
     const place = metadata.labels?.[MANAGED_BY];
     return this.#drivers.find(spec.driver, (node) => !place || node.metadata.name === place);

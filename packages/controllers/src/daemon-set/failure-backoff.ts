@@ -1,7 +1,7 @@
 /**
  * Calculates how soon a failed pod is replaced: immediately the first time, then after one second.
- * The delay doubles with each failure up to 15 minutes. A node without failures for twice that
- * maximum starts again from the beginning (client-go's flowcontrol.Backoff).
+ * The delay doubles with each failure, up to 15 minutes. The delay resets once a node has had no
+ * failure for twice that maximum (client-go's flowcontrol.Backoff).
  */
 import { backoffMs, type Clock } from "@sagong/base";
 

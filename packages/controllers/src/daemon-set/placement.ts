@@ -27,7 +27,7 @@ const TOLERATED: readonly (readonly [condition: string, effect: string])[] = [
 const TOLERATED_ON_HOST_NETWORK = ["network-unavailable", "NoSchedule"] as const;
 
 export interface Placement {
-  /** Whether the node gets a pod if it has none. */
+  /** Whether a pod should be created on the node if the node has none. */
   readonly shouldRun: boolean;
   /** Whether an existing pod may stay, even if no new pod would be created on this node. */
   readonly mayStay: boolean;

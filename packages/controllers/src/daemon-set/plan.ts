@@ -28,7 +28,7 @@ import {
 export interface DaemonSetObservation {
   readonly daemonSet: DaemonSet;
   readonly nodes: readonly Node[];
-  /** The pods that the daemon set owns, except pods that have ended and are being deleted. */
+  /** The daemon set's pods, except those that have both terminated and been marked for deletion. */
   readonly pods: readonly Stored<Pod>[];
   /** Revision hash of the current template. */
   readonly hash: string;
@@ -39,7 +39,7 @@ export interface DaemonSetObservation {
 
 export interface DaemonSetPlan extends DaemonChange {
   readonly status: DaemonSetStatus;
-  /** Time of the next plan if nothing changes before. */
+  /** Time at which to plan again, unless something changes earlier. */
   readonly wakeAtMs: number | undefined;
 }
 
@@ -91,7 +91,7 @@ function keepAll(
   };
 }
 
-/** Selects the running pods of a node that are surplus. `running` has the oldest pod first. */
+/** Selects the surplus pods among a node's running pods. `running` is sorted oldest first. */
 type SurplusSelector = (
   running: readonly Stored<Pod>[],
   rollout: Rollout,

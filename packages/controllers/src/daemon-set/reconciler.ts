@@ -1,4 +1,7 @@
-/** Carries out daemon set plans: keeps revisions, creates and deletes pods, writes the status. */
+/**
+ * Carries out daemon set plans: maintains revisions, creates and deletes pods, and writes the
+ * status.
+ */
 import { DAEMON_SETS, keyOf, keyText, NODES, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";

@@ -12,7 +12,7 @@ import { compareText } from "@sagong/base";
 import { templateHash } from "@sagong/client/controller";
 
 export const HASH_LABEL = "pod-template-hash";
-/** Earlier revisions of the same replica set, which became current again by a rollback. */
+/** Lists the earlier revision numbers of a replica set that a rollback made current again. */
 export const HISTORY_ANNOTATION = "deployment.kubernetes.io/revision-history";
 export const DESIRED_ANNOTATION = "deployment.kubernetes.io/desired-replicas";
 export const MAX_ANNOTATION = "deployment.kubernetes.io/max-replicas";
@@ -87,9 +87,9 @@ function appendRevision(before: Readonly<Record<string, string>>, old: string): 
 type Template = NonNullable<Deployment["spec"]>["template"] | undefined;
 
 /**
- * The pod that the template creates, with all defaults. If an older version wrote one of the
- * templates, pod defaults may be present in one and missing in the other. This difference must not
- * replace pods.
+ * The pod that the template creates, with all defaults applied. A template written by an older
+ * version may lack pod defaults that another template has. This difference must not cause pods to
+ * be replaced.
  */
 function podOf(template: Template): unknown {
   if (!template) return undefined;

@@ -13,8 +13,8 @@ import { type DeploymentAction, type DeploymentPlan, planDeployment } from "./pl
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 /**
- * Annotations of a replica set that was sized for two replicas, of which the default surge allows
- * one more.
+ * Annotations of a replica set that was sized for two replicas, plus one more from the default
+ * surge.
  */
 const SIZED = { [DESIRED_ANNOTATION]: "2", [MAX_ANNOTATION]: "3" };
 
@@ -277,7 +277,7 @@ describe("planDeployment() status", () => {
     expect(again.status.unavailableReplicas).toBe(1);
   });
 
-  it("has no deadline while it is paused, and a new one when it is resumed", () => {
+  it("has no deadline while it is paused, and gets a new deadline when it is resumed", () => {
     const status = deploymentStatus(
       progressingCondition("DeploymentPaused", 900_000, "Unknown"),
       1,

@@ -1,7 +1,8 @@
 /**
  * Plans the next step of a deployment, as a pure function of the observed state
- * (kube-controller-manager's pkg/controller/deployment). new-replica-set.ts finds the replica set of
- * the current template, rolling-update.ts and scaling.ts calculate the sizes, status.ts the status.
+ * (kube-controller-manager's pkg/controller/deployment). new-replica-set.ts finds the current
+ * template's replica set. rolling-update.ts and scaling.ts calculate the sizes, and status.ts
+ * calculates the status.
  */
 import type { Stored } from "@sagong/api";
 import { compareIntegers, equalTrees, type Integer, successor } from "@sagong/api/codec";
@@ -45,7 +46,7 @@ export interface DeploymentPlan {
    */
   readonly revision: Integer | undefined;
   readonly status: DeploymentStatus;
-  /** Time of the next plan if nothing changes before. */
+  /** Time at which to plan again, unless something changes earlier. */
   readonly wakeAtMs: number | undefined;
 }
 

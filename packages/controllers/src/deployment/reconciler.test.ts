@@ -169,7 +169,7 @@ describe("DeploymentController", () => {
     expect([await count("v1"), await count("broken")]).toEqual([3, 2]);
     await change({ replicas: 8 });
     await cluster.elapse(100);
-    // 9 pods in total: 3 and 2 of 5 become 5 and 4 of 9.
+    // Scaling from 5 to 9 pods in total turns the sizes 3 and 2 into 5 and 4.
     expect([await count("v1"), await count("broken")]).toEqual([5, 4]);
   });
 

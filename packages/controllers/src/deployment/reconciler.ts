@@ -46,7 +46,7 @@ export class DeploymentController implements Controller {
   readonly #replicaSets;
   readonly #pods;
   /**
-   * Replica sets as they were last written. New sizes count immediately and not only after the
+   * Replica sets as this controller last wrote them. New sizes take effect in plans before the
    * informer reports them.
    */
   readonly #written: MutationCache<ReplicaSet>;
@@ -70,8 +70,8 @@ export class DeploymentController implements Controller {
       this.#queue.add(keyText(keyOf(latest)));
     });
     this.#replicaSets.onChange((now, before) => {
-      // Enqueues the previous owner, the current owner and, if there is no owner, the deployments
-      // that may adopt the replica set.
+      // Enqueues the previous and the current owner. For an orphan, also enqueues every deployment
+      // that may adopt it.
       for (const one of [before, now]) if (one) this.#enqueueOwner(one);
       if (now && !controllerOf(now)) this.#enqueueAdopters(now);
     });
@@ -164,7 +164,8 @@ export class DeploymentController implements Controller {
   }
 
   /**
-   * Updates exactly the version for which the plan was made: an outdated plan must not scale twice.
+   * Updates only the version that the plan was made for, so that an outdated plan cannot scale
+   * twice.
    */
   async #update(deployment: Stored<Deployment>, update: Update): Promise<void> {
     const { replicaSet, replicas, annotations, minReadySeconds } = update;

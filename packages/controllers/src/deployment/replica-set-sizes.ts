@@ -1,4 +1,4 @@
-/** Sizes of the replica sets of a deployment, and the limits for them. */
+/** Sizes and size limits for a deployment's replica sets. */
 import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { resolvePercent } from "@sagong/api/meta";
@@ -35,8 +35,8 @@ export function isRecreate({ spec }: Deployment): boolean {
 }
 
 /**
- * The limits of a rolling update. maxSurge is rounded up, maxUnavailable down. If both are 0,
- * maxUnavailable becomes 1, because otherwise no pod could be replaced.
+ * The limits of a rolling update. maxSurge is rounded up, and maxUnavailable is rounded down. If
+ * both are 0, maxUnavailable becomes 1, because otherwise no pod could be replaced.
  */
 export function resolveFenceposts(deployment: Deployment): {
   readonly maxSurge: number;

@@ -108,8 +108,8 @@ describe("scale()", () => {
   });
 
   it("scales proportionally during a rollout, as in the Kubernetes documentation", () => {
-    // 10 replicas with maxSurge 3: 8 old and 5 new. Scaled to 15: of the 5 additional pods the
-    // larger replica set gets 3.
+    // With 10 replicas and maxSurge 3, there are 8 old and 5 new pods. Scaling to 15 adds 5 pods,
+    // and the larger replica set gets 3 of them.
     const fresh = replicaSet(2, { size: 5, max: 13 });
     const old = [replicaSet(1, { size: 8, max: 13 })];
     expect(sizes(scale(at(15), { fresh, old }))).toEqual({ "rs-1": 11, "rs-2": 7 });
@@ -139,7 +139,7 @@ describe("scale()", () => {
     expect(sizes(scale(at(3), { fresh, old }))).toEqual({ "rs-1": 0 });
   });
 
-  it("totals replicas + maxSurge, scales all sets in one direction, and none below 0", () => {
+  it("keeps the total at replicas + maxSurge, scales all sets in one direction, and never goes below 0", () => {
     const counts = fc.record({ size: fc.integer({ min: 1, max: 40 }), max: fc.option(fc.nat(60)) });
     const property = fc.property(
       fc.array(counts, { minLength: 2, maxLength: 5 }),

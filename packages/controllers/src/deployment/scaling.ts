@@ -21,8 +21,8 @@ import {
 import { compareByAge, DESIRED_ANNOTATION, MAX_ANNOTATION } from "./new-replica-set.js";
 
 /**
- * Annotations with the sizes for which a replica set was scaled. A later `scale` uses them for its
- * proportions.
+ * Annotations that record the deployment's size when a replica set was scaled. A later `scale` uses
+ * them to compute proportions.
  */
 export function sizeAnnotations(deployment: Deployment): Record<string, string> {
   const wanted = wantedOf(deployment);
@@ -50,8 +50,8 @@ export function scale(deployment: Deployment, replicaSets: ReplicaSets): Scaling
   const sizeAfter = (one: ReplicaSet): number => scaling.sizes.get(one) ?? sizeOf(one);
   const all = allReplicaSets(fresh, old);
   if (!all.some((one) => sizeAfter(one) > sizeOf(one))) return scaling;
-  // Pods that one replica set has yet to delete still count, so another one cannot grow by that
-  // number yet.
+  // Pods that a replica set has not deleted yet still count. Another replica set must wait before
+  // it takes their place.
   const pods = sum(all, (one) => Math.max(sizeAfter(one), podsOf(one)));
   return pods > wantedOf(deployment) + resolveFenceposts(deployment).maxSurge ? NO_CHANGE : scaling;
 }
@@ -92,8 +92,8 @@ function distributeChange(
   const sizes = new Map(ordered.map((replicaSet) => [replicaSet, sizeOf(replicaSet)]));
   const change = (replicaSet: Stored<ReplicaSet>, share: number): void => {
     const size = sizes.get(replicaSet) ?? 0;
-    // Clamps the step. It has the sign of the total change, does not exceed it, and never makes a
-    // size negative.
+    // Clamps the step so that it has the same sign as the total change, does not exceed that
+    // change, and never makes a size negative.
     const step = left > 0 ? Math.min(Math.max(share, 0), left) : Math.max(Math.min(share, 0), left);
     const next = Math.max(0, size + step);
     sizes.set(replicaSet, next);
@@ -104,7 +104,7 @@ function distributeChange(
   return sizes;
 }
 
-/** Change of a replica set that is proportional to the total change. */
+/** A replica set's proportional share of the total size change. */
 function proportionalChange(deployment: Deployment, replicaSet: ReplicaSet): number {
   const wanted = wantedOf(deployment);
   const size = sizeOf(replicaSet);

@@ -151,8 +151,8 @@ function progressingCondition(
   if (isComplete) return make("True", COMPLETE, `${what} has successfully progressed.`);
   if (hasProgressed(deployment, counts)) {
     const message = `${what} is progressing.`;
-    // This condition is renewed on every progress, unlike others, because the deadline counts from
-    // the last progress.
+    // Unlike other conditions, this one is refreshed whenever the rollout makes progress, because
+    // the deadline counts from the last progress.
     const moved = make("True", "ReplicaSetUpdated", message);
     return { ...moved, message, lastUpdateTime: timeText(nowMs) };
   }

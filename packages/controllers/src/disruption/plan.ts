@@ -38,8 +38,8 @@ export interface BudgetPlan {
 }
 
 /**
- * Time that a pod counts as disrupted after its eviction was allowed, if its deletion is not
- * observed.
+ * If no deletion is observed, a pod counts as disrupted for this long after its eviction was
+ * allowed.
  */
 export const DELETION_LIMIT_MS = 120_000;
 
@@ -69,7 +69,8 @@ export function planBudget(observation: BudgetObservation): BudgetPlan {
     currentHealthy,
     desiredHealthy,
     expectedPods,
-    // Without pods no disruption is allowed: the first pods may exist before they are counted.
+    // A budget without pods allows no disruption, because its first pods may exist before they are
+    // counted.
     disruptionsAllowed: expectedPods > 0 ? Math.max(0, currentHealthy - desiredHealthy) : 0,
     ...(Object.keys(disruptedPods).length > 0 ? { disruptedPods } : {}),
     observedGeneration: budget.metadata.generation,

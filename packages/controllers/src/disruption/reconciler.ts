@@ -33,8 +33,8 @@ import type { Informer } from "@sagong/client/informer";
 import { type OwnerScale, planBudget } from "./plan.js";
 
 /**
- * Estimated time per pod, in microseconds: the pod's controller and the size of that controller are
- * looked up.
+ * Estimated time per pod in microseconds, for looking up the pod's controller and that controller's
+ * size.
  */
 const US_A_POD = 3;
 
@@ -119,7 +119,10 @@ export class DisruptionController implements Controller {
     if (wakeAtMs !== undefined) this.#queue.addAfter(key, wakeAtMs - nowMs);
   }
 
-  /** Scale of the topmost known controller: of the deployment if it owns the replica set. */
+  /**
+   * The scale of the topmost known controller. If a deployment owns the replica set, the
+   * deployment's scale is used.
+   */
   #scaleOf(owner: OwnerReference, namespace: string | undefined): OwnerScale | undefined {
     const { apiVersion, kind, name, uid } = owner;
     const found = this.#owners.get(`${apiVersion}/${kind}`)?.get(keyText({ namespace, name }));

@@ -1,6 +1,6 @@
 /**
- * Resets the pod condition DisruptionTarget if the pod is not deleted. Otherwise an eviction whose
- * deletion failed would appear as the reason for a later, unrelated end of the pod.
+ * Resets a pod's DisruptionTarget condition if the pod is not deleted. Otherwise a failed eviction
+ * would be reported as the reason when the pod later ends for another cause.
  */
 import { keyOf, keyText, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";

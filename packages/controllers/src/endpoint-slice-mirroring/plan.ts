@@ -19,7 +19,7 @@ export const MIRRORED_BY = "endpointslicemirroring-controller.k8s.io";
  */
 export const MAX_PER_SUBSET = 1_000;
 
-/** Marks of Endpoints that must not be mirrored. */
+/** Markers on Endpoints that must not be mirrored. */
 const SKIP_MIRROR = "endpointslice.kubernetes.io/skip-mirror";
 const LEADER = "control-plane.alpha.kubernetes.io/leader";
 /** Annotations that only concern the Endpoints object and are not copied. */

@@ -20,7 +20,7 @@ function service(spec: Partial<NonNullable<Service["spec"]>> = {}): Stored<Servi
 
 interface PodTraits {
   readonly ip?: string;
-  /** Address of the second family. */
+  /** Address in the second IP family. */
   readonly second?: string;
   readonly ready?: boolean;
   readonly going?: boolean;

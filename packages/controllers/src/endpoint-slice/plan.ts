@@ -24,8 +24,9 @@ export interface EndpointSources {
 }
 
 /**
- * The desired slices. Undefined for services whose endpoints this controller does not manage:
- * services without a selector get their endpoints from others, and ExternalName services have none.
+ * The desired slices. Undefined if this controller does not manage the service's endpoints. That
+ * applies to services without a selector, whose endpoints other clients write, and to ExternalName
+ * services, which have no endpoints.
  */
 export function planEndpointSlices(
   service: Stored<Service>,

@@ -92,7 +92,7 @@ export class EndpointSliceController implements Controller {
     return this.#queue.close();
   }
 
-  /** Enqueues a service, given the service or an object with the same name. */
+  /** Enqueues a service. `object` is either the service or another object with the same name. */
   #enqueue(object: KubeObject | undefined): void {
     if (object) this.#queue.add(keyText(keyOf(object)));
   }

@@ -51,7 +51,7 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
 }
 
 /**
- * Unique key of an address, in the order of the numbers: 10.0.0.2 comes before 10.0.0.10. A collator
+ * A unique key for an address that sorts numerically: 10.0.0.2 comes before 10.0.0.10. A collator
  * would do the same, but its first use maps 3 MB of language data into the process.
  */
 function keyOfAddress({ ip, targetRef }: EndpointAddress): string {

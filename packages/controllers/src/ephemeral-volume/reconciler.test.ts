@@ -32,7 +32,7 @@ describe("EphemeralVolumeController", () => {
     expect(claim.metadata.labels).toEqual({ app: "web" });
     const owner = { kind: "Pod", name: "web", uid: pod.metadata.uid, controller: true };
     expect(claim.metadata.ownerReferences).toMatchObject([owner]);
-    // Removes the finalizer. Normally the volume controller does so, which does not run in this
+    // Removes the finalizer. Normally the volume controller does this, but it does not run in this
     // test.
     const patch = { metadata: { finalizers: null } };
     await cluster.client.patch(CLAIMS, claimKey("web"), patch, { type: "merge" });

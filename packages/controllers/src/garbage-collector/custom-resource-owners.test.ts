@@ -82,7 +82,7 @@ const ownerReferencesTo = ({
   },
 ];
 
-it("a custom resource's dependents are deleted with it or with its definition", async () => {
+it("a custom resource's dependents are deleted when the resource or its definition is deleted", async () => {
   const { client } = cluster;
   const owners = await define("owners", "Owner");
   for (const name of ["a", "b"]) {

@@ -20,7 +20,7 @@ const plan = (of: KubeObject, dependents: readonly KubeObject[] = []) =>
   planCollection({
     object: of,
     dependents: () => dependents,
-    // The UIDs of the owners above begin with their state.
+    // The UID of each owner above begins with the owner's state.
     stateOf: ({ uid }) => uid.split("-")[0] as OwnerState,
   });
 

@@ -20,8 +20,8 @@ export type CollectorAction =
       readonly kind: "delete";
       readonly policy: "Background" | "Foreground" | "Orphan";
       /**
-       * New owner references, to be written before the deletion. They no longer block the owners.
-       * Otherwise a cycle of owners would wait for itself forever.
+       * Non-blocking owner references to write before the deletion. Without them, objects that own
+       * each other would wait forever.
        */
       readonly unblocked?: readonly OwnerReference[];
     };

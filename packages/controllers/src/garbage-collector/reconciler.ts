@@ -80,8 +80,8 @@ export class GarbageCollector implements Controller {
   }
 
   /**
-   * Follows changes of the served resources. Dependents of custom objects are collected even if the
-   * definition was deleted before the informer reported the objects' deletion.
+   * Follows changes to the set of served resources. Dependents of custom objects are collected even
+   * if the definition is deleted before the informer reports that the objects are gone.
    */
   async #resyncMonitors({ added, removed }: ResourcesChange): Promise<void> {
     const others = this.#resources.filter((one) => !removed.includes(one));
@@ -152,7 +152,7 @@ export class GarbageCollector implements Controller {
       }
       return isInForeground(known.object) ? "waiting" : "solid";
     }
-    // The reference may use another version of the API group than the informer.
+    // The reference and the informer may use different versions of the API group.
     const group = owner.apiVersion.includes("/") ? owner.apiVersion.split("/")[0] : "";
     const resource = this.#resources.find((one) => one.kind === owner.kind && one.group === group);
     // The kind is not served, or the owner is namespaced and the dependent is not. The owner's

@@ -38,7 +38,10 @@ export interface LimitedReplicas {
 const DOWN_WINDOW_SECONDS = 300;
 /** The longest stabilization window that the API allows. Periods of policies are shorter. */
 const LONGEST_MS = 3_600_000;
-/** Without `behavior`, one step may double the replicas or reach MIN_GROWN, whichever is more. */
+/**
+ * Without `behavior`, one step may double the replicas or raise them to MIN_GROWN, whichever gives
+ * more.
+ */
 const GROWTH = 2;
 const MIN_GROWN = 4;
 const MS_PER_SECOND = 1_000;
@@ -76,8 +79,8 @@ export function limitReplicas(wish: ScalingInput): LimitedReplicas {
 }
 
 /**
- * The number of replicas closest to the current one that is consistent with all recommendations in
- * the stabilization windows.
+ * Returns the replica count that is closest to the current count and consistent with all
+ * recommendations in the stabilization windows.
  */
 function stabilize({ spec: { behavior }, history, current, wanted, nowMs }: ScalingInput): number {
   const within = (seconds: number): readonly number[] => {

@@ -32,7 +32,7 @@ it("idleAtMs() is the time of the next decision, if there is one", () => {
   expect(idleAtMs({ ...RUNNING, replicas: 0 })).toBeUndefined();
 });
 
-it("stopsWhenIdle() defers to metrics that have a value without pods", () => {
+it("stopsWhenIdle() defers to metrics that have a value even when no pod runs", () => {
   const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, maxReplicas: 3 };
   expect(stopsWhenIdle({ ...spec, minReplicas: 0, metrics: [{ type: "Resource" }] })).toBe(true);
   expect(stopsWhenIdle({ ...spec, minReplicas: 0, metrics: [{ type: "External" }] })).toBe(false);

@@ -9,7 +9,9 @@ import type { Finding } from "./conditions.js";
 import type { ScalingPlan } from "./plan.js";
 
 export interface ServiceUse {
-  /** Time of the last traffic to any of the workload's Services. Undefined: none is known. */
+  /**
+   * Time of the last traffic to any of the workload's Services. Undefined if no traffic is known.
+   */
   readonly lastUseMs: number | undefined;
   /** The reason why traffic to the workload cannot be observed. */
   readonly obstacle: string | undefined;
@@ -18,10 +20,7 @@ export interface ServiceUse {
 export interface IdleWorkload extends ServiceUse {
   readonly replicas: number;
   readonly maxReplicas: number;
-  /**
-   * Start of the period in which the workload has had pods. A new workload gets the full idle
-   * timeout.
-   */
+  /** The time since which the workload has had pods. A new workload gets the full idle timeout. */
   readonly runningSinceMs: number;
   readonly timeoutMs: number;
   readonly nowMs: number;

@@ -40,7 +40,7 @@ export interface Proposal {
 
 export interface MetricFailure extends Failure {
   readonly reason: string;
-  /** Description of the missing value, for a message that summarizes several metrics. */
+  /** Describes the missing value. Used in a message that summarizes several metrics. */
   readonly what: string;
 }
 

@@ -35,7 +35,9 @@ export class OnDemandServices {
     this.#onUse = onUse;
   }
 
-  /** Calls `onMark` with the autoscaler of each marked Service, which may no longer exist. */
+  /**
+   * Calls `onMark` with the autoscaler of each marked Service. That autoscaler may no longer exist.
+   */
   start(onMark: (autoscaler: string) => void): void {
     this.#services.onChange((now, before) => {
       const owner = now && autoscalerOf(now);
@@ -44,7 +46,10 @@ export class OnDemandServices {
     });
   }
 
-  /** Marks the Services of pods with these labels, and tells when they were last used. */
+  /**
+   * Marks the Services that select pods with these labels, and reports when the Services were last
+   * used.
+   */
   async follow(
     autoscaler: HorizontalPodAutoscaler,
     labels: Readonly<Record<string, string>>,
@@ -66,7 +71,7 @@ export class OnDemandServices {
     return { obstacle, lastUseMs: times.length > 0 ? Math.max(...times) : undefined };
   }
 
-  /** Removes the marks of an autoscaler that no longer stops its workload. */
+  /** Removes an autoscaler's marks once it no longer scales its workload to zero. */
   async release(autoscaler: string): Promise<void> {
     await this.#mark(autoscaler, []);
   }
@@ -92,7 +97,9 @@ export class OnDemandServices {
     return events;
   }
 
-  /** Marks exactly these Services with the name of the autoscaler, which is given by its key. */
+  /**
+   * Marks exactly these Services with the autoscaler's name. `autoscaler` is the autoscaler's key.
+   */
   async #mark(autoscaler: string, wanted: readonly Stored<Service>[]): Promise<void> {
     const [namespace = "", name = ""] = autoscaler.split("/");
     const own = this.#services
@@ -112,7 +119,7 @@ export class OnDemandServices {
     try {
       await this.#context.client.patch(SERVICES, keyOf(service), patch, { type: "merge" });
     } catch (error) {
-      // The Service is gone, or another one has its name. The informer reports it.
+      // The Service is gone or was replaced. The informer reports the change.
       if (!isApiError(error, "NotFound") && !isApiError(error, "Conflict")) throw error;
     }
   }

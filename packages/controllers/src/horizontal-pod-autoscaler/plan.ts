@@ -14,8 +14,8 @@ import {
 
 export interface ScalingPlan {
   /**
-   * The new number of replicas. Undefined if it could not be calculated; then the target stays
-   * unchanged.
+   * The new number of replicas. Undefined if it could not be calculated, in which case the target
+   * stays unchanged.
    */
   readonly replicas: number | undefined;
   /** Reason for a change of the number of replicas. */
@@ -30,7 +30,8 @@ export interface ScalingPlan {
 }
 
 /**
- * The plan if the current number of replicas alone decides. Undefined if the metrics must decide.
+ * Returns a plan if the current replica count alone determines it. Undefined if the metrics must
+ * decide.
  */
 export function planByBounds(
   { minReplicas = 1, maxReplicas }: HorizontalPodAutoscalerSpec,
@@ -98,8 +99,8 @@ export function planByMetrics(observation: Observation, history: ScalingHistory)
 }
 
 /**
- * The plan if several autoscalers have the same target: none of them scales it, because they would
- * work against each other.
+ * The plan for several autoscalers that share a target. No autoscaler scales the target, because
+ * they would work against each other.
  */
 export function planAmongRivals(
   selector: string,

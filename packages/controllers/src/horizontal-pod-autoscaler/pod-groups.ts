@@ -27,7 +27,7 @@ export interface PodGroups {
 }
 
 /**
- * Period after a pod's start in which its CPU usage only counts while the pod is ready
+ * For this long after a pod starts, its CPU usage counts only while the pod is ready
  * (--horizontal-pod-autoscaler-cpu-initialization-period).
  */
 const CPU_START_MS = 300_000;

@@ -94,7 +94,7 @@ const listConditionReasons = async () =>
   (await status())?.conditions?.map((one) => `${one.type}=${one.status} ${one.reason}`);
 
 describe("HorizontalPodAutoscalerController", () => {
-  it("scales a busy deployment to its maximum, and down five minutes after the load", async () => {
+  it("scales a busy deployment to its maximum, and scales it down five minutes after the load ends", async () => {
     await open();
     await cluster.elapse(60_000);
     usedMilli = 200;

@@ -53,7 +53,7 @@ export class HorizontalPodAutoscalerController implements Controller {
   readonly #histories = new Map<string, ScalingHistory>();
   readonly #outside: ExternalMetrics;
   readonly #services: OnDemandServices;
-  /** Start of the time in which the targets have had pods, by the autoscaler's key. */
+  /** The time since which each target has had pods, by autoscaler key. */
   readonly #runningSinceMs = new Map<string, number>();
   #round: Timer | undefined;
 
@@ -166,7 +166,7 @@ export class HorizontalPodAutoscalerController implements Controller {
     return planByMetrics({ spec, namespace, replicas, pods, metrics, readings, nowMs }, history);
   }
 
-  /** Stops or starts a target by the use of its Services. */
+  /** Stops or starts a target according to the traffic to its Services. */
   async #planByUse(
     autoscaler: HorizontalPodAutoscaler,
     { replicas, object }: ScaleTarget,

@@ -1,6 +1,6 @@
 /**
  * Calculates the number of replicas from the resource usage of pods
- * (pkg/controller/podautoscaler/replica_calculator.go). Pods without metrics never increase a
+ * (pkg/controller/podautoscaler/replica_calculator.go). Pods without metrics can only dampen a
  * change: they count as idle when scaling up, and as busy when scaling down. Pure.
  */
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";

@@ -9,8 +9,8 @@ export interface FailurePolicyMatch {
 }
 
 /**
- * The result of the first matching rule. Undefined if no rule matches; then the failure counts as
- * without a policy.
+ * The result of the first matching rule. Undefined if no rule matches. The failure then counts as
+ * if there were no policy.
  */
 export function matchPodFailurePolicy({ spec }: Job, pod: Pod): FailurePolicyMatch | undefined {
   for (const [at, rule] of (spec?.podFailurePolicy?.rules ?? []).entries()) {

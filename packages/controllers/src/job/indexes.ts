@@ -47,7 +47,9 @@ export function countCommon(one: Indexes, other: Indexes): number {
   return countOf(one) + countOf(other) - countOf(union(one, other));
 }
 
-/** Formats indexes like `1,3-5,7`. Two neighbours are written separately. */
+/**
+ * Formats indexes like `1,3-5,7`. Two consecutive indexes are listed separately, not as a range.
+ */
 export function indexesText(indexes: Indexes): string {
   return indexes
     .map(([first, last]) => {

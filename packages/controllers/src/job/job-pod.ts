@@ -8,8 +8,8 @@ export const TRACKING = "batch.kubernetes.io/job-tracking";
 /** Name of both an annotation and a label. */
 export const COMPLETION_INDEX = "batch.kubernetes.io/job-completion-index";
 /**
- * Annotations with the number of earlier failures of the pod's index: counted failures, and ignored
- * ones.
+ * Annotations that count earlier failures for the pod's index: one for counted failures, and one
+ * for ignored failures.
  */
 export const INDEX_FAILURES = "batch.kubernetes.io/job-index-failure-count";
 export const IGNORED_INDEX_FAILURES = "batch.kubernetes.io/job-index-ignored-failure-count";
@@ -23,7 +23,8 @@ export function isIndexed({ spec }: Job): boolean {
 }
 
 /**
- * Completion index of the pod. Undefined if the pod has none, or one that the job no longer has.
+ * The pod's completion index. Undefined if the pod has no index, or if its index is out of the
+ * job's range.
  */
 export function indexOf({ metadata }: Pod, { spec }: Job): number | undefined {
   const text = metadata.annotations?.[COMPLETION_INDEX] ?? "";
@@ -45,7 +46,7 @@ export function hasSucceeded({ status }: Pod): boolean {
 
 /**
  * Whether the pod counts as failed. A terminating pod counts as failed, because it may never report
- * its failure, unless the job's podReplacementPolicy waits for that.
+ * its failure. The exception is a job whose podReplacementPolicy waits for the failure.
  */
 export function hasFailed({ metadata, status }: Pod, { spec }: Job): boolean {
   if (status?.phase === "Failed") return true;

@@ -51,8 +51,8 @@ export function managePods(job: Job, view: PodChangesView): PodChanges {
   const active = pods.filter(isActive);
   const wanted = wantedCount(job, active.length, tally);
   const drop = surplus(job, active, { count: active.length - wanted, nowMs });
-  // One step never deletes and creates pods at once: a pod to be deleted may still block a new one,
-  // for example by its index.
+  // One step never both deletes and creates pods. A pod that is about to be deleted may still block
+  // a new pod, for example by holding its index.
   if (drop.length > 0 || job.spec?.suspend)
     return {
       create: [],
@@ -92,9 +92,9 @@ export function managePods(job: Job, view: PodChangesView): PodChanges {
 }
 
 /**
- * With backoffLimitPerIndex: the last failed pod of each index that has no successor yet. The
- * failed pod keeps its finalizer until the successor exists, because the successor copies the
- * index's failure count.
+ * Used with backoffLimitPerIndex. Returns the last failed pod of each index that has no replacement
+ * pod yet. The failed pod keeps its finalizer until the replacement exists, because the replacement
+ * copies the index's failure count.
  */
 export function lastFailures(
   job: Job,

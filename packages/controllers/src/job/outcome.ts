@@ -13,7 +13,10 @@ export interface Outcome {
   readonly message: string;
 }
 
-/** Conditions of a decided job whose pods are still terminating, and of a finished job. */
+/**
+ * Condition types for a job whose outcome is decided but whose pods are still terminating, and for
+ * a finished job.
+ */
 export const DECIDED = { success: "SuccessCriteriaMet", failure: "FailureTarget" } as const;
 export const FINISHED = { success: "Complete", failure: "Failed" } as const;
 

@@ -108,7 +108,7 @@ describe("planJob()", () => {
     expect(create.map(({ generateName }) => generateName)).toEqual(["sum-1-", "sum-6-", "sum-7-"]);
   });
 
-  it("records finished pods as uncounted, and counts them after removing finalizers", () => {
+  it("records finished pods as uncounted, and counts them after their finalizers are removed", () => {
     const spec = { completions: 3, parallelism: 3 };
     const ended = [pod("a", { phase: "Succeeded" }), pod("b", { phase: "Failed" })];
     const first = plan(job(spec), ended);

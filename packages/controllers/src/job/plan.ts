@@ -26,7 +26,8 @@ export interface JobObservation {
   /** All pods that the job owns, including terminating and finished ones. */
   readonly pods: readonly Stored<Pod>[];
   /**
-   * Recent failures. Undefined at the first check; then they are calculated from the existing pods.
+   * Recent failures. Undefined at the first check, where they are calculated from the existing
+   * pods.
    */
   readonly failures: Failures | undefined;
   readonly nowMs: number;
@@ -38,10 +39,10 @@ export interface JobPlan {
   readonly status: JobStatus;
   /** Pods whose finalizer is removed after the status was written. */
   readonly release: readonly Stored<Pod>[];
-  /** Pods to delete after that. */
+  /** Pods to delete after the finalizers are removed. */
   readonly remove: readonly Stored<Pod>[];
   readonly failures: Failures;
-  /** Time of the next plan if nothing changes before. */
+  /** Time at which to plan again, unless something changes earlier. */
   readonly wakeAtMs: number | undefined;
 }
 

@@ -101,7 +101,7 @@ describe("JobController", () => {
     );
   });
 
-  it("runs one pod per index, passes it the index, and completes each index once", async () => {
+  it("runs one pod per index, tells each pod its index, and completes each index once", async () => {
     await open();
     await make({ completions: 3, parallelism: 2, completionMode: "Indexed" });
     await cluster.elapse(0);

@@ -29,8 +29,8 @@ export class JobController implements Controller {
   readonly #pods: PodControl<Job>;
   readonly #orphans: OrphanedPods;
   /**
-   * Jobs as they were last written. The informer may still show an older status. With that status
-   * the job would replace a pod that succeeded and was already released.
+   * Jobs as this controller last wrote them. The informer may still show an older status. Planning
+   * from that status would replace a pod that has succeeded and was already released.
    */
   readonly #written: MutationCache<Job>;
   /**
@@ -114,8 +114,8 @@ export class JobController implements Controller {
   }
 
   /**
-   * Writes the status for exactly the version that was planned. After a Conflict the newer version
-   * is planned again.
+   * Writes the status only to the version that the plan was made for. After a Conflict, the newer
+   * version is planned again.
    */
   async #writeStatus(job: Stored<Job>, wanted: Job["status"]): Promise<void> {
     const { client } = this.#context;

@@ -3,7 +3,8 @@ import { lastHostOf, serviceIpAt } from "@sagong/api";
 import { type IpFamily, type IpRange, parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
 
 /**
- * Maximum number of addresses that are checked for a free one. A cluster has fewer load balancers.
+ * Maximum number of addresses to check when searching for a free one. No cluster has this many load
+ * balancers.
  */
 const MAX_HOSTS = 65_536;
 

@@ -49,7 +49,7 @@ describe("a service of type LoadBalancer", () => {
     ]);
   });
 
-  it("gets its requested address once that is free", async () => {
+  it("gets its requested address once the address is free", async () => {
     expect(await create("mine", { loadBalancerIP: "127.9.0.5" })).toBe("127.9.0.5");
     expect(await create("late", { loadBalancerIP: "127.9.0.1" })).toBeUndefined();
     expect(await cluster.events()).toContain(

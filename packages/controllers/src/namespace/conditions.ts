@@ -1,6 +1,6 @@
 /**
- * Conditions of a terminating namespace that describe its remaining content, in the same words as
- * in Kubernetes. Pure.
+ * Conditions that describe a terminating namespace's remaining content, worded as in Kubernetes.
+ * Pure.
  */
 import type { KubeObject, Resource } from "@sagong/api";
 import type { NamespaceCondition } from "@sagong/api/gen/core-v1";
@@ -78,7 +78,7 @@ function discovery(unknown: Content["unknown"]): ConditionFields {
   };
 }
 
-/** Message about unknown APIs in the words of client-go. Undefined if all APIs are known. */
+/** The message about unknown APIs, worded as in client-go. Undefined if all APIs are known. */
 export function discoveryFailure(unknown: Content["unknown"]): string | undefined {
   const texts = Object.entries(unknown).map(([place, why]) => `${place}: ${why}`);
   if (texts.length === 0) return undefined;

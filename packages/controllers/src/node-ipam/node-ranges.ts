@@ -1,5 +1,5 @@
 /**
- * Allocates pod address ranges for nodes, in equal parts of the cluster's range
+ * Allocates pod address ranges for nodes by splitting the cluster's range into equal parts
  * (kube-controller-manager's range allocator). Pure: the Node objects tell which ranges are taken.
  */
 import {

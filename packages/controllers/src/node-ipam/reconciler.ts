@@ -82,7 +82,8 @@ export class NodeIpamController implements Controller {
   }
 
   /**
-   * Releases the ranges that were planned for the node, and occupies the ones that it really has.
+   * Releases the ranges that were planned for the node, and marks the node's actual ranges as
+   * taken.
    */
   #replacePlannedRanges(name: string, ranges: readonly string[]): void {
     this.#ranges.release(this.#promised.get(name) ?? []);

@@ -28,7 +28,7 @@ function countEvictableAfter(durationMs: number, nodes: readonly NodeHealth[]): 
 }
 
 describe("EvictionRateLimiter", () => {
-  it("evicts nothing while all nodes are unreachable, however many and however long", () => {
+  it("evicts nothing while all nodes are unreachable, regardless of node count and duration", () => {
     expect(countEvictableAfter(3_600_000, zoneOf("a", 0, 1))).toBe(0);
     expect(countEvictableAfter(3_600_000, [...zoneOf("a", 0, 100), ...zoneOf("b", 0, 3)])).toBe(0);
   });
@@ -40,7 +40,7 @@ describe("EvictionRateLimiter", () => {
     expect(countEvictableAfter(100_000, nodes)).toBe(10);
   });
 
-  it("stops in a small zone with 55 % unready nodes, and slows down in a large one", () => {
+  it("stops evicting in a small zone with 55 % unready nodes, and slows down in a large zone", () => {
     expect(countEvictableAfter(600_000, zoneOf("a", 9, 11))).toBe(0);
     expect(countEvictableAfter(60_000, zoneOf("a", 10, 10))).toBe(6);
     expect(countEvictableAfter(600_000, zoneOf("a", 20, 31))).toBe(6);

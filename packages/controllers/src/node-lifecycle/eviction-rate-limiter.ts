@@ -43,17 +43,20 @@ export interface NodeHealth {
   readonly isExcluded: boolean;
 }
 
-/** Minimum number of unready nodes for a disrupted zone, whatever their fraction. */
+/**
+ * A zone needs at least this many unready nodes to count as disrupted, regardless of their
+ * fraction.
+ */
 const DISRUPTED_NODES_LEAST = 3;
 /**
  * Minimum time that a node must be unready before its pods are evicted. Leases are renewed every 10
- * s, so nodes that fail together are detected up to 10 s apart. Waiting this long shows the state
- * of the other nodes first.
+ * s, so nodes that fail together are detected up to 10 s apart. The wait reveals whether other
+ * nodes have failed too.
  */
 const SETTLE_MS = 10_000;
 
 interface Zone {
-  /** Time between two nodes. Infinite if no node may lose its pods. */
+  /** Time between evictions from two nodes. Infinite if no node may lose its pods. */
   intervalMs: number;
   /**
    * Accumulated time credit, normally at most one interval. Corresponds to a rate limiter with a
@@ -65,7 +68,7 @@ interface Zone {
 export class EvictionRateLimiter {
   readonly #rates: EvictionRates;
   readonly #zones = new Map<string, Zone>();
-  /** Start of the unready state by node UID, longest first. */
+  /** The time at which each node became unready, by node UID, earliest first. */
   readonly #unready = new Map<string, number>();
   readonly #admitted = new Set<string>();
   #isNoneReady = false;
@@ -112,8 +115,8 @@ export class EvictionRateLimiter {
   }
 
   /**
-   * Sets the rate of a zone. A rate change admits the next node immediately only if the old rate
-   * already allowed that.
+   * Sets a zone's eviction rate. After a rate change, the next node is admitted immediately only if
+   * the old rate would have admitted it.
    */
   #setPace(
     name: string,
@@ -139,8 +142,8 @@ export class EvictionRateLimiter {
       this.#unready.delete(uid);
       this.#admitted.delete(uid);
     }
-    // While no node is ready, the waiting time is reset. It starts again for all nodes when the
-    // first one is back.
+    // While no node is ready, the waiting times are reset. They restart for all nodes when the
+    // first node recovers.
     for (const uid of unready) {
       if (this.#isNoneReady || !this.#unready.has(uid)) this.#unready.set(uid, nowMs);
     }

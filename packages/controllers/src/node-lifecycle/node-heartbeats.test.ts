@@ -12,7 +12,7 @@ const leaseRenewedAt = (renewTime: string): Lease => ({
 });
 
 describe("NodeHeartbeats", () => {
-  it("measures from the last observed lease or status change, not from its timestamp", () => {
+  it("measures silence from when a lease or status change was observed, not from its timestamp", () => {
     const heartbeats = new NodeHeartbeats(5_000);
     expect(heartbeats.silentMs(node, leaseRenewedAt("1999"), 1_000)).toBe(0);
     expect(heartbeats.silentMs(node, leaseRenewedAt("1999"), 41_000)).toBe(40_000);

@@ -13,10 +13,7 @@ import { evictionMs } from "./plan.js";
 export class NodePods {
   readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  /**
-   * Time at which each NoExecute taint was first observed, by node UID and taint, on the monotonic
-   * clock.
-   */
+  /** The monotonic time at which each NoExecute taint was first observed, by node UID and taint. */
   readonly #taintsSeen = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(context: ControllerContext, events: EventRecorder) {

@@ -29,14 +29,14 @@ export interface NodePlan {
 const UNREACHABLE = "node.kubernetes.io/unreachable";
 const NOT_READY = "node.kubernetes.io/not-ready";
 const UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
-/** Taints for conditions that keep new pods away while they are True. */
+/** Maps node conditions to taints. The taint keeps new pods away while the condition is True. */
 const BY_CONDITION: ReadonlyMap<string, string> = new Map([
   ["MemoryPressure", "node.kubernetes.io/memory-pressure"],
   ["DiskPressure", "node.kubernetes.io/disk-pressure"],
   ["PIDPressure", "node.kubernetes.io/pid-pressure"],
   ["NetworkUnavailable", "node.kubernetes.io/network-unavailable"],
 ]);
-/** Keys of the taints that this controller manages. It never changes others. */
+/** Keys of the taints that this controller manages. It never changes other taints. */
 const OWN_KEYS: ReadonlySet<string> = new Set([
   UNREACHABLE,
   NOT_READY,

@@ -170,7 +170,10 @@ export class NodeLifecycleController implements Controller {
     if (waitMs !== undefined) this.#queue.addAfter(name, waitMs);
   }
 
-  /** Changes exactly the version that was planned, because the node may have reported meanwhile. */
+  /**
+   * Updates only the version that the plan was made for, because the node may have reported in the
+   * meantime.
+   */
   async #updateNode(node: Stored<Node>, { conditions, taints }: NodePlan): Promise<void> {
     const { client, logger } = this.#context;
     const { uid, name, resourceVersion } = node.metadata;

@@ -8,7 +8,7 @@ function nodeIn(zone?: string): Node {
   return { metadata: { name: "node", labels } };
 }
 
-it("registerZoneMetrics() counts the nodes of each zone when they are read", () => {
+it("registerZoneMetrics() counts each zone's nodes when the metrics are scraped", () => {
   const registry = new MetricsRegistry();
   let nodes = [
     { node: nodeIn(), isReady: true },

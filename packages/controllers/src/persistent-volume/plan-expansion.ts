@@ -12,7 +12,10 @@ import type { ClaimEvent } from "./plan.js";
 
 export type ExpansionPlan =
   | { readonly kind: "nothing" }
-  /** The volume grows before the claim, so that it is never smaller than its claim says. */
+  /**
+   * The volume's size is updated before the claim's, so that the volume is never smaller than the
+   * claim says.
+   */
   | { readonly kind: "grow-volume"; readonly storage: string }
   | { readonly kind: "grow-claim"; readonly status: PersistentVolumeClaimStatus }
   | { readonly kind: "wait"; readonly event: ClaimEvent };

@@ -46,7 +46,7 @@ export type ClaimPlan =
   | { readonly kind: "set-class"; readonly name: string }
   | { readonly kind: "bind"; readonly volume: PersistentVolume }
   | { readonly kind: "lost" }
-  /** The claim needs an external provisioner. These annotations tell the provisioner so. */
+  /** The claim needs an external provisioner. These annotations ask the provisioner to act. */
   | { readonly kind: "ask"; readonly annotations: Readonly<Record<string, string>> }
   | { readonly kind: "wait"; readonly event: ClaimEvent };
 

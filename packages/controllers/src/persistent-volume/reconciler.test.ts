@@ -70,7 +70,7 @@ describe("PersistentVolumeController", () => {
     expect(await listPhases()).toEqual([]);
   });
 
-  it("assigns the default class to claims without one, even if it is created later", async () => {
+  it("assigns the default class to claims without a class, even if the default is created later", async () => {
     await claim("a");
     await cluster.elapse(100);
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };

@@ -1,7 +1,7 @@
 /**
- * Binds claims to volumes and updates the status of both. The volume is written first, so that only
- * one of two competing claims gets it. Then the claim is written; its `volumeName` is what finally
- * counts.
+ * Binds claims to volumes, and updates the status of both. The volume is written first, so that
+ * only one of two competing claims gets it. The claim is written next, and its `volumeName` is
+ * authoritative.
  */
 import {
   ifFound,

@@ -35,7 +35,10 @@ export class PodGarbageCollector implements Controller {
   readonly #nodes;
   readonly #pods;
   readonly #tasks: TaskGroup;
-  /** Start of the absence of nodes that still have pods, by node name. */
+  /**
+   * The time at which each node was first found missing, by node name. Covers only nodes that still
+   * have pods.
+   */
   readonly #missing = new Map<string, number>();
   #timer: Timer | undefined;
   #closed = false;

@@ -1,10 +1,11 @@
 /**
- * Order in which surplus pods are deleted, as in controller.ActivePodsWithRanks (k8s.io/kubernetes
- * pkg/controller/controller_utils.go). Pure.
+ * The order in which surplus pods are deleted, as in controller.ActivePodsWithRanks
+ * (k8s.io/kubernetes pkg/controller/controller_utils.go). Pure.
  *
  * There is one difference: pods that are ready but not available yet (minReadySeconds) are deleted
- * before available ones. A Deployment that removes unavailable pods from an old replica set means
- * exactly these pods. Otherwise it could remove available pods beyond its maxUnavailable.
+ * before available pods. When a Deployment shrinks an old replica set to remove unavailable pods,
+ * these are the pods that it expects to go. Without this rule, it could lose more available pods
+ * than maxUnavailable allows.
  */
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";

@@ -29,7 +29,7 @@ export interface ReplicaSetObservation {
   /** The pods that the replica set owns. */
   readonly pods: readonly Stored<Pod>[];
   /**
-   * Number of its other pods that are terminating. Undefined if the status of this kind has no such
+   * Number of the replica set's terminating pods. Undefined if this kind's status has no such
    * field.
    */
   readonly terminating: number | undefined;

@@ -84,7 +84,7 @@ export class ReplicatedController<O extends ReplicatedWorkload> implements Contr
     if (failure) throw failure.error;
   }
 
-  /** Creates and deletes pods. Returns the failure, if there is any, in the form for the status. */
+  /** Creates and deletes pods. Returns any failure in the form that the status needs. */
   async #manageReplicas(
     replicaSet: Stored<O>,
     { create, remove }: ReplicaSetPlan,

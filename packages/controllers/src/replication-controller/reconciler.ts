@@ -11,7 +11,9 @@ const KIND: ReplicatedKind<ReplicationController> = {
   tellsTerminating: false,
 };
 
-/** Named as in kube-controller-manager, where "controller" already means the API object. */
+/**
+ * Has the same name as in kube-controller-manager, where "controller" already means the API object.
+ */
 export class ReplicationManager extends ReplicatedController<ReplicationController> {
   constructor(context: ControllerContext, events: EventRecorder) {
     super(context.as("replication-controller"), events, KIND);

@@ -1,4 +1,4 @@
-/** Plans the missing claims of a pod, and the changes of a claim whose pods have changed. Pure. */
+/** Plans a pod's missing claims, and the updates that a claim needs when its pods change. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Pod, PodResourceClaim, PodResourceClaimStatus } from "@sagong/api/gen/core-v1";
 import type {
@@ -19,7 +19,7 @@ import {
 import { controllerOf, controllerRef, isBeingDeleted } from "@sagong/client/controller";
 
 /**
- * Annotation of a claim that was created for a pod: the name of the entry in the pod's
+ * Annotation on a claim that was created for a pod. Holds the entry's name from the pod's
  * `spec.resourceClaims`.
  */
 export const POD_CLAIM_NAME = "resource.kubernetes.io/pod-claim-name";
@@ -35,8 +35,8 @@ export interface MissingClaim {
 }
 
 /**
- * The entries of a pod that need a claim from a template, or whose existing claim is missing in the
- * pod's status.
+ * Finds the pod's claim entries that still need a claim from a template, or whose claim exists but
+ * is not in the pod's status.
  */
 export function findMissingClaims(
   pod: Pod,

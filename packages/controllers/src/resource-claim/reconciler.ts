@@ -134,7 +134,7 @@ export class ResourceClaimController implements Controller {
     const { client } = this.#context;
     const { namespace } = pod.metadata;
     if (made) return made;
-    // The informer may not show a claim that was created in the last run yet.
+    // The informer may not yet show a claim that the last run created.
     const fresh = await ifFound(client.get(PODS, keyOf(pod)));
     if (!fresh || fresh.metadata.uid !== pod.metadata.uid) return undefined;
     const known = claimNameOf(fresh, entry);

@@ -38,8 +38,8 @@ const RESYNC_MS = 300_000;
 const RECHECK_MS = 1_000;
 
 /**
- * Delay after a conflict with another write to the quota. While requests still change the quota, it
- * has room left.
+ * Retry delay after a conflicting write to the quota. As long as requests still change the quota,
+ * it has room left.
  */
 const RETRY_MS = 100;
 
@@ -69,7 +69,7 @@ export class ResourceQuotaController implements Controller {
 
   start(): void {
     this.#quotas.onChange((now, before) => {
-      // Changes that the API server makes to the status need no new count.
+      // A status change made by the API server needs no recount.
       const isNews = !before || !equalTrees(now?.spec?.hard, now?.status?.hard);
       if (now && isNews) this.#queue.add(keyText(keyOf(now)));
     });

@@ -22,7 +22,7 @@ export class RootCaPublisher implements Controller {
   readonly #maps;
   #stopRenewal: () => Promise<void> = () => Promise.resolve();
 
-  /** `rootCa` returns the current CA of the API server's certificate, in PEM format. */
+  /** `rootCa` returns the CA that currently signs the API server's certificate, in PEM format. */
   constructor(
     shared: ControllerContext,
     { rootCa }: { readonly rootCa: () => string | undefined },

@@ -4,7 +4,9 @@ import type { Job } from "@sagong/api/gen/batch-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type { AwaitedWorkload } from "@sagong/api/types";
 
-/** All workloads of one name. Each field is undefined if there is none of its kind. */
+/**
+ * The workloads that share one name. A field is undefined if no workload of that kind has the name.
+ */
 export interface NamedWorkloads {
   readonly deployment?: Deployment | undefined;
   readonly statefulSet?: StatefulSet | undefined;
@@ -12,7 +14,10 @@ export interface NamedWorkloads {
   readonly job?: Job | undefined;
 }
 
-/** Whether the condition holds for all workloads of the name. A missing one does not fulfil it. */
+/**
+ * Whether the condition holds for all workloads with this name. A missing workload does not fulfil
+ * the condition.
+ */
 export function isFulfilled(
   { condition }: AwaitedWorkload,
   { deployment, statefulSet, daemonSet, job }: NamedWorkloads,

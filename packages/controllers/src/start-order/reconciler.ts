@@ -1,7 +1,7 @@
 /**
- * Starts pods in order: removes the scheduling gate of a pod with the annotation
- * `sagong.dev/wait-for` when the workloads in it have started. The admission plug-in StartOrder sets
- * the gate.
+ * Starts pods in order. A pod lists workloads in its `sagong.dev/wait-for` annotation. Once these
+ * workloads have started, this controller removes the pod's scheduling gate. The StartOrder
+ * admission plugin sets the gate.
  */
 import {
   DAEMON_SETS,

@@ -37,9 +37,9 @@ export function claimsOf(
 }
 
 /**
- * New owners of a pod's claim: the stateful set, if the claim is deleted with it; the pod, if the
- * set was scaled down below it. Undefined if the owners are already correct, or if others manage
- * them.
+ * Returns the new owners of a pod's claim. The stateful set owns the claim if deleting the set
+ * should delete the claim. The pod owns the claim if a scale-down has made the pod surplus.
+ * Undefined if the owners are already correct, or if another client manages them.
  */
 export function newOwnersOf(
   set: Stored<StatefulSet>,
@@ -49,7 +49,8 @@ export function newOwnersOf(
   const others = before.filter((one) => !isSet(one, set) && !isPod(one, pod.metadata.name));
   const ours = before.filter((one) => !others.includes(one));
   const uids = new Set([set.metadata.uid, pod.metadata.uid]);
-  // The owner is an earlier set or pod with the same name. The claim will be deleted with that one.
+  // The owner is an earlier set or pod with the same name. The claim will be deleted with that
+  // owner.
   const isOthers = others.some(({ controller }) => controller === true);
   if (isOthers || ours.some(({ uid }) => !uids.has(uid))) return undefined;
   const first = firstOrdinalOf(set);

@@ -1,6 +1,6 @@
 /**
- * Identity of a stateful set's pod with a certain ordinal: name, labels, host name and volumes.
- * Pure.
+ * Derives the identity of a stateful set's pod from its ordinal: name, labels, host name and
+ * volumes. Pure.
  */
 import type { Stored } from "@sagong/api";
 import type { ControllerRevision, StatefulSet } from "@sagong/api/gen/apps-v1";

@@ -160,7 +160,7 @@ function firstFiveHundred(): readonly string[] {
   return Array.from({ length: 500 }, (_, i) => `+${i} new`);
 }
 
-it("planStatefulSet() replaces an old pod with Docker's restart policy that is not ready", () => {
+it("planStatefulSet() replaces an old, unready pod that has Docker's restart policy", () => {
   expect(changes(plan(["0 old docker"], { replicas: 1 }))).toEqual(["-0"]);
   expect(changes(plan(["0 new docker"], { replicas: 1 }))).toEqual([]);
 });

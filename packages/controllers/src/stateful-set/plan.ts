@@ -49,7 +49,7 @@ export interface StatefulSetChange {
 
 export interface StatefulSetPlan extends StatefulSetChange {
   readonly status: StatefulSetStatus;
-  /** Time of the next plan if nothing changes before. */
+  /** Time at which to plan again, unless something changes earlier. */
   readonly wakeAtMs: number | undefined;
 }
 

@@ -96,7 +96,7 @@ describe("StatefulSetController", () => {
     expect((await getStatefulSet()).status?.updateRevision).toBe(first?.metadata.name);
   });
 
-  it("blocks on a template that never becomes ready, until its pod is deleted", async () => {
+  it("blocks the update on a pod that never becomes ready, until that pod is deleted", async () => {
     await open();
     await make();
     await runNodesUntil(["db-0 i:1", "db-1 i:1"]);

@@ -1,6 +1,6 @@
 /**
- * Carries out stateful set plans: keeps revisions and claims, creates and deletes pods, writes the
- * status.
+ * Carries out stateful set plans: maintains revisions and claims, creates and deletes pods, and
+ * writes the status.
  */
 import { STATEFUL_SETS, type Stored } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";

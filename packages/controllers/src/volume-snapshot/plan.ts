@@ -56,7 +56,7 @@ export type SnapshotPlan =
   | { readonly kind: "set-finalizers"; readonly finalizers: readonly string[] }
   | { readonly kind: "set-claim-finalizers"; readonly finalizers: readonly string[] }
   | { readonly kind: "create-content"; readonly content: VolumeSnapshotContent }
-  /** The content existed before the snapshot and must be bound to it. */
+  /** The content existed before the snapshot, and must be bound to the snapshot. */
   | { readonly kind: "bind-content"; readonly spec: object }
   | { readonly kind: "mark-content" }
   | { readonly kind: "delete-content" }
@@ -334,8 +334,8 @@ function planDeletion(observation: SnapshotObservation): SnapshotPlan {
 }
 
 /**
- * The content's finalizers with the missing protection added. Undefined if nothing is missing, or
- * if the content belongs to no snapshot.
+ * The content's finalizers, with the protection finalizer added. Undefined if that finalizer is
+ * already present, or if the content belongs to no snapshot.
  */
 export function contentFinalizers({
   metadata,

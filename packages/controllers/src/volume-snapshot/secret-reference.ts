@@ -1,6 +1,7 @@
 /**
- * Finds the secret for a driver by two parameters of a class. The parameters are templates that can
- * contain the name of the object. A namespace never depends on a name that users can choose. Pure.
+ * Resolves a driver's secret from two class parameters. The parameters are templates that can
+ * contain the object's name. The secret's namespace never depends on a name that users can choose.
+ * Pure.
  */
 import type { SecretReference } from "@sagong/api/gen/core-v1";
 import { dnsLabelError, dnsSubdomainError } from "@sagong/api/meta";

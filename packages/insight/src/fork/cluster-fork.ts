@@ -1,11 +1,11 @@
 /**
- * A copy of a cluster that develops independently. Runs the real registry, controllers and
- * scheduler in memory, under virtual time. Simulated nodes start every pod one second after it was
- * assigned to them. The original cluster is never changed.
+ * A copy of a cluster that evolves independently. Runs the real registry, controllers and scheduler
+ * in memory, under virtual time. Simulated nodes start each pod one second after it is scheduled.
+ * The original cluster is never changed.
  *
  * CF1 The copy is stable before it is changed, so everything afterwards is a result of the change.
- * CF2 While the virtual time advances, nothing waits for anything outside of memory. Therefore the same
- *     copy and the same change always have the same result.
+ * CF2 While the virtual time advances, nothing waits for anything outside of memory. Therefore the
+ *     same copy and the same change always have the same result.
  */
 import { randomUUID } from "node:crypto";
 import {
@@ -90,7 +90,7 @@ export interface SettleState {
 const QUIET_MS = 60_000;
 /** Maximum time until the cluster must be stable. After that, the current state is reported. */
 const LIMIT_MS = 3_600_000;
-/** Turns of the event loop without a change, after which the time may advance. */
+/** Number of event loop turns without a change before the time may advance. */
 const IDLE_TURNS = 4;
 
 export class ClusterFork {
@@ -261,7 +261,7 @@ function controllersOf(
   recorder: EventRecorder,
   unseen: readonly string[],
 ): Controller[] {
-  // Without the volumes, their controller would report every bound claim as lost.
+  // If the volumes are unknown, the volume controller would report every bound claim as lost.
   const knowsVolumes = !unseen.includes(PERSISTENT_VOLUMES.resource);
   return [
     new DeploymentController(context, recorder),

@@ -1,4 +1,4 @@
-/** Copies all objects from a server that influence its pods. */
+/** Copies from a server all objects that influence its pods. */
 import {
   type ApiError,
   CONTROLLER_REVISIONS,
@@ -76,13 +76,13 @@ export interface ClusterCopy {
   readonly scheduler?: SchedulerSettings | undefined;
   /** Resources to which the server denied access. */
   readonly unseen: readonly string[];
-  /** Reads data that is not copied from the cluster itself, for example config maps and secrets. */
+  /** Reads data that the copy omits, such as config maps and secrets, from the real cluster. */
   readonly read: (question: Question) => Promise<Reply>;
 }
 
 /**
- * Copies what the user may read. A resource that cannot be listed in the whole cluster is read in
- * `namespaces`. Rejects if no pods can be read.
+ * Copies what the user may read. If a resource cannot be listed cluster-wide, it is read in
+ * `namespaces` only. Rejects if no pods can be read.
  */
 export async function copyCluster(
   session: InquirySession,
@@ -152,9 +152,10 @@ async function listReadable(
 }
 
 /**
- * Nodes for a copy by a user who may not read them: those that the user's pods name.
+ * Builds stand-in nodes for a user who may not read nodes. There is one for each node that the
+ * user's pods name.
  *
- * Each node is ready, and has the labels that the selectors of its pods prove.
+ * Each node is ready, and has the labels that its pods' selectors imply.
  */
 function standInNodes(pods: readonly Pod[]): readonly Node[] {
   const labels = new Map<string, Readonly<Record<string, string>>>();

@@ -11,7 +11,7 @@ interface Failure {
   /** Name of the pod, for example `pod/web-1`. */
   readonly pod: string;
   readonly container: Container;
-  /** `pull`: all containers with the same image fail. `crash`: only equal containers fail. */
+  /** `pull`: all containers with the same image fail. `crash`: only identical containers fail. */
   readonly kind: "pull" | "crash";
   readonly reason: string;
 }

@@ -109,7 +109,7 @@ export class ForkExplainer {
     return { read, about: { nowMs, profiles: this.#copy.scheduler?.profiles } };
   }
 
-  /** Answers a question. `outside`: reads data that the fork does not have. */
+  /** Answers a question. `outside` reads data that the fork does not have. */
   async #read(question: Question, outside: (question: Question) => Promise<Reply>): Promise<Reply> {
     const client = this.#fork()?.client;
     if (question.kind === "listeners") return { kind: "listeners", listeners: undefined };

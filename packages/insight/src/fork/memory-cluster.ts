@@ -42,7 +42,7 @@ export interface MemoryClusterOptions {
   readonly admission?: AdmissionChain;
   readonly authorizer?: Authorizer;
   /**
-   * Range of service addresses. Default: that of the original cluster, or else the standard range.
+   * Range of service addresses. Default: the original cluster's range, or else the standard range.
    */
   readonly serviceIps?: string;
 }

@@ -48,10 +48,7 @@ const budget = (minAvailable: number): KubeObject =>
     spec: { minAvailable, selector: { matchLabels: { app: "web" } } },
   }) as KubeObject;
 
-/**
- * A stable cluster with two nodes of four CPUs and these objects, in the form of a copy from a real
- * cluster.
- */
+/** A copy of a stable cluster that has these objects and two nodes with four CPUs each. */
 async function clusterWith(
   ...objects: readonly (readonly [resource: Resource, object: KubeObject])[]
 ): Promise<ClusterCopy> {
@@ -98,7 +95,7 @@ async function outcomeOf(cluster: ClusterCopy, ...changes: readonly Change[]): P
 }
 
 describe("predictChange()", () => {
-  it("starts a service after the migration of a Compose project", async () => {
+  it("starts a Compose service after its migration job has finished", async () => {
     const containers = [{ name: "main", image: "none:1" }];
     const migrate = {
       metadata: { ...DEFAULT, name: "migrate" },

@@ -28,8 +28,8 @@ export interface Outcome {
   readonly blocked: readonly Answer[];
   readonly workloads: readonly WorkloadOutcome[];
   /**
-   * Explanations for pods that could not be created, and for unready pods that are new or were
-   * ready before.
+   * Explains pods that could not be created. Also explains unready pods that are new or were ready
+   * before the change.
    */
   readonly waiting: readonly Answer[];
   /** Disruption budgets that allowed disruptions before the change, but not after it. */
@@ -123,8 +123,8 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
 }
 
 /**
- * UIDs of owners that have pods on nodes, but none that is ready. A new pod from the same template
- * would also fail.
+ * UIDs of owners that have scheduled pods but no ready pod. A new pod from the same template would
+ * also fail.
  */
 function failingOwners(pods: readonly Pod[]): ReadonlySet<string> {
   const placed = pods.filter((pod) => pod.spec?.nodeName && !hasEnded(pod));
@@ -133,8 +133,8 @@ function failingOwners(pods: readonly Pod[]): ReadonlySet<string> {
 }
 
 /**
- * Changed workloads that have fewer pods than requested. Includes the replica sets of deployments.
- * In a rollout whose pods are refused, only the new replica set has too few.
+ * Changed workloads that have fewer pods than requested. Includes deployments' replica sets,
+ * because only the new replica set lacks pods when a rollout's pods are refused.
  */
 function workloadsWithMissingPods(
   { before, after: workloads }: WorkloadsBeforeAndAfter,

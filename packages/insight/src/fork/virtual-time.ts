@@ -3,10 +3,10 @@
  */
 import type { VirtualClock } from "@sagong/base";
 
-/** Turns of the event loop after which no work in memory is pending any more. */
+/** Number of event loop turns needed for all pending in-memory work to finish. */
 const TURNS = 4;
 
-/** Waits until all work that needs no time is done. */
+/** Waits for all work that can finish without advancing the clock. */
 export async function settle(): Promise<void> {
   for (let turn = 0; turn < TURNS; turn++) {
     await new Promise((resolve) => setImmediate(resolve));

@@ -72,7 +72,7 @@ function listDeniedReads(replies: ReadonlyMap<string, Reply>): readonly string[]
   );
 }
 
-/** Reads the data for a question. If access is denied, this is also a reply. */
+/** Reads the data for a question. Denied access is returned as a reply, not thrown. */
 export async function readReply(session: ObjectSession, question: Question): Promise<Reply> {
   try {
     return await read(session, question);
@@ -80,12 +80,12 @@ export async function readReply(session: ObjectSession, question: Question): Pro
     // Other API servers store no history.
     const hasNoHistory = question.kind === "changes" && error instanceof ObjectError;
     if (!isApiError(error) && !hasNoHistory) throw error;
-    // No history is kept of leases.
+    // The server keeps no history for leases.
     const isGone = isApiError(error, "NotFound") || isApiError(error, "Expired");
     if (question.kind === "object" && isGone) return { kind: "objects", items: [] };
     if (question.kind === "changes") return { kind: "changes", changes: [] };
     if (question.kind === "room") return { kind: "room", room: undefined };
-    // The node does not exist, runs another kubelet, or does not support this.
+    // The node does not exist, runs another kubelet, or cannot report listeners.
     if (question.kind === "listeners") return { kind: "listeners", listeners: undefined };
     return { kind: "refused", why: errorText(error) };
   }

@@ -7,8 +7,8 @@ import type { NodeFit } from "./placement/check-placement.js";
 
 export interface Answer {
   /**
-   * Object of the answer, for example `pod/web-1`. If several objects have the same answer, the
-   * first one; the others are in `alike`.
+   * The object that the answer is about, for example `pod/web-1`. If several objects have the same
+   * answer, this is the first, and the rest are in `alike`.
    */
   readonly about: string;
   readonly alike?: readonly string[];
@@ -16,7 +16,9 @@ export interface Answer {
   readonly isWell: boolean;
   /** Rest of a sentence that begins with the object, for example `is waiting for a node`. */
   readonly text: string;
-  /** The deciding field. Belongs to `about`, unless it names another object. */
+  /**
+   * The field that causes the state. It belongs to `about`, unless the text names another object.
+   */
   readonly field?: string;
   /** Possible solutions: commands or conditions. */
   readonly help?: readonly string[];

@@ -17,7 +17,7 @@ import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 import { explainPodProblems } from "./workloads/owned-pods.js";
 
-/** Messages that say that the metrics API works, but has no metrics of these pods. */
+/** Messages that mean that the metrics API works but has no metrics for these pods. */
 const NO_METRICS = /no metrics returned from resource metrics API|did not receive metrics for/;
 
 export function explainAutoscaler(facts: Facts, scaler: Stored<HorizontalPodAutoscaler>): Answer {

@@ -66,8 +66,8 @@ function missingVolume(claim: Stored<PersistentVolumeClaim>, what: string): Answ
 }
 
 /**
- * Solutions for a deleted claim. The end of its last pod may delete the data, and a deletion cannot
- * be undone.
+ * Advice for a deleted claim. The data may be deleted when the claim's last pod ends, and that
+ * cannot be undone.
  */
 function deletedClaimHelp(
   facts: Facts,

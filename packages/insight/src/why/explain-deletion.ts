@@ -84,8 +84,8 @@ export function explainFinalizers(
 }
 
 /**
- * Solutions for a finalizer of an unknown program. The command only removes this finalizer, because
- * each of the others protects something else.
+ * Advice for a finalizer that an unknown program has set. The command removes only this finalizer,
+ * because the other finalizers protect other things.
  */
 function releaseHelp(name: string, { about, object }: DeletedObject): readonly string[] {
   const others = (object.metadata.finalizers ?? []).filter((one) => one !== name);

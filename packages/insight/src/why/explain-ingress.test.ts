@@ -41,7 +41,7 @@ describe("explain() of ingresses", () => {
     expect(answer).toMatchObject({ isWell: true, text: "forwards 1 path to services" });
   });
 
-  it("reports annotations that block it or have no effect, if Sagong serves it", () => {
+  it("reports annotations that block an ingress or have no effect, if Sagong serves the ingress", () => {
     const explainWithClass = (key: string, ingressClassName = "sagong") => {
       const one = ingress("web", 80, { ingressClassName });
       const annotated = { ...one, metadata: { ...one.metadata, annotations: { [key]: "a" } } };

@@ -192,7 +192,10 @@ interface AnnotationAnswers {
   readonly notes: readonly Answer[];
 }
 
-/** Explains what Sagong's ingress does with the annotations and back ends that it cannot serve. */
+/**
+ * Explains how Sagong's ingress controller handles annotations and backends that it does not
+ * support.
+ */
 function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationAnswers {
   const { closedBy, ignored } = findForeignSettings(ingress);
   if (closedBy.length + ignored.length === 0 || !isServed(facts, ingress))

@@ -1,4 +1,7 @@
-/** Explains a node that no longer reports: since when, what happens to its pods, and what to do. Pure. */
+/**
+ * Explains a node that no longer reports. Says when the reports stopped, what happens to its pods,
+ * and what to do. Pure.
+ */
 import { LEASES, type Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration, removeNodeCommand } from "@sagong/api/meta";

@@ -59,7 +59,10 @@ function explainCordon(node: Stored<Node>): Answer | undefined {
   return problemAnswer(nameOf("node", node), text, { field: "spec.unschedulable", help });
 }
 
-/** Taints that do not come from conditions or cordoning. Those are explained separately. */
+/**
+ * Taints that do not come from conditions or cordoning. Conditions and cordoning are explained
+ * separately.
+ */
 function foreignTaints(node: Stored<Node>): readonly Answer[] {
   return (node.spec?.taints ?? []).flatMap((taint, i) => {
     const isCondition = taint.key.startsWith("node.kubernetes.io/");

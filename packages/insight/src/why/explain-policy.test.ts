@@ -91,7 +91,7 @@ describe("explainPolicy()", () => {
     ]);
   });
 
-  it("applies to no pod if none has the labels, or if pods share the node's network", () => {
+  it("applies to no pod if no pod has the labels, or if pods share the node's network", () => {
     const spec = { podSelector: podSelector("z"), policyTypes: ["Egress"] };
     expect(explainAsSentences(NETWORK_POLICIES, policy("x/nobody", spec), ...PODS_OF_ALL)).toEqual([
       "networkpolicy/nobody applies to no pod: no pod of its namespace has pod=z; it lets nothing out",

@@ -83,8 +83,8 @@ function selects({ spec }: NetworkPolicy, pod: Pod): boolean {
 }
 
 /**
- * Whether the pod will use the network of its node. A pod without an address is judged by the
- * address ranges of its possible nodes.
+ * Whether the pod will use its node's network. If the pod has no address yet, the address ranges of
+ * its candidate nodes decide.
  */
 function hasNodesNetwork(facts: Facts, pod: Pod): boolean {
   if (sharesItsNodesNetwork(pod)) return true;

@@ -115,7 +115,8 @@ function explainByHand(facts: Facts, service: Stored<Service>): Answer {
 type SelectorPairs = readonly (readonly [key: string, value: string])[];
 
 /**
- * Explains a selector that matches no pod: the label that no pod has, and similar existing values.
+ * Explains a selector that matches no pod. Names the label that no pod has, and suggests similar
+ * values that exist.
  */
 function explainSelector(about: string, selector: SelectorPairs, pods: readonly Pod[]): Answer {
   const text = selectorText({ matchLabels: Object.fromEntries(selector) });

@@ -95,7 +95,7 @@ describe("explainSnapshot()", () => {
     });
   });
 
-  it("accepts a ready snapshot, and names the claims that block a deleted one", () => {
+  it("finds no problem with a ready snapshot, and names the claims that block a deleted snapshot", () => {
     expect(why(snapshot({}, { status: READY }))).toMatchObject({
       isWell: true,
       text: "is ready, with 2Gi",

@@ -16,7 +16,7 @@ export function explainTargetPorts(
   service: Stored<Service>,
   ready: readonly Stored<Pod>[],
 ): Answer | undefined {
-  // Requests the data of all pods before the first one is judged, so that it is read in parallel.
+  // Requests the data for all pods before checking the first, so that the reads run in parallel.
   const asked = ready.slice(0, ASKED).map((pod) => {
     const { namespace = "", name } = pod.metadata;
     const listeners = facts.listeners({ node: pod.spec?.nodeName ?? "", namespace, pod: name });

@@ -118,7 +118,7 @@ describe("explain()", () => {
     );
   });
 
-  it("names the label because of which a DaemonSet matches no node", () => {
+  it("names the label that keeps a DaemonSet from matching any node", () => {
     const spec = { template: { spec: { containers: [], nodeSelector: { gpu: "yes" } } } };
     const status = { desiredNumberScheduled: 0 };
     expect(
@@ -183,7 +183,7 @@ describe("explain()", () => {
     expect(whyOf(JOBS, { objects: [job] }).help).toEqual(help);
   });
 
-  it("says how to resume a suspended Job, and future Jobs of a suspended template", () => {
+  it("says how to resume a suspended Job, and how to fix a template that suspends future Jobs", () => {
     const ownerReferences = [
       { apiVersion: "batch/v1", kind: "CronJob", name: "nightly", uid: "x", controller: true },
     ];
@@ -394,7 +394,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("follows a custom object that has problems to the objects that it owns", () => {
+  it("follows an unhealthy custom object to the objects that it owns", () => {
     const site = {
       group: "example.com",
       version: "v1",

@@ -53,7 +53,7 @@ export interface PodUsage {
   readonly memoryBytes: number;
 }
 
-/** A change of an object, without its status. */
+/** A change to an object. Status changes are not included. */
 export interface PastChange {
   /** Revision of the store. */
   readonly revision: number;
@@ -85,7 +85,7 @@ export interface ContainerLog {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string;
-  /** The runs whose logs to try, until one is not empty. */
+  /** The runs whose logs are tried in order. The first non-empty log is used. */
   readonly runs: readonly LogRun[];
 }
 
@@ -95,7 +95,7 @@ export type Reply =
   | { readonly kind: "lines"; readonly lines: readonly string[] }
   | { readonly kind: "changes"; readonly changes: readonly PastChange[] }
   | { readonly kind: "room"; readonly room: NodeHeadroom | undefined }
-  /** Undefined if the node does not support this. */
+  /** Undefined if the node cannot report listeners. */
   | { readonly kind: "listeners"; readonly listeners: readonly Listener[] | undefined }
   | { readonly kind: "refused"; readonly why: string };
 

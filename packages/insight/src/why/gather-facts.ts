@@ -33,7 +33,7 @@ export async function gatherFacts<T>(
     const answer = judge(facts);
     if (facts.open.size === 0 || round === MAX_ROUNDS) return answer;
     const open = [...facts.open];
-    // CEL conditions are needed to judge devices.
+    // Checking devices requires CEL conditions.
     if (open.some(([, question]) => isOfDevices(question))) await loadDeviceSelectors();
     const reader = async (): Promise<void> => {
       for (let next = open.pop(); next; next = open.pop())

@@ -70,7 +70,7 @@ it("listDeletedContents() does not rerun finished workloads, and reports that", 
   ]);
 });
 
-it("listDeletedContents() refuses more than undo can hold", async () => {
+it("listDeletedContents() refuses more objects than undo can hold", async () => {
   const many = Array.from({ length: 5_001 }, (_, at) => object(`c${at}`));
   await expect(restoreContents([[CONFIG_MAPS, many]])).rejects.toThrow("at most 5000");
 });

@@ -1,6 +1,7 @@
 /**
- * Finds the objects that were deleted together with a namespace or a definition, in the order in
- * which they can be created again. Objects that controllers create are omitted.
+ * Finds the objects that were deleted together with a namespace or a CustomResourceDefinition.
+ * Returns them in an order in which they can be recreated. Objects that controllers create are
+ * omitted.
  */
 import { isApiError, type KubeObject, qualifiedResource, ROOT_CA_NAME } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
@@ -27,7 +28,7 @@ export interface DeletedContents {
  */
 const MAX_OBJECTS = 5_000;
 
-/** Temporary records, which have no value later. */
+/** Short-lived records that are not worth restoring. */
 const MOMENTARY: ReadonlySet<string> = new Set(["events", "leases"]);
 
 /** `past` is a session at the time before the deletion. Rejects with `ObjectError` above the limit. */
@@ -85,8 +86,8 @@ function isMadeByController(
 }
 
 /**
- * Whether the endpoints belong to a service with a selector, whose controller creates them. Others
- * were written by users.
+ * Whether the endpoints belong to a service with a selector. A controller creates such endpoints,
+ * and users write all other endpoints.
  */
 function isSelectingService({ resource, object }: FormerObject, endpoints: Endpoints): boolean {
   if (qualifiedResource(resource) !== "services") return false;
@@ -111,7 +112,10 @@ function hasEnded({ resource, object }: FormerObject): boolean {
   }
 }
 
-/** Objects that others require, or that must apply before pods run. */
+/**
+ * Resources to restore first, because other objects need them or they must be in effect before pods
+ * run.
+ */
 const FIRST = [
   "serviceaccounts",
   "roles.rbac.authorization.k8s.io",

@@ -1,4 +1,7 @@
-/** Restores a claim. It is bound to its former volume if that still contains the data, else to another one. */
+/**
+ * Restores a PersistentVolumeClaim. The claim is bound to its former volume if that volume still
+ * has the data, and otherwise to another volume.
+ */
 import { PERSISTENT_VOLUMES } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { BIND_COMPLETED, SELECTED_NODE, STORAGE_PROVISIONER } from "@sagong/api/types";
@@ -39,8 +42,8 @@ export async function restoreClaim(
 type VolumeOutcome =
   | { readonly kind: "lost"; readonly why: string }
   /**
-   * `released`: the volume with the changes that a claim with another uid needs; undefined if none
-   * are necessary.
+   * `released` is the volume, modified so that a claim with a new uid can bind it. Undefined if the
+   * volume needs no change.
    */
   | { readonly kind: "kept"; readonly released?: PersistentVolume };
 

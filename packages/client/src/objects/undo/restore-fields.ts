@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import { annotationsOf } from "../controller-annotations.js";
 
-/** Keeps the current identity, status and annotations of controllers. */
+/** Keeps the current identity, the status and the controllers' annotations. */
 export function restoreFields(now: KubeObject, then: KubeObject): KubeObject {
   const { labels, finalizers, ownerReferences } = then.metadata;
   const marks = { ...annotationsOf(then).wanted, ...annotationsOf(now).ofControllers };

@@ -105,7 +105,7 @@ it("restoreObject() gives up a service's addresses and ports that are now in use
   ]);
 });
 
-it("restoreObject() lets the scheduler choose a pod's node, unless its user did", async () => {
+it("restoreObject() lets the scheduler choose a pod's node, unless a user had chosen the node", async () => {
   const then = { metadata: { ...place, name: "a" }, spec: { containers: [], nodeName: "n" } };
   const managedFields = [{ fieldsV1: { "f:spec": { "f:nodeName": {} } } }];
   const chosen = { ...then, metadata: { ...then.metadata, managedFields } };

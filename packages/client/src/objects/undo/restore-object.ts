@@ -1,5 +1,5 @@
 /**
- * Prepares a deleted object for its creation: removes its former identity, status and internal
+ * Prepares a deleted object to be created again. Removes its former identity, status and internal
  * metadata, and references to objects that are gone.
  */
 import {
@@ -61,7 +61,10 @@ export async function restoreObject(
 
 type Owners = ObjectMeta["ownerReferences"];
 
-/** The owners that still exist. If an object has only missing owners, the garbage collector deletes it. */
+/**
+ * Finds the owners that still exist. The garbage collector deletes an object whose owners are all
+ * missing.
+ */
 export async function findExistingOwners(
   { metadata: { namespace, ownerReferences = [] } }: KubeObject,
   present: CurrentObjects,
@@ -105,7 +108,10 @@ async function restorePod(then: Pod, present: CurrentObjects): Promise<RestoredO
   return { object: { ...then, metadata, spec }, notes };
 }
 
-/** The managed fields contain nodeName only if a user has set it, not after the scheduler's decision. */
+/**
+ * The managed fields contain nodeName only if a user set it. The scheduler's binding leaves no
+ * entry.
+ */
 function isNodeChosen({ metadata: { managedFields = [] } }: Pod): boolean {
   return managedFields.some(({ fieldsV1 }) => {
     const spec = isRecord(fieldsV1) ? fieldsV1["f:spec"] : undefined;

@@ -1,4 +1,7 @@
-/** Restores the objects that were deleted with a namespace or a definition, each by a normal request. */
+/**
+ * Restores the objects that were deleted with a namespace or a CustomResourceDefinition. Each
+ * object is created by a normal request.
+ */
 import { isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { errorText } from "@sagong/base";
@@ -28,7 +31,7 @@ export interface ContentsUndoPlan {
 
 const DEFINITION_TIMEOUT_MS = 10_000;
 
-/** Call this after `undo()`. With `dryRun`, `objects` are those that would be restored. */
+/** Call this after `undo()`. With `dryRun`, `objects` lists what would be restored. */
 export async function undoContents(
   session: ObjectSession,
   undoing: UndoPlan,

@@ -48,7 +48,10 @@ it.each([
     ', and undo deletes nothing: to remove it, type "sagong delete configmap/settings -n shop"',
   ],
   [undefined, " either: expected a time at which it existed"],
-])("planUndo() reports that the object did not exist then, if it is now %j", async (now, rest) => {
-  const asked = planUndo(session(now ? { now } : {}), { resource, key }, { at: "10m" });
-  await expect(asked).rejects.toThrow(`configmap/settings did not exist then${rest}`);
-});
+])(
+  "planUndo() reports that the object did not exist yet (current state: %j)",
+  async (now, rest) => {
+    const asked = planUndo(session(now ? { now } : {}), { resource, key }, { at: "10m" });
+    await expect(asked).rejects.toThrow(`configmap/settings did not exist then${rest}`);
+  },
+);

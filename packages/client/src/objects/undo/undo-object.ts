@@ -1,6 +1,6 @@
 /**
- * Restores an earlier state of an object by a normal change, with all checks and the user's own
- * rights. Status and identity are not restored. A deleted object is created again.
+ * Restores an earlier state of an object through a normal write, with all checks and the user's own
+ * permissions. Status and identity are not restored. A deleted object is created again.
  */
 import {
   ifFound,
@@ -24,11 +24,14 @@ import { findExistingOwners, restoreObject } from "./restore-object.js";
 import type { RestoredObject } from "./restored-object.js";
 import { UNDO_MANAGER, writeRestored } from "./write-restored.js";
 
-/** Options of an undo. Default: the state before the last change, not counting changes of the status. */
+/**
+ * Options for an undo. By default, it restores the state before the last change. Status changes do
+ * not count.
+ */
 export interface UndoOptions {
-  /** Revision whose state to restore; `sagong history` lists them. */
+  /** The revision to restore. `sagong history` lists the revisions. */
   readonly to?: number | undefined;
-  /** Time whose state to restore: `10m` ago, a time or a revision. */
+  /** The moment to restore: an age such as `10m`, a time or a revision. */
   readonly at?: string | undefined;
 }
 
@@ -75,15 +78,15 @@ export async function planUndo(
   return { ...target, undone, object, isNew: false, changes: changedFields(now, object), notes };
 }
 
-/** Kinds whose deletion also deletes other objects, which no controller creates again. */
+/** Kinds whose deletion also deletes other objects that no controller recreates. */
 const HAS_CONTENTS: ReadonlySet<string> = new Set([
   "namespaces",
   "customresourcedefinitions.apiextensions.k8s.io",
 ]);
 
 /**
- * The error if the object did not exist before. Undoing would delete it with everything that it
- * owns, so the user must request that explicitly.
+ * Builds the error for an object that did not exist before. An undo would delete the object and
+ * everything it owns, so the user must request that explicitly.
  */
 function noEarlierStateError(
   { resource, key }: Pick<UndoPlan, "resource" | "key">,
@@ -144,8 +147,8 @@ async function chooseState(
   );
   if (index < 0) throw new ObjectError(`${key.name} has not changed since the history began`);
   const last = changes[index];
-  // A deletion starts with the user's request. Afterwards controllers remove the finalizers, which
-  // are separate changes.
+  // A deletion starts with the user's request. Controllers then remove the finalizers, and each
+  // removal is a separate change.
   while (last?.what === "deleted" && before(index)?.metadata.deletionTimestamp && index > 0)
     index--;
   const begun = changes[index];
@@ -154,15 +157,15 @@ async function chooseState(
 }
 
 /**
- * Whether a changed field, such as `spec.nodeName`, is set by the cluster. Such fields of `spec`
- * must not be removed, for example a pod's node or a claim's volume.
+ * Whether the cluster sets a changed field, such as a pod's `spec.nodeName` or a claim's volume. An
+ * undo must not remove such fields from `spec`.
  */
 function isAssigned(resource: Resource, field: string): boolean {
   const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
   return names.some((name) => field === `spec.${name}` || field.startsWith(`spec.${name}.`));
 }
 
-/** Returns `then` with the current values of the cluster-assigned fields that it lacks. */
+/** Returns `then`, with missing cluster-assigned fields filled in from the current object. */
 function withAssigned(resource: Resource, then: KubeObject, now: KubeObject): KubeObject {
   const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
   const [old, present] = [then, now].map((one) => (isRecord(one) ? one["spec"] : undefined));

@@ -8,7 +8,7 @@ export const UNDO_MANAGER = "sagong-undo";
 
 /**
  * Resolves with the restored object. If a controller has already created an object with the same
- * name, it is changed.
+ * name, that object is updated.
  */
 export async function writeRestored(
   { calls }: ObjectSession,

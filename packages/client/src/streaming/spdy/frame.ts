@@ -15,7 +15,10 @@ export type Frame =
       readonly headers: Buffer;
       readonly isLast: boolean;
     }
-  /** A data frame, or a part of a large one. `isLast` can only be true for its last part. */
+  /**
+   * A data frame, or one part of a large frame. `isLast` can be true only for the frame's last
+   * part.
+   */
   | {
       readonly type: "data";
       readonly streamId: number;
@@ -37,7 +40,7 @@ const HEADER_BYTES = 8;
 const CONTROL = 0x8000_0000;
 const VERSION = 3;
 const LAST = 0x01;
-/** Maximum size of a control frame. Those with headers are the largest. */
+/** Maximum size of a control frame. Frames with headers are the largest. */
 const CONTROL_BYTES_MAX = 64 * 1024;
 
 /** Status codes of a reset stream (§2.6.3). */

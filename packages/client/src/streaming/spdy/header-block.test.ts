@@ -40,7 +40,8 @@ describe("HeaderReader", () => {
         ["port", "8080"],
         ["requestid", String(id)],
       ]);
-      // The data is between the headers of two stored blocks. The first one follows zlib's header.
+      // The data lies between the headers of two stored blocks. The first of these headers follows
+      // zlib's header.
       const stored = plain.write(block).subarray(id === 0 ? 7 : 5, -5);
       expect(reader.read(await compress(deflate, stored))).toEqual(block);
     }

@@ -106,7 +106,7 @@ describe("SpdyConnection", () => {
     await ended;
   });
 
-  it("ends all streams with the connection, and closes it on invalid SPDY", async () => {
+  it("ends all streams when the connection ends, and closes the connection on invalid SPDY", async () => {
     const streams: SpdyStream[] = [];
     const { client, sockets } = await connectPair({
       onStream: (stream) => streams.push(stream.resume()),

@@ -22,9 +22,9 @@ import { HeaderReader, type Headers, HeaderWriter } from "./header-block.js";
 export interface SpdyOptions {
   /** The side that has opened the connection is the client. Its streams have odd ids. */
   readonly role: "client" | "server";
-  /** Decides whether to accept a stream of the other side. Default: all. */
+  /** Decides whether to accept a stream that the peer opens. Default: accepts all streams. */
   readonly accepts?: (headers: Headers) => boolean;
-  /** Receives the streams that the other side opens. Undefined: it may not open any. */
+  /** Receives the streams that the peer opens. If undefined, the peer may not open streams. */
   readonly onStream?: (stream: SpdyStream) => void;
   /** Called for each data frame in either direction. */
   readonly onActivity?: () => void;
@@ -129,7 +129,8 @@ export class SpdyConnection {
       return void this.#carrier.write(resetFrame(id, "refused"));
     }
     const stream = this.#add(id, headers);
-    // Sent first, because Kubernetes' clients drop data of a stream without a reply.
+    // The reply is sent first, because Kubernetes' clients drop a stream's data until they get the
+    // reply.
     this.#carrier.write(replyFrame(id, this.#headerWriter.write(new Map())));
     if (isLast) stream.push(null);
     onStream(stream);
@@ -201,12 +202,13 @@ export class SpdyStream extends Duplex {
   readonly #owner: StreamOwner;
   #isCut = false;
   /**
-   * Called when the other side ends its direction. If it returns an error, the reader gets the error
-   * instead of the end.
+   * Called when the peer half-closes the stream. If this returns an error, the reader gets that
+   * error instead of a normal end.
    */
   failureAtEnd: () => Error | undefined = () => undefined;
   /**
-   * Awaited before the reader sees the end, if the other side ends its direction without any data.
+   * Awaited before the reader sees the end, if the peer half-closes the stream without sending
+   * data.
    */
   beforeEmptyEnd: (() => Promise<unknown>) | undefined;
 
@@ -218,7 +220,7 @@ export class SpdyStream extends Duplex {
     this.on("error", () => {}); // The following `close` event contains all necessary information.
   }
 
-  /** Called when the other side has ended its direction. */
+  /** Called when the peer has half-closed the stream. */
   finishReading(): void {
     const { beforeEmptyEnd } = this;
     if (beforeEmptyEnd) {

@@ -1,4 +1,4 @@
-/** Sets the whole console to a moment of the past, and back. */
+/** Switches the whole console to a past moment, and back to the present. */
 import { useSignal } from "@preact/signals";
 import type { Timer } from "@sagong/base";
 import type { JSX } from "preact";
@@ -35,7 +35,7 @@ function TimeSlider({ onClose }: { readonly onClose: () => void }): JSX.Element 
   const error = useSignal<unknown>(undefined);
   /** Beginning of the history. Undefined until it is known. */
   const firstMs = useSignal<number | undefined>(undefined);
-  /** Chosen position, until the console shows it. */
+  /** The chosen slider position. Kept until the console shows that moment. */
   const chosen = useSignal<number | undefined>(undefined);
   const timer = useRef<Timer | undefined>(undefined);
   const fail = (reason: unknown): void => {
@@ -89,7 +89,7 @@ function TimeSlider({ onClose }: { readonly onClose: () => void }): JSX.Element 
   );
 }
 
-/** `position`: where somebody has moved the slider to. */
+/** `position` is the slider position that the user has chosen. */
 function momentText(position: number | undefined, shownMs: number | undefined): string {
   const ms = position === undefined ? shownMs : position && tick.value + position * 1_000;
   return ms ? new Date(ms).toLocaleString() : "Now";

@@ -1,4 +1,6 @@
-/** The logs of an object's pods. Opened on request, and drawn only where they are visible. */
+/**
+ * The logs of an object's pods. Logs are opened on request, and only visible lines are rendered.
+ */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
@@ -49,7 +51,7 @@ function Logs({ place }: { readonly place: ObjectPlace }): JSX.Element {
   const error = useSignal<unknown>(undefined);
   const search = useSignal("");
   const top = useSignal(0);
-  /** Whether the view stays at the end, where new lines come. */
+  /** Whether the view stays scrolled to the end as new lines arrive. */
   const isAtEnd = useSignal(true);
   const frame = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -120,7 +122,10 @@ function Logs({ place }: { readonly place: ObjectPlace }): JSX.Element {
   );
 }
 
-/** The part of a pod's name that differs from the others: `web-599c66c4d4-7hrlr` is `7hrlr`. */
+/**
+ * The part of a pod's name that tells it apart from its siblings: `web-599c66c4d4-7hrlr` becomes
+ * `7hrlr`.
+ */
 function shortName(pod: string, { name }: ObjectPlace): string {
   return pod.startsWith(`${name}-`) ? (pod.split("-").at(-1) ?? pod) : pod;
 }

@@ -9,7 +9,7 @@ import { UndoButton } from "../timeline/undo-button.js";
 import { useCall } from "../use-call.js";
 import type { SectionProps } from "./explanation.js";
 
-/** Number of changes that are shown, the latest ones. */
+/** Number of recent changes to show. */
 const SHOWN = 20;
 
 /** Omitted for objects that only components of the cluster have changed, such as most pods. */
@@ -27,7 +27,7 @@ export function ChangeSection({ place, version }: SectionProps): JSX.Element | n
   );
 }
 
-/** For an object that does not exist: who deleted it, and how to get it back. */
+/** Shows who deleted a missing object, and how to restore it. */
 export function DeletionNote({ place }: { readonly place: ObjectPlace }): JSX.Element {
   const { output } = useCall("changes", place, "").value;
   const [last] = output ?? [];

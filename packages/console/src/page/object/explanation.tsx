@@ -12,7 +12,7 @@ import { useCall } from "../use-call.js";
 
 export interface SectionProps {
   readonly place: ObjectPlace;
-  /** Changes together with the object. */
+  /** Changes whenever the object changes. */
   readonly version: string;
 }
 
@@ -76,9 +76,9 @@ interface HelpProps {
 
 interface CauseProps {
   readonly answer: Answer;
-  /** Objects that get a link, by their texts. Default: none. */
+  /** Objects to link to, keyed by their display text. Default: none. */
   readonly places?: Readonly<Record<string, ObjectPlace>>;
-  /** Object of the page. It gets no link. */
+  /** The object that this page shows. It is not linked. */
   readonly current?: ObjectPlace;
   /** Called after an undo. Default: changes cannot be undone here. */
   readonly onUndo?: () => void;
@@ -114,7 +114,8 @@ export function Cause({ answer, ...context }: CauseProps): JSX.Element {
       {causes.length > 0 && (
         <ul class="causes">
           {causes.map((cause, index) => (
-            // Texts contain ages and counts, which change while somebody reads.
+            // Keyed by index, because the texts contain ages and counts that change while the user
+            // reads.
             <Cause key={index} answer={cause} {...context} />
           ))}
         </ul>

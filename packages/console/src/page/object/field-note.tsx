@@ -2,7 +2,7 @@ import { errorText } from "@sagong/base";
 import type { JSX } from "preact";
 import { type FieldHelp, ITEM } from "../../protocol/schema.js";
 
-/** The field at the cursor, or why there is no help. */
+/** The field at the cursor, or the reason why no help is available. */
 export type ExplainedField =
   | { readonly kind: "field"; readonly path: readonly string[]; readonly help: FieldHelp }
   | { readonly kind: "failed"; readonly error: unknown };

@@ -20,7 +20,7 @@ export function OwnerTree({ place, version }: SectionProps): JSX.Element | null 
   );
 }
 
-/** Owned objects that are shown at first. Those in trouble come first. */
+/** Number of owned objects to show initially. Unhealthy objects come first. */
 const SHOWN = 20;
 
 interface MemberProps {

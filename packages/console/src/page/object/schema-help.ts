@@ -1,6 +1,6 @@
 /**
- * Help of the YAML editor that comes from the schema of the object's type: explains the field at the
- * cursor, and completes fields and values. Without a schema, there is none.
+ * Schema-based help for the YAML editor. Explains the field at the cursor, and completes fields and
+ * values. Types without a schema get no help.
  */
 import {
   autocompletion,
@@ -20,7 +20,10 @@ import { focusableSuggestions } from "./suggestion-list.js";
 export interface SchemaHelp {
   /** Lists the possible fields at a path. */
   readonly listFields: (path: readonly string[]) => Promise<FieldList>;
-  /** Called when the cursor is at another field. Undefined: there is nothing to explain. */
+  /**
+   * Called when the cursor moves to another field. `field` is undefined if there is nothing to
+   * explain.
+   */
   readonly onField: (field: ExplainedField | undefined) => void;
 }
 
@@ -110,7 +113,7 @@ async function complete(
   const values = expects === "value" ? findField(found, field)?.values : found.values;
   const options = [
     ...(expects === "entry" ? fieldOptions(found, position) : []),
-    // With a complete value, Enter begins the next line.
+    // If the value is already complete, Enter starts a new line.
     ...(values ?? []).filter((value) => value !== typed).map((label) => ({ label })),
   ];
   return options.length === 0 ? null : { from, options };
@@ -133,7 +136,10 @@ function fieldOptions({ fields }: FieldList, position: YamlPosition): readonly C
     }));
 }
 
-/** Text between the colon and the value. Lists are in the column of their field, as kubectl writes them. */
+/**
+ * Text between the colon and the value. List items start in the same column as their field, as
+ * kubectl writes them.
+ */
 function valueStart({ form }: FieldHelp, column: number): string {
   if (form === "value") return " ";
   return `\n${" ".repeat(column)}${form === "list" ? "- " : "  "}`;

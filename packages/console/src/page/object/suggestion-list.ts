@@ -1,6 +1,6 @@
 /**
- * Lets the Tab key reach the list of suggestions, which scrolls. All other keys in the list act as
- * in the editor, which gets the focus back.
+ * Makes the scrollable suggestion list reachable with Tab. Any other key pressed in the list
+ * returns the focus to the editor and takes effect there.
  */
 import { type autocompletion, completionStatus } from "@codemirror/autocomplete";
 import { type EditorView, runScopeHandlers, ViewPlugin } from "@codemirror/view";

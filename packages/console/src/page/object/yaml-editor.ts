@@ -1,6 +1,6 @@
 /**
- * The YAML editor. It is in a shadow root, where its styles are style sheets of the script: the
- * page's security policy allows no style elements.
+ * The YAML editor. The page's security policy forbids style elements, so the editor lives in a
+ * shadow root and uses style sheets created by script.
  */
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
@@ -13,7 +13,7 @@ export interface YamlEditor {
   close(): void;
 }
 
-/** The usual colours, which are too dark for a dark page. */
+/** The usual colours, lightened on a dark page, where they would be too dark. */
 const COLOURS = HighlightStyle.define(
   defaultHighlightStyle.specs.map(({ color, ...style }) =>
     typeof color === "string"
@@ -25,7 +25,7 @@ const COLOURS = HighlightStyle.define(
 const LOOK = EditorView.theme({
   "&": { fontSize: "13px", height: "100%" },
   ".cm-scroller": { fontFamily: "ui-monospace, monospace" },
-  // Long lines scroll below the numbers.
+  // Long lines scroll underneath the line numbers.
   ".cm-gutters": { background: "var(--ground)", color: "var(--dim)", border: "0" },
   ".cm-content": { caretColor: "var(--text)" },
   ".cm-tooltip": {

@@ -8,7 +8,7 @@ import { EditSection } from "./edit-section.js";
 interface YamlSectionProps {
   readonly place: ObjectPlace;
   readonly yaml: string;
-  /** Set while the values of a secret are hidden. Editing needs them. */
+  /** Set while a secret's values are hidden. They must be revealed before editing. */
   readonly onReveal?: (() => void) | undefined;
 }
 

@@ -8,7 +8,7 @@ import { DeletedObjects } from "./deleted-objects.js";
 import { StoreTroubles } from "./store-troubles.js";
 import { UnhealthyObjects } from "./unhealthy-objects.js";
 
-/** Causes come before their effects: the nodes before the workloads, and these before their pods. */
+/** Types are ordered from cause to effect: nodes, then workloads, then pods. */
 const TYPES: readonly string[] = [
   "nodes",
   "namespaces",

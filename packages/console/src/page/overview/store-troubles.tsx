@@ -1,4 +1,7 @@
-/** Problems of the store's members. With a full store, the rest of the cluster only seems healthy. */
+/**
+ * Shows problems of the store's members. When the store is full, the rest of the cluster can still
+ * look healthy.
+ */
 import type { JSX } from "preact";
 import { tick } from "../clock.js";
 import { HealthMark } from "../health-mark.js";

@@ -1,4 +1,4 @@
-/** The unhealthy objects of a type, in one line if there are none. */
+/** Lists the unhealthy objects of a type. Collapses to one line if there are none. */
 import type { JSX } from "preact";
 import type { ObjectType } from "../../protocol/calls.js";
 import type { TableRow } from "../../protocol/table.js";

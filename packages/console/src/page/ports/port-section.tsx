@@ -1,4 +1,7 @@
-/** The ports of an object's pods. A click opens a port in a new tab, through this machine. */
+/**
+ * The ports of an object's pods. A click forwards a port through this machine and opens it in a new
+ * tab.
+ */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { ObjectPlace } from "../../protocol/objects.js";

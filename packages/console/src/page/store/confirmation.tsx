@@ -9,7 +9,7 @@ interface ConfirmationProps {
   readonly onCancel: () => void;
 }
 
-/** Asks before something is done that cannot be undone. Escape cancels. */
+/** Asks for confirmation before an irreversible action. Escape cancels. */
 export function Confirmation(props: ConfirmationProps): JSX.Element {
   const { question, action, onConfirm, onCancel } = props;
   const dialog = useRef<HTMLDialogElement>(null);

@@ -1,4 +1,6 @@
-/** Creates a key, or changes its value unless somebody else has done so since the edit began. */
+/**
+ * Creates or edits a key. Saving fails if somebody else has changed the key since the edit began.
+ */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { StoredValue } from "../../protocol/store.js";

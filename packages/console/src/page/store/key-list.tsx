@@ -1,4 +1,7 @@
-/** The keys of a range, in folders and pages. Follows the changes of the range on request. */
+/**
+ * Lists the keys in a range, grouped into folders and pages. On request, follows changes to the
+ * range.
+ */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { KeyRow } from "../../protocol/store.js";

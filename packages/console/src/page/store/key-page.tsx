@@ -1,4 +1,4 @@
-/** One key of the store: its value, as it is now, and what can be done with it. */
+/** The page for one store key. Shows the current value and the available actions. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";

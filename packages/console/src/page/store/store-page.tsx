@@ -1,4 +1,7 @@
-/** The store below the API server, or any other etcd: its members, and its keys in folders. */
+/**
+ * Shows the members and keys of the API server's store, or of any other etcd. Keys are grouped into
+ * folders.
+ */
 import type { JSX } from "preact";
 import { past } from "../past.js";
 import { type Route, STORE, tableLink } from "../route.js";

@@ -6,7 +6,7 @@ import { nowMs } from "../past.js";
 /** Text of kubectl for a missing value. */
 const NOTHING = "<none>";
 
-/** The text of a cell, with the time that has passed until now. */
+/** Renders a cell's text. A timestamp is shown as an age. */
 export function CellText({ cell }: { readonly cell: Cell | undefined }): JSX.Element {
   if (typeof cell !== "object") return <>{cell === NOTHING ? "" : cell}</>;
   const age = humanDuration(Math.max(0, nowMs.value - cell.atMs));

@@ -4,7 +4,7 @@ import { useTable } from "./use-table.js";
 
 const MAX_NAMESPACES = 500;
 
-/** Chooses the namespace of a table. Users without the right to list namespaces type its name. */
+/** Chooses the namespace of a table. Users who may not list namespaces type the name instead. */
 export function NamespaceChoice({
   namespace,
 }: {

@@ -1,6 +1,6 @@
 /**
- * A table that draws only its visible rows. Empty rows above and below take the place of the others,
- * so that the browser scrolls as if all were there.
+ * A table that renders only its visible rows. Spacer rows above and below stand in for the hidden
+ * rows, so that the browser scrolls as if the table were complete.
  */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
@@ -141,7 +141,7 @@ interface HeadingProps extends Pick<ObjectTableProps, "sort" | "onSort"> {
   readonly name: string;
 }
 
-/** Sorts by its column: first ascending, then descending, then not at all. */
+/** A column heading. Clicks cycle through ascending, descending and unsorted. */
 function Heading({ name, sort, onSort }: HeadingProps): JSX.Element {
   const own = sort?.column === name ? sort : undefined;
   const order = own && (own.isDescending ? "descending" : "ascending");

@@ -1,4 +1,7 @@
-/** All objects of a type: the table, with search, namespace and the selection of unhealthy objects. */
+/**
+ * The page for all objects of a type: a table with a search field, a namespace choice and a filter
+ * for unhealthy objects.
+ */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { TableSort, TableUpdate } from "../../protocol/table.js";

@@ -14,7 +14,10 @@ export interface TerminalEvents {
   readonly onSize: (columns: number, rows: number) => void;
 }
 
-/** Programs choose colours for dark terminals. They are adjusted to this ratio (WCAG 1.4.3). */
+/**
+ * Programs choose their colours for dark terminals. The colours are adjusted to reach this contrast
+ * ratio (WCAG 1.4.3).
+ */
 const MIN_CONTRAST = 4.5;
 
 export function openPodTerminal(frame: HTMLElement, events: TerminalEvents): PodTerminal {
@@ -60,28 +63,28 @@ function themeOf(frame: HTMLElement): ITheme {
   return { foreground: color, background: backgroundColor, cursor: color };
 }
 
-/** Keys that are not input. Returns whether the terminal gets the key. */
+/** Handles keys that are not shell input. Returns whether the terminal should still get the key. */
 function handleKey(event: KeyboardEvent, terminal: Terminal): boolean {
   const { ctrlKey, shiftKey, code, type } = event;
   if (!ctrlKey || !shiftKey || (code !== "KeyC" && code !== "KeyX")) return true;
   event.preventDefault();
   if (type !== "keydown") return false;
   if (code === "KeyC") void navigator.clipboard.writeText(terminal.getSelection());
-  // All other keys belong to the shell, also Tab.
+  // All other keys, including Tab, go to the shell.
   else terminal.element?.closest("section")?.querySelector("button")?.focus();
   return false;
 }
 
-// The terminal writes colours of text into attributes, which the page's security policy forbids.
-// Here they become properties, which are allowed.
+// The terminal sets text colours through attributes, which the page's security policy forbids. This
+// override sets them as properties, which the policy allows.
 HTMLElement.prototype.setAttribute = function (name, value) {
   if (name === "style") this.style.cssText = value;
   else Element.prototype.setAttribute.call(this, name, value);
 };
 
 /**
- * The terminal writes its styles into elements, which the page's security policy forbids. Here they
- * become styles of the script, which are allowed.
+ * The terminal writes its styles into style elements, which the page's security policy forbids.
+ * This class turns them into script-created styles, which the policy allows.
  */
 class ScriptStyles {
   readonly document: Document;

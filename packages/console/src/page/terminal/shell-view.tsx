@@ -1,6 +1,6 @@
 /**
- * One shell. After an interruption of the page's connection it goes on. After the end of the shell,
- * Enter opens the next one, also if a rollout has replaced the pod.
+ * Shows one shell. The shell survives an interruption of the page's connection. After the shell
+ * exits, Enter opens a new one, even if a rollout has replaced the pod.
  */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
@@ -56,13 +56,13 @@ export function ShellView({ choice, isVisible }: ShellViewProps): JSX.Element {
   );
 }
 
-/** Connects a terminal with one shell after another. */
+/** Connects a terminal to successive shells. */
 class ShellConnection {
   readonly #terminal: PodTerminal;
   readonly #container: string;
   #part: OpenPart;
   #size: readonly [columns: number, rows: number];
-  /** Place of the next shell. Undefined while one is open. */
+  /** The object in which to open the next shell. Undefined while a shell is open. */
   #next: ObjectPlace | undefined;
 
   constructor({ place, container }: ShellChoice, terminal: PodTerminal) {

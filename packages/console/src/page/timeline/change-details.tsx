@@ -1,4 +1,4 @@
-/** One change: what it changed, how its rollout went, and how to take it back. */
+/** Details of one change: the changed fields, the outcome of its rollout, and how to undo it. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { ObjectPlace } from "../../protocol/objects.js";

@@ -1,4 +1,7 @@
-/** An open group of marks, as a list: warnings and restarts with their text, changes with "Undo". */
+/**
+ * Lists the marks in an expanded group. Warnings and restarts show their text, and changes have an
+ * "Undo" button.
+ */
 import type { JSX } from "preact";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type {

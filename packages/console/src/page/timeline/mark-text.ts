@@ -20,7 +20,10 @@ export function objectText({ kind, name }: MarkedObject): string {
   return `${kind.toLowerCase()}/${name}`;
 }
 
-/** With the date, unless it is today. The server may not know the time of its last changes before a crash. */
+/**
+ * Formats a time, and adds the date unless it is today. After a crash, the server may not know the
+ * times of its last changes.
+ */
 export function timeText(ms: number): string {
   if (!Number.isFinite(ms)) return "an unknown time";
   const time = new Date(ms);

@@ -32,7 +32,8 @@ export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element
         if (stop.signal.aborted) return;
         error.value = reason;
       }
-      // The pause begins after the answer, which may take longer than the pause.
+      // The timer starts only after the response, because a request may take longer than the
+      // refresh interval.
       timer = pageClock.schedule(REFRESH_MS, () => count.value++);
     };
     void read();
@@ -76,7 +77,7 @@ interface RowsProps {
 function Rows({ timeline, namespace, onUndo }: RowsProps): JSX.Element {
   const { fromMs, toMs, rows, omitted } = timeline;
   const axis = useRef<HTMLDivElement>(null);
-  /** Width of the axis, which is also that of the lanes. */
+  /** Width of the axis and of the lanes. */
   const widthPx = useSignal(0);
   useLayoutEffect(() => {
     const observer = new ResizeObserver(() => {
@@ -118,7 +119,7 @@ function Rows({ timeline, namespace, onUndo }: RowsProps): JSX.Element {
 interface RowProps {
   readonly row: TimelineRow;
   readonly range: LaneRange;
-  /** Whether to show its namespace. */
+  /** Whether to show the row's namespace. */
   readonly hasNamespace: boolean;
   readonly onUndo: () => void;
 }

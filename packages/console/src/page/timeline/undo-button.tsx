@@ -7,7 +7,7 @@ import { call } from "../session.js";
 
 interface UndoButtonProps {
   readonly place: ObjectPlace;
-  /** The object becomes what it was before this revision. */
+  /** The undo restores the object's state from before this revision. */
   readonly revision: number;
   /** Default: `Undo`. */
   readonly name?: string;

@@ -11,7 +11,9 @@ import { findConflicts } from "./find-conflicts.js";
 /** Name in the object's managed fields, and in its history. */
 const FIELD_MANAGER = "sagong-console";
 
-/** Number of attempts to save while others change the object, for example its status. */
+/**
+ * Maximum attempts to save while other clients keep changing the object, for example its status.
+ */
 const MAX_ATTEMPTS = 5;
 
 export async function planEdit(edited: EditedObject, cluster: ClusterAccess): Promise<EditPlan> {
@@ -29,7 +31,7 @@ export async function planEdit(edited: EditedObject, cluster: ClusterAccess): Pr
   return { changes, outcome };
 }
 
-/** Changes that others have made to other fields in the meantime are kept. */
+/** Keeps concurrent changes that other clients made to other fields. */
 export async function saveEdit(edited: EditedObject, cluster: ClusterAccess): Promise<object> {
   const options = { schema: loadSchema(), fieldManager: FIELD_MANAGER };
   const edit = await readEdit(edited, cluster);

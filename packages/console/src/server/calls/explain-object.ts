@@ -26,7 +26,10 @@ function objectsIn({ about, causes = [] }: Answer): readonly string[] {
   return [about, ...causes.flatMap(objectsIn)];
 }
 
-/** The place of an object such as `pod/web-1`. Causes are in the namespace of the explained object. */
+/**
+ * Locates an object named like `pod/web-1`. Causes are in the same namespace as the explained
+ * object.
+ */
 function placeOf(
   about: string,
   namespace: string | undefined,

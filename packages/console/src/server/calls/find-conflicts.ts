@@ -1,4 +1,4 @@
-/** Finds the fields that an edit and somebody else have changed to different values. */
+/** Finds conflicts: fields that this edit and another client have set to different values. */
 import type { KubeObject } from "@sagong/api";
 import { changedFields, type FieldChange } from "@sagong/api/patch";
 

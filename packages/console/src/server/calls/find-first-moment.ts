@@ -6,10 +6,10 @@ import type { ClusterAccess } from "../cluster-access.js";
 
 /** Longest time to go back. The API server keeps a day by default. */
 const MAX_MS = 24 * 60 * 60_000;
-/** The server names the beginning in its error, in whole seconds. */
+/** The server's error says when the history begins, in whole seconds. */
 const BEGINNING = /starts later, at (\S+Z)/;
 
-/** Rejects with `ObjectError` for other API servers than Sagong's. */
+/** Rejects with `ObjectError` if the API server is not Sagong's. */
 export function findFirstMoment(
   _input: object,
   { session: { calls, clock } }: ClusterAccess,
@@ -17,7 +17,9 @@ export function findFirstMoment(
   return momentOrFirst(calls, clock.wallMs() - MAX_MS);
 }
 
-/** The moment at a time, or the first one if the history begins later. */
+/**
+ * Resolves a time to a moment. Returns the earliest moment if the history begins after that time.
+ */
 export async function momentOrFirst(calls: ApiCalls, atMs: number): Promise<PastMoment> {
   const at = (ms: number): Promise<PastMoment> => momentOf(calls, new Date(ms).toISOString());
   try {

@@ -77,7 +77,7 @@ async function findOwner(
   return object && { resource, key, object };
 }
 
-/** Replica sets of earlier versions, which have no pods, are left out. */
+/** Omits old replica sets that have no pods. */
 async function listOwned(
   type: string,
   namespace: string,

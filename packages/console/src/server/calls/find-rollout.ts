@@ -1,4 +1,4 @@
-/** Finds the rollout that a change of a workload began, in the workload's history. */
+/** Searches a workload's history for the rollout that a change started. */
 import type { KubeObject } from "@sagong/api";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import {
@@ -10,7 +10,9 @@ import {
 } from "@sagong/client/objects";
 import type { Rollout } from "../../protocol/timeline.js";
 
-/** Progress of a rollout by the kind of its workload. The kind determines the type. */
+/**
+ * Functions that compute rollout progress, by workload kind. The kind determines the object's type.
+ */
 const PROGRESS: Readonly<Record<string, (object: KubeObject) => RolloutProgress>> = {
   Deployment: (object) => deploymentStatus(object as Deployment),
   DaemonSet: (object) => daemonSetStatus(object as DaemonSet),

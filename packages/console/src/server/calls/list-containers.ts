@@ -4,8 +4,8 @@ import type { ClusterAccess } from "../cluster-access.js";
 import { findPods } from "../find-pods.js";
 
 /**
- * Lists the running containers of a pod, or of the best pod of an object. The default container is
- * first.
+ * Lists the running containers of a pod. For other objects, uses the object's healthiest pod. The
+ * default container comes first.
  */
 export async function listContainers(
   place: ObjectPlace,

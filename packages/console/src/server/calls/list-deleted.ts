@@ -32,8 +32,8 @@ const TYPES: readonly string[] = [
 const MAX_SHOWN = 20;
 
 /**
- * Lists objects that a person has deleted and that do not exist now, latest first. Empty for other
- * API servers than Sagong's, which keep no history.
+ * Lists objects that a person has deleted and that do not exist now, latest first. Empty unless the
+ * API server is Sagong's, because other servers keep no history.
  */
 export async function listDeleted(
   _input: object,
@@ -59,9 +59,9 @@ export async function listDeleted(
 }
 
 /**
- * Deleted objects of a type that do not exist now, latest first. Empty without the right to list
- * them, and for other API servers than Sagong's, which keep no history. A user who may not list them
- * in all namespaces gets those of the session's.
+ * Lists a type's deleted objects that do not exist now, latest first. Empty if the user may not
+ * list them, or if the API server is not Sagong's and so keeps no history. If the user may not list
+ * all namespaces, only the session's namespace is read.
  */
 async function readDeletions(
   cluster: ClusterAccess,

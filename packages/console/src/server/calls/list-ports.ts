@@ -5,7 +5,10 @@ import type { ObjectPlace } from "../../protocol/objects.js";
 import type { OfferedPort, PortChoice } from "../../protocol/ports.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
-/** Lists the TCP ports that a service, a pod or the template of a workload names, and further open ones. */
+/**
+ * Lists the TCP ports declared by a service, a pod or a workload's template, plus any other ports
+ * that are already forwarded.
+ */
 export async function listPorts(
   place: ObjectPlace,
   cluster: ClusterAccess,

@@ -4,12 +4,12 @@ import type { ChangeMark } from "../../protocol/timeline.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { marksOf } from "./read-timeline.js";
 
-/** Changes of one object, including those of its status. */
+/** Maximum number of changes to read for one object, including status changes. */
 const MAX_CHANGES = 500;
 
 /**
- * Lists the changes of an object, latest first. Also works for deleted objects. Empty for other API
- * servers than Sagong's, which keep no history.
+ * Lists an object's changes, latest first. Also works for deleted objects. Empty unless the API
+ * server is Sagong's, because other servers keep no history.
  */
 export async function readChanges(
   place: ObjectPlace,

@@ -1,7 +1,7 @@
 /**
  * Reads the warnings and container restarts in a period. Events are deleted after an hour, so older
- * ones are read from the history. One list per full hour covers all of them. These lists do not
- * change, so each is read only once.
+ * events are read from the history. Listing them once at every full hour finds them all. Such a
+ * list never changes, so it is read only once.
  */
 import { EVENTS, isApiError, PODS, qualifiedResource, type Stored } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
@@ -11,7 +11,7 @@ import { findRestarts } from "../../timeline/find-restarts.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
 const HOUR_MS = 3_600_000;
-/** Number of pods whose restarts are read. Those with the latest starts come first. */
+/** Maximum number of pods whose restarts are read. The most recently started pods come first. */
 const MAX_PODS = 50;
 /** The maximum number of changes to read for one pod. */
 const MAX_CHANGES = 200;
@@ -76,7 +76,10 @@ export async function readEventMarks(
     .toSorted((a, b) => a.atMs - b.atMs);
 }
 
-/** Omits an hour that ended some seconds ago, because the server may not know its state yet. */
+/**
+ * Omits an hour that ended only seconds ago, because the server may not have the state for that
+ * time yet.
+ */
 function fullHours({ fromMs, toMs }: EventRange): readonly number[] {
   const hours: number[] = [];
   const first = fromMs - (fromMs % HOUR_MS) + HOUR_MS;
@@ -89,7 +92,7 @@ function keepLatestVersions<T>(all: readonly T[], identityOf: (one: T) => string
   return [...new Map(all.map((one) => [identityOf(one), one])).values()];
 }
 
-/** Empty before the history begins. */
+/** Empty if the time is before the start of the history. */
 async function readPastEvents(
   session: ObjectSession,
   atMs: number,
@@ -104,7 +107,7 @@ async function readPastEvents(
   }
 }
 
-/** `present`: knows the types of objects. */
+/** `present` is used to look up object types. */
 async function readEvents(
   { calls }: ObjectSession,
   present: ObjectSession,

@@ -20,7 +20,7 @@ const WEB = {
   status: { readyReplicas: 1 },
 };
 
-/** A cluster with one deployment, whose history has just begun: that of a restored backup, for example. */
+/** A cluster with one deployment and a history that has just begun, as after restoring a backup. */
 function clusterAt(wallMs: number): ClusterAccess {
   const calls = {
     list: async ({ resource }: { readonly resource: string }) => ({

@@ -24,7 +24,7 @@ import { findRollout } from "./find-rollout.js";
 import { readEventMarks } from "./read-event-marks.js";
 
 const WORKLOADS: readonly string[] = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
-/** Other objects whose changes are often a cause. */
+/** Non-workload types whose changes often cause problems. */
 const SETTINGS: readonly string[] = [
   "configmaps",
   "secrets",
@@ -34,7 +34,7 @@ const SETTINGS: readonly string[] = [
   "namespaces",
 ];
 const MAX_ROWS = 100;
-/** Changes of one object, including those of its status. */
+/** Maximum number of changes to read for one object, including status changes. */
 const MAX_CHANGES = 500;
 const HOUR_MS = 3_600_000;
 /** The longest period. Rows are always read for this period, and reused for shorter ones. */
@@ -44,7 +44,7 @@ const MAX_HOURS = 24;
  * list of objects.
  */
 const BEGINNING_STEP_MS = 10 * 60_000;
-/** Another API server may need some seconds to tell who made a change, and when. */
+/** Another API server may take a few seconds to report the author and time of a change. */
 const SETTLED_MS = 30_000;
 
 interface Range {
@@ -94,8 +94,9 @@ export async function readTimeline(
 }
 
 /**
- * Whether a row is shown: workloads always, and other objects if they were in trouble or if a person
- * has changed them. Components of the cluster have users such as `system:kube-controller-manager`.
+ * Whether to show a row. Workloads are always shown. Other objects are shown if they were unhealthy
+ * or if a person changed them. Cluster components have user names such as
+ * `system:kube-controller-manager`.
  */
 function isWorthShowing({ type, periods, marks }: TimelineRow): boolean {
   return (
@@ -109,7 +110,7 @@ function compareNumbers(a: number, b: number): number {
   return a < b ? -1 : a > b ? 1 : 0; // Subtracting two infinite numbers would give NaN.
 }
 
-/** Workloads and nodes keep their order, and are before the others. */
+/** Workloads and nodes keep their order, and come before all other rows. */
 function latestMark({ periods, marks }: TimelineRow): number {
   return periods.length > 0 ? Number.POSITIVE_INFINITY : (marks.at(-1)?.atMs ?? 0);
 }
@@ -120,8 +121,8 @@ type PastList = (
 ) => Promise<readonly KubeObject[]>;
 
 /**
- * Lists the objects at the beginning of the period or of the history. Only their metadata is kept.
- * Empty if the history does not have them: then all objects may have changed.
+ * Lists the objects as they were when the period or the history began. Only their metadata is kept.
+ * Empty if the history lacks that state. In that case, any object may have changed.
  */
 function objectsBefore(cluster: ClusterAccess, { fromMs }: Range): PastList {
   const { lasting, session } = cluster;
@@ -166,7 +167,7 @@ function rank({ object, isWorkload }: Candidate): number {
   return health === "bad" ? 0 : health === "busy" ? 1 : isWorkload ? 2 : 3;
 }
 
-/** Empty without the right to list them. */
+/** Empty if the user may not list the objects. */
 async function listObjects(
   cluster: ClusterAccess,
   resource: ServerResource,
@@ -223,8 +224,9 @@ async function readWholeRow(
 }
 
 /**
- * An object without recorded changes has been the same since its creation. That may be later than the
- * beginning of the period, for example after a backup was restored, which contains no history.
+ * An object without recorded changes has been the same since its creation. The creation may be
+ * later than the start of the period. This happens, for example, after a restore, because backups
+ * contain no history.
  */
 function statesOf({ first, changes }: ObjectHistory, object: KubeObject): readonly ObjectState[] {
   const isWhole = changes.length < MAX_CHANGES;
@@ -235,12 +237,14 @@ function statesOf({ first, changes }: ObjectHistory, object: KubeObject): readon
   ].filter(({ fromMs }) => !Number.isNaN(fromMs));
 }
 
-/** 0 if unknown: only the API server sets the time. */
+/** Returns 0 if the creation time is unknown. Only the API server sets that time. */
 function createdMs(object: KubeObject | undefined): number {
   return Date.parse(object?.metadata.creationTimestamp ?? "") || 0;
 }
 
-/** The changes of an object as marks, oldest first. `toMs`: end of a rollout that is not complete. */
+/**
+ * Converts an object's changes to marks, oldest first. An unfinished rollout is drawn up to `toMs`.
+ */
 export function marksOf(
   history: ObjectHistory,
   resource: ServerResource,

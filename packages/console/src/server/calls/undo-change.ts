@@ -3,7 +3,7 @@ import { planUndo, undo, undoContents } from "@sagong/client/objects";
 import type { UndoRequest } from "../../protocol/timeline.js";
 import type { ClusterAccess } from "../cluster-access.js";
 
-/** Gives an object its state before a change. Resolves with a line for each difference. */
+/** Restores an object's state from before a change. Resolves with a line for each difference. */
 export async function undoChange(
   { revision, isPlan, ...place }: UndoRequest,
   cluster: ClusterAccess,

@@ -46,7 +46,7 @@ describe("CheckedConnection", () => {
     expect(await send(`localhost:${port}`, body)).toEqual({ status: 200, text: body });
   });
 
-  it("answers a request for a foreign host itself, as in DNS rebinding", async () => {
+  it("answers a request for a foreign host (DNS rebinding) without forwarding it", async () => {
     expect(await send(`rebound.example:${port}`, "x")).toMatchObject({
       status: 403,
       text: expect.stringContaining("expected localhost"),

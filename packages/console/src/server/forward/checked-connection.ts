@@ -5,7 +5,7 @@ import { judgeConnection } from "./foreign-request.js";
 
 export class CheckedConnection extends Duplex {
   readonly #socket: Socket;
-  /** First bytes, until they are judged. */
+  /** The first bytes, buffered until they have been checked. */
   #head: Buffer | undefined = Buffer.alloc(0);
 
   constructor(socket: Socket) {

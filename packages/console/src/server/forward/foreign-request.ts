@@ -1,10 +1,9 @@
 /**
- * Recognizes requests that another website causes in the user's browser with a name that it has
- * pointed at this machine (DNS rebinding). Pure.
+ * Recognizes DNS rebinding: another website points its name at this machine, and makes the user's
+ * browser send requests to it. Pure.
  *
- * A browser uses a connection for one host only, so the first request of a connection is
- * sufficient. Other protocols than HTTP pass: a browser cannot speak them, and the certificate
- * protects HTTPS.
+ * A browser uses a connection for one host only, so checking the first request is enough. Protocols
+ * other than HTTP are let through: a browser cannot speak them, and the certificate protects HTTPS.
  */
 import { refusalOf } from "../refuse-request.js";
 

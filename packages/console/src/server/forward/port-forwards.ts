@@ -1,6 +1,6 @@
 /**
- * Ports of this machine that lead to ports of pods. Each has an origin of its own, so its page cannot
- * read the console's token. They end with the console.
+ * Forwards local ports to pod ports. Each forward has its own origin, so its page cannot read the
+ * console's token. All forwards close when the console closes.
  */
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
@@ -107,7 +107,9 @@ class PortForward {
     }
   }
 
-  /** Finds the pod again. It may have been deleted, which its connection does not report. */
+  /**
+   * Looks up the pod again. The pod may have been deleted, and its connection does not report that.
+   */
   async #refreshTarget(): Promise<Target> {
     const last = this.#target;
     const known = await last;

@@ -1,4 +1,4 @@
-/** Finds the possible fields at a place of an object in an OpenAPI v3 document. Pure. */
+/** Uses an OpenAPI v3 document to find the fields that are allowed at a path in an object. Pure. */
 import {
   type GroupVersionKind,
   resolveReference,
@@ -13,7 +13,7 @@ import { type FieldHelp, type FieldList, ITEM } from "../../protocol/schema.js";
 
 const NOTHING: FieldList = { fields: [], values: [] };
 
-/** Empty if the document does not describe the kind or the place. */
+/** Empty if the document does not describe the kind or the path. */
 export function fieldsAt(
   document: TypeDocument,
   kind: GroupVersionKind,

@@ -1,6 +1,6 @@
 /**
- * OpenAPI documents of the API server, which describe the types of one group and version each. They
- * have up to several megabytes, so the latest ones are kept for some minutes.
+ * Caches the API server's OpenAPI documents. Each document describes the types of one group and
+ * version. A document can be several megabytes, so the most recent ones are kept for a few minutes.
  */
 import { isApiError } from "@sagong/api";
 import { groupVersionPath, type TypeDocument } from "@sagong/api/openapi";

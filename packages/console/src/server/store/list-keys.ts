@@ -65,7 +65,7 @@ async function readPage(query: KeyQuery, client: EtcdClient): Promise<KeyPage> {
   };
 }
 
-/** The first key that is neither this one nor in this folder. */
+/** Returns the first key after this key, or after this whole folder. */
 function keyAfter(group: GroupedKey): Uint8Array {
   return group.kind === "folder"
     ? prefixEnd(parseKey(group.prefix))

@@ -1,4 +1,7 @@
-/** Asks each member of the store for its state. Works without a quorum, when it is needed most. */
+/**
+ * Asks each member of the store for its state. Also works without a quorum, which is when the state
+ * matters most.
+ */
 import { errorText, naturalOrder } from "@sagong/base";
 import {
   ClusterService,
@@ -46,7 +49,8 @@ function byName(a: Member, b: Member): number {
 
 /** Members that the user has not named are asked at the address that they announce. */
 async function statusAtOwnUrl({ clientUrls }: Member, store: StoreAccess): Promise<Answer> {
-  // Certificates and passwords are not sent over a connection without TLS if the others have it.
+  // If the other endpoints use TLS, certificates and passwords are never sent over a plain
+  // connection.
   const isSecure = store.connection.endpoints.every((endpoint) => endpoint.startsWith("https:"));
   const url = clientUrls.find((one) => !isSecure || one.startsWith("https:"));
   return url === undefined ? new Error("does not answer") : statusOf(url, store);

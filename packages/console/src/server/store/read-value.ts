@@ -11,14 +11,14 @@ import { keyText } from "../../store/key-text.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { parseKey } from "./list-keys.js";
 
-/** First bytes of Sagong's own format, of Kubernetes' protobuf, and of encrypted objects. */
+/** Prefixes that mark Sagong's own format, Kubernetes' protobuf and encrypted objects. */
 const OBJECT_MARKS: readonly Uint8Array[] = ["\0sg\u0001", "k8s\0", "k8s:enc:"].map(encodeUtf8);
 
 const TIMEOUT_MS = 10_000;
 /** Longer values are shown in part, and cannot be edited. */
 const MAX_SHOWN_BYTES = 1024 * 1024;
 const PART_BYTES = 2_048;
-/** Control characters that text has no use for. */
+/** Control characters that do not occur in normal text. */
 const BINARY = /(?![\t\n\r])\p{Cc}/u;
 
 /** `value` is undefined if the key does not exist. */

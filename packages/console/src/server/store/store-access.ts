@@ -1,7 +1,7 @@
 /**
- * The console's connections to a store: one for keys, and one to each endpoint for the state of its
- * member. They are opened when a page needs them. The rights are those of the given certificate or
- * user, not those of the kubeconfig's user.
+ * The console's connections to a store: one for keys, and one per endpoint for member status. They
+ * are opened when a page needs them. Permissions come from the given certificate or user, not from
+ * the kubeconfig's user.
  */
 import type { Clock } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
@@ -13,7 +13,7 @@ export interface StoreConnection extends Pick<EtcdClientOptions, "tls" | "user">
   readonly endpoints: readonly string[];
 }
 
-/** `missing`: reason why there is no access to a store, and what helps. */
+/** `missing` explains why the store is not accessible, and how to fix that. */
 export type StoreChoice = StoreConnection | { readonly missing: string };
 
 export class StoreAccess {
@@ -47,7 +47,7 @@ export class StoreAccess {
     return client;
   }
 
-  /** Runs a request. Rejects with `ObjectError`, which says what helps. */
+  /** Runs a request. Rejects with an `ObjectError` that suggests a fix. */
   async request<T>(send: (client: EtcdClient) => Promise<T>): Promise<T> {
     try {
       return await send(this.client);

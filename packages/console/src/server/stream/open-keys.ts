@@ -1,4 +1,4 @@
-/** A range of the store that a page follows: sends the changes from now on. */
+/** Sends a page all future changes to the key range that it follows. */
 import { sleep } from "@sagong/base";
 import { type Event, EventType } from "@sagong/kv/client";
 import type { KeyEvent, KeyRange } from "../../protocol/store.js";

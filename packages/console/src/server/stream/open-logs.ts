@@ -20,9 +20,9 @@ interface LogsRequest {
 /** Time between two searches for new pods. */
 const SEARCH_MS = 2_000;
 const SEND_MS = 100;
-/** Lines of each container from before the stream was opened. */
+/** Number of existing lines to send per container when the stream opens. */
 const TAIL_LINES = 200;
-/** Maximum number of lines that wait for the page. Then the logs are read more slowly. */
+/** Maximum number of lines queued for the page. Above this limit, the logs are read more slowly. */
 const MAX_WAITING = 2_000;
 /** Maximum number of containers that are followed at a time. */
 const MAX_RUNS = 200;

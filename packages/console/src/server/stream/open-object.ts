@@ -5,7 +5,10 @@ import { followObject, withoutManagedFields, yamlText } from "@sagong/client/obj
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { FollowOptions } from "./part-options.js";
 
-/** Minimum time between two updates. The page asks for the reasons and events after each. */
+/**
+ * Minimum time between two updates. After each update, the page requests the explanation and the
+ * events again.
+ */
 const PAUSE_MS = 500;
 
 interface ObjectRequest {

@@ -16,7 +16,7 @@ export interface TableReflectorOptions {
   readonly resource: ServerResource;
   /** Default: all namespaces. */
   readonly namespace?: string | undefined;
-  /** Whether the objects are those of an earlier time, which do not change. */
+  /** Whether the objects show a past state, which never changes. */
   readonly isPast: boolean;
 }
 
@@ -49,7 +49,7 @@ export class TableReflector {
     void this.#run();
   }
 
-  /** With objects of several namespaces, their namespace is a column, too. */
+  /** Whether the table spans several namespaces, and so needs a namespace column. */
   get #hasNamespaces(): boolean {
     const { resource, namespace } = this.#options;
     return resource.namespaced && namespace === undefined;
@@ -183,7 +183,10 @@ export class TableReflector {
   }
 }
 
-/** Only the whole object tells whether a node is under pressure. Default: only the metadata. */
+/**
+ * Requests the whole object for nodes, because only the whole object shows whether a node is under
+ * pressure. Other types get the default, which is only the metadata.
+ */
 function includedIn({ group, resource }: ServerResource): "Object" | undefined {
   return group === "" && resource === "nodes" ? "Object" : undefined;
 }

@@ -12,7 +12,7 @@ export interface TableSubscriptionOptions {
   readonly send: (update: TableUpdate) => Promise<void>;
 }
 
-/** Characters of an age such as `3h20m`, and one more because an `m` is wide. */
+/** Width of an age such as `3h20m`, plus one character because `m` is wide. */
 const AGE_WIDTH = 6;
 /** Texts that stand for a missing value. */
 const EMPTY_CELLS: readonly Cell[] = ["", "<none>"];
@@ -81,7 +81,7 @@ export class TableSubscription {
     });
   }
 
-  /** Sends the visible rows, and again if that is requested meanwhile. */
+  /** Sends the visible rows. Sends them again if another update is requested in the meantime. */
   async #send(): Promise<void> {
     this.#isDue = true;
     if (this.#isSending) return;

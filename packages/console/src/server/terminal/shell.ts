@@ -1,7 +1,7 @@
 /**
- * A shell in a container. Its output is kept for a while, so that a page can continue after an
- * interruption without gaps. The connection to the API server cannot be continued: with it, the shell
- * ends.
+ * A shell in a container. Its output is buffered for a while, so that a page can resume after an
+ * interruption without gaps. The connection to the API server cannot be resumed, so the shell ends
+ * when that connection ends.
  */
 import { errorText } from "@sagong/base";
 import { type ClientSize, execInPod, type LogSource } from "@sagong/client/objects";
@@ -20,7 +20,7 @@ export interface ShellOptions {
   readonly findNext: () => Promise<ObjectPlace>;
 }
 
-/** Command that starts the best shell that the container has. */
+/** Command that starts the best shell available in the container. */
 const COMMAND: readonly string[] = ["sh", "-c", "command -v bash >/dev/null && exec bash; exec sh"];
 /**
  * Minimum number of output characters that are kept. A page that falls further behind misses the
@@ -37,7 +37,7 @@ export class Shell {
   #size: ClientSize | undefined;
   #sendSize: ((size: ClientSize) => void) | undefined;
   #kept = "";
-  /** Number of characters before the kept ones. */
+  /** Number of characters dropped from the start of the buffer. */
   #dropped = 0;
   #end: ShellUpdate | undefined;
   /** The page that is connected at present. */
@@ -52,7 +52,10 @@ export class Shell {
     );
   }
 
-  /** Sends the output after `received` characters, and everything that follows. Replaces an earlier page. */
+  /**
+   * Sends the output from position `received` onward, including future output. Replaces any page
+   * that was attached before.
+   */
   attach(listener: ShellListener, received: number): void {
     this.#listener = listener;
     void this.#send(listener, received);
@@ -113,7 +116,7 @@ export class Shell {
     this.#wakeSender?.();
   }
 
-  /** Sends to one page until it is replaced, or the shell has ended. */
+  /** Sends output to one page until another page replaces it or the shell ends. */
   async #send(listener: ShellListener, received: number): Promise<void> {
     const { name: shell, source } = this.#options;
     await listener({ kind: "started", pod: source.pod, container: source.container });

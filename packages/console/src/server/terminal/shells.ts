@@ -1,4 +1,4 @@
-/** All open shells. They outlive the connection of their page for a while. */
+/** All open shells. A shell stays open for a while after its page disconnects. */
 import { randomBytes } from "node:crypto";
 import { isApiError, qualifiedResource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -12,14 +12,14 @@ import type { ClusterAccess } from "../cluster-access.js";
 import { findPods } from "../find-pods.js";
 import { Shell, type ShellListener } from "./shell.js";
 
-/** Time in which a page must connect again. */
+/** Time limit for a page to reconnect. */
 const KEPT_MS = 5 * 60_000;
 const MAX_SHELLS = 50;
 const NAME_BYTES = 16;
 
 export class Shells {
   readonly #shells = new Map<string, Shell>();
-  /** Timers that end the shells without a page. */
+  /** Timers that end shells whose page has disconnected. */
   readonly #timers = new Map<Shell, Timer>();
 
   /** Opens a shell, or finds the one that the page had before an interruption. */
@@ -82,9 +82,9 @@ async function isGone({ metadata }: Pod, cluster: ClusterAccess): Promise<boolea
 }
 
 /**
- * Finds where a pod's replacement will appear: in its workload. A pod of a stateful set returns
- * with the same name. Called when a shell starts, because a rollout may delete the objects that
- * link the pod to its workload.
+ * Finds the object under which a pod's replacement will appear, which is the pod's workload. A
+ * stateful set's pod returns under the same name. Called when a shell starts, because a rollout may
+ * later delete the objects that link the pod to its workload.
  */
 async function ownerPlace(pod: ObjectPlace, cluster: ClusterAccess): Promise<ObjectPlace> {
   try {

@@ -1,6 +1,6 @@
 /**
- * Summarizes the effects of a change on the pods of each workload: new, deleted and assigned pods,
- * and the lowest number of ready pods in between. Pure.
+ * Summarizes how a change affects each workload's pods: which pods are created, deleted and
+ * scheduled, and the lowest number of ready pods along the way. Pure.
  */
 import type { KubeObject, Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -53,7 +53,7 @@ export function workloadOutcomes(
   const tallyOf = (pod: Stored<Pod>): Tally => tally(pod.metadata.namespace ?? "", nameOwner(pod));
   for (const [uid, pod] of log.before) tallyOf(pod).begin(uid, pod);
   for (const { uid, pod, isGone } of log.changes) tallyOf(pod).see(uid, isGone ? undefined : pod);
-  // Adds workloads without pods, because all of their pods may have been refused.
+  // Also adds workloads that have no pods, because all their pods may have been refused.
   for (const { resource, object } of after) {
     if (!controllerOf(object))
       tally(object.metadata.namespace ?? "", nameOf(resource.kind.toLowerCase(), object));
@@ -151,8 +151,8 @@ function placesOf(
 }
 
 /**
- * Returns a function for the name of a pod's workload. For a ReplicaSet of a Deployment, this is
- * the Deployment.
+ * Returns a function that names a pod's workload. If a Deployment owns the pod's ReplicaSet, the
+ * function names the Deployment.
  */
 function ownerNames(workloads: readonly Workload[]): (pod: Stored<Pod>) => string {
   const sets = new Map(workloads.map(({ object }) => [object.metadata.uid, object]));

@@ -1,4 +1,4 @@
-/** Workloads, for which pods are created, and their requested replicas. Pure. */
+/** Workloads (objects that create pods) and their requested replicas. Pure. */
 import { DAEMON_SETS, JOBS, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 

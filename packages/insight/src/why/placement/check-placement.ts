@@ -84,8 +84,8 @@ function describerOf(plugin: FilterPlugin, info: PodInfo, cluster: ClusterView):
     filter: plugin.filter(podInfoOf(rule.alone), cluster),
   }));
   return (node, refusal) => {
-    // The anti-affinity of existing pods may refuse the pod whichever rule is tested. Do not blame
-    // the rule for that refusal.
+    // Existing pods' anti-affinity may reject the pod regardless of the rule under test. Do not
+    // blame the rule for that rejection.
     const anyway = others?.(node)?.reasons[0];
     const found = rules.flatMap(({ rule, filter }): readonly Obstacle[] => {
       const reason = filter?.(node)?.reasons[0];

@@ -6,7 +6,7 @@ import { type Answer, problemAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 
 const HOSTNAME = "kubernetes.io/hostname";
-/** The event of a node agent, with the names of the pod's volume and of the folder. */
+/** Matches the node agent's event, and captures the names of the pod's volume and the folder. */
 const MISSING_FOLDER =
   /for volume "([^"]+)" : persistentvolume .* path "([^"]+)" is not a directory/;
 
@@ -50,7 +50,7 @@ function emptyVolumeHelp({ metadata: { namespace, name } }: Pod, claimName: stri
   return `if the files are lost, begin with an empty volume: kubectl delete pvc ${claimName} -n ${namespace} --wait=false; kubectl delete pod ${name} -n ${namespace}`;
 }
 
-/** Names of the nodes that have the volume. Empty if it is not tied to nodes by their names. */
+/** Names of the nodes that have the volume. Empty if the volume is not tied to nodes by name. */
 function nodesOf({ spec }: PersistentVolume): readonly string[] {
   const terms = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   return terms.flatMap(({ matchFields = [], matchExpressions = [] }) =>

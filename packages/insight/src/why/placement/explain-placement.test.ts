@@ -190,7 +190,7 @@ describe("explainPlacement()", () => {
     );
   });
 
-  it("reports that a node fits if only the scheduler is missing", () => {
+  it("reports that a node fits if the pod is pending only because no scheduler runs", () => {
     expect(explainGivenPod([podOf("web"), node("a")]).text).toBe(
       "waits for the scheduler: a would accept it, but default-scheduler has not assigned it yet",
     );

@@ -96,7 +96,10 @@ function lackOf({ lack }: Obstacle): number {
   return lack?.amount ?? 0;
 }
 
-/** Solutions for the nodes with the fewest obstacles. One for each combination of obstacles. */
+/**
+ * Solutions for the nodes with the fewest obstacles. Each combination of obstacles gets one
+ * solution.
+ */
 export function waysOut(nodes: readonly NodeFit[]): readonly string[] {
   const fewest = Math.min(...nodes.map(({ obstacles }) => obstacles.length));
   const ways = new Map<string, NodeFit>();

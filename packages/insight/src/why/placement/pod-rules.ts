@@ -1,6 +1,7 @@
 /**
- * Splits a pod's requirements for nodes into single rules. Each rule becomes a pod that has only
- * this rule. With that pod the scheduler's own plugin tells whether this rule refuses a node. Pure.
+ * Splits a pod's node requirements into single rules. For each rule, builds a pod that has only
+ * that rule. Running the scheduler's own plugin on that pod shows whether the rule rejects a node.
+ * Pure.
  */
 import type { Affinity, Node, Pod, PodAffinityTerm, PodSpec } from "@sagong/api/gen/core-v1";
 import { selectorText } from "@sagong/api/selectors";
@@ -54,8 +55,9 @@ function selectorRules(pod: Pod): readonly PodRule[] {
 }
 
 /**
- * Suggests a solution for a missing label. Never suggests to change an existing label. The new
- * value might be wrong, and pods that need the old one might have to leave the node (daemon sets).
+ * Suggests a fix for a missing label. Never suggests changing an existing label: the new value
+ * might be wrong, and pods that need the old value (such as daemon pods) might have to leave the
+ * node.
  */
 function labelHelp({ metadata }: Node, key: string, value: string): string {
   const { name = "", labels = {} } = metadata;

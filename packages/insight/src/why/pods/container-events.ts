@@ -1,4 +1,4 @@
-/** Finds the reason for the end or missing readiness of a container in the pod's events. Pure. */
+/** Searches a pod's events for the reason why a container exited or is not ready. Pure. */
 import type { Container, Event } from "@sagong/api/gen/core-v1";
 
 /**

@@ -127,8 +127,8 @@ const OFTEN_MS = 600_000;
 const SETTLED_MS = 5_000;
 
 /**
- * Whether the container is in a crash loop. False once it has run twice as long as before its last
- * crash.
+ * Whether the container is in a crash loop. False once the current run has lasted twice as long as
+ * the run that crashed.
  */
 function isCrashLooping(
   facts: Facts,
@@ -153,8 +153,8 @@ function endedWithNode(facts: Facts, { pod, status }: PlacedContainer): boolean 
 }
 
 /**
- * The change after which a container failed to start or to become ready. `triedMs` is the
- * container's start time. Default: the pod's start time.
+ * Finds the change that preceded a container's failure to start or to become ready. `triedMs` is
+ * the container's start time, and defaults to the pod's start time.
  */
 function changeBefore(
   facts: Facts,

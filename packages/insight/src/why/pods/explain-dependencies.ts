@@ -19,7 +19,7 @@ export function explainDependencies(
     return problemAnswer(about, `waits until other workloads have started: ${awaited}`, { field });
   }
   const failed = pods.find((one) => one === state.pod);
-  // The reason already includes the chain behind a pod that waits, too.
+  // If the dependency's pod is also waiting, the reason already includes its chain of dependencies.
   const cause = failed?.spec?.nodeName ? explainPod(facts, failed) : undefined;
   const text = `will not start: it depends on ${state.service}, which ${state.reason}`;
   if (!cause?.isWell) return problemAnswer(about, text, { field, causes: cause ? [cause] : [] });

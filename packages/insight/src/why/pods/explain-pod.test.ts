@@ -409,7 +409,7 @@ describe("explainPod()", () => {
     );
   });
 
-  it("treats a fixed pod as healthy once it runs longer than between its crashes", () => {
+  it("treats a fixed pod as healthy once it has run longer than it did between crashes", () => {
     const terminated = {
       exitCode: 1,
       startedAt: "2026-01-01T00:08:49Z",

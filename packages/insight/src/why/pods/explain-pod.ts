@@ -43,8 +43,8 @@ export function explainPod(facts: Facts, pod: Stored<Pod>): Answer {
 }
 
 /**
- * Replaces the advice for a pod from an outdated template. The template may already be corrected;
- * then only a new pod is missing.
+ * Replaces the advice for a pod from an outdated template. The template may already be fixed, in
+ * which case the pod only needs to be replaced.
  */
 function explainOldTemplate(facts: Facts, pod: Stored<Pod>, answer: Answer): Answer {
   const template = podTemplate(facts, pod);
@@ -288,7 +288,10 @@ function explainFailure(facts: Facts, pod: Stored<Pod>): Answer {
   return reason === undefined && first ? first : problemAnswer(about, text, { causes });
 }
 
-/** Reasons why the pod's node evicts pods now. Empty if it has enough of everything again. */
+/**
+ * The reasons why the pod's node is evicting pods now. Empty if the node is no longer under
+ * pressure.
+ */
 function nodePressure(facts: Facts, { spec }: Pod): readonly Answer[] {
   const node = facts.get(NODES, { name: spec?.nodeName ?? "" });
   return (node?.status?.conditions ?? []).flatMap(

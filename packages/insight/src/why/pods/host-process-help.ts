@@ -1,4 +1,4 @@
-/** Advice for pods that may not run as processes of their machine. Pure. */
+/** Advice for pods that are not allowed to run as host processes. Pure. */
 import { NODES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { HOST_PROCESS_FORBIDDEN, isHostImage, PROCESS_HANDLER } from "@sagong/api/types";

@@ -1,6 +1,6 @@
 /**
- * Finds pods that run programs of the machine because their image is not available. They can be
- * ready without running what their image contains. Pure.
+ * Finds pods that run as host processes because their image is not available. Such pods can be
+ * ready without running the programs in their image. Pure.
  */
 import { NODES, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -9,10 +9,10 @@ import { type Answer, nameOf, healthyAnswer } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { mergeSimilarAnswers } from "../similar-answers.js";
 
-/** Prefix of the ids and versions of Sagong's runtime for processes of the machine. */
+/** Prefix of `containerID` and `containerRuntimeVersion` under the host-process runtime. */
 const PROCESS = `${PROCESS_HANDLER}://`;
 
-/** Adds the pods that run without their image to an answer. Equal additions are merged. */
+/** Extends an answer with the pods that run without their image. Identical entries are merged. */
 export function withMissingImages(
   facts: Facts,
   answer: Answer,

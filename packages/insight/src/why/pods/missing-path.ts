@@ -12,7 +12,7 @@ import type { Facts } from "../facts.js";
 /** Messages of the kubelet (`hostPath type check failed: PATH is not a directory`), and of our node. */
 const MISSING =
   /(?:hostPath type check failed: |path ")(.+?)"? (?:is not an? (directory|file|socket file|character device|block device)|does not exist)$/;
-/** Types of a hostPath volume with which the node creates what is missing. */
+/** The hostPath types that make the node create a missing path. */
 const CREATED: Readonly<Record<string, string>> = {
   directory: "DirectoryOrCreate",
   file: "FileOrCreate",
@@ -26,7 +26,10 @@ interface FoundVolume {
   readonly persistentVolume?: string;
 }
 
-/** `message` is that of a FailedMount event. Undefined if it has another reason. */
+/**
+ * `message` comes from a FailedMount event. Returns undefined if the mount failed for another
+ * reason.
+ */
 export function explainMissingPath(
   facts: Facts,
   pod: Stored<Pod>,

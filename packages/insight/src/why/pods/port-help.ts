@@ -1,6 +1,7 @@
 /**
- * Solutions if another pod uses the port of a pod. Pods that are processes share the machine's
- * network. If one of them listens on all addresses, it occupies the port for every pod. Pure.
+ * Advice for a pod whose port is used by another pod. Pods that run as host processes share the
+ * machine's network. If one such pod listens on all addresses, it occupies the port for every pod.
+ * Pure.
  */
 import { PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -11,7 +12,7 @@ export interface PortHolder {
   /** Undefined if the program belongs to no pod. */
   readonly pod?: { readonly namespace: string; readonly name: string } | undefined;
   readonly port: string;
-  /** Whether the program listens on all addresses, and therefore on those of all pods. */
+  /** Whether the program listens on all addresses, which includes every pod's address. */
   readonly isEverywhere: boolean;
   /** The process, if it belongs to no pod of this cluster. */
   readonly outsider?: string | undefined;
@@ -23,8 +24,8 @@ const HOLDER =
 const EVERYWHERE: readonly string[] = ["0.0.0.0", "[::]"];
 
 /**
- * Event about another program that responds on the container's port. The container is then not
- * ready, but does not end.
+ * Matches the event about another program that responds on the container's port. The container then
+ * keeps running but is not ready.
  */
 const ANSWERED = /^Port \d+ of this pod is answered by /;
 

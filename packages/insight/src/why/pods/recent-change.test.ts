@@ -159,7 +159,7 @@ it("does not blame a change made while the container was already crashing", () =
   expect(causes({ settings: [change("url")] }, [backOff]) ?? []).toEqual([]);
 });
 
-it("dates the first crash from all its events, and ignores crashes before a recovery", () => {
+it("uses all events to date the first crash, and ignores crashes before a recovery", () => {
   const backOff = (firstTimestamp: string, lastTimestamp: string) =>
     ({
       apiVersion: "v1",
@@ -182,7 +182,7 @@ it("dates the first crash from all its events, and ignores crashes before a reco
   expect(causes({ settings: [earlier, later] }, recovered)?.[0]?.[0]).toContain("data.name");
 });
 
-it("advises to correct a Compose file, and hides the annotations that come from it", () => {
+it("advises correcting the Compose file, and hides the annotations derived from that file", () => {
   const template = (revision: string, image: string) => {
     const annotations = { "sagong.dev/revision": revision, "sagong.dev/names": revision };
     const spec = { containers: [{ name: "main", image }] };

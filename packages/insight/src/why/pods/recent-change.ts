@@ -31,8 +31,8 @@ import { referencesOf } from "./missing-references.js";
 import { isComposeService, podTemplate } from "./pod-template.js";
 
 /**
- * Maximum age of a change. After an older change the container has worked for a while, so it is
- * hardly the cause.
+ * Maximum age of a relevant change. An older change is unlikely to be the cause, because the
+ * container has worked for a while since.
  */
 const RECENT_MS = 60 * 60 * 1_000;
 /** A container's times are whole seconds, rounded down. */
@@ -40,7 +40,7 @@ const SECOND_MS = 1_000;
 const MAX_FIELDS = 3;
 const TEMPLATE = "spec.template";
 const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
-/** Annotations that change when pods are only replaced. */
+/** Annotations that change when pods are merely replaced. */
 const OF_RESTARTS: readonly string[] = [RESTARTED_AT, UPDATED_FILES, CONFIGURATION_DIGEST];
 const WORKLOADS: readonly Resource[] = [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS];
 
@@ -56,7 +56,7 @@ interface Suspect extends SuspectedObject {
   readonly isLast: boolean;
   /** A later change of the same fields. */
   readonly correction?: PastChange | undefined;
-  /** Whether the change came from a Compose file, which an undo would leave wrong. */
+  /** Whether the change came from a Compose file. An undo would leave the mistake in that file. */
   readonly isFromCompose?: boolean;
 }
 
@@ -65,7 +65,7 @@ export interface Failure {
   readonly sinceMs: number;
   /** Time of the latest attempt to run. Later changes had no effect yet. */
   readonly triedMs: number;
-  /** Whether the container runs now. Then it is not started again by itself. */
+  /** Whether the container is running now. A running container does not restart by itself. */
   readonly isRunning?: boolean;
 }
 
@@ -134,8 +134,8 @@ function restartHelp(pod: Stored<Pod>, isRunning: boolean): readonly string[] {
 }
 
 /**
- * The last change of an object or its creation. Undefined if there was none since the history
- * began, or if the server stores no history.
+ * The object's last change, which may be its creation. Undefined if the history has no change, or
+ * if the server stores no history.
  */
 export function latestChange(facts: Facts, object: SuspectedObject): Answer | undefined {
   const changes = facts.changes(object.resource, object.key);
@@ -173,15 +173,15 @@ function undoOf({
 }
 
 /**
- * Maximum distance between the events of a container that crashes repeatedly. It waits at most 5
- * minutes, and has recovered once it runs for 10.
+ * Maximum gap between the events of a crash-looping container. The container waits at most 5
+ * minutes, and counts as recovered once it has run for 10 minutes.
  */
 const PAUSE_MS = 15 * 60 * 1_000;
 
 /**
- * Times at which a container began to crash, and at which it ended last. Several events may tell when
- * it began, because a restarted kubelet begins a new one. Older events are about earlier crashes, from
- * which the container had recovered.
+ * The times at which a container first crashed and last exited. Several events may be needed to
+ * find the first crash, because a restarted kubelet starts a new event. Older events describe
+ * earlier crashes that the container recovered from.
  */
 export function crashTimes(last: ContainerStateTerminated, events: readonly Event[]): Failure {
   const triedMs = Date.parse(last.finishedAt ?? "");
