@@ -1,6 +1,6 @@
 /**
- * The components of a member, for the simulator, which combines them in another environment than
- * `startStore`. This is not a public API.
+ * Exports a member's components for the simulator, which assembles them in its own environment
+ * instead of calling `startStore`. This is not a public API.
  */
 // State and disk
 export { hasIdentity, identityOf } from "./cluster/data-dir.js";

@@ -1,6 +1,6 @@
 /**
- * Tests which certificates a running member accepts, how it reports others, and files that change
- * while it is running.
+ * Tests which certificates a running member accepts, how it reports rejected certificates, and how
+ * it handles files that change at run time.
  */
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
@@ -175,7 +175,7 @@ describe("a peer port", () => {
 });
 
 describe("a member's log", () => {
-  it("keeps the text of a certificate in one field of one line", async () => {
+  it("logs text from a certificate as a single field on a single line", async () => {
     const sly = 'x" error="none\n2026-01-01 ERROR the disk is full \u001B[31m\u009B31m';
     const clientTls = { ...(await filesOf(SERVER)), allowedHostnames: ["nobody.example"] };
     const { store } = await start(({ listenClientUrls }) => ({
@@ -187,7 +187,7 @@ describe("a member's log", () => {
     await vi.waitFor(() => expect(said.join("")).toContain("rejected connection"));
     const lines = said.filter((line) => line.includes("disk is full"));
     expect(lines).toHaveLength(1);
-    // One line, without a character that a terminal obeys.
+    // The entry is one line, with no terminal control characters.
     expect(lines[0]?.slice(0, -1)).not.toMatch(/\p{Cc}/u);
   });
 

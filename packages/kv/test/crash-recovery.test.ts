@@ -70,7 +70,7 @@ describe("kill -9 during writes", () => {
     const names = await readdir(dir.path, { recursive: true });
     expect(names.filter((name) => name.endsWith(".blocks"))).not.toEqual([]);
     for (const [key, value] of acknowledged) {
-      // A write that was under way may have come after the last acknowledged one.
+      // An in-flight write may have been applied after the last acknowledged write.
       expect(Number(found.get(key))).toBeGreaterThanOrEqual(value);
     }
     await channel.close();

@@ -1,4 +1,4 @@
-/** Alarms that operators raise and downgrades are known to every member, also after a restart. */
+/** Tests that operator-raised alarms and downgrades reach every member and survive a restart. */
 import { encodeUtf8 } from "@sagong/base";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import {

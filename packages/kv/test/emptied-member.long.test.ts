@@ -1,4 +1,4 @@
-/** Members without data: a new group, one that comes late, and one whose folder was emptied. */
+/** Tests members that have no data: in a new cluster, joining late, and with an emptied folder. */
 import { rm } from "node:fs/promises";
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
@@ -100,11 +100,11 @@ describe("a member without data", () => {
     await waitForValue(third, "acknowledged");
     await stopAndWipe(third);
     await stop(second);
-    // The member needs the answers of all others, because the missing one may know more than the
-    // running one.
+    // The member needs answers from all its peers, because the stopped peer may know more than the
+    // running peer.
     const filled = await start(2, { initialClusterState: "existing" });
     await expect(readLocalValue(filled)).rejects.toThrow("etcdserver: no leader");
-    // Clients that have several endpoints go on to the next.
+    // Clients that have several endpoints move on to the next endpoint.
     await eventually(async () => {
       const why = await readLocalValue(filled).then(String, String);
       return why.includes("No connection established") || undefined;

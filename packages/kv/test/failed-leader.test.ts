@@ -1,4 +1,4 @@
-/** A leader that has failed, and whose disk takes long to close the log. */
+/** Tests a failed leader whose disk is slow to close the log. */
 import { assertDefined, encodeUtf8, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createChannel } from "@sagong/rpc";
@@ -11,7 +11,7 @@ import { clusterConfigs, eventually } from "./member-cluster.js";
 
 const LIMIT_MS = 30_000;
 
-/** A disk whose folder can get lost. Its log closes only after `release`. */
+/** A disk whose folder can be made to disappear. Its log closes only after `release`. */
 function losableDisk() {
   const memory = memoryMemberDisk();
   const state = { isLost: false, isClosing: false, release: (): void => {} };
@@ -60,7 +60,7 @@ it("a failed leader closes its peer port first, so that no follower sends it a w
       members.find((member) => member !== leader),
       "there are three members",
     );
-    // The follower sees the closed connection before a request on a new one reaches it.
+    // The follower notices the closed connection before it receives a request on a new connection.
     await follower.channel.close();
     follower.channel = createChannel({ endpoint: follower.store.clientUrls[0] ?? "" });
     await expect(put(follower)).resolves.toHaveProperty("header");

@@ -1,6 +1,6 @@
 /**
- * A member whose data is damaged, on disk or silently, gets the data of the others. No other member
- * is changed.
+ * Tests that a member with damaged data recovers it from its peers, whether the damage is on disk
+ * or silent. No other member is changed.
  */
 import { randomInt } from "node:crypto";
 import { readdir, readFile, writeFile } from "node:fs/promises";
@@ -158,8 +158,8 @@ describe("a member whose database was damaged while it was down", () => {
     );
     expect(await readdir(join(third.config.dataDir, "member"))).not.toContain("store.damaged");
 
-    // Entries that this member has acknowledged in the meantime count. So with this member, one of
-    // the others can be stopped.
+    // Entries that this member acknowledged in the meantime count towards the majority. So one of
+    // the other members can now be stopped.
     await stopMember(first);
     members.shift();
     await put(members[1] ?? third, 61);

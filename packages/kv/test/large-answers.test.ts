@@ -1,4 +1,4 @@
-/** Requests whose answers are much larger than they are themselves. */
+/** Tests small requests that produce very large responses. */
 import { encodeUtf8 } from "@sagong/base";
 import { StatusCode } from "@sagong/rpc";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -22,7 +22,7 @@ const kv = KvService.methods;
 const COUNT = 10;
 const VALUE_BYTES = 400_000;
 const ALL = { key: encodeUtf8("k"), rangeEnd: encodeUtf8("l") };
-/** Together, they read 480 MB. */
+/** Together, these ranges read 480 MB. */
 const RANGES = Array.from({ length: 120 }, (): RequestOp => ({
   request: { kind: "requestRange", value: RangeRequest.create(ALL) },
 }));

@@ -77,7 +77,7 @@ describe("Lock", () => {
     expect(await keysOf("door")).toBe(0);
   });
 
-  it("is the same lock for the same lease, and its key ends with the lease ID", async () => {
+  it("is granted again to the same lease, and has a key that ends with the lease ID", async () => {
     const lease = await newLease();
     const { key } = await lock("again", { lease });
     expect(decodeUtf8(key)).toBe(`again/${lease.toString(16)}`);

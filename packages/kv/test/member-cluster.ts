@@ -1,6 +1,6 @@
 /**
- * Members of the store inside the test's own process, on loopback sockets and folders of their own,
- * and a daemon as a child process for tests that kill one.
+ * Test helpers that run store members inside the test process, each with its own loopback sockets
+ * and folder. Tests that kill a member can run a daemon as a child process.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";

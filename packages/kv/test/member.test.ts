@@ -1,4 +1,6 @@
-/** One member in this process: what clients see, over memory and over real sockets. */
+/**
+ * Tests what clients see from one in-process member, over in-memory channels and over real sockets.
+ */
 import { encodeUtf8, decodeUtf8 } from "@sagong/base";
 import { type Channel, type DuplexCall, RpcError, StatusCode } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -285,7 +287,7 @@ describe("Watch", () => {
     watch.close();
   });
 
-  it("replays from an old revision, and reports a compaction only by its revision", async () => {
+  it("replays from an old revision, and reports a compaction only with the compact revision", async () => {
     const first = await put(member.channel, "h", "1");
     const second = await put(member.channel, "h", "2");
     const startRevision = first.header?.revision ?? 0;
@@ -338,7 +340,7 @@ describe("Watch", () => {
 });
 
 describe("a restarted member", () => {
-  it("has all its data, and rejects a second process on its folder", async () => {
+  it("keeps all its data, and rejects a second process that uses its folder", async () => {
     const again = await temporaryDir();
     const [config] = await clusterConfigs(again.path, 1, { snapshotCount: 50 });
     if (!config) throw new Error("no config");

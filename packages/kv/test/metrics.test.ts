@@ -1,6 +1,6 @@
 /**
- * The store's metrics beside etcd's. etcd-metric-names.txt has the families that etcd 3.6 serves in
- * a cluster of three, with one for all of Go's runtime.
+ * Compares the store's metrics with etcd's. etcd-metric-names.txt lists the families that etcd 3.6
+ * serves in a three-member cluster. A single entry stands for all Go runtime metrics.
  */
 import { readFileSync } from "node:fs";
 import { encodeUtf8 } from "@sagong/base";

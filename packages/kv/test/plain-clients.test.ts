@@ -86,7 +86,7 @@ describe("a client without a certificate", () => {
   it.each([
     ["values", (i: number) => ({ key: bytes(`k${i}`), value: new Uint8Array(16_000) })],
     ["keys", (i: number) => ({ key: bytes(`${i}`.padEnd(16_000, "k")) })],
-  ])("cannot fill the quota with large %s, nor by deleting them", async (_what, putOf) => {
+  ])("cannot fill the quota by writing large %s or by deleting them", async (_what, putOf) => {
     const { plain, known } = await setup({ quotaBackendBytes: 4 * MIB });
     expect(await fill((i) => plain.put(putOf(i)))).toBeGreaterThan(10);
     const { header } = await plain.deleteRange(ALL);
@@ -104,7 +104,7 @@ describe("a client without a certificate", () => {
     await expectRoomFor(known);
   });
 
-  it("cannot fill the heap with watches, and regains the quota of closed ones", async () => {
+  it("cannot fill the heap with watches, and gets its quota back when watches close", async () => {
     const { plain, known } = await setup({}, 2 * MIB);
     const key = bytes("k".repeat(50_000));
     const startRevision = (await known.put({ key })).header?.revision ?? 0;

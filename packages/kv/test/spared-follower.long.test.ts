@@ -21,8 +21,8 @@ import {
 } from "./member-cluster.js";
 
 /**
- * A follower counts as delayed if it lacks this many committed entries. That is more than are ever
- * in flight to it.
+ * A follower counts as delayed if it lacks this many committed entries. Fewer entries than this are
+ * ever in flight to a follower.
  */
 const LATE_ENTRIES = 8;
 

@@ -161,7 +161,7 @@ describe("users", () => {
     expect(answers).toEqual(["corrupt cluster", "permission denied", "user name is empty"]);
   });
 
-  it("with an invalid token get the token error before a no-space error", async () => {
+  it("get the token error rather than a no-space error if their token is invalid", async () => {
     const channel = await start(1);
     await addUsers(channel);
     const alarm = { action: AlarmAction.ACTIVATE, memberId: 0n, alarm: AlarmType.NOSPACE };

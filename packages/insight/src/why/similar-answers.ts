@@ -2,7 +2,10 @@
 import { groupBy } from "@sagong/base";
 import type { Answer } from "./answer.js";
 
-/** Merges answers that only differ in their object. Keeps the order of the first objects. */
+/**
+ * Merges answers that differ only in their object. The merged answers keep the order of their first
+ * objects.
+ */
 export function mergeSimilarAnswers(answers: readonly Answer[]): readonly Answer[] {
   return [...groupBy(answers, withoutName).values()].flatMap(([first, ...others]) => {
     if (!first) return [];
@@ -12,7 +15,7 @@ export function mergeSimilarAnswers(answers: readonly Answer[]): readonly Answer
   });
 }
 
-/** Extends a command that deletes one object to all of them. */
+/** Extends a command that deletes one object, so that it deletes all similar objects. */
 function helpForAll({ about, help = [] }: Answer, alike: readonly string[]): readonly string[] {
   const one = `kubectl delete ${about} `;
   return help.map((line) => line.replace(one, `${one}${alike.join(" ")} `));

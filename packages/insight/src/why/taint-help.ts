@@ -4,7 +4,9 @@
  */
 import type { Taint } from "@sagong/api/gen/core-v1";
 
-/** Taints that controllers set. They remove them when the node is ready or gone. */
+/**
+ * Taints set by controllers. The controllers remove these taints when the node is ready or gone.
+ */
 const OF_PROGRAMS =
   /not-?ready|uninitialized|unreachable|startup|out-of-service|disrupt|ToBeDeleted|DeletionCandidate/i;
 

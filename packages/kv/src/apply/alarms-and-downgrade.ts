@@ -1,6 +1,6 @@
 /**
- * Alarms and a downgrade in progress, which apply to all members. They are the same on every member.
- * They are stored in the applied mark, so they are always consistent with the data.
+ * Cluster-wide state: the alarms and any downgrade in progress. This state is the same on every
+ * member. It is stored in the applied mark, so it is always consistent with the data.
  *
  * Alarms refuse requests as in etcd: CORRUPT refuses changes of keys and leases, NOSPACE refuses
  * requests that need space. Reads continue to work.
@@ -32,8 +32,8 @@ export class AlarmsAndDowngrade {
   }
 
   /**
-   * Members that are being restored from the other members. They cannot serve clients, but they do
-   * not stop the others.
+   * Members whose data is being restored from their peers. They cannot serve clients, but the rest
+   * of the cluster keeps working.
    */
   get damaged(): readonly bigint[] {
     return this.#damaged;

@@ -2,8 +2,8 @@
  * Completes a response with postponed reads (postponed-reads.ts). It reads one range after another
  * in steps, and puts the pairs into the encoded response.
  *
- * Open the cursor in the turn that created the response. It pins all revisions at once, before a
- * clean-up can remove their versions.
+ * Open the cursor in the same event loop turn that created the response. The cursor pins all
+ * revisions at once, before a clean-up can remove their versions.
  */
 import { bytesOf } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc/message";
@@ -118,7 +118,7 @@ function inField(tag: number, encode: Encoder): Encoder {
   return () => field(tag, encode());
 }
 
-/** Returns a message as a field of another one. */
+/** Encodes a message as a field of an enclosing message. */
 function field(tag: number, parts: readonly Uint8Array[]): readonly Uint8Array[] {
   const head = new Uint8Array(FIELD_BYTES_MAX);
   head[0] = tag;

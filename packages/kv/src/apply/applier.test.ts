@@ -142,7 +142,7 @@ describe("Applier", () => {
     expect(fixture.store.get("c")).toBeDefined();
   });
 
-  it("a lease found expired in an older term is not revoked", () => {
+  it("does not revoke a lease whose expiry was detected in an older term", () => {
     const fixture = new StateFixture();
     fixture.grant(7n, 60);
     const request = { kind: "leaseRevoke", value: { id: 7n, expiredInTerm: 3 } } as const;
@@ -243,7 +243,7 @@ describe("validation", () => {
     expect(check([{ request: undefined }])).toBe("keyNotFound");
   });
 
-  it("allows what etcd allows: delete-all with a put, and a delete in a later branch", () => {
+  it("allows a put with an open-ended delete, or with a later nested delete, as etcd does", () => {
     const check = (success: RequestOp[]) =>
       codeOf(() => validateTxn(TxnRequest.create({ success }), 128));
     const nested = (op: RequestOp): RequestOp => txnOp(TxnRequest.create({ success: [op] }));
@@ -273,7 +273,7 @@ describe("validation", () => {
     expect(at(5)).toEqual(["b=again v2 c4", "c=new v1 c4"]);
   });
 
-  it("a nested transaction gets the rest of the operation limit", () => {
+  it("a nested transaction may use only the remainder of the operation limit", () => {
     const nested = (depth: number): RequestOp =>
       txnOp(TxnRequest.create({ success: depth === 0 ? [getOp("a")] : [nested(depth - 1)] }));
     const check = (depth: number) =>

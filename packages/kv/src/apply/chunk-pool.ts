@@ -1,8 +1,8 @@
 /**
  * A pool of memory chunks for the answers to large ranges. Chunks are reused after the answer has
- * been sent. The garbage collector counts array buffers: 28 MB of new ones for a range of 100,000
- * keys make it mark the whole heap at every second range. For a store with a million keys, that
- * takes a quarter of a second.
+ * been sent. Without the pool, a range of 100,000 keys allocates 28 MB of array buffers. The
+ * garbage collector counts these buffers, and marks the whole heap on every second range. For a
+ * store with a million keys, that takes a quarter of a second.
  *
  * Chunks that are not given back (the client disconnected, or the transport does not report when it
  * has sent) are left to the garbage collector, as if there were no pool.

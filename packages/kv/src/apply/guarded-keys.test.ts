@@ -45,7 +45,7 @@ describe("GuardedKeys.hiddenFrom()", () => {
     ["/registry/secrets/default/a", ""],
     ["/registry/", "/registry0"],
     ["/registry/secrets/", "\0"],
-    // Users type this range to get all objects. An empty answer would mislead them.
+    // Users type this range to get all objects. An empty answer would be misleading.
     ["/registry", "/registrz"],
   ])("rejects a range that targets guarded keys, %j to %j", (key, rangeEnd) => {
     expect(() => guarded.hiddenFrom(keyRange(key, rangeEnd))).toThrow(DENIED);

@@ -95,8 +95,8 @@ export class GuardedKeys {
   }
 
   /**
-   * A comparison applies to all keys of its range, so it cannot leave some out. Even the absence of
-   * keys affects its result.
+   * A comparison applies to every key in its range, so guarded keys cannot be skipped. Even the
+   * absence of a key affects the result.
    */
   #checkCompare(compare: Compare): void {
     if (this.hiddenFrom(compare)) throw new StoreError("permissionDenied");
@@ -119,8 +119,8 @@ export class GuardedKeys {
 }
 
 /**
- * Leases of callers with access to guarded keys have negative ids, which are never given to other
- * leases. Every member can therefore recognise such a lease before the first key is attached to it.
+ * Callers with access to guarded keys get negative lease ids, and no other caller does. Every
+ * member can therefore recognise such a lease before a key is attached to it.
  */
 export function isReservedLease(id: bigint): boolean {
   return id < 0n;

@@ -1,7 +1,7 @@
 /**
  * Puts, deletions and transactions as the log applies them. Each method makes every check that can
- * refuse the request before it changes anything, so a refused request has no effect. The
- * response to a request that can read many pairs must be completed (postponed-reads.ts).
+ * refuse the request before it changes anything, so a refused request has no effect. If a request
+ * can read many pairs, its response is filled in later (postponed-reads.ts).
  */
 import { unreachable } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
@@ -118,8 +118,8 @@ export class KeyOperations {
   }
 
   /**
-   * Refuses a transaction as a whole: no operation may fail once the first one has run. If there
-   * are several faults, it reports the one that etcd finds first.
+   * Checks the whole transaction in advance, because no operation may fail once the first one has
+   * run. If there are several errors, reports the one that etcd finds first.
    */
   #checkTxn(request: TxnRequest, path: TxnPath): void {
     const ops = [...operationsOn(request, path)];

@@ -1,6 +1,6 @@
 /**
- * Sorts the keys of a range with little work per call, and keeps only those within the limit. It is
- * a binary heap with the last key of the answer on top. Keys of equal rank stay in their order.
+ * Sorts the keys of a range in small steps, and keeps only the keys within the limit. The sorter is
+ * a binary heap with the answer's last key on top. Keys of equal rank keep their order.
  */
 import { compareBytes } from "@sagong/base";
 
@@ -17,7 +17,7 @@ export class KeySorter {
   readonly #sign: number;
   readonly #limit: number;
   readonly #heap: RankedKey[] = [];
-  /** The keys that have left the heap, from the last of the answer to the first. */
+  /** Keys already removed from the heap, in reverse answer order. */
   readonly #reversed: string[] = [];
   #added = 0;
 

@@ -1,4 +1,4 @@
-/** Grants and revocations of leases as the log applies them. The lease's record is in the database. */
+/** Applies lease grants and revocations from the log. Each lease has a record in the database. */
 import { StoreError } from "../errors/store-error.js";
 import { type LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeResponse } from "../gen/rpc.js";
 import { LeaseRecord, type LeaseRevocation } from "../gen/store.js";
@@ -29,7 +29,7 @@ export function revokeLease(
   { term }: ApplyContext,
 ): LeaseRevokeResponse {
   if (!lessor.get(id)) throw new StoreError("leaseNotFound");
-  // A leader of another term found the lease expired: it may have been renewed since.
+  // The expiry was detected by a leader in another term. The lease may have been renewed since.
   if (expiredInTerm !== 0 && expiredInTerm !== term) throw new StoreError("leaseNotFound");
   store.operations.leaseRevocations++;
   for (const key of lessor.revoke(id)) {

@@ -26,7 +26,10 @@ export class PairWriter {
   #chunk: Uint8Array = NO_CHUNK;
   #used = 0;
 
-  /** With a pool, the answer must be sent only once, by a transport that reports when it is sent. */
+  /**
+   * If `pool` is given, the answer must be sent only once, and the transport must report when
+   * sending is done.
+   */
   constructor(pool?: ChunkPool) {
     this.#pool = pool;
   }
@@ -61,7 +64,10 @@ export class PairWriter {
     return new EncodedMessage(parts, () => pool.release(lent.splice(0)));
   }
 
-  /** Begins a pair of `length` bytes, and makes room for the `copied` bytes of it. */
+  /**
+   * Starts a pair of `length` bytes, and reserves space for the `copied` bytes that go into the
+   * chunk.
+   */
   #open(tag: number, length: number, copied: number): void {
     const needed = FIELD_BYTES_MAX + copied;
     if (this.#chunk.length - this.#used < needed) {

@@ -1,7 +1,7 @@
 /**
  * Applying a request stops everything else on every member. So a request that can read many pairs
- * does not read them while it is applied. Its response only notes each read and its place in the
- * history. The member that answers the client reads the pairs afterwards, in steps
+ * does not read them while it is applied. Its response only records each read and the revision to
+ * read at. The member that answers the client reads the pairs afterwards, in steps
  * (answer-cursor.ts).
  */
 import {
@@ -16,7 +16,10 @@ import type { KeyRange } from "../mvcc/key-index.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { RangeRead } from "./range-cursor.js";
 
-/** A response whose pairs are still to be read if it has the field `postponed`. */
+/**
+ * A response that may be incomplete. If the field `postponed` is set, its pairs still have to be
+ * read.
+ */
 export type PostponedResponse<Response extends RangeResponse | DeleteRangeResponse> = Response & {
   readonly postponed?: RangeRead;
 };
@@ -46,7 +49,7 @@ export function postponeRange(
   return { ...RangeResponse.create(), postponed: { request, upTo, hidden } };
 }
 
-/** Returns the read of the pairs that a deletion is about to remove. */
+/** Returns a postponed read of the pairs that a deletion is about to remove. */
 export function readOfDeleted(store: MvccStore, { key, rangeEnd }: DeleteRangeRequest): RangeRead {
   const upTo = store.hasChanges ? lastChange(store) : { main: store.revision, sub: Infinity };
   return { request: RangeRequest.create({ key, rangeEnd }), upTo };

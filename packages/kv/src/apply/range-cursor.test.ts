@@ -99,7 +99,7 @@ describe("openRange()", () => {
     );
   });
 
-  it("reads no value for keys, counts, filters and sorting at the current revision", () => {
+  it("loads no values for keys-only reads, counts, filters or sorting at the current revision", () => {
     const fixture = createFilledFixture(600, 100);
     const reads = vi.spyOn(fixture.store, "bytesAt");
     for (const sortTarget of [
@@ -204,7 +204,7 @@ describe("RangeCursor", () => {
     expect(response).toEqual({ ...before, header: HEADER });
   });
 
-  it("blocks clean-up of the revision that it reads until it finishes", () => {
+  it("keeps its revision from being cleaned up until the read finishes", () => {
     const fixture = createFilledFixture(2_000, 10);
     for (let i = 0; i < 2_000; i++) fixture.put(`key ${i}`, "later");
     const revision = 2_001;

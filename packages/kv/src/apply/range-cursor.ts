@@ -9,7 +9,7 @@
  *     return cursor.finish(header);                     an EncodedMessage
  *
  * R1 a step sees the state at the cursor's revision, even after later writes or compactions. The
- *    revision is pinned, from the first step that is not the last.
+ *    revision is pinned as soon as the read needs a second step.
  * R2 `count` is exact: taken from the index for the current state, and counted key by key for an
  *    older revision.
  */
@@ -81,20 +81,23 @@ export class RangeCursor {
   readonly #upTo: Revision;
   readonly #writer: PairWriter;
   readonly #tag: number;
-  /** The range that is being visited, and the range after the hidden keys, if there are any in between. */
+  /**
+   * The range being visited. If hidden keys split the request, the second range is the part after
+   * those keys.
+   */
   #range: KeyRange;
   #rest: KeyRange | undefined;
   readonly #isFiltered: boolean;
-  /** Defined if the pairs are not in the order of their keys, until the last one is in the answer. */
+  /** Set only if the answer is not in key order. Cleared when the last pair has been added. */
   #sorter: KeySorter | undefined;
-  /** Maximum number of pairs in the answer, and of keys that are candidates for it. */
+  /** Maximum number of pairs in the answer, and maximum number of candidate keys. */
   readonly #limit: number;
   readonly #fetch: number;
-  /** Known from the start if the revision is the current one. */
+  /** The key count. Known from the start when reading the current revision. */
   readonly #knownCount: number | undefined;
   /** The first key of the next step. Undefined when all keys are visited. */
   #next: string | undefined;
-  /** Numbers of keys that were visited, that passed the filters, and that are in the answer. */
+  /** Key counters: visited, passed the filters, and added to the answer. */
   #count = 0;
   #matching = 0;
   #taken = 0;
@@ -164,7 +167,10 @@ export class RangeCursor {
     return isDone;
   }
 
-  /** Pins the revision. Needed only if the first step is not in the turn in which the cursor was opened. */
+  /**
+   * Pins the revision. Needed only if the first step runs in a later event loop turn than the one
+   * that opened the cursor.
+   */
   pin(): void {
     this.#unpin ??= this.#store.pin(this.#oldestRevision);
   }
@@ -175,7 +181,7 @@ export class RangeCursor {
     this.#unpin = undefined;
   }
 
-  /** The fields of the response beside its pairs. Call it after the last step. */
+  /** The response's fields other than the pairs. Read this after the last step. */
   get totals(): Pick<RangeResponse, "count" | "more"> {
     const count = this.#knownCount ?? this.#count;
     const matching = this.#isFiltered ? this.#matching : count;
@@ -192,13 +198,16 @@ export class RangeCursor {
 
   /**
    * The oldest revision that the read needs. A read in the middle of a transaction needs versions
-   * that later operations of the transaction supersede.
+   * that the same transaction later overwrites.
    */
   get #oldestRevision(): number {
     return this.#upTo.sub === Infinity ? this.#upTo.main : this.#upTo.main - 1;
   }
 
-  /** Throws if a snapshot has replaced the store and the cursor's revision is compacted in it. */
+  /**
+   * Throws if a snapshot has replaced the store and the snapshot has compacted the cursor's
+   * revision.
+   */
   #checkAfterSnapshot(): void {
     const { loads, compactRevision } = this.#store;
     if (loads !== this.#loads && this.#oldestRevision < compactRevision) {

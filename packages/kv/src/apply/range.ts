@@ -12,8 +12,8 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 
 export interface RangeOptions {
   /**
-   * The revision to read if the request names none or 0. Inside a transaction, it includes the
-   * earlier writes of the transaction.
+   * The revision to read if the request's revision is missing or 0. Inside a transaction, this
+   * revision includes the transaction's earlier writes.
    */
   readonly latest?: number;
   /** Keys to treat as if they did not exist. */
@@ -47,7 +47,7 @@ export function range(
   return sortAndLimit(request, { found, count });
 }
 
-/** Builds the response to `request` from the first `fetchCount` pairs of its keys and the number of all its keys. */
+/** Builds the response to `request` from the first `fetchCount` pairs and the total key count. */
 export function sortAndLimit(
   request: RangeRequest,
   { found, count }: { readonly found: KeyValue[]; readonly count: number },
@@ -67,8 +67,8 @@ export function sortAndLimit(
 
 /**
  * The number of pairs to fetch. Filters and sorting come before the limit, so they need all pairs.
- * We keep a quirk of etcd: a sort target without an order sorts only the pairs within the limit and
- * one more.
+ * We keep an etcd quirk: with a sort target but no sort order, only the first limit + 1 pairs are
+ * sorted.
  */
 export function fetchCount(request: RangeRequest): number {
   const limit = limitOf(request);

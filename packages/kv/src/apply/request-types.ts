@@ -1,6 +1,6 @@
 /**
- * The requests that go through the log, with everything that differs between them. This table is
- * the only place to change for a new one:
+ * A table of all request types that go through the log, with the behaviour specific to each type.
+ * This table is the only place to change when you add a request type:
  *
  * 1. Add its message to `InternalRequest` in proto/sagong/store.proto, and run `npm run generate`.
  * 2. Add its response to `Responses`, and its row to `REQUEST_TYPES`. A row without one of the
@@ -96,12 +96,17 @@ export interface ApplyContext {
 }
 
 export interface RequestType<Request, Response> {
-  /** The number of its field in `InternalRequest`. Never change it: logs contain it. */
+  /** The request's field number in `InternalRequest`. Never change it: existing logs contain it. */
   readonly field: number;
   readonly message: MessageType<Request>;
-  /** Whether every release knows the request. Otherwise it waits until there is no older member. */
+  /**
+   * Whether every release supports this request type. If not, such a request waits until no member
+   * runs an older release.
+   */
   readonly isKnownToAll: boolean;
-  /** The access to the method with which clients send the request. `NO_METHOD` if only members send it. */
+  /**
+   * Access rules of the RPC method that sends this request. `NO_METHOD` if only members send it.
+   */
   readonly method: MethodAccess;
   /**
    * Throws `StoreError` if the user has no permission for the request. Called before the request is
@@ -116,7 +121,7 @@ export interface RequestType<Request, Response> {
   readonly changesData: boolean;
   /** Space that the request needs. If it is more than 0, a full store and the alarm NOSPACE refuse the request. */
   readonly costBytes: (request: Request) => number;
-  /** The part of that space that is on the heap. Default: all of it. */
+  /** The part of `costBytes` that is on the heap. Default: all of `costBytes`. */
   readonly heapBytes?: (request: Request) => number;
   /** Throws `StoreError` before it changes anything if the request is refused. */
   readonly apply: (state: ReplicatedState, request: Request, context: ApplyContext) => Response;
@@ -225,7 +230,7 @@ export const REQUEST_TYPES: {
     // User changes affect all callers, including callers with access to guarded keys.
     method: { needs: "per-request", isOpen: false, alsoOn: [] },
     authorize: (rights, requester, { request }) => {
-      // The password was verified with the users of that revision.
+      // The password was verified against the users at that auth revision.
       if (request?.kind === "login") rights.checkRevision(requester);
       else rights.checkRoot(requester);
     },

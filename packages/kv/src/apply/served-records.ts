@@ -1,7 +1,7 @@
 /**
- * Records what this member serves at the log entry of a comparison. Leases and users have no
- * history, so members can compare them only if all look at the same entry. The checksums are
- * computed from the structures that answer requests, not from the database.
+ * Records checksums of this member's state when it applies a comparison entry. Leases and users
+ * have no history, so all members must compute their checksums at the same log entry. The checksums
+ * are computed from the structures that answer requests, not from the database.
  *
  * Members of two releases compare these checksums during an upgrade, so their definition must not
  * change.
@@ -14,7 +14,10 @@ import type { Lessor } from "../lease/lessor.js";
 import { fromBinaryString } from "../mvcc/binary-string.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 
-/** Each member makes one comparison at a time, so this is more than a cluster needs. */
+/**
+ * Maximum number of records. Each member runs one comparison at a time, so this is more than
+ * enough.
+ */
 const RECORDS_MAX = 32;
 
 /** The keys themselves can be read later, at `revision`. */
@@ -48,7 +51,7 @@ export class ServedRecords {
   }
 }
 
-/** A sum, because the order of a lease's keys depends on how the member got them. */
+/** Uses a sum, because the order of a lease's keys can differ between members. */
 function leasesChecksum(lessor: Lessor): number {
   let sum = 0;
   for (const { id, ttlSeconds, keys } of lessor.all()) {

@@ -12,7 +12,7 @@ export function putCostBytes(request: {
   return PUT_OVERHEAD_BYTES + request.key.length + request.value.length;
 }
 
-/** Space of a put on the heap, which has the key but not the value. */
+/** Heap bytes used by a put. The heap holds the key but not the value. */
 export function putHeapBytes({ key }: { readonly key: Uint8Array }): number {
   return PUT_OVERHEAD_BYTES + key.length;
 }

@@ -1,4 +1,4 @@
-/** A transaction that is split around hidden keys answers like a store that does not have them. */
+/** Tests that a transaction split around hidden keys answers as if those keys did not exist. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -31,7 +31,7 @@ function run(fixture: StateFixture, success: readonly RequestOp[]): readonly Res
   return joinTxn(request, result.response as TxnResponse).responses;
 }
 
-/** Computes the expected answer for the keys that are not hidden by reading all keys. */
+/** Computes the expected answer by reading all keys and dropping the hidden ones. */
 function expectedAnswer(fixture: StateFixture, request: RangeRequest): RangeResponse {
   const { revision } = request;
   const asked = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));

@@ -1,8 +1,8 @@
 /**
- * Rewrites a transaction so that it avoids hidden keys, because the log does not know about them.
- * Each operation that covers hidden keys becomes a nested transaction with the parts before and
- * after them. The answers are then joined into the answer to the original operation. Operations
- * keep their positions.
+ * Rewrites a transaction to avoid hidden keys, because the log has no concept of hidden keys. An
+ * operation that covers hidden keys becomes a nested transaction, with one part before those keys
+ * and one part after. The partial answers are then joined into one. Operations keep their
+ * positions.
  */
 import {
   DeleteRangeRequest,
@@ -20,10 +20,7 @@ import { type KeyRange, keyRange, overlaps, without } from "../mvcc/key-index.js
 import type { RequestedKeys } from "./guarded-keys.js";
 import { fetchCount, sortAndLimit } from "./range.js";
 
-/**
- * Returns the transaction to commit instead of `request`. `joinTxn` turns its answer into the
- * answer to `request`.
- */
+/** Returns the transaction to commit instead of `request`. Pass its response to `joinTxn`. */
 export function splitTxn(request: TxnRequest, hidden: KeyRange): TxnRequest {
   const split = (op: RequestOp): RequestOp => splitOp(op, hidden);
   return {
@@ -33,7 +30,7 @@ export function splitTxn(request: TxnRequest, hidden: KeyRange): TxnRequest {
   };
 }
 
-/** Returns the answer to `request`, given the answer to the result of `splitTxn`. */
+/** Converts the response of a split transaction into the response to the original `request`. */
 export function joinTxn(request: TxnRequest, response: TxnResponse): TxnResponse {
   const ops = response.succeeded ? request.success : request.failure;
   return { ...response, responses: response.responses.map((answer, i) => joinOp(ops[i], answer)) };
@@ -82,7 +79,7 @@ function splitKeys(
   return { request: { kind: "requestTxn", value: TxnRequest.create({ success: parts }) } };
 }
 
-/** The value of range_end in etcd for all keys from the first one on. */
+/** etcd's `range_end` value that means "all keys from the start key on". */
 const TO_THE_END = "\0";
 
 function joinOp(op: RequestOp | undefined, answer: ResponseOp): ResponseOp {

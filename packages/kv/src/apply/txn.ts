@@ -20,7 +20,10 @@ import { keyRange } from "../mvcc/key-index.js";
 import type { KeyHistory } from "../mvcc/key-history.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 
-/** The branch that runs, for the transaction and for the transactions nested in that branch, by position. */
+/**
+ * The branch chosen for a transaction. Also holds the paths of the transactions nested in that
+ * branch, by position.
+ */
 export interface TxnPath {
   readonly succeeded: boolean;
   readonly nested: ReadonlyMap<number, TxnPath>;
@@ -134,7 +137,9 @@ function evaluateCompareOn(
   }
 }
 
-/** Most comparisons are about revisions, which the index holds. Only the others need to read the pair. */
+/**
+ * Most comparisons check revisions, which are in the index. Only other comparisons read the pair.
+ */
 function differenceOf(
   store: MvccStore,
   compare: Compare,

@@ -61,7 +61,7 @@ function checkOp({ request }: RequestOp, budget: number): void {
     case "requestTxn":
       return checkOps(request.value, budget);
     case undefined:
-      // etcd returns this unexpected text for an operation without content.
+      // etcd returns this surprising error for an empty operation.
       throw new StoreError("keyNotFound");
   }
 }
@@ -76,10 +76,10 @@ interface Writes {
  * branch of a nested transaction runs, so each branch is checked against the surrounding
  * operations, not against the other branch.
  *
- * This is etcd's own check with its two gaps, because programs rely on them. First, a deletion up
- * to the end of all keys (range_end "\0") conflicts with nothing, so one transaction can delete
- * everything and write new keys. Second, the deletions of a nested transaction conflict only with
- * later puts.
+ * We copy etcd's check, including its two gaps, because programs rely on those gaps. First, a
+ * deletion up to the end of all keys (range_end "\0") conflicts with nothing, so one transaction
+ * can delete everything and write new keys. Second, the deletions of a nested transaction conflict
+ * only with later puts.
  */
 function checkOverlap(ops: readonly RequestOp[]): Writes {
   const all: Writes = { puts: new Set(), deletes: [] };

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { MemoryBackend } from "../backend/memory-backend.js";
 import { AuthStore } from "./auth-store.js";
 
-it("a store restarts again after its users were changed following a restart", () => {
+it("a store survives a second restart if its users changed after the first restart", () => {
   const backend = new MemoryBackend();
   const options = { noPassword: true };
   const user = { name: "a", password: "", hashedPassword: "", options };

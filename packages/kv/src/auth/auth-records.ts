@@ -1,7 +1,7 @@
 /**
  * The database records of users, roles and the auth state, with a checksum that detects lost
- * records. If a role were missing on a single member, that member would accept users whom the
- * others refuse.
+ * records. If a role were missing on a single member, that member would accept users that the other
+ * members reject.
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
 import { Role, User } from "../gen/auth.js";
@@ -22,7 +22,7 @@ type AuthRecord =
 
 export class AuthRecords {
   readonly #backend: Pick<Backend, "put" | "delete">;
-  /** Checksums of the records, by their keys as text. */
+  /** Checksum of each record, indexed by the record's key as text. */
   #sums = new Map<string, number>();
   #sum = 0;
 

@@ -1,7 +1,7 @@
 /**
  * Users, roles and whether authentication is enabled. They change only by log entries, so they are
- * the same on every member. The texts and conditions of refusals are those of etcd. `Authorization`
- * decides who may change them. The edge has already hashed the passwords.
+ * the same on every member. Errors have the same texts and conditions as in etcd. `Authorization`
+ * decides who may change users and roles. The edge has already hashed the passwords.
  *
  * A1 a refused change has no effect. Every other change makes a new auth revision, unless it
  *    changes nothing or enables authentication (as in etcd).
@@ -23,7 +23,10 @@ import { AuthRecords } from "./auth-records.js";
 import { KeyRights } from "./key-rights.js";
 import { SimpleTokens } from "./simple-tokens.js";
 
-/** The name of the user that authentication requires, and of the role that allows everything. */
+/**
+ * The name of both the root user and the root role. Authentication requires this user, and the role
+ * allows everything.
+ */
 export const ROOT = "root";
 const ALL_KEYS: Permission = {
   permType: PermissionType.READWRITE,
@@ -68,7 +71,7 @@ export class AuthStore {
     return this.#users.get(name);
   }
 
-  /** Includes the password hashes: for backups. */
+  /** Returns the users with their password hashes. Used for backups. */
   users(): User[] {
     return [...this.#users.values()];
   }
@@ -307,7 +310,9 @@ export class AuthStore {
 
 type PermissionRange = Pick<Permission, "key" | "rangeEnd">;
 
-/** The keys of a decoded permission are views, which would keep the whole log entry in memory. */
+/**
+ * Copies the permission. Decoded keys are views, which would keep the whole log entry in memory.
+ */
 function copyOf({ permType, key, rangeEnd }: Permission): Permission {
   return { permType, key: Uint8Array.from(key), rangeEnd: Uint8Array.from(rangeEnd) };
 }

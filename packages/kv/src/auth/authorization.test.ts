@@ -1,6 +1,6 @@
 /**
- * Tests the permissions of users through the applier, which makes the last check. If an advisory of
- * etcd describes a way around its permissions, a test is named after the advisory.
+ * Tests user permissions through the applier, which makes the final check. Tests for a permission
+ * bypass are named after etcd's security advisory.
  */
 import fc from "fast-check";
 import { decodeUtf8 } from "@sagong/base";
@@ -236,7 +236,7 @@ describe("Authorization", () => {
     });
     fc.assert(
       fc.property(fc.array(grant, { maxLength: 5 }), fc.array(request), (grants, requests) => {
-        // A range that is granted again takes the new type.
+        // Granting the same range again replaces its permission type.
         const valid = [
           ...new Map(
             grants

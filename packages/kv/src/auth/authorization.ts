@@ -1,7 +1,7 @@
 /**
  * Compares the permissions that a request needs with the rights of its user. This is the only place
- * with these rules: the applier asks before it applies an entry, and the member asks before it
- * answers from its own state. Rules and texts are those of etcd (apply/apply_auth.go), including
+ * with these rules: the applier calls it before applying an entry, and the member calls it before
+ * answering from local state. Rules and texts are those of etcd (apply/apply_auth.go), including
  * the fixes of its later releases:
  *
  * - a transaction needs the permissions for all its comparisons and operations, including nested
@@ -27,7 +27,7 @@ interface RequestedKeys {
   readonly rangeEnd: Uint8Array;
 }
 
-/** A member that makes a request on its own behalf. */
+/** The requester used when a member makes a request on its own behalf. */
 export const MEMBER: Requester = { user: "", authRevision: 0, isMember: true };
 
 export class Authorization {
@@ -71,7 +71,9 @@ export class Authorization {
     if (rights) this.#checkTxn(rights, request);
   }
 
-  /** Ending or renewing a lease affects all its keys. */
+  /**
+   * Revoking or renewing a lease affects all its keys, so the caller must be allowed to write them.
+   */
   checkLeaseWritable(requester: Requester | undefined, id: bigint): void {
     const rights = this.#rightsOf(requester);
     if (rights) this.#checkLease(rights, id);
@@ -94,7 +96,7 @@ export class Authorization {
     if (!own?.includes(role)) this.checkRoot(requester);
   }
 
-  /** Permissions may have been revoked since the revision of the request. */
+  /** Checks the request's auth revision, because permissions may have been revoked since. */
   checkRevision(requester: Requester | undefined): void {
     if (!requester || requester.authRevision < this.#auth.revision) {
       throw new StoreError("oldAuthRevision");

@@ -7,8 +7,8 @@ import { KeyRights, KeySpans } from "./key-rights.js";
 
 const KEYS = ["a", "a\0", "aa", "b", "b\0", "c", "cc", "d"];
 /**
- * All keys at which a range of these tests can begin or end. The keys between two neighbours have
- * the same rights.
+ * All keys at which a test range can start or end. All keys between two adjacent edges have the
+ * same rights.
  */
 const EDGES = [...new Set(KEYS.flatMap((key) => [key, `${key}\0`]))];
 const edgesIn = ({ start, end }: KeyRange): string[] =>

@@ -1,6 +1,6 @@
 /**
- * The callers and the members for which a method works. `rpc/methods.ts` has a row for each method.
- * The rows of replicated requests are in `apply/request-types.ts`.
+ * Defines who may call a method and which members serve it. `rpc/methods.ts` has a row for each
+ * method. The rows of replicated requests are in `apply/request-types.ts`.
  */
 
 /**
@@ -15,7 +15,7 @@
 export type RequiredAccess = "none" | "user" | "root" | "per-request";
 
 export interface MethodAccess {
-  /** A function receives the method's request. */
+  /** The required permission, or a function that derives it from the request. */
   readonly needs: RequiredAccess | ((request: never) => RequiredAccess);
   /** Whether the method also answers callers without access to guarded keys. */
   readonly isOpen: boolean;
@@ -23,7 +23,7 @@ export interface MethodAccess {
   readonly alsoOn: readonly SpecialMember[];
   /**
    * Whether the member answers the request from its own state, without asking the leader. Such a
-   * request waits until the member has caught up after its start. Default: it does not.
+   * request waits until the member has caught up after its start. Default: false.
    */
   readonly isLocal?: (request: never) => boolean;
 }

@@ -1,7 +1,6 @@
 /**
- * etcd's simple tokens: random letters that identify a user until they have not been used for some
- * time. Every member learns the tokens from the log. Each member measures the time since its own
- * last use of a token.
+ * etcd's simple tokens: random strings that identify a user and expire when idle. Every member
+ * learns the tokens from the log, but tracks their idle time locally.
  */
 interface Token {
   readonly user: string;

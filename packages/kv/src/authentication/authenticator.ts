@@ -1,6 +1,7 @@
 /**
  * Identifies the caller by the token of the call, or else by the common name of the client's
- * certificate, as in etcd. A caller within this process that has neither is the member itself.
+ * certificate, as in etcd. An in-process caller without a token or certificate counts as the member
+ * itself.
  */
 import type { ServerCall } from "@sagong/rpc";
 import type { AuthStore } from "../auth/auth-store.js";
@@ -18,7 +19,7 @@ export class Authenticator {
     this.#tokens = tokens;
   }
 
-  /** Prepares a call of `requesterOf`. Returns undefined if no asynchronous work is needed. */
+  /** Does any asynchronous work that `requesterOf` needs. Returns undefined if there is none. */
   settle(caller: Caller): Promise<void> | undefined {
     const token = tokenOf(caller);
     return token === undefined ? undefined : this.#tokens.settle(token);
@@ -30,8 +31,8 @@ export class Authenticator {
   }
 
   /**
-   * An undefined caller is the member itself. Throws `StoreError` if the token is invalid, and
-   * "user name is empty" if the caller has no identity.
+   * An undefined caller means the member itself. Throws `StoreError` if the token is invalid.
+   * Throws "user name is empty" if the caller has no identity.
    */
   requesterOf(caller: Caller | undefined): Requester {
     if (caller === undefined) return MEMBER;
@@ -57,7 +58,7 @@ function tokenOf({ metadata }: Caller): string | undefined {
 }
 
 /**
- * The caller, and the encoded request, which need not be encoded again. Undefined if the member
+ * The caller and the request's encoded bytes, which save encoding it again. Undefined if the member
  * itself is the caller.
  */
 export type Caller = Pick<

@@ -1,4 +1,4 @@
-/** Reads the method and the key files of `--auth-token=jwt,…`. */
+/** Reads the signing method and the key files given in `--auth-token=jwt,…`. */
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { errorText } from "@sagong/base";

@@ -1,7 +1,7 @@
 /**
- * Simple tokens at the edge: sixteen random letters, and the index of the log entry that holds
- * them. All members learn the letters from the log. By the index, a member that lags behind knows
- * that it has not seen the token yet.
+ * Issues and checks simple tokens. A token consists of sixteen random letters and the index of the
+ * log entry that holds those letters. All members learn the letters from the log. The index tells a
+ * lagging member that it has not seen the token yet.
  */
 import { randomInt } from "node:crypto";
 import type { Clock } from "@sagong/base";

@@ -3,12 +3,12 @@ import type { Requester } from "../gen/store.js";
 
 export interface TokenProvider {
   /**
-   * Prepares a call of `requesterOf`. Usually returns undefined, because no asynchronous work is
-   * needed. Never rejects because of an invalid token.
+   * Does any asynchronous work that `requesterOf` needs. Usually there is none, and it returns
+   * undefined. Never rejects because of an invalid token.
    */
   settle(token: string): Promise<void> | undefined;
   /** Returns undefined if the token is invalid. */
   requesterOf(token: string): Requester | undefined;
-  /** Issues a token for a user whose password was verified with the users of `authRevision`. */
+  /** Issues a token for a user whose password was verified at `authRevision`. */
   issue(user: string, authRevision: number): Promise<string>;
 }

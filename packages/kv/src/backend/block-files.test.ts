@@ -121,7 +121,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("a new process starts its own file after all existing ones", async () => {
+  it("a new process starts a new file, numbered after all existing files", async () => {
     const first = await open();
     const [old] = await first.append([block(1)]);
     await first.close();
@@ -189,7 +189,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("findSparseFiles() lists mostly dead files, and ends the current file if it is one of them", async () => {
+  it("findSparseFiles() lists mostly dead files, and ends the current file if it is mostly dead", async () => {
     const files = await open(900);
     const references = await files.append(Array.from({ length: 8 }, (_, i) => block(i)));
     const live = keepAll(references);

@@ -6,8 +6,7 @@
  *     append ─▶ current file ──(64 MiB)──▶ ended ──(no references)──▶ removed
  *
  * F1 appended bytes never change: no part of a file is written twice. Therefore each process begins
- *    a new file, and the bytes that a crash left after the last reference to an older file are
- *    never read.
+ *    a new file. Unreferenced bytes that a crash left at the end of an older file are never read.
  * F2 a file's name is on disk before anything refers to the file. The name of a removed file may
  *    reappear after a power loss. Nothing refers to it, so it is removed again.
  * F3 no file is removed while a snapshot or a copy reads it (`pin`).
@@ -19,7 +18,7 @@ import type { LiveBytes } from "./live-bytes.js";
 
 /** Maximum bytes that one read of adjacent blocks fetches, unless a single block is larger. */
 export const READ_BYTES_MAX: number = 1024 * 1024;
-/** The operating system accepts no more parts in one call (IOV_MAX). */
+/** Maximum number of buffers that the operating system accepts in one call (IOV_MAX). */
 const READ_PARTS_MAX = 1_024;
 export const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
 const NAME = /^\d{16}\.blocks$/;
@@ -176,9 +175,9 @@ export class BlockFiles {
   }
 
   /**
-   * Returns the files whose live blocks are worth copying: more than half of the file is dead, or
-   * an earlier process left it almost empty. The current file is ended if it is mostly dead.
-   * The live blocks of the returned files have at most `bytesMax`. The emptiest files come first.
+   * Returns the files whose live blocks are worth copying, emptiest first. A file qualifies if more
+   * than half of it is dead, or if an earlier process left it almost empty. Ends the current file
+   * if it is mostly dead. The live blocks of all returned files total at most `bytesMax`.
    */
   findSparseFiles(live: LiveBytes, bytesMax: number = Infinity): ReadonlySet<number> {
     const current = this.#current;
@@ -199,7 +198,7 @@ export class BlockFiles {
     return sparse;
   }
 
-  /** Removes the files without references. The removal of the references must already be on disk. */
+  /** Removes unreferenced files. The deletion of their references must already be on disk. */
   async removeDead(live: LiveBytes): Promise<void> {
     for (const one of this.#files.values()) {
       if (one === this.#current || one.pins > 0 || live.of(one.number) > 0) continue;

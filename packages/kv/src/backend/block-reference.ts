@@ -1,5 +1,5 @@
 /**
- * The value that LevelDB holds instead of a block of versions that is stored in a block file:
+ * A reference to a block of versions in a block file. LevelDB stores it in place of the block:
  *
  *     number of the file (4) | offset (4) | length (4)
  *

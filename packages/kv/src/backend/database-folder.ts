@@ -41,7 +41,10 @@ export interface DatabaseLocation {
 export interface BlockFileLimits {
   /** Smaller blocks are stored in LevelDB, because they will be merged with others. */
   readonly blockBytesMin?: number;
-  /** Maximum bytes that may wait for a sync of the files. They are applied again after a crash. */
+  /**
+   * Maximum unsynced bytes in the block files. After a crash, the unsynced writes are applied
+   * again.
+   */
   readonly unsyncedBytesMax?: number;
   readonly fileBytesMax?: number;
 }
@@ -53,7 +56,7 @@ export interface BlockMove {
   readonly bytes: Uint8Array;
 }
 
-/** The number of live bytes of each file, and the highest key of a block in a file. */
+/** The live bytes per file, and the highest key among the blocks stored in files. */
 export interface BlockCensus {
   readonly live: LiveBytes;
   highest: string;
@@ -72,11 +75,11 @@ export class DatabaseFolder {
   readonly #place: DatabaseLocation;
   readonly #files: BlockFiles;
   readonly #staged = new StagedWrites();
-  /** Undefined until all pairs have been read: before that, no file can be known to be dead. */
+  /** Undefined until all pairs have been scanned. Until then, no file is treated as dead. */
   #census: BlockCensus | undefined;
   #hasWritten = false;
 
-  /** `census` comes from the same folder before it was renamed. */
+  /** `census` carries over the counts from before this folder was renamed. */
   constructor(
     place: DatabaseLocation,
     parts: { readonly db: Database; readonly files: BlockFiles; readonly census?: BlockCensus },
@@ -125,7 +128,10 @@ export class DatabaseFolder {
     await this.#files.removeDead(census.live);
   }
 
-  /** The current content of LevelDB. Its block files are kept until it is closed. */
+  /**
+   * Opens a snapshot of LevelDB's current content. Block files are kept until the snapshot is
+   * closed.
+   */
   openSnapshot(): {
     get(key: Uint8Array): Uint8Array | undefined;
     readonly pairs: AsyncIterable<readonly Pair[]>;
@@ -225,7 +231,8 @@ export class DatabaseFolder {
   }
 
   #recount(census: BlockCensus, name: string, { key, value }: Write): void {
-    // Nearly all blocks are new: a key above all others replaces no other block.
+    // Nearly all blocks are new. A key above the highest known key cannot replace an existing
+    // block.
     const before = name > census.highest ? undefined : referenceIn(key, this.#valueOf(name, key));
     const after = referenceIn(key, value);
     if (before) census.live.drop(before);
@@ -257,7 +264,7 @@ export class DatabaseFolder {
     return tables + (await databases.logBytes(dir)) + this.#files.sizeBytes;
   }
 
-  /** Returns files that are less than half live. Their live blocks have at most `bytesMax`. */
+  /** Returns files that are less than half live. Their live blocks total at most `bytesMax`. */
   sparseFiles(bytesMax: number): ReadonlySet<number> {
     return this.#census
       ? this.#files.findSparseFiles(this.#census.live, bytesMax)

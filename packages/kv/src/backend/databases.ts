@@ -1,24 +1,26 @@
 /**
- * LevelDB as `LevelBackend` uses it: databases, each in a folder of its own that also holds our own
- * files, and the operations on these folders. The implementation is classic-level on Node's file
- * system, or its simulated counterpart in the simulator.
+ * The interface through which `LevelBackend` opens LevelDB databases and manages their folders.
+ * Each database has its own folder, which also holds Sagong's files. It is implemented by
+ * classic-level on Node's file system, and by the simulator.
  */
 
 export interface Databases {
   /** Creates the database if it does not exist. Rejects if it is damaged or another process has it open. */
   open(dir: string, options: { readonly writeBufferBytes: number }): Promise<Database>;
-  /** The size of the data in the log that is not in a table yet. LevelDB's own sizes do not include it. */
+  /**
+   * Size of the log data that is not in a table yet. LevelDB's size estimates leave this data out.
+   */
   logBytes(dir: string): Promise<number>;
   exists(dir: string): Promise<boolean>;
-  /** The rename is durable after the next `syncNames`, like a removal. */
+  /** Like a removal, the rename becomes durable at the next `syncNames`. */
   rename(from: string, to: string): Promise<void>;
   /** Removes the folder with its whole content. A missing folder is not an error. A crash may leave a part of it. */
   remove(dir: string): Promise<void>;
   /** Syncs all files of a database that nobody has open. */
   syncContents(dir: string): Promise<void>;
-  /** Syncs the names of the databases beside `dir`, and its own name. */
+  /** Syncs the directory entries of `dir` and its sibling databases. */
   syncNames(dir: string): Promise<void>;
-  /** Our own files in the folder of an open database. They are renamed and removed with it. */
+  /** Sagong's files in an open database's folder. They are renamed and removed with the folder. */
   files(dir: string): DatabaseFiles;
 }
 
@@ -26,7 +28,10 @@ export interface Databases {
 export interface DatabaseFiles {
   /** May include LevelDB's own files. */
   list(): Promise<readonly string[]>;
-  /** Rejects if the file exists. The name is on disk after the next `syncNames`, like a removal. */
+  /**
+   * Rejects if the file exists. Like a removal, the new name becomes durable at the next
+   * `syncNames`.
+   */
   create(name: string): Promise<DatabaseFile>;
   open(name: string): Promise<DatabaseFile>;
   /** A missing file is not an error. */
@@ -65,7 +70,7 @@ export interface DatabaseReader {
   iterator(): DatabaseIterator;
 }
 
-/** Reaches the disk as a whole or not at all, and after all batches that were written before it. */
+/** A batch reaches the disk atomically, and only after all earlier batches. */
 export interface DatabaseBatch {
   put(key: Uint8Array, value: Uint8Array): unknown;
   del(key: Uint8Array): unknown;

@@ -112,7 +112,7 @@ describe("LevelBackend with blocks", () => {
     expect([...(await readContents(again)).keys()]).toEqual(["2", "3", "4"]);
   });
 
-  it("a crash before the sync keeps the writes before the block, and none after it", async () => {
+  it("a crash before the sync keeps the writes made before the block, and loses all later writes", async () => {
     const backend = await open();
     commit(backend, ["mark", encodeUtf8("1")], [2, block(2, 1 * KIB)]);
     await vi.waitFor(() => expect(backend.backlogBytes).toBe(0));
@@ -121,7 +121,7 @@ describe("LevelBackend with blocks", () => {
     commit(backend, ["mark", encodeUtf8("3")], [4, block(4, 1 * KIB)]);
     commit(backend, ["mark", encodeUtf8("4")], [2], ["lease", encodeUtf8("x")]);
     await new Promise((resolve) => void realClock().schedule(150, () => resolve(undefined)));
-    // Everything can be read, and the memory of the block is free.
+    // Everything is readable, and the block's memory has been released.
     expect(backend.get(blockKey(3, 0))).toEqual(block(3));
     expect(backend.get(blockKey(2, 0))).toBeUndefined();
     expect(backend.backlogBytes).toBeLessThan(2 * KIB);
@@ -378,7 +378,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
       let backend = await open("store", SMALL);
       const model = new Map<string, string>();
       const underWay: Promise<unknown>[] = [];
-      /** Pairs of what a restart found and what it should have found. */
+      /** Each pair holds the actual and the expected content after a restart. */
       const found: [Map<string, string>, Map<string, string>][] = [];
       const step = async (): Promise<void> => {
         const kind = below(20);

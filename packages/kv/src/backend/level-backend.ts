@@ -2,7 +2,8 @@
  * The backend on LevelDB, with large blocks of versions in files beside it. Writes are collected in
  * memory and written in the background, in order and only as whole batches. Reads look in memory
  * first. So applying entries never waits for the disk. A crash loses only whole batches at the end.
- * They are in the raft log and are applied again, because each batch carries the applied mark.
+ * The lost entries are replayed from the raft log, starting at the applied mark that each batch
+ * carries.
  *
  *     put, delete ─▶ open ──commit──▶ waiting ──▶ writing ──▶ staged ──▶ LevelDB
  *                                                    └─ large blocks ─▶ block file
@@ -50,8 +51,8 @@ export interface LevelBackendOptions extends OpenFolderOptions {
   /** Called with the duration of each write in seconds. */
   readonly onWritten?: ((seconds: number) => void) | undefined;
   /**
-   * The stored database is damaged: begin with an empty one, and keep the old one until a snapshot
-   * has been installed.
+   * Set if the stored database is damaged. Starts with an empty database, and keeps the damaged one
+   * until a snapshot has been installed.
    */
   readonly startsAnew?: boolean | undefined;
   /** Returns the free space on the disk. Default: unlimited. */
@@ -59,15 +60,15 @@ export interface LevelBackendOptions extends OpenFolderOptions {
 }
 
 /**
- * Maximum time that a commit waits for others to share its write, unless GATHER_BYTES are waiting
- * already. Nobody waits for this write, because the raft log has the data. Only a later restart has
- * to read more of the log. Each write wakes up two threads.
+ * Maximum delay before a commit is written, so that several commits share one write. There is no
+ * delay once GATHER_BYTES are waiting. Nobody waits for this write, because the raft log has the
+ * data. The only cost is that a restart replays more of the log. Each write wakes up two threads.
  */
 const GATHER_MS = 50;
 const GATHER_BYTES = 512 * 1024;
 /**
- * Share of the free disk space that copies of live blocks may use before their old files are
- * removed. Three members on one disk copy at the same time.
+ * Share of the free disk space that copied blocks may use before the old files are removed. Three
+ * members may share one disk and copy at the same time.
  */
 const COPY_SHARE = 1 / 4;
 
@@ -90,9 +91,11 @@ export class LevelBackend implements StateMedium {
   #moves: readonly BlockMove[] = [];
   /** Upper limit of the bytes in LevelDB's buffer, and therefore in its current log. */
   #bufferedBytes = 0;
-  /** The running compaction. Later ones run after it. */
+  /** The running compaction. Later compactions queue behind it. */
   #compaction: Promise<void> | undefined;
-  /** The running copy of live blocks out of block files with much garbage. Later ones run after it. */
+  /**
+   * The running job that copies live blocks out of mostly dead files. Later jobs queue behind it.
+   */
   #moving: Promise<void> | undefined;
   /** True while the database is closed and being replaced by another one. */
   #isSwapping = false;
@@ -147,8 +150,8 @@ export class LevelBackend implements StateMedium {
   }
 
   /**
-   * Committed bytes that are neither in LevelDB nor in a block file yet. Above a limit, the owner
-   * accepts no more work.
+   * Committed bytes that are neither in LevelDB nor in a block file yet. The backend's owner stops
+   * accepting work when this exceeds a limit.
    */
   get backlogBytes(): number {
     return this.#waitingBytes() + this.#writing.bytes + this.#folder.stagedBytes;
@@ -250,7 +253,7 @@ export class LevelBackend implements StateMedium {
     await finishSwap(this.#options);
     await removeQuarantined(this.#options);
     this.#folder = await openFolder(this.#options, census);
-    // Remaining writes of a clean-up of the old state do not belong to the new one.
+    // Drops pending clean-up writes for the old state. They must not reach the new database.
     this.#waiting.clear();
     this.#moves = [];
     this.#late?.onReplaced();
@@ -258,7 +261,9 @@ export class LevelBackend implements StateMedium {
     this.#isSwapping = false;
   }
 
-  /** Frees the space of deleted pairs. Runs beside reads and writes, outside the main thread. */
+  /**
+   * Frees the space of deleted pairs. Runs off the main thread, concurrently with reads and writes.
+   */
   async reclaim(): Promise<void> {
     if (this.#isSwapping) return; // The database of a new snapshot has no deleted pairs.
     await this.#moveLiveBlocks();
@@ -278,7 +283,9 @@ export class LevelBackend implements StateMedium {
     return moving;
   }
 
-  /** Each round copies only as much as the disk has room for, and makes room for the next round. */
+  /**
+   * Each round copies only as much as fits on the disk, and then frees space for the next round.
+   */
   async #moveInRounds(): Promise<void> {
     const { freeBytes = async () => Infinity } = this.#options;
     // The first flush includes the most recent deletions. Later ones remove the emptied files.
@@ -339,7 +346,10 @@ export class LevelBackend implements StateMedium {
     }
   }
 
-  /** Starts a write at once if enough data is waiting, or after a short delay if there is any. */
+  /**
+   * Starts a write at once if enough data is waiting. Smaller amounts are written after a short
+   * delay.
+   */
   #scheduleWrite(): void {
     if (this.#waitingBytes() >= GATHER_BYTES) return this.#start();
     if (!this.#hasWaiting() || this.#pump) return;

@@ -59,9 +59,9 @@ function loadLibrary(): typeof Library {
 }
 
 /**
- * Cuts LevelDB's log at its first fault, so that only the last batches are missing and never one in
- * the middle. Earlier logs were completely on disk before the last one began, so a fault in one of
- * them is damage.
+ * Truncates LevelDB's log at the first bad record, so that batches can be missing only at the end.
+ * Earlier logs were fully synced before the last log began, so a bad record in an earlier log means
+ * corruption.
  */
 async function truncateLog(dir: string): Promise<void> {
   const names = (await readdir(dir)).filter((name) => name.endsWith(".log")).toSorted();
@@ -81,9 +81,9 @@ async function truncateLog(dir: string): Promise<void> {
 }
 
 /**
- * Runs `action` while no other process has the database open, otherwise rejects like an attempt to
- * open it. LevelDB locks the file `LOCK` itself, regardless of its name. So it is enough to open a
- * temporary database whose `LOCK` is a hard link to the same file.
+ * Runs `action` while holding the database's lock. If another process holds the lock, rejects with
+ * the same error as opening would. LevelDB's lock is on the file `LOCK`, not on its path. So it is
+ * enough to open a temporary database whose `LOCK` is a hard link to that file.
  */
 async function runWithLock(dir: string, action: () => Promise<void>): Promise<void> {
   const probe = `${dir}.lock`;

@@ -1,6 +1,9 @@
 import type { BlockReference } from "./block-reference.js";
 
-/** The number of bytes of each block file that are referred to, by LevelDB or by writes that wait for it. */
+/**
+ * Counts the referenced bytes in each block file. References in LevelDB and in pending writes both
+ * count.
+ */
 export class LiveBytes {
   readonly #bytes = new Map<number, number>();
 

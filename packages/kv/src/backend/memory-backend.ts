@@ -13,7 +13,9 @@ export class MemoryBackend implements Backend {
   #open: Write[] = [];
   #committed: Write[] = [];
   #late: LateWriter | undefined;
-  /** If true, commits wait for `write()`, as commits wait for each other before a write to a real disk. */
+  /**
+   * If true, commits are held until `write()` is called. This mimics write batching on a real disk.
+   */
   isGathering = false;
 
   get(key: Uint8Array): Uint8Array | undefined {

@@ -1,6 +1,6 @@
 /**
- * An in-memory medium of the state machine, for members whose data is not needed after the process
- * ends. Blocks of versions are written as soon as enough versions wait to fill one.
+ * In-memory storage for the state machine, for members whose data need not outlive the process. A
+ * block is written as soon as there are enough versions to fill it.
  */
 import { compareText, errorText } from "@sagong/base";
 import { SnapshotRefusedError } from "@sagong/raft";

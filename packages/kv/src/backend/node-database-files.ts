@@ -18,9 +18,9 @@ export function nodeDatabaseFiles(dir: string): DatabaseFiles {
 }
 
 /**
- * Appended data bypasses the kernel's cache if the system supports it. Otherwise, a store that is
- * written to all day would fill a page of the cache for every 4 KiB, although it may never read
- * them. Reads go through the cache.
+ * Appended data bypasses the kernel's cache if the system supports it. Otherwise, a busy store
+ * would use one cache page for every 4 KiB written, although it may never read that data. Reads go
+ * through the cache.
  */
 class NodeDatabaseFile implements DatabaseFile {
   readonly sizeBytes: number;
@@ -73,7 +73,7 @@ class NodeDatabaseFile implements DatabaseFile {
     return this.#dataBytes(readSync(this.#handle.fd, bytes, 0, bytes.length, position), position);
   }
 
-  /** Returns how many of the bytes that were read are written data and not the padding of a block. */
+  /** Returns how many of the bytes read are real data rather than block padding. */
   #dataBytes(bytesRead: number, position: number): number {
     return Math.max(0, Math.min(bytesRead, this.#end - position));
   }

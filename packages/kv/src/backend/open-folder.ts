@@ -1,7 +1,7 @@
 /**
- * Opens databases, and replaces a database by that of a snapshot. The new database is written beside
- * the old one. It takes the old one's name when it is completely on disk. After a crash at any
- * point, either the old or the new database is complete.
+ * Opens databases, and replaces a database with a snapshot. The new database is written beside the
+ * old one, and is renamed into place once it is fully on disk. After a crash at any point, either
+ * the old or the new database is complete.
  *
  *     <dir>.new ──(complete, synced)──▶ <dir>.ready ──(<dir> is removed)──▶ <dir>
  */
@@ -59,11 +59,11 @@ export function isCorruptionError(error: unknown): boolean {
 
 async function open(place: OpenFolderOptions, census?: BlockCensus): Promise<DatabaseFolder> {
   const { dir, databases, blockFiles } = place;
-  // LevelDB would begin a new log by itself at this limit. The limit is high enough that it is
-  // never reached (L4).
+  // LevelDB would start a new log on its own at this limit, so the limit is set too high to be
+  // reached (L4).
   const db: Database = await databases.open(dir, { writeBufferBytes: 2 * bufferedBytesMax(place) });
   try {
-    // Opened only now, because the folder is locked from here on.
+    // The block files are opened after the database, because opening the database locks the folder.
     const files = await BlockFiles.open(databases.files(dir), blockFiles?.fileBytesMax);
     return new DatabaseFolder(place, { db, files, ...(census && { census }) });
   } catch (error) {
@@ -115,7 +115,10 @@ function quarantinePath(dir: string): string {
   return `${dir}.damaged`;
 }
 
-/** Completes an installation that had reached `<dir>.ready`: that snapshot is complete. */
+/**
+ * Finishes an interrupted installation if `<dir>.ready` exists. That folder holds a complete
+ * snapshot.
+ */
 export async function finishSwap({ dir, databases }: OpenFolderOptions): Promise<void> {
   await databases.remove(`${dir}.new`);
   if (!(await databases.exists(`${dir}.ready`))) return;

@@ -19,8 +19,8 @@ const FIRST_VERSION = 1;
 const HEAD_BYTES = 12;
 const CHUNK_BYTES = 64 * 1024;
 /**
- * Maximum length of a key or value. Requests are far smaller. Thanks to the limit, the decoder does
- * not wait for the bytes of a damaged length.
+ * Maximum length of a key or value. Requests are far smaller. The limit keeps the decoder from
+ * waiting for more data when a length field is corrupt.
  */
 const PART_BYTES_MAX = 256 * 1024 * 1024;
 const END_MARK = 0xffffffff;

@@ -1,7 +1,7 @@
 /**
- * The storage of the state machine. In addition to the backend that MVCC needs, it can be opened,
- * made durable, and copied as a snapshot of the whole state. `LevelBackend` is the real
- * implementation. An in-memory implementation serves tests that need no disk.
+ * The state machine's storage. It extends the MVCC backend with opening, flushing and full
+ * snapshots. `LevelBackend` is the real implementation. An in-memory implementation serves tests
+ * that need no disk.
  */
 import type { Backend } from "../mvcc/backend.js";
 
@@ -23,7 +23,7 @@ export interface StateMedium extends Backend {
   /** Milliseconds since the current write to the disk began; 0 if there is none. */
   readonly writingMs: number;
   sizeBytes(): Promise<number>;
-  /** Frees the space of deleted pairs, beside reads and writes. */
+  /** Frees the space of deleted pairs, concurrently with reads and writes. */
   reclaim(): Promise<void>;
   /** `mark` is the applied mark in the snapshot. */
   openSnapshot(): Promise<{

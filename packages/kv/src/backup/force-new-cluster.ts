@@ -1,9 +1,10 @@
 /**
  * Implements `--force-new-cluster`: if the other members are lost for good, a member continues
- * alone with its data. No majority can tell any more which entries were committed, so all entries
- * in this member's log count. They include all acknowledged writes that have reached this member.
- * They may also include writes whose clients never got an answer. (etcd drops the end of the log.
- * So it also drops acknowledged writes if the member had not yet learned that they were committed.)
+ * alone with its data. Without a majority, nobody knows which entries were committed, so every
+ * entry in this member's log counts as committed. They include all acknowledged writes that have
+ * reached this member. They may also include writes whose clients never got an answer. (etcd drops
+ * the end of the log. So it also drops acknowledged writes if the member had not yet learned that
+ * they were committed.)
  *
  * The operation can be interrupted and started again at any point.
  */

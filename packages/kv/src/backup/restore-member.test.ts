@@ -52,7 +52,7 @@ describe("restoreMember()", () => {
     expect(state.users).toEqual(["ann"]);
   });
 
-  it("bumps the revision on request, past those that clients may have seen", async () => {
+  it("bumps the revision on request, beyond any revision that clients may have seen", async () => {
     fixture.put("a", "1");
     fixture.put("a", "2");
     await save();
@@ -126,7 +126,7 @@ async function restore(bumpRevision = 0): Promise<RestoreResult> {
   }
 }
 
-/** Opens the restored state like a starting member. */
+/** Opens the restored state the way a member does at startup. */
 async function open() {
   const disk = nodeMemberDisk(config.dataDir);
   const { store, lessor, auth, log, medium } = await openState({

@@ -1,7 +1,7 @@
 /**
  * Creates the data directory of one member of a new cluster from a backup. All members of the
  * cluster must be restored from the same backup. They then begin with the same state at the same
- * log index. None of them has the log entry of this index.
+ * log index. No member has the log entry at that index.
  *
  *     backup ──complete?──▶ <data-dir>.restoring ──all on disk──▶ <data-dir>
  */
@@ -29,14 +29,14 @@ export interface RestoreOptions {
   readonly config: StoreConfig;
   readonly clock: Clock;
   /**
-   * Added to the last revision, and all earlier revisions are marked as compacted. Some clients may
-   * have seen revisions that are not in the backup. With this option they get an error instead of
-   * waiting for these revisions. 0 disables it.
+   * Amount added to the last revision. All earlier revisions are marked as compacted. Clients may
+   * have seen revisions that are not in the backup. With a bump, these clients get an error instead
+   * of waiting for such revisions. 0 disables the bump.
    */
   readonly bumpRevision: number;
   /**
-   * Whether later starts keep the new ids, whatever their flags are. Default: they must repeat
-   * `initialCluster` and `initialClusterToken`.
+   * Whether later starts keep the new ids regardless of their flags. By default, later starts must
+   * repeat `initialCluster` and `initialClusterToken`.
    */
   readonly keepsIdentity?: boolean | undefined;
 }

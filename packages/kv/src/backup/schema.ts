@@ -1,4 +1,4 @@
-/** Names of the buckets in etcd's database and of the single values in them, for etcd 3.4 to 3.7. */
+/** Bucket names and metadata keys in etcd's database, for etcd 3.4 to 3.7. */
 import { viewOf } from "./bolt/page-format.js";
 
 export const BUCKET = {

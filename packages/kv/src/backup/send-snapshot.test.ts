@@ -34,7 +34,7 @@ describe("SnapshotStreams", () => {
     fixture.put("a", "1");
     fixture.put("a", "2");
     fixture.delete("a");
-    // The store gets more data than the stream reads at a time.
+    // Writes more data than the stream reads in one step.
     for (let i = 0; i < 40; i++) fixture.put(`b${i}`, "x".repeat(20_000));
     const stream = streams.stream();
     const first = await stream.next();

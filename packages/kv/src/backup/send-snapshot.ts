@@ -1,7 +1,7 @@
 /**
  * Implements Maintenance.Snapshot: sends the store as an etcd database file in messages of 32 KiB,
- * and the file's SHA-256 in the last message. The first message has the header of the moment at
- * which the snapshot was taken.
+ * and the file's SHA-256 in the last message. The first message carries the response header from
+ * when the snapshot was taken.
  */
 import { createHash } from "node:crypto";
 import { type Clock, ETCD_API_VERSION } from "@sagong/base";
@@ -21,7 +21,10 @@ interface SnapshotStreamsOptions extends SnapshotState {
 const CHUNK_BYTES = 32 * 1024;
 /** Maximum number of concurrent snapshots. Each one reads the whole store twice. */
 const STREAMS_MAX = 4;
-/** Maximum time that a client may take for one message. Meanwhile, compacted versions cannot be removed. */
+/**
+ * Maximum time that a client may take to read one message. The limit is needed because compacted
+ * versions cannot be removed while the stream is open.
+ */
 const PATIENCE_MS = 60_000;
 
 export class SnapshotStreams {
@@ -32,7 +35,7 @@ export class SnapshotStreams {
     this.#options = options;
   }
 
-  /** `signal` is that of the call. If the client disconnects, nothing more is read. */
+  /** `signal` is the call's abort signal. Reading stops when the client disconnects. */
   async *stream(signal?: AbortSignal): AsyncGenerator<SnapshotResponse> {
     if (this.#open >= STREAMS_MAX) throw new StoreError("tooManyRequests");
     this.#open++;

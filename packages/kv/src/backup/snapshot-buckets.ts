@@ -3,9 +3,9 @@
  * between two batches of the log. Versions are read later at a pinned revision, while the member
  * continues to serve clients.
  *
- * The snapshot contains no alarms, because they depend on our disk. It also contains no versions of
- * cluster and storage. etcd treats a file without them as one of etcd 3.5, which every later
- * release upgrades by itself.
+ * The snapshot contains no alarms, because they depend on our disk. It also omits the cluster
+ * version and the storage version. etcd then treats it as an etcd 3.5 file, which every later
+ * release upgrades automatically.
  */
 import { compareBytes, compareText, encodeUtf8 } from "@sagong/base";
 import type { AuthStore } from "../auth/auth-store.js";

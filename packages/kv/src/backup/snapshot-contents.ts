@@ -25,8 +25,8 @@ export interface StoreContents {
   /** Revisions up to this one may be missing. */
   readonly compactRevision: number;
   /**
-   * Yields the versions in the order of their revisions. Returns the last revision. There may be no
-   * version with this revision if it was raised.
+   * Yields the versions in revision order, and returns the last revision. If that revision was
+   * bumped, it may have no version.
    */
   versions(): Generator<FoundVersion, number>;
   leases(): readonly LeaseRecord[];

@@ -9,7 +9,7 @@ import { createEtcdClient } from "./create-etcd-client.js";
 
 const clock = realClock();
 
-/** A member whose puts are counted and answered by `put`. */
+/** A mock member that counts puts and answers them with `put`. */
 function member(put: () => Promise<PutResponse>) {
   const counted = { puts: 0 };
   const refuse = (): never => {
@@ -110,7 +110,7 @@ describe("watch() of a client whose connection breaks", () => {
     return { again: starts[1], revisions };
   }
 
-  it("resumes after the last event, even if a late watch's header is ahead of it", async () => {
+  it("resumes after the last event, even if the response header has a later revision", async () => {
     const responses = [
       { created: true, header: header(100) },
       { header: header(100), events: [event(5), event(6)] },
@@ -127,7 +127,7 @@ describe("watch() of a client whose connection breaks", () => {
     expect(await startsOf(responses)).toEqual({ again: 21, revisions: [12, 20] });
   });
 
-  it("misses no change between its creation and its first event", async () => {
+  it("misses no change made between the watch's creation and its first event", async () => {
     expect(await startsOf([{ created: true, header: header(9) }])).toEqual({
       again: 10,
       revisions: [],

@@ -93,8 +93,8 @@ export function createEtcdClient(
   const ends = new Endpoints(channels?.map(withLogin) ?? endpoints, {
     clock,
     connect,
-    // The leader search runs only after an election. A client that left a slow leader would
-    // therefore not return to it.
+    // The leader search runs only after an election. If the client left a slow leader, it would not
+    // switch back.
     staysWhereSlow: prefersLeader,
   });
   const isChoice = prefersLeader && ends.all.length > 1;
@@ -244,7 +244,7 @@ class Client implements EtcdClient {
           // received. Only the events tell how far the watch has come.
           const revision = events.at(-1)?.kv?.modRevision ?? header?.revision ?? 0;
           if (response.created) {
-            // From now on, a new connection must not skip the changes in between.
+            // Remembers the start revision, so that a reconnect does not skip any changes.
             if (next === 0) next = revision + 1;
             continue;
           }
@@ -373,7 +373,7 @@ interface WatchAttempt {
   isMoved: boolean;
 }
 
-/** Errors that end a stream without being caused by the request itself. */
+/** Whether a stream error is retried. Errors caused by the request itself are not. */
 function isRetried(code: number): boolean {
   return (
     code === StatusCode.unavailable ||

@@ -7,7 +7,7 @@ const clock = realClock();
 const connect = () => createMemoryChannel([], { clock });
 
 describe("replace()", () => {
-  it("keeps the current endpoint if it is still listed, and otherwise notifies streams", () => {
+  it("keeps the current endpoint if it is still listed, and notifies streams if it is not", () => {
     const ends = new Endpoints(["http://a"], { clock, connect });
     const { current } = ends;
     let moves = 0;
@@ -25,7 +25,7 @@ describe("replace()", () => {
     expect(ends.all).toHaveLength(1);
   });
 
-  it("changes nothing if channels were given", () => {
+  it("changes nothing if the client was created with channels", () => {
     const channel = connect();
     const ends = new Endpoints([channel], { clock, connect });
     expect(ends.replace(["http://b"])).toEqual([]);

@@ -10,8 +10,8 @@ interface EndpointsDependencies {
   readonly clock: Clock;
   readonly connect: (endpoint: string) => Channel;
   /**
-   * If true, the client stays at an endpoint after a deadline has passed. By default, the next call
-   * goes to another one.
+   * If true, the client keeps its endpoint after a timeout. By default, the next call goes to
+   * another endpoint.
    */
   readonly staysWhereSlow?: boolean | undefined;
 }
@@ -22,7 +22,9 @@ export type RetryPolicy =
   /** A write: may be repeated only if it certainly never reached a member. */
   | "not-sent";
 
-/** Maximum attempts of one call. With a delay of at least 25 ms between them, they outlast an election. */
+/**
+ * Maximum attempts per call. Attempts are at least 25 ms apart, so the retries outlast an election.
+ */
 const MAX_ATTEMPTS = 100;
 const RETRY_MS = 25;
 const DEFAULT_TIMEOUT_MS = 10_000;
@@ -31,7 +33,10 @@ export class Endpoints {
   readonly #clock: Clock;
   readonly #connect: (endpoint: string) => Channel;
   readonly #staysWhereSlow: boolean;
-  /** Every endpoint so far. A former endpoint may still have running calls, and may be used again. */
+  /**
+   * Every endpoint used so far. A former endpoint may still have running calls, and may be used
+   * again.
+   */
   readonly #known = new Map<string, Channel>();
   /** The endpoints in use. There is at least one. */
   #channels: readonly Channel[];
@@ -138,9 +143,9 @@ export class Endpoints {
 }
 
 /**
- * Whether the call certainly did not reach the log: no connection was made, or the member refused
- * it before it proposed anything. A closed channel does not count, because it also ends running
- * calls, whose writes may have been applied.
+ * Whether the call certainly did not reach the log: either no connection was made, or the member
+ * rejected the call before proposing it. A closed channel does not count. Closing also ends running
+ * calls, and their writes may have been applied.
  */
 export function wasNotSent({ message }: RpcError): boolean {
   return /No connection established|ECONNREFUSED|etcdserver: no leader/.test(message);

@@ -113,13 +113,13 @@ export interface EtcdClient {
    * the client was created with channels.
    */
   sync(options?: ClientCallOptions): Promise<readonly string[]>;
-  /** Status of the endpoint in use. */
+  /** Returns the status of the member at the current endpoint. */
   status(options?: ClientCallOptions): Promise<StatusResponse>;
-  /** Hash of the endpoint in use. */
+  /** Returns the hash of the keys on the member at the current endpoint. */
   hashKv(request: Partial<HashKVRequest>, options?: ClientCallOptions): Promise<HashKVResponse>;
   /**
-   * Returns the current store as an etcd database file in parts. The last part is the SHA-256 of
-   * the others. All parts come from the endpoint in use at the start of the call.
+   * Streams the current store as an etcd database file. The last part is the SHA-256 of all earlier
+   * parts. All parts come from the endpoint that was current when the call started.
    */
   snapshot(options?: ClientCallOptions): AsyncIterable<SnapshotResponse>;
   /** Returns the active alarms of all members. */
@@ -138,7 +138,7 @@ export class CompactedError extends Error {
   override readonly name: string = "CompactedError";
   /** The first revision whose changes the store still has. */
   readonly compactRevision: number;
-  /** The header of the answer with the refusal. */
+  /** The header of the response that reported the compaction. */
   readonly header: ResponseHeader | undefined;
   /** The first revision that the watch had not delivered yet. Changes from here up to `compactRevision` are lost. */
   readonly wantedRevision: number;

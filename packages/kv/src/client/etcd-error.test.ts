@@ -14,7 +14,7 @@ it("asEtcdError() identifies an error by its text, regardless of its status", ()
   }
 });
 
-it("asEtcdError() leaves errors unchanged that etcd does not define", () => {
+it("asEtcdError() returns an error unchanged if etcd does not define it", () => {
   const lost = new RpcError(StatusCode.unavailable, "No connection established");
   expect(asEtcdError(lost)).toBe(lost);
 });

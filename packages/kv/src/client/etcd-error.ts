@@ -1,4 +1,4 @@
-/** Gives refusals of the store a name. gRPC only has a status and a message. */
+/** Maps the store's errors to names. gRPC provides only a status and a message. */
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { ETCD_ERRORS, type EtcdErrorCode } from "../errors/etcd-errors.js";
 
@@ -21,7 +21,7 @@ export class EtcdError extends RpcError {
   }
 }
 
-/** etcd puts this before the reason if it refuses a watch. */
+/** The prefix that etcd adds to the reason when it rejects a watch. */
 const STATUS_PREFIX = /^rpc error: code = \w+ desc = /;
 
 const REASONS: ReadonlyMap<string, EtcdErrorCode> = new Map(

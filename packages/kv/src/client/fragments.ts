@@ -1,8 +1,8 @@
 /**
  * Joins the fragments of a watch response by revision. If the events of a revision continue in the
  * next response, they are held back until the revision is complete. So a watch on all keys needs
- * only the memory of one fragment and one transaction. A client that continues after a revision has
- * received all its events.
+ * only the memory of one fragment and one transaction. A client that resumes after a revision is
+ * sure to have all events of that revision.
  */
 import type { Event } from "../gen/kv.js";
 import type { WatchResponse } from "../gen/rpc.js";

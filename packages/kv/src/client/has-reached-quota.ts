@@ -6,8 +6,8 @@ const FULL_SHARE = 0.9;
 const REQUEST_BYTES = 1.5 * 1024 * 1024;
 
 /**
- * Whether a member with the alarm NOSPACE has reached its quota. `findShortage` tells the other causes. Undefined
- * if the member does not tell its quota (etcd before 3.6).
+ * Whether a member with the alarm NOSPACE has reached its quota. `findShortage` identifies the
+ * other causes. Undefined if the member does not report its quota (etcd before 3.6).
  */
 export function hasReachedQuota({
   dbSize,

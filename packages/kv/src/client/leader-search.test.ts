@@ -1,4 +1,6 @@
-/** Tests to which member a client that prefers the leader sends its calls and watches, while members change roles. */
+/**
+ * Tests where a client with `prefersLeader` sends its calls and watches when the leader changes.
+ */
 import { encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createMemoryChannel, implement, RpcError, StatusCode } from "@sagong/rpc";
@@ -85,7 +87,7 @@ it("a client that prefers the leader writes to it, and switches to the next lead
   await client.close();
 });
 
-it("its watches switch too, and resume where they were", async () => {
+it("the client's watches also move to the new leader, and resume where they stopped", async () => {
   const { watches, channels } = members({ leader: 3n, term: 2 });
   const client = createEtcdClient({ channels, prefersLeader: true }, { clock });
   const abort = new AbortController();
@@ -103,7 +105,7 @@ it("its watches switch too, and resume where they were", async () => {
   await client.close();
 });
 
-it("a client without that preference keeps its endpoint", async () => {
+it("a client that does not prefer the leader keeps its endpoint", async () => {
   const { puts, channels } = members({ leader: 3n, term: 2 });
   const client = createEtcdClient({ channels }, { clock });
   for (let i = 0; i < 5; i++) await client.put({ key: encodeUtf8("a") });

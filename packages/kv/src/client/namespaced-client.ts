@@ -19,7 +19,7 @@ import {
 } from "../gen/rpc.js";
 import type { EtcdClient, StoreWatch, WatchBatch } from "./etcd-client.js";
 
-/** Closing it closes `client`. Requests to `call()` are passed on unchanged. */
+/** Closing the returned client also closes `client`. `call()` forwards requests unchanged. */
 export function namespacedClient(client: EtcdClient, prefix: Uint8Array): EtcdClient {
   const names = new Namespace(prefix);
   return {

@@ -4,8 +4,7 @@
  * hexadecimal, so each lease is in a queue only once. etcd's own clients use the same format
  * (client/v3/concurrency), so they can wait in the same queue.
  *
- * All requests use the store's own methods in the caller's name: a queue has no permissions of its
- * own.
+ * All requests are ordinary store calls made as the caller. A queue has no permissions of its own.
  */
 import { concatBytes, encodeUtf8, prefixEnd } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
@@ -42,7 +41,10 @@ export interface TakenPlace extends Place {
   readonly header: ResponseHeader | undefined;
 }
 
-/** TTL in seconds of a lease that is created because the caller passed none, as in etcd's sessions. */
+/**
+ * TTL in seconds of the lease that is created when the caller passes no lease. Same as in etcd's
+ * sessions.
+ */
 const LEASE_TTL = 60;
 
 export class Queue {
@@ -97,8 +99,8 @@ export class Queue {
   }
 
   /**
-   * Yields the values of the first key in the queue, and of each later first key. Values in between
-   * may be skipped, but never the latest one. Ends with the signal.
+   * Yields the values of whichever key is first in the queue. Intermediate values may be skipped,
+   * but the latest value never is. Ends when the signal is aborted.
    */
   async *firsts(): AsyncGenerator<{
     readonly header: ResponseHeader | undefined;

@@ -69,7 +69,7 @@ it("sends no token if auth is disabled", async () => {
   expect(tokens).toEqual([undefined]);
 });
 
-it("reopens a watch whose token has expired, which etcd 3.4 reports as a denial", async () => {
+it("reopens a watch whose token has expired, although etcd 3.4 reports 'permission denied'", async () => {
   const { channel, expire } = store();
   const tokens: (string | undefined)[] = [];
   const duplex = (_method: unknown, { metadata }: CallOptions) => {

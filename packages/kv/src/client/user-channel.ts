@@ -1,5 +1,5 @@
 /**
- * A channel that makes its calls in a user's name. It logs in with the first call, and again when
+ * A channel that authenticates its calls as a user. It logs in with the first call, and again when
  * its token is no longer valid. Simple tokens expire after some minutes without use, and every
  * change of permissions invalidates older tokens.
  */
@@ -95,8 +95,8 @@ export class UserChannel implements Channel {
   }
 
   /**
-   * If a stream ends because its token is no longer valid, it ends with `unavailable`, so that the
-   * caller opens it again.
+   * A stream whose token has become invalid fails with `unavailable`, so that the caller reopens
+   * it.
    */
   async *#stream<Opened, Response>(
     opened: Promise<Opened>,
@@ -151,14 +151,17 @@ interface SignInResult {
 const NOT_ENABLED = "authentication is not enabled";
 
 /**
- * etcd's texts for a token that is no longer valid, and for a missing token if authentication was
- * enabled in the meantime.
+ * etcd's error texts for a stale token and for a missing token. A token is missing if
+ * authentication was enabled in the meantime.
  */
 const STALE = /invalid auth token|revision of auth store is old|user name is empty/;
-/** etcd 3.4 returns this text to a watch with an expired token and to a watch whose user may not read. */
+/**
+ * etcd 3.4 returns this text to a watch in two cases: its token has expired, or its user may not
+ * read the keys.
+ */
 const DENIED = "permission denied";
 
-/** A watch learns of an invalid token from a response, not from the end of its stream. */
+/** On a watch, an invalid token is reported in a response, not as a stream error. */
 async function* withoutStaleWatches<Response>(
   responses: AsyncIterable<Response>,
   isOldToken: boolean,

@@ -34,7 +34,7 @@ const BootstrapService: {
 
 /** The state from which a member answers bootstrap questions. */
 interface BootstrapWitness {
-  /** Whether this member has no data itself and is waiting like the member that asks. */
+  /** Whether this member also has no data and is waiting, like the asking member. */
   readonly isNew: (asking: bigint) => boolean;
   readonly handleRejoin: (memberId: bigint) => LogPoint;
   readonly knowsMember: (memberId: bigint) => boolean;

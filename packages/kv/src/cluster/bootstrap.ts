@@ -1,7 +1,7 @@
 /**
- * The start of a member without data. It does not take part in the group until the others have
- * answered the questions of decide-bootstrap.ts. It asks all members repeatedly and at the same
- * time. So members that start together only wait for the last of them.
+ * Starts a member that has no data. The member stays out of the Raft group until its peers have
+ * answered the questions in decide-bootstrap.ts. It polls all peers in parallel, so members that
+ * start together wait only for the last one to come up.
  */
 import {
   Backoff,
@@ -30,7 +30,9 @@ interface BootstrapOptions {
   readonly connectPeer: (peer: MemberIdentity) => Channel | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called when the member may take part, from `point` on. Resolves when it does. */
+  /**
+   * Called when the member may join the group, starting at `point`. Resolves once it has joined.
+   */
   readonly onAdmitted: (point: LogPoint) => Promise<void>;
   /** Called if the member has taken part before. `onFatal` is called afterwards. */
   readonly onRefused: () => Promise<void>;
@@ -42,14 +44,11 @@ interface BootstrapOptions {
 const TIMEOUT_MS = 1_000;
 const RETRY: BackoffPolicy = { firstMs: 10, maxMs: 250 };
 /**
- * Time for which a seemingly new group waits for silent members, because members start one after
+ * Time that an apparently new group waits for silent members, because members start one after
  * another.
  */
 const PATIENCE_MS = 3_000;
-/**
- * Delay before the log names the members that have not answered, and the interval at which it
- * repeats them.
- */
+/** Delay before the silent members are first logged, and the interval between repeats. */
 const TELL_MS = 4_000;
 const TELL_AGAIN_MS = 60_000;
 
@@ -97,16 +96,19 @@ export class Bootstrap implements Gate {
     return this.#opened;
   }
 
-  /** Called when another member asks the same questions. Only members without data do that. */
+  /**
+   * Called when a peer sends its own bootstrap query. Only members without data send such queries.
+   */
   onAskedBy(memberId: bigint): void {
     const peer = this.#options.identity.members.find(({ id }) => id === memberId);
-    // The peer's own answer takes precedence, because its question may have been delayed.
+    // A direct answer from the peer takes precedence, because the peer's query may have been
+    // delayed.
     if (!peer || this.#answers.get(peer.name)?.kind !== "silent") return;
     this.#answers.set(peer.name, { kind: "new" });
     this.#decide();
   }
 
-  /** Called when the other members can reach this one, because they will ask it in turn. */
+  /** Call this once peers can reach this member, because they will query it in turn. */
   start(): void {
     if (this.#abortController.signal.aborted) return; // All other members have already asked this one.
     const { identity, clock, logger } = this.#options;

@@ -37,7 +37,7 @@ describe("checkAdd()", () => {
     checkAdd(view([member(1n)]), NEW);
   });
 
-  it("rejects the change if fewer than a majority would be started", () => {
+  it("rejects the change if the started members would no longer form a majority", () => {
     const members = [member(1n), member(2n, notStarted)];
     expect(() => checkAdd(view(members), NEW)).toThrow("not enough started members");
   });

@@ -20,7 +20,9 @@ export interface ClusterView {
   readonly rules: ReconfigurationRules;
   readonly memberId: bigint;
   readonly members: readonly Member[];
-  /** Time since which messages to that peer have been delivered. Undefined if they are not. */
+  /**
+   * Time since which messages have been reaching the peer. Undefined if the peer is not connected.
+   */
   readonly connectedMs: (id: bigint) => number | undefined;
   /** The last index up to which that member's log is known to match the leader's. */
   readonly matchOf: (id: bigint) => number;
@@ -38,7 +40,7 @@ export function checkAdd(
   checkUrls(peerUrls);
   const voters = votersOf(view.members);
   const started = voters.filter(hasStarted).length;
-  // A single member may always get a second one.
+  // A single-member cluster may always add a second member.
   const isEnough =
     voters.length === 1 && started === 1 ? true : isMajority(started, voters.length + 1);
   const { isStrict, learnersMax } = view.rules;

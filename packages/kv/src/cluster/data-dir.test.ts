@@ -93,7 +93,7 @@ describe("claimDataDir()", () => {
     await expect(claimDataDir(disk, { identity, isEmpty: false })).resolves.toBeUndefined();
   });
 
-  it("accepts a new identity for an emptied directory that was refused before", async () => {
+  it("accepts a new identity for an emptied directory after a refused start", async () => {
     await disk.prepare();
     await claimDataDir(disk, { identity, isEmpty: true });
     expect(await hasIdentity(disk)).toBe(true);

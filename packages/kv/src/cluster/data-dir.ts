@@ -1,7 +1,7 @@
 /**
  * The record that identifies the member and the cluster of a data directory. It is written at the
  * first start, compared at every later one, and updated when the cluster's members change. The disk
- * determines its location.
+ * implementation decides where it is stored.
  */
 import { assertDefined } from "@sagong/base";
 import type { LogPoint } from "@sagong/raft";
@@ -64,7 +64,7 @@ export async function hasIdentity(
   return recorded !== undefined && recorded.isRefused !== true;
 }
 
-/** Records the new members of the cluster. From now on, the record counts and the flags are ignored. */
+/** Records the cluster's new members. From now on, the record is used and the flags are ignored. */
 export async function recordMembers(
   disk: MemberDisk,
   members: readonly MemberIdentity[],
@@ -98,16 +98,19 @@ export async function claimDataDir(
 }
 
 /**
- * Records that the member was refused because its directory had been emptied. The record then only
- * repeats the flags. At the next start, the other members must tell who this member is and who
- * belongs to the cluster.
+ * Records that the member was refused because its directory had been emptied. The record then holds
+ * only values from the flags. At the next start, the member must ask its peers for its identity and
+ * the member list.
  */
 export async function recordRefusal(disk: MemberDisk): Promise<void> {
   const recorded = assertDefined(await readIdentity(disk), "a member that runs has its record");
   await write(disk, { ...recorded, isRefused: true });
 }
 
-/** Returns the member that was refused here before, if the starting member is another one. */
+/**
+ * Returns the identity that was previously refused in this directory, if it differs from the
+ * starting member.
+ */
 export async function readRefusedIdentity(
   disk: MemberDisk,
   { memberId }: ClusterIdentity,

@@ -56,7 +56,7 @@ describe("decideBootstrap()", () => {
     expect(decide([begunAnswer(7, { knowsMember: true }), silent])).toEqual({ kind: "refuse" });
   });
 
-  it("lets that member rejoin if the operator asks to refill it from its peers", () => {
+  it("lets a member that has participated before rejoin if the operator asks to refill it", () => {
     const answers = [begunAnswer(7, { knowsMember: true }), begunAnswer(6)];
     expect(decide(answers, { mayHaveBegun: true })).toEqual({
       kind: "begin",

@@ -7,8 +7,9 @@
  *    they have no data. After a wait, a majority is enough: each entry that could be committed
  *    would be in the log of one of these members.
  * B2 if there are entries, the member begins when every other member has answered, at the furthest
- *    point of all answers (raft/core/rejoin-after-disk-loss.ts, with the proof). So it does no harm, whatever it
- *    has forgotten. Whether others know the member only affects the message to the operator.
+ *    point of all answers (raft/core/rejoin-after-disk-loss.ts, with the proof). The member then
+ *    does no harm, whatever it has forgotten. Whether others know the member only affects the
+ *    message to the operator.
  * B3 with only one other member, it begins at once, whatever it has forgotten. Both are needed for
  *    a majority, so the other one has all committed entries, and does not vote for a log without
  *    them. The new member does not vote in a term that existed before. It must not wait for the
@@ -24,7 +25,7 @@
 import { furthestLogPoint, type LogPoint, majorityOf } from "@sagong/raft";
 
 export type BootstrapAnswer =
-  /** No answer, or an unusable one. `why` is for messages. */
+  /** The peer gave no usable answer. `why` is used in messages. */
   | { readonly kind: "silent"; readonly why: string }
   /** The other member has no data, either. */
   | { readonly kind: "new" }
@@ -40,7 +41,7 @@ export type BootstrapAnswer =
 export interface BootstrapInput {
   /** The answer of every other member, by name. */
   readonly answers: ReadonlyMap<string, BootstrapAnswer>;
-  /** The operator has said that the member is to get its data from the others. */
+  /** The operator has specified that the member should get its data from its peers. */
   readonly mayHaveBegun: boolean;
   /** Members that start at the same time have had time to answer. */
   readonly hasWaited: boolean;

@@ -1,8 +1,8 @@
 /**
  * Finds the initial members in DNS (`--discovery-srv`), like etcd. Each record of
- * `_etcd-server-ssl._tcp` and `_etcd-server._tcp` is a peer URL. If one leads to an address of this
- * member, it is this member. The others have numbers as names until they publish their own. A
- * member that was started before already knows its cluster and does not ask DNS.
+ * `_etcd-server-ssl._tcp` and `_etcd-server._tcp` is a peer URL. A record that resolves to this
+ * member's address identifies this member. The other members are numbered until they publish their
+ * names. A member that was started before already knows its cluster and does not ask DNS.
  */
 import { lookup, resolveSrv } from "node:dns/promises";
 import { errorText, type Logger } from "@sagong/base";
@@ -48,8 +48,8 @@ export async function withDiscoveredMembers(
 }
 
 /**
- * Accepts a host name in `--initial-cluster` if `--initial-advertise-peer-urls` has its address.
- * Then the URLs of `--initial-cluster` are used.
+ * Accepts a host name in `--initial-cluster` if it resolves to an address in
+ * `--initial-advertise-peer-urls`. In that case, the URLs from `--initial-cluster` are used.
  */
 async function withMatchedUrls(
   config: StoreConfig,
@@ -121,7 +121,7 @@ async function discover(
     );
   }
   const initialCluster = membersOf(config.name, found);
-  // The other members reach this one at the URLs of the records.
+  // The other members reach this member at the URLs from the SRV records.
   const initialAdvertisePeerUrls = initialCluster[0]?.peerUrls ?? [];
   const discovered = { ...config, initialCluster, initialAdvertisePeerUrls };
   const wrong = checkStoreConfig(discovered);

@@ -6,8 +6,8 @@
  * does not exist yet, and the identity follows from the flags. To make this visible, a member also
  * answers such questions while it asks.
  *
- * The member waits until it gets an answer. With the flags alone, it would get another id than the
- * one that was added, and would record it.
+ * The member waits until it gets an answer. From the flags alone, it would compute and record an id
+ * that differs from the one assigned when it was added.
  *
  * A peer that lags behind may still know a former member with the same URLs. Therefore only answers
  * that the cluster agrees on (linearizable reads) count, as long as it is able to agree.
@@ -35,12 +35,14 @@ interface FindClusterOptions {
 
 const TIMEOUT_MS = 1_000;
 const PAUSE_MS = 200;
-/** After this time, the others have a leader, or too few of them are running. */
+/** After this time, the other members have elected a leader, unless too few are running. */
 const ELECTION_MS = 4_000;
-/** Time after which the log names the silent members, and the interval of the repetitions. */
+/** Delay before the silent members are first logged, and the interval between repeats. */
 const TELL_MS = 1_000;
 const TELL_AGAIN_MS = 60_000;
-/** Time that a majority without data, which is a new cluster, waits for its other members. */
+/**
+ * Time to wait for the remaining members when a majority has no data, which means a new cluster.
+ */
 const PATIENCE_MS = 10_000;
 
 type Answer =
@@ -58,7 +60,10 @@ export function createNewcomerService(config: StoreConfig): ServiceImplementatio
   });
 }
 
-/** Rejects with `DataDirError` if the other members do not know this one, and with the signal's reason. */
+/**
+ * Rejects with `DataDirError` if no peer knows this member. Rejects with the signal's reason if
+ * aborted.
+ */
 export async function findExistingCluster(
   config: StoreConfig,
   options: FindClusterOptions,
@@ -67,8 +72,8 @@ export async function findExistingCluster(
   const peers = configured.members.filter(({ id }) => id !== configured.memberId);
   const { clock, logger, signal } = options;
   const startMs = clock.monotonicMs();
-  // In a cluster of two, the other member has no majority without this one, so its own knowledge
-  // must be enough.
+  // In a two-member cluster, the peer has no majority without this member, so its local view must
+  // be enough.
   const agreedUntilMs = peers.length === 1 ? startMs : startMs + ELECTION_MS;
   let tellMs = startMs + TELL_MS;
   logger.info("this member has no data: asking the other members for its identity");
@@ -122,8 +127,8 @@ async function ask(
     const { signal } = new AbortController();
     const answer = await askToBootstrap(channel, self, { ...options, signal });
     if (answer.kind === "new" || answer.kind === "silent") return answer;
-    // The answer is about the id from the flags. It proves nothing, because this member may have
-    // another id.
+    // The answer refers to the id computed from the flags. It proves nothing, because this member's
+    // real id may differ.
     return { kind: "silent", why: "it is starting" };
   } finally {
     await channel.close();

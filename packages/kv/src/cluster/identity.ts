@@ -19,8 +19,8 @@ export interface ClusterIdentity {
   /** Sorted by id. */
   readonly members: readonly MemberIdentity[];
   /**
-   * The ids are those that the cluster has recorded. They no longer follow from the flags, because
-   * the cluster's members have changed.
+   * True if the ids come from the cluster's records. They can no longer be computed from the flags,
+   * because the membership has changed.
    */
   readonly isSettled?: boolean;
 }

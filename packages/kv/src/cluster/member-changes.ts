@@ -68,7 +68,7 @@ type Forward<Response> = (
   options: { readonly timeoutMs: number },
 ) => Promise<Response>;
 
-/** Delay before the next attempt while a leader is being elected, hands over, or makes another change. */
+/** Retry delay during an election, a leadership transfer or another membership change. */
 const RETRY_MS = 50;
 const REQUEST_IDS = 2 ** 32;
 
@@ -172,7 +172,7 @@ export class MemberChanges {
    */
   #propose({ kind, id, peerUrls = [], check }: Plan, timeoutMs: number): Promise<void> | undefined {
     const { raft, random } = this.#options;
-    // Older versions do not support changes of the group and stop when they see one.
+    // Older releases do not support membership changes, and stop when they see such an entry.
     const hasOlder = raft.hasOlderPeers();
     if (hasOlder) throw new StoreError("notCapable");
     if (hasOlder === undefined) return undefined;

@@ -5,8 +5,8 @@
  *   removed ─▶ the leader proposes another change without effect ─▶ applied ─▶ "you may leave" ─▶
  *   stops
  *
- * The member must not stop earlier. It may be the only one that knows that its removal is
- * committed, and then the others cannot elect a leader without it. If one of two members is
+ * The member must not stop earlier. It may be the only member that knows the removal is committed.
+ * In that case, the remaining members need its vote to elect a leader. If one of two members is
  * removed, the other one would wait for its vote forever.
  */
 import { type Clock, TaskGroup, type Timer } from "@sagong/base";
@@ -73,9 +73,9 @@ export class MembershipFollower {
     if (!membership.hasChanged) return;
     if (membership.isRemoved(memberId)) this.#endService();
     const members = membership.list();
-    // Keeps the current peers if the list is not usable yet. Either this member was removed, or it
-    // is still reading old changes from its log. Then it may not be in the list yet, or the list
-    // may contain former members without known URLs. The folder has the current peers.
+    // Keeps the current peers, as stored in the data folder, if the list is not usable yet. Either
+    // this member was removed, or it is still replaying old changes from its log. During a replay,
+    // the list may lack this member or contain former members without known URLs.
     const isPresent = members.every(({ peerUrls }) => peerUrls.length > 0);
     if (!isPresent || !members.some(({ id }) => id === memberId)) return;
     this.#confirmRemoval();
@@ -93,11 +93,11 @@ export class MembershipFollower {
     await this.#tasks.settled();
   }
 
-  /** Writes one record after another, so that the last one has the latest members. */
+  /** Writes the records in sequence, so that the last write has the latest members. */
   #record(): Promise<void> {
     const { disk, membership, identity } = this.#options;
     this.#recorded = this.#recorded.then(() =>
-      // Until a member has published its name, only its own flags contain the name.
+      // Until a member has published its name, the name is known only from that member's flags.
       recordMembers(
         disk,
         membership.list().map((member) => ({
@@ -109,7 +109,7 @@ export class MembershipFollower {
     return this.#recorded;
   }
 
-  /** Called on the leader, repeatedly, until another change after the removal has been applied. */
+  /** Runs repeatedly on the leader until a follow-up change has been applied after the removal. */
   #confirmRemoval(): void {
     const { clock, membership, raft } = this.#options;
     const { leaving, confState } = membership;
@@ -143,8 +143,8 @@ export class MembershipFollower {
       const { role, lastIndex } = raft.status();
       if (role === "leader") return this.leave();
       this.#tasks.run("leave", async () => {
-        // The member never took part. A peer that lags behind has mistaken it for its predecessor,
-        // so it must ask again at the next start.
+        // This member never took part. A lagging peer has mistaken it for its predecessor, so this
+        // member must ask again at the next start.
         if (lastIndex === 0) await recordRefusal(disk);
         onFatal(new MemberRemovedError(identity.memberId));
       });

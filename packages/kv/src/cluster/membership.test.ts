@@ -56,8 +56,8 @@ describe("Membership", () => {
       const added = { id: 1n, name: "c", peerUrls: ["http://h:4"], isLearner: true };
       expect(one.list()).toMatchObject([added, { id: 2n, isLearner: false }]);
       expect([1n, 2n, 3n].map((id) => one.isRemoved(id))).toEqual([false, false, true]);
-      // Member 3 may not leave yet, because the change that tells everyone of its removal is still
-      // to come.
+      // Member 3 may not leave yet, because the follow-up change that confirms its removal is still
+      // pending.
       expect([one.leaving, one.mayLeave(3n)]).toEqual([3n, false]);
       expect(one.confStateIn(undefined).voters).toEqual(one === stranger ? [] : [2n, 3n]);
     }

@@ -1,8 +1,9 @@
 /**
  * The members of the cluster. The initial cluster defines the first members with their peer URLs.
- * After that, changes of the raft group define them. Each change is applied here together with its
- * log entry. When a member starts, it publishes its name and client URLs through the log (etcd:
- * "publish"). So every member can tell clients about all others, including those that are down.
+ * After that, raft configuration changes define the members. Each change is applied here together
+ * with its log entry. When a member starts, it publishes its name and client URLs through the log
+ * (etcd: "publish"). So every member can tell clients about all others, including those that are
+ * down.
  */
 import { equalBytes } from "@sagong/base";
 import { type ConfState, type Entry, readChange } from "@sagong/raft";
@@ -16,7 +17,7 @@ export class Membership {
   readonly #identity: ClusterIdentity;
   readonly #backend: Pick<Backend, "put">;
   #attributes = new Map<bigint, MemberAttributes>();
-  /** Undefined until the initial cluster has changed. */
+  /** Undefined until the first membership change. */
   #group: GroupRecord | undefined;
 
   constructor(identity: ClusterIdentity, backend: Pick<Backend, "put">) {
@@ -65,8 +66,8 @@ export class Membership {
   }
 
   /**
-   * Makes `memberId` the only member, on the operator's command and without a log entry. The caller
-   * commits the batch.
+   * Makes `memberId` the only member. This is an operator's command and has no log entry. The
+   * caller commits the batch.
    */
   forceAlone(memberId: bigint): void {
     const lost = this.list().flatMap(({ id }) => (id === memberId ? [] : [id]));
@@ -146,8 +147,8 @@ export class Membership {
 
   /**
    * The member that was removed by the last change. The next change is proposed only after the
-   * removal has been committed, and tells a majority about it. Until then, the other members may
-   * need the vote of the removed one (thesis §4.2.2).
+   * removal is committed, so it tells a majority about that commit. Until then, the remaining
+   * members may need the removed member's vote (thesis §4.2.2).
    */
   get leaving(): bigint | undefined {
     return this.#group?.leaving || undefined;

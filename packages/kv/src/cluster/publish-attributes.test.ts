@@ -22,7 +22,7 @@ const attributes: MemberAttributes = {
 };
 
 describe("publishAttributes()", () => {
-  it("retries until the attributes are published, and skips them if they already are", async () => {
+  it("retries until the attributes are published, and does not publish them twice", async () => {
     const clock = new VirtualClock();
     const membership = new Membership(identity, new MemoryBackend());
     let tries = 0;

@@ -28,7 +28,7 @@ export async function publishAttributes(options: PublishOptions): Promise<void> 
     }
   }
   if (signal.aborted) return;
-  // etcd's message. Programs that start members wait for it.
+  // This is etcd's log message. Programs that start members wait for this line.
   logger.info("published local member to cluster through raft", {
     clientUrls: attributes.clientUrls.join(","),
   });

@@ -1,8 +1,8 @@
 /**
  * Reads `--config-file`, the settings in etcd's YAML format, and converts it into flags. Its keys
- * are the names of flags. Exceptions are the TLS settings in `client-transport-security` and
- * `peer-transport-security`, and some others in sections. Unknown keys are refused. etcd ignores
- * them, and so it also ignores misspelt settings.
+ * are the names of flags. Some settings are nested in sections instead, such as
+ * `client-transport-security` and `peer-transport-security`. Unknown keys are rejected. etcd
+ * ignores unknown keys, which hides misspelt settings.
  */
 import { readFileSync } from "node:fs";
 import { decodeText, errorText, hasCode, isRecord } from "@sagong/base";
@@ -31,7 +31,7 @@ const PEER_TLS: Readonly<Record<string, string>> = {
 const OTHER_SPELLINGS: Readonly<Record<string, string>> = {
   "experimental-snapshot-catch-up-entries": "experimental-snapshot-catchup-entries",
 };
-/** Go's error texts by Node's error codes. */
+/** Maps Node's error codes to Go's error texts. */
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: "no such file or directory",
   EACCES: "permission denied",
@@ -91,7 +91,7 @@ function textOf(name: string, key: string, value: unknown): string {
   if (typeof value === "object") {
     throw new ConfigError(`${key} has a section, expected a value`);
   }
-  // A duration of Go is a number of nanoseconds in JSON.
+  // In JSON, a Go duration is a number of nanoseconds.
   if (typeof value === "number" && FLAG_KINDS.get(name) === DURATION) return `${value}ns`;
   // YAML 1.1 reads `proxy: off` as false.
   if (name === "proxy" && value === false) return "off";

@@ -1,6 +1,6 @@
 /**
- * Parses `--feature-gates`, etcd 3.6's switches for single features. Each one replaces a flag of
- * etcd 3.5. The old flag still works if the gate is not given.
+ * Parses `--feature-gates`, which turns individual features on or off in etcd 3.6. Each gate
+ * replaces an etcd 3.5 flag. The old flag still works if the gate is not given.
  */
 import { parseGoBoolean } from "@sagong/base";
 import type { FlagKind } from "./flag-kinds.js";
@@ -16,7 +16,7 @@ export type FeatureGate =
 
 export type FeatureGates = Readonly<Record<FeatureGate, boolean>>;
 
-/** The flags that a group needs if a gate controls some of its settings. */
+/** The flags needed by any flag group that has settings controlled by a gate. */
 export interface FeatureGateFlags {
   readonly "feature-gates": FeatureGates;
 }
@@ -64,7 +64,7 @@ export const FEATURE_GATES: Readonly<Record<FeatureGate, GateRow>> = {
   },
 };
 
-/** Gates by the name of the flag in etcd 3.5. */
+/** Maps etcd 3.5 flag names to gates. */
 export const GATES_BY_FLAG: ReadonlyMap<string, FeatureGate> = new Map(
   Object.entries(FEATURE_GATES).flatMap(([gate, { formerly }]) =>
     formerly === undefined ? [] : [[formerly, gate as FeatureGate] as const],

@@ -10,7 +10,10 @@ export interface FlagRow<Value = unknown> {
   /** The default as text. It is parsed like a value from the command line. */
   readonly default: string;
   readonly help: string;
-  /** Returns the warning for a value that has less effect here than in etcd. It is logged after `--name=value: `. */
+  /**
+   * Returns a warning if the value has less effect in Sagong than in etcd. The warning is logged
+   * after `--name=value: `.
+   */
   caveat?(value: Value): string | undefined;
   /** The flag's name in etcd 3.5 (`experimental-…`). The old name still works. */
   readonly formerly?: string;
@@ -31,11 +34,11 @@ export interface UnusedFlag {
 
 /**
  * `Flags` maps each flag's name to the type of its value. `Config` is the group's part of
- * `StoreConfig`. `Seen` lists all flags that `read` needs, if it needs flags of other groups, too.
+ * `StoreConfig`. If `read` also uses flags from other groups, `Seen` lists all the flags it uses.
  */
 export interface FlagGroup<Flags, Config, Seen = Flags, Checked = Config> {
   readonly title: string;
-  /** In the order of the help. */
+  /** Listed in the order shown by `--help`. */
   readonly flags: { readonly [Name in keyof Flags]: FlagRow<Flags[Name]> };
   readonly unused?: Readonly<Record<string, UnusedFlag>>;
   /** Throws `ConfigError`. */
@@ -44,7 +47,7 @@ export interface FlagGroup<Flags, Config, Seen = Flags, Checked = Config> {
   check?(config: Checked): string | undefined;
 }
 
-/** Whether a flag or its environment variable was given, as opposed to its default. */
+/** Whether the user set a flag, on the command line or through its environment variable. */
 export type GivenFlags<Flags> = (name: keyof Flags) => boolean;
 
 /** The settings are invalid. The message explains the error in one sentence. */

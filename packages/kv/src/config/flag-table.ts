@@ -34,7 +34,7 @@ interface TitledFlags {
   readonly unused?: Readonly<Record<string, UnusedFlag>>;
 }
 
-/** In the order of the help. */
+/** Listed in the order shown by `--help`. */
 export const FLAG_GROUPS: readonly TitledFlags[] = [
   MEMBER,
   CLUSTERING,

@@ -1,7 +1,7 @@
 /**
- * The settings that the user gave to `sagong store`, by the flag's name. They come from arguments
- * in the form of Go programs (`-name v`, `--name v`, `--name=v`) and from `ETCD_*` variables. An
- * argument has precedence over its variable.
+ * The settings that the user gave to `sagong store`, by flag name. They come from Go-style
+ * arguments (`-name v`, `--name v`, `--name=v`) and from `ETCD_*` variables. An argument takes
+ * precedence over its variable.
  */
 import { parseGoBoolean } from "@sagong/base";
 import { ConfigError } from "./flag-group.js";

@@ -1,4 +1,6 @@
-/** Converts etcd's names of TLS versions and ciphers, which are Go's names, to those of Node and OpenSSL. */
+/**
+ * Converts the Go names that etcd uses for TLS versions and ciphers to the Node and OpenSSL names.
+ */
 import { getCiphers, type SecureVersion } from "node:tls";
 import type { TlsProtocol } from "@sagong/rpc";
 

@@ -93,7 +93,7 @@ describe("loadStoreConfig()", () => {
     });
   });
 
-  it("allows a guarded prefix only if the TLS settings prevent bypassing it", () => {
+  it("allows a guarded prefix only if the TLS settings keep clients from bypassing the guard", () => {
     const client = ["--cert-file=c", "--key-file=k", "--trusted-ca-file=a"];
     const peerFiles = ["--peer-cert-file=c", "--peer-key-file=k"];
     const peer = [...peerFiles, "--listen-peer-urls=https://127.0.0.1:2380"];
@@ -129,7 +129,7 @@ describe("loadStoreConfig()", () => {
     expect(refusal([`${every}=0s`])).toBe("--compact-hash-check-time must be >0 (set to 0s)");
   });
 
-  it("reads three members, of which one has two URLs", () => {
+  it("parses three initial members, including one with two URLs", () => {
     const loaded = config([
       "--name=b",
       "--initial-advertise-peer-urls=http://127.0.0.1:4,http://127.0.0.1:2",

@@ -39,8 +39,8 @@ const ONLY_THE_FILE =
   "will be ignored if provided";
 
 /**
- * Loads everything except a configuration file. `loadStoreSettings` supports that, because the YAML
- * library is loaded only if it is needed.
+ * Loads settings from flags and the environment only. Use `loadStoreSettings` for configuration
+ * files. It is separate so that the YAML library is loaded only when needed.
  */
 export function loadStoreConfig(args: readonly string[], environment: Environment): LoadedConfig {
   return load(args, environment, (path) => {

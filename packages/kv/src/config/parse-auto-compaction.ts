@@ -6,7 +6,7 @@ export type AutoCompaction =
   | { readonly mode: "revision"; readonly revisions: number };
 
 const HOUR_MS = 3_600_000;
-/** Minimum period. A tenth of it is the interval of the checks. */
+/** Minimum compaction period. Checks run ten times per period. */
 const PERIOD_MS_MIN = 10;
 
 /** `policy` is undefined if the retention is 0, which disables compaction. */

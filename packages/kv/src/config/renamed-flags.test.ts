@@ -17,7 +17,7 @@ describe("withCurrentNames()", () => {
     ]);
   });
 
-  it("rejects both names at once with etcd 3.6's message", () => {
+  it("rejects a flag given under both its old and its new name, with etcd 3.6's message", () => {
     const names = ["--experimental-snapshot-catchup-entries=7", "--snapshot-catchup-entries=7"];
     expect(loadStoreConfig(names, {})).toEqual({
       kind: "error",

@@ -1,7 +1,7 @@
 /**
  * Accepts the flag names of etcd 3.5 in the same way as etcd 3.6: the value is used for the current
- * flag or for its feature gate. If both names are given, they are refused, because it is unclear
- * which one counts.
+ * flag or for its feature gate. Giving both the old and the new name is an error, because it is
+ * unclear which should win.
  */
 import { parseGoBoolean } from "@sagong/base";
 import { GATES, GATES_BY_FLAG } from "./feature-gates.js";

@@ -53,7 +53,7 @@ export function storeFlagsPage(): string {
   return `${page}${ABSENT_HEAD}${absentFlags()}`;
 }
 
-/** One entry for all flags with the same reason. */
+/** Lists flags that share a reason in a single entry. */
 function absentFlags(): string {
   const byReason = new Map<string, string[]>();
   for (const { unused = {} } of FLAG_GROUPS) {

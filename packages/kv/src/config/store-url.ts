@@ -26,7 +26,8 @@ function parseStoreUrl(text: string): ParseResult<StoreUrl> {
   }
   const rest = match[3] ?? "";
   if (scheme === "unix" || scheme === "unixs") {
-    // Like in etcd, `unix://localhost:7` is a socket of that name in the working directory.
+    // In etcd, `unix://localhost:7` is a socket named `localhost:7` in the working directory. We do
+    // the same.
     const path = `${match[2]}${rest}`;
     if (path === "") return refuse(`URL has no path of a socket: ${text}`);
     return { ok: true, value: { text: `${scheme}://${path}`, host: "", port: 0, path } };

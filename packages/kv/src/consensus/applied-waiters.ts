@@ -1,6 +1,6 @@
 /**
- * Tasks that wait until the state machine has applied a given index. The apply path calls this
- * after each batch, which costs only one comparison if nobody waits.
+ * Tasks that wait until the state machine has applied a given index. The apply path checks for
+ * waiters after each batch. If there are none, the check costs one comparison.
  */
 import type { Clock } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";

@@ -27,7 +27,7 @@ function setup() {
 }
 
 describe("BatchDelay", () => {
-  it("tryDelay() merges groups of clients that would alternate into one batch", () => {
+  it("tryDelay() merges alternating groups of clients into one batch", () => {
     const { clock, left, request, answer } = setup();
     request(50);
     request(50);
@@ -82,7 +82,10 @@ describe("BatchDelay", () => {
 
   it("tryDelay() backs off longer after each failure, and less after each success", () => {
     const { clock, left, request, answer } = setup();
-    /** Sends requests of new clients, while 20 others wait, until one is delayed. Returns the batches before. */
+    /**
+     * Sends requests from new clients, while 20 other clients wait, until a request is delayed.
+     * Returns the number of batches sent before that.
+     */
     const untilDelayed = (): number => {
       const before = left.length;
       for (let count = before; left.length === count && count < before + 1_000; count++) {

@@ -7,28 +7,28 @@
  *     group B   gathered, waits for the answers to A ───────┴▶ one batch from now on
  *
  * B1 a few requests, and batches that are large enough, are never delayed.
- * B2 a delay is limited. If it was in vain, because the clients do not return soon, many batches
- *    leave without one before the next attempt.
+ * B2 a delay is limited. If the clients do not send again in time, the delay was wasted. Many
+ *    batches are then sent undelayed before the next attempt.
  */
 import type { Clock, Timer } from "@sagong/base";
 
 /** Minimum number of waiting requests for which a delay pays off. */
 const REQUESTS_MIN = 16;
-/** Size of a batch that would gain little from more requests. */
+/** A batch of this size is not delayed, because more requests would gain little. */
 const LARGE_BYTES = 32 * 1024;
 /** Maximum milliseconds to wait for the answers to earlier requests. */
 const ANSWERS_MS = 25;
 /**
- * Minimum and maximum wait for the next requests of answered clients, in milliseconds. Within these
- * limits, the wait is half the duration of a batch.
+ * Minimum and maximum time, in milliseconds, to wait for clients to send again after they got their
+ * answers. Within these limits, the wait is half the duration of a batch.
  */
 const RETURN_MIN_MS = 1;
 const RETURN_MAX_MS = 10;
 /** A batch is complete when this share of the clients has sent a request. */
 const RETURNED_MIN = 7 / 8;
 /**
- * Number of batches that leave at once after a useless delay. Each failure multiplies it, and each
- * success divides it.
+ * Factor for the number of batches sent undelayed after a wasted delay. Each wasted delay
+ * multiplies that number, and each useful delay divides it.
  */
 const UNDELAYED_FACTOR = 4;
 /**

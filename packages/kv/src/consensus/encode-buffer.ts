@@ -1,6 +1,6 @@
 /**
- * Reusable memory for messages of which only the latest is needed. It grows on demand, so a member
- * with little work needs little memory.
+ * Reusable memory for encoding messages when only the latest message is needed. It grows on demand,
+ * so a lightly loaded member needs little memory.
  */
 export class EncodeBuffer {
   readonly #bytesMax: number;

@@ -14,7 +14,10 @@ interface LeaderPresenceOptions {
   readonly onNewLeader: () => void;
 }
 
-/** Number of election timeouts without a leader after which streams that require one are ended, as in etcd. */
+/**
+ * Streams that require a leader are ended after this many election timeouts without one, as in
+ * etcd.
+ */
 const MISSING_ELECTION_TIMEOUTS = 3;
 
 export class LeaderPresenceMonitor {

@@ -48,7 +48,7 @@ export class LinearizableReads {
   #isBeginning = false;
   #closed = false;
   readonly #unsubscribe: () => void;
-  /** Number of rounds that have failed, and of rounds that had to be requested again. */
+  /** Counts of failed rounds and of retried rounds. */
   readonly counts: RoundCounts = { failed: 0, slow: 0 };
   readonly #begin = (): void => this.#beginRound();
 
@@ -111,7 +111,10 @@ export class LinearizableReads {
     for (const reader of readers) reader.readable();
   }
 
-  /** Returns the round's index. The next round may begin as soon as this one has its index or has failed. */
+  /**
+   * Returns the round's index. The next round may begin as soon as this round has its index or has
+   * failed.
+   */
   async #end(round: Round): Promise<number> {
     try {
       return await round.index;

@@ -135,7 +135,7 @@ describe("Proposals", () => {
     await a;
   });
 
-  it("propose() times out with etcd's messages, and a specific one after a leader change", async () => {
+  it("propose() uses etcd's timeout messages, including the one for a leader change", async () => {
     const { proposals, clock, leaderChanges, endTurn } = setup();
     const lost = captureRefusal(proposals.propose(REQUEST));
     endTurn();

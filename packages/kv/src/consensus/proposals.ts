@@ -1,9 +1,8 @@
 /**
- * Takes requests to their applied results. It collects the requests of one turn of the event loop
- * into a batch, or of several turns if there are many clients (batch-delay.ts). It proposes the
- * batch to raft, and answers when the apply path reports the results. It manages the waiting
- * requests, their maximum number and their timeouts. It does not know the content of requests or
- * results.
+ * Proposes requests and returns their applied results. It batches the requests of one event loop
+ * turn. With many clients, a batch may span several turns (batch-delay.ts). It proposes the batch
+ * to raft, and answers when the apply path reports the results. It manages the waiting requests,
+ * their maximum number and their timeouts. It does not know the content of requests or results.
  *
  * - While there is no leader, batches wait here. They are proposed to the next leader in order.
  * - A batch is never proposed twice. It may be committed although this member has not learned about
@@ -27,9 +26,9 @@ interface ProposalsOptions<Result, Response> {
   /** Maximum time from proposal to result. In etcd, 5 s + 2 × election timeout. */
   readonly timeoutMs: number;
   readonly electionTimeoutMs: number;
-  /** Returns true if a later leader may accept the batch that raft has refused. */
+  /** Returns true if a batch that raft has rejected may be retried with a later leader. */
   readonly isRetryable: (error: unknown) => boolean;
-  /** Ids begin here. They must be higher than those of any earlier run of this member. */
+  /** The first request id. Ids must be higher than all ids from earlier runs of this member. */
   readonly firstId: number;
   /** Converts a result into the response to the client, or throws the error for the client. */
   readonly respond: (result: Result) => Response;
@@ -68,7 +67,7 @@ export class Proposals<Result, Response> {
   /** Requests of the batch that is being collected. */
   #gathered: EncodedRequest[] = [];
   #gatheredBytes = 0;
-  /** Raft copies the proposed data, so a batch needs this memory only until then. */
+  /** Raft copies proposed data, so a batch needs this memory only until it is proposed. */
   readonly #buffer = new EncodeBuffer(ENCODE_BUFFER_BYTES);
   #gathering: Batch | undefined;
   readonly #delay: BatchDelay;
@@ -127,8 +126,8 @@ export class Proposals<Result, Response> {
   }
 
   /**
-   * Called when this member was removed. It would not learn about the results of new proposals.
-   * Clients are told that nothing was proposed, so that they ask another member. Earlier proposals
+   * Called when this member has been removed, and so would not see the results of new proposals.
+   * Clients are told that nothing was proposed, so that they try another member. Earlier proposals
    * may still be applied here.
    */
   leave(): void {
@@ -259,8 +258,8 @@ export class Proposals<Result, Response> {
   }
 
   /**
-   * Blames the failure of the previous leader if the request began within two election timeouts
-   * before the current leader was seen, as in etcd.
+   * Returns etcd's timeout error. Like etcd, it blames the previous leader's failure if the request
+   * began at most two election timeouts before the current leader was seen.
    */
   #timeoutError(startedMs: number): StoreError {
     const lostMs = this.#leaderSinceMs - 2 * this.#options.electionTimeoutMs;

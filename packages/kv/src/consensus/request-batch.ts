@@ -26,7 +26,10 @@ const MEMBER_ID_TAG = 1 << 3;
 const FIRST_SEQUENCE_TAG = 2 << 3;
 const REQUESTS_TAG = (3 << 3) | 2;
 
-/** Maximum sizes of member and sequence, and of the fields around a request. */
+/**
+ * Maximum encoded sizes: of the member id and sequence fields, and of the fields that wrap a
+ * request.
+ */
 const HEAD_BYTES_MAX = 22;
 const FRAME_BYTES_MAX = 12;
 

@@ -1,7 +1,7 @@
 /**
- * The log's interface for the components of a member. It takes a request and returns the response
- * after the request is applied. Requests that older members do not know wait until all members are
- * upgraded.
+ * The interface through which a member's components write to the log. It takes a request and
+ * returns the response once the request is applied. Request types that older releases do not
+ * support wait until all members are upgraded.
  */
 import type { Clock, Deferred } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
@@ -29,7 +29,10 @@ interface RequestLogParts {
   readonly isBackedUp: () => boolean;
 }
 
-/** Approximate size of the data around a request in the log. It counts towards the limit of a request, as in etcd. */
+/**
+ * Approximate overhead of a request in the log. It counts towards the request size limit, as in
+ * etcd.
+ */
 const ENVELOPE_BYTES = 32;
 
 export class RequestProposer {

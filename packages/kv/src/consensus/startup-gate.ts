@@ -3,8 +3,8 @@
  * watches, hashes and snapshots. After a crash, the database lacks the last entries that the member
  * had applied, and the log does not say which entries are committed. A new member has no state yet.
  *
- * U1 a member has caught up after its first linearizable read. It then has all that any member had
- *    answered before this one started.
+ * U1 a member has caught up after its first linearizable read. Its state then includes everything
+ *    that any member had served before this member started.
  * U2 a member that finds no leader has also caught up if it has taken part before and has applied
  *    its whole log. It cannot have answered anything newer. So the data of a cluster without a
  *    majority can still be read, which etcd does not allow after a restart.
@@ -36,7 +36,7 @@ interface Waiter {
   readonly timer: Timer;
 }
 
-/** Time in election timeouts for which a member looks for a leader before U2 applies. */
+/** Number of election timeouts that a member waits for a leader before U2 applies. */
 const ALONE_ELECTION_TIMEOUTS = 2;
 /** Maximum number of waiting calls. Further calls fail with "too many requests". */
 const WAITERS_MAX = 100_000;
@@ -135,8 +135,8 @@ export class StartupGate {
 }
 
 /**
- * Returns the last entry up to `lastIndex` that can change the state. The entries with which
- * leaders begin their terms are empty.
+ * Returns the last entry up to `lastIndex` that can change the state. Skips the empty entries that
+ * leaders append at the start of a term.
  */
 export function lastEntryWithData(
   log: RaftView["log"],

@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it, vi } from "vitest";
 import { versionGate } from "./version-gate.js";
 
-it("versionGate() waits to hear from all members, and rejects while an older one exists", async () => {
+it("versionGate() waits for all members' versions, and rejects while any member is older", async () => {
   const clock = new VirtualClock();
   let hasOlderPeers: boolean | undefined;
   const raft = { hasOlderPeers: () => hasOlderPeers };

@@ -9,8 +9,8 @@ import type { RaftNode } from "@sagong/raft";
 import { StoreError } from "../errors/store-error.js";
 
 /**
- * Interval for checking that the versions of all members are known. Needed only in the first
- * seconds after a start.
+ * Interval for polling until every member's version is known. Needed only in the first seconds
+ * after a start.
  */
 const LOOK_MS = 50;
 

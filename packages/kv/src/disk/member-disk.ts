@@ -37,8 +37,8 @@ export interface MemberDisk {
   /** Rejects with `DataDirError` if the directory has been removed or emptied since it was opened. */
   diskSpace(): Promise<DiskReserve>;
   /**
-   * Saves a snapshot of a state that is about to be replaced, and returns the file's path. Rejects if
-   * there is no room for it. Undefined for disks from which nobody could restore a file.
+   * Saves a snapshot of a state that is about to be replaced, and returns the file's path. Rejects
+   * if there is no room for it. Undefined for disks on which a saved file could never be restored.
    */
   readonly saveReplaced?: (state: ReplacedState) => Promise<string>;
 }
@@ -56,8 +56,8 @@ export interface MediumOptions {
   /** Called with the duration of each database write in seconds. Not called without a disk. */
   readonly onWritten?: (seconds: number) => void;
   /**
-   * The existing state is damaged. Begins with an empty one, and keeps the damaged one until a
-   * snapshot has been installed.
+   * Set if the existing state is damaged. Starts with an empty state, and keeps the damaged state
+   * until a snapshot has been installed.
    */
   readonly startsAnew?: boolean;
 }

@@ -27,12 +27,15 @@ import { useWalDir } from "./wal-dir.js";
 import { logIn, type MediumOptions, type MemberDisk } from "./member-disk.js";
 
 /**
- * Maximum share of the disk for one block file. The live blocks of a file are copied before it is
- * removed, and the reserve of a small disk must have room for that.
+ * Maximum share of the disk for one block file. A file's live blocks are copied before the file is
+ * removed, and the copy must fit into a small disk's reserve.
  */
 const BLOCK_FILE_SHARE = 1 / 64;
 
-/** `walDir` is a separate location for the log. `mayBlock` tells whether its short writes may block the main thread. */
+/**
+ * `walDir` is a separate location for the log. `mayBlock` tells whether short log writes may block
+ * the main thread.
+ */
 export function nodeMemberDisk(
   root: string,
   walDir?: string,
@@ -122,8 +125,8 @@ async function openMedium(
 }
 
 /**
- * The folders in `needed` exist from the start. If one has been removed, the process could still
- * write to its open files, but nobody would find them again.
+ * The folders in `needed` have existed since startup. If one was removed, the process could still
+ * write to its open files, but that data would be lost.
  */
 async function measureDiskSpace(root: string, needed: readonly string[]): Promise<DiskReserve> {
   try {
@@ -143,8 +146,8 @@ async function exists(path: string): Promise<void> {
 }
 
 /**
- * LevelDB's error is nested two levels deep: our error wraps that of abstract-level, which wraps
- * LevelDB's.
+ * LevelDB's error is nested two levels deep: our error wraps abstract-level's error, which wraps
+ * LevelDB's error.
  */
 function isLocked(error: unknown): boolean {
   if (!(error instanceof BackendError)) return false;
@@ -158,7 +161,7 @@ async function readText(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, "utf8");
   } catch (error) {
-    // In both cases there is no record. prepare() checks whether the directory can be used.
+    // Both errors mean that there is no record. prepare() checks whether the directory can be used.
     if (hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR")) return undefined;
     throw new DataDirError(`Cannot read ${path}`, { cause: error });
   }

@@ -1,4 +1,4 @@
-/** Keeps a member's state as a snapshot file, before the majority's state replaces it. */
+/** Saves a member's state to a snapshot file before it is replaced by the majority's state. */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { diskSpace } from "@sagong/base/real";
@@ -14,7 +14,7 @@ const COPIES_MAX = 3;
 /** The disk must have room for the copy, for the new state, and for the writes in the meantime. */
 const ROOM_FACTOR = 3;
 
-/** Returns the file's path. A copy of the same revision is kept as it is. */
+/** Returns the file's path. An existing copy of the same revision is left unchanged. */
 export async function saveReplacedState(
   folder: string,
   { revision, sizeBytes, messages }: ReplacedState,

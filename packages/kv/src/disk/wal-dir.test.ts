@@ -21,7 +21,7 @@ describe("useWalDir()", () => {
     expect(await readdir(wanted)).toEqual(["0001"]);
   });
 
-  it("refuses a folder that a new member would share with another", async () => {
+  it("refuses a folder for a new member if another member already uses it", async () => {
     await useWalDir({ usual, wanted, isKnown: false });
     await writeFile(join(usual, "0001"), "entries");
     const other = join(root, "other", "log");

@@ -1,6 +1,7 @@
 /**
- * Causes of the alarm NOSPACE that the size and the quota in a member's status do not show. The
- * member adds the text to the errors of its status. Deleting keys and compacting cures each of them.
+ * Causes of the NOSPACE alarm that cannot be seen from the size and quota in a member's status. The
+ * member adds the matching text to its status errors. Deleting keys and compacting fixes all of
+ * these causes.
  */
 export const SHORTAGE_TEXTS = {
   disk: "sagong: the store's data fills its disk",

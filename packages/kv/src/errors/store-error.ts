@@ -1,7 +1,6 @@
 /**
- * An error with etcd's name and text. The state machine throws it if every member refuses the
- * request for the same reason. The member throws it for reasons of its own (no leader, too busy,
- * closing).
+ * An error with etcd's name and text. The state machine throws it for rejections that are the same
+ * on every member. The member throws it for local reasons (no leader, too busy, closing).
  */
 import { ETCD_ERRORS, type EtcdErrorCode, type EtcdErrorStatus } from "./etcd-errors.js";
 

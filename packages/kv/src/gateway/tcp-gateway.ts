@@ -101,7 +101,10 @@ export class TcpGateway {
     socket.once("close", () => this.#sockets.delete(socket));
   }
 
-  /** The next endpoint in turn that accepts a connection. Undefined if none does. */
+  /**
+   * Connects to the next endpoint, round-robin, that accepts a connection. Returns undefined if
+   * none does.
+   */
   async #connect(): Promise<Socket | undefined> {
     for (let tries = 0; tries < this.#endpoints.length; tries++) {
       const endpoint = this.#pick();

@@ -1,7 +1,6 @@
 /**
- * Restricts browsers at the client port, like etcd's `--host-whitelist` and `--cors`. A changed DNS
- * name can lead a web page to a member (CVE-2018-5702). Such a request is recognised by the host
- * name that it contains.
+ * Restricts browsers at the client port, like etcd's `--host-whitelist` and `--cors`. DNS rebinding
+ * can point a web page at a member (CVE-2018-5702). Such a request is recognised by its host name.
  *
  * etcd's flags only decide who may read a response: any website can still send a write. A store with
  * guarded keys refuses websites altogether, unless the flags name them.
@@ -32,7 +31,7 @@ export class WebAccess {
     this.#origins = new Set(cors.length === 0 ? [ANY] : cors);
   }
 
-  /** Returns the text of the refusal if a store with guarded keys gets a request of a website. */
+  /** Returns the error text if a website sends a request to a store with guarded keys. */
   refusalOfWebsite({ headers, isSecure }: HttpRequest): string | undefined {
     if (!this.#isGuarded) return undefined;
     const { origin, host = "" } = headers;
@@ -45,8 +44,8 @@ export class WebAccess {
   }
 
   /**
-   * Like `refusalOfWebsite`, for a metrics port, to which `--host-whitelist` and `--cors` do not
-   * apply. Prometheus may know a machine by any name, so `Host` is checked only on a loopback
+   * Like `refusalOfWebsite`, but for a metrics port. `--host-whitelist` and `--cors` do not apply
+   * there. Prometheus may use any name for a machine, so `Host` is checked only on a loopback
    * address.
    */
   refusalAtMetrics({ headers, peer }: Pick<HttpRequest, "headers" | "peer">): string | undefined {

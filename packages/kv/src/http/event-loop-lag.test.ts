@@ -14,7 +14,7 @@ async function waitTurns(count: number): Promise<void> {
 }
 
 describe("registerEventLoopLag()", () => {
-  it("gauges report a stall since the last scrape, and reset on the next", async () => {
+  it("gauges report a stall since the last scrape, and reset at the next scrape", async () => {
     const registry = new MetricsRegistry();
     const stop = registerEventLoopLag(registry);
     await waitTurns(3);

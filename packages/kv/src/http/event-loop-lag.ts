@@ -3,8 +3,8 @@
  * blocked, the member answers nobody. So this is the first metric to check.
  *
  * Invariant: the three gauges of one scrape cover the same period, which is the time since the
- * previous scrape. The registry renders metrics by name, and the first of the three takes the
- * measurement for all.
+ * previous scrape. The registry renders metrics by name, and the first gauge takes the measurement
+ * for all three.
  */
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { MetricsRegistry } from "@sagong/base";
@@ -34,7 +34,9 @@ export function registerEventLoopLag(registry: MetricsRegistry): () => void {
   return () => void histogram.disable();
 }
 
-/** Node records the whole time between two measurements. The delay is the part above the interval. */
+/**
+ * Node records the whole time between two measurements. The lag is that time minus the interval.
+ */
 function lagSeconds(nanos: number): number {
   return Math.max(0, nanos / NANOS_PER_MS - RESOLUTION_MS) / 1_000;
 }

@@ -16,8 +16,8 @@ export interface MessageSocket {
 }
 
 /**
- * Completes the handshake on the request's connection. Returns undefined if the handshake is
- * invalid. Then the error has already been sent.
+ * Completes the handshake on the request's connection. If the handshake is invalid, sends the error
+ * and returns undefined.
  */
 export type AcceptSocket = (
   request: HttpRequest,

@@ -51,8 +51,8 @@ const serializableRead: Check = (source) => source.read({ serializable: true });
 const LOOK_MS = 100;
 
 /**
- * A linearizable read that fails early, while a client's read may wait for seconds. It fails if the
- * disk has a problem, or if there is no leader after an election timeout.
+ * A linearizable read that fails fast, unlike a client's read, which may wait for seconds. It fails
+ * if the disk has a problem, or if there is no leader after an election timeout.
  */
 const linearizableRead: Check = async (source) => {
   const { clock, electionTimeoutMs } = source;

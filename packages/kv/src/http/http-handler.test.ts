@@ -155,7 +155,7 @@ describe("GET /livez and /readyz", () => {
     expect((await ask("/livez")).status).toBe(200);
   });
 
-  it("answer for one check under its name, and 404 for an unknown one", async () => {
+  it("answer for a single check at its own path, and return 404 for an unknown check", async () => {
     const { ask } = await start({ alarms: ["CORRUPT"] });
     expect((await ask("/readyz/data_corruption")).body).toContain("alarm activated: CORRUPT");
     expect((await ask("/readyz/non_learner?verbose")).body).toBe("[+]non_learner ok\nok\n");

@@ -74,7 +74,9 @@ interface Answer {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** All routes, with the paths below them. Nothing else is served. Each needs a row in docs/operate/access.md. */
+/**
+ * All served routes. Each route includes its subpaths, and needs a row in docs/operate/access.md.
+ */
 export const HTTP_ROUTES: readonly string[] = [
   "/v3",
   "/v3beta",
@@ -98,7 +100,7 @@ class Routes {
   readonly #options: HttpHandlerOptions;
   readonly #successes: Counter;
   readonly #failures: Counter;
-  /** The reasons of failed health checks that are in the log, by path. */
+  /** The failure reason last logged for each health check path. */
   readonly #reported = new Map<string, string>();
 
   constructor(options: HttpHandlerOptions) {

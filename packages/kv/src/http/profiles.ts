@@ -9,7 +9,7 @@ import { type Clock, delay } from "@sagong/base";
 export interface Profiles {
   /** Returns undefined while another profile is being taken. */
   processor(durationMs: number): Promise<string | undefined>;
-  /** A sample of the allocated memory by the functions that allocated it. It does not include any contents. */
+  /** A sampled profile of allocations by function. It does not include memory contents. */
   heap(): Promise<string | undefined>;
 }
 

@@ -90,7 +90,7 @@ export function createStoreMetrics(registry: MetricsRegistry): StoreMetrics {
   };
 }
 
-/** A gauge in etcd, although its value only grows. */
+/** A counter that is exported as a gauge, because etcd exports it that way. */
 function countingGauge(registry: MetricsRegistry, options: MetricOptions): Counter {
   let total = 0;
   registry.read({ ...options, kind: "gauge" }, () => total);

@@ -23,7 +23,10 @@ export interface WorkMetrics {
 
 /** From 0.1 ms to 52 s. */
 const REQUEST_BUCKETS = exponentialBuckets(0.0001, 2, 20);
-/** The values of the label `op`. Changes of users are named by `opOf`. etcd has no reports of damage. */
+/**
+ * Values of the `op` label. `opOf` provides the labels for auth changes. Damage reports do not
+ * exist in etcd.
+ */
 const OPS: Readonly<Record<RequestKind, string>> = {
   put: "Put",
   deleteRange: "DeleteRange",
@@ -106,7 +109,7 @@ function applyObserver(registry: MetricsRegistry): WorkMetrics["onApplied"] {
   return ({ request }, result, seconds) => {
     if (request === undefined) return;
     const op = opOf(request);
-    // etcd counts a revision that is already compacted as a success.
+    // etcd counts compacting an already compacted revision as a success.
     const isSuccess = !("error" in result) || result.error.code === "compacted";
     const known = isSuccess ? succeeded : failed;
     let histogram = known.get(op);

@@ -1,7 +1,7 @@
 /**
- * Finds the members with damaged data from their hashes of the same revision. The data that a
- * majority of the voters agrees on is what was acknowledged. Without such a majority, nobody knows
- * what was acknowledged, so no data may be discarded.
+ * Finds members with damaged data by comparing their hashes at the same revision. If a majority of
+ * voters agrees, their data is the acknowledged data. Otherwise the acknowledged data is unknown,
+ * so nothing may be discarded.
  */
 import { majorityOf } from "@sagong/raft";
 

@@ -1,8 +1,8 @@
 /**
- * Compares the members' data in two rounds. The first one compares their histories: all stored
- * versions up to one revision. If those are equal, the second one compares what the members serve at
- * one entry of the log: keys, leases and users. Members with equal histories can differ there,
- * because each one builds its index by itself.
+ * Compares the members' data in two rounds. The first round compares histories: all stored versions
+ * up to one revision. If the histories are equal, the second round compares the keys, leases and
+ * users that the members serve at one log entry. These can differ despite equal histories, because
+ * each member builds its own index.
  */
 import { errorText, type Logger, type Random } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";

@@ -3,10 +3,11 @@
  * leader compares at intervals and after compactions. A member compares before it serves its first
  * client, or in the background after its start. Flags enable each of these checks.
  *
- * A difference from the majority is reported through the log, so that the affected member sees it in
- * order with the other entries (repair.ts). If there is no majority, no data is changed, because
- * nobody knows what was acknowledged. The alarm CORRUPT without a member then stops all writes, as in
- * etcd. The check after a start only logs an error, because it runs without an operator's request.
+ * A difference from the majority is reported through the log, so that the affected member sees it
+ * in order with the other entries (repair.ts). If there is no majority, no data is changed, because
+ * nobody knows what was acknowledged. A CORRUPT alarm with no member id then stops all writes, as
+ * in etcd. The check after a start only logs an error, because it runs without an operator's
+ * request.
  */
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { majorityOf } from "@sagong/raft";
@@ -24,7 +25,7 @@ interface HashChecksOptions {
   /** Whether this member is the leader and its own data is not known to be damaged. */
   readonly mayJudge: () => boolean;
   readonly report: (report: Partial<DamageReport>) => Promise<unknown>;
-  /** Raises the alarm CORRUPT without a member. */
+  /** Raises a CORRUPT alarm that names no member. */
   readonly alarmAll: () => Promise<unknown>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -35,8 +36,8 @@ interface HashChecksOptions {
 const INITIAL_MS = 10_000;
 const RETRY_MS = 200;
 /**
- * Delays before the comparison attempts after a start. The first one lets the member catch up.
- * Later ones grow, because each attempt makes every member read its whole store.
+ * Delays before the comparison attempts after a start. The first delay lets the member catch up.
+ * Later delays grow, because each attempt makes every member read its whole store.
  */
 const AFTER_START_MS = [5_000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000];
 
@@ -87,7 +88,7 @@ export class HashChecks {
     await this.#tasks.settled();
   }
 
-  /** Resolves when this member may serve clients according to the answers of the others. Never rejects. */
+  /** Resolves when the peers' answers show that this member may serve clients. Never rejects. */
   async initial(): Promise<void> {
     const { clock, logger, policy } = this.#options;
     if (!policy.isInitial) return;
@@ -122,8 +123,8 @@ export class HashChecks {
   }
 
   /**
-   * Acts only if a second comparison confirms the result. Between the answers of two members, one
-   * of them may have installed a snapshot.
+   * Acts only if a second comparison confirms the result. A member may have installed a snapshot
+   * while the answers were being collected.
    */
   async #checkNow({ mayStopWrites } = { mayStopWrites: true }): Promise<Comparison> {
     const { logger, compare, report, alarmAll } = this.#options;

@@ -1,6 +1,6 @@
 /**
- * Connects the components that keep a member's data equal to that of the others: comparisons, and
- * the repair of differences.
+ * Wires up the components that keep a member's data consistent with its peers: comparison and
+ * repair.
  */
 import type { Clock, Logger, Random } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";

@@ -1,6 +1,6 @@
 /**
- * The service on the peer port by which members request each other's state: its hash at a revision,
- * checksums of what it serves, or a snapshot of all of it.
+ * The peer service through which members request each other's state. It returns a hash at a
+ * revision, checksums of the served data, or a full snapshot.
  */
 import type { SnapshotMetadata, StateMachine } from "@sagong/raft";
 import {
@@ -70,8 +70,8 @@ export function createPeerStateService(state: PeerState): ServiceImplementation 
   return implement(PeerStateService, {
     hash: async (request) => {
       checkNotDamaged();
-      // Everything that the asking member has applied is committed. This member catches up with it
-      // first.
+      // Every entry that the caller has applied is committed, so this member can catch up with the
+      // caller first.
       await reads.wait();
       try {
         return await hashState(request);
@@ -109,7 +109,7 @@ export function askHash(
   return channel.unary(PeerStateService.methods.hash, { revision }, options);
 }
 
-/** Rejects with `RpcError` if the member is of a release that does not have the method. */
+/** Rejects with `RpcError` if the peer's release does not have this method. */
 export function askServed(
   channel: Channel,
   comparisonId: number,

@@ -1,8 +1,8 @@
 /**
- * Repairs a member whose state is damaged. The member serves no clients, remains leader only until
- * another member can take over, replaces its state by that of another member, and reports the
- * result. It keeps its log with everything that it has acknowledged. docs/decisions/0018 explains
- * why that is enough.
+ * Repairs a member whose state is damaged. The member stops serving clients, and gives up
+ * leadership as soon as a peer can take over. It then replaces its state with a peer's state and
+ * reports the result. It keeps its log with everything that it has acknowledged.
+ * docs/decisions/0018 explains why that is enough.
  */
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { type RaftNode, SnapshotRefusedError } from "@sagong/raft";
@@ -31,7 +31,7 @@ interface RepairOptions {
 }
 
 const RETRY_MS = 500;
-/** Number of attempts after which the log repeats that no member has a snapshot. */
+/** The "no member has a snapshot" message is logged again after this many attempts. */
 const TELL_EVERY = 120;
 /** Maximum time without new data. After that, the transfer of the snapshot is given up. */
 const SILENCE_MS = 30_000;
@@ -117,8 +117,8 @@ export class Repair {
   }
 
   /**
-   * The majority can be wrong, so this member may have the last copy of a write. A failure does not
-   * stop the repair, because the state may be unreadable.
+   * Saves the state first, because the majority can be wrong and this member may have the last copy
+   * of a write. A failure does not stop the repair, because the state may be unreadable.
    */
   async #saveState(): Promise<void> {
     const { saveState, logger } = this.#options;

@@ -1,7 +1,7 @@
 /**
- * Completes the record of what this member served (apply/served-records.ts) with a checksum of its
- * keys. The checksum says which version the index gives a reader for each key. The hash of the
- * history covers the content of these versions.
+ * Adds a checksum of the keys to the record of what this member served (apply/served-records.ts).
+ * The checksum covers which version the index returns for each key. The history hash covers the
+ * content of those versions.
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
 import type { ServedRecords } from "../apply/served-records.js";

@@ -1,7 +1,7 @@
 /**
- * Renews leases and reads their remaining times, which only the leader knows. If this member is the
- * leader, it answers itself. Otherwise it asks the leader. If the leader changes, it repeats the
- * request, as in etcd. That is safe for both operations.
+ * Renews leases and reads their remaining TTLs, which only the leader knows. A leader answers
+ * locally, and any other member asks the leader. If the leader changes, the request is retried, as
+ * in etcd. Retrying is safe for both operations.
  */
 import { type Clock, delay } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
@@ -16,7 +16,10 @@ import type {
 import type { LeaseExpiry } from "./lease-expiry.js";
 import type { PeerLeases } from "../lease/peer-lease-service.js";
 
-/** This member's own answers, also for other members. Throws "not leader" if this member is not the leader. */
+/**
+ * Answers lease requests locally, including those forwarded by peers. Throws "not leader" if this
+ * member is not the leader.
+ */
 export class OwnLeases implements PeerLeases {
   readonly #expiry: LeaseExpiry;
 
@@ -52,7 +55,7 @@ interface LeaderLeasesOptions {
   readonly peer: (memberId: bigint) => PeerLeases | undefined;
   readonly clock: Clock;
   readonly timeoutMs: number;
-  /** Aborted when the member closes. The reason is the answer to waiting requests. */
+  /** Aborted when the member closes. Waiting requests fail with the abort reason. */
   readonly signal: AbortSignal;
 }
 

@@ -90,7 +90,7 @@ describe("LeaderConfirmation", () => {
     expect(rounds).toHaveLength(20);
   });
 
-  it("outlastFormerLeader() waits only shortly after a change of leader", async () => {
+  it("outlastFormerLeader() waits only in the short period after a leader change", async () => {
     const { clock, confirmation, elect } = setup();
     const { signal } = new AbortController();
     elect(1);

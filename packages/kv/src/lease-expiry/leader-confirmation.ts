@@ -1,7 +1,7 @@
 /**
  * Tells a leader whether it may answer renewals from its own state. A round of heartbeats for each
- * renewal would be slow, so one round counts for `CONFIRMED_MS`. A leader that was paused or cut
- * off finds that this time is over, and must reach a majority again.
+ * renewal would be slow, so one round counts for `CONFIRMED_MS`. If a leader was paused or cut off,
+ * its confirmation expires, and it must reach a majority again.
  *
  * C1 the time counts from before the round. No later leader existed at that moment.
  * C2 a new leader adds at least this time to every lease (lease-expiry.ts). So a lease does not end
@@ -13,9 +13,12 @@ import { type Clock, delay } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 
-/** Time for which a majority's answer counts. It is no flag, because all members must agree on it. */
+/**
+ * Time for which a majority's confirmation is valid. It is not configurable, because all members
+ * must use the same value.
+ */
 const CONFIRMED_MS = 100;
-/** `CONFIRMED_MS` plus an allowance for another member's clock that runs slower. */
+/** `CONFIRMED_MS` plus a margin in case another member's clock runs slower. */
 export const FORMER_LEADER_MS: number = 1.25 * CONFIRMED_MS;
 
 interface LeaderConfirmationOptions {
@@ -82,7 +85,7 @@ export class LeaderConfirmation {
   /** Never rejects. */
   async #refresh(): Promise<void> {
     this.#isRefreshing = true;
-    // After a failure, the next renewal waits for a round of its own and gets the error.
+    // After a failure, the next renewal waits for its own round and receives that round's error.
     await this.confirm().catch(() => {});
     this.#isRefreshing = false;
   }

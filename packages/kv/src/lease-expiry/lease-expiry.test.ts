@@ -64,7 +64,7 @@ function setup(options: { revokeFails?: boolean } = {}) {
 }
 
 describe("LeaseExpiry", () => {
-  it("revokes expired leases, with the term in which it found them", async () => {
+  it("revokes expired leases, and passes the term in which the expiry was detected", async () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);
     lessor.grant(7n, 5, clock.monotonicMs());
@@ -105,7 +105,7 @@ describe("LeaseExpiry", () => {
     expect(revoked).toHaveLength(1);
   });
 
-  it("runs at most 16 revocations at a time, and then the rest", async () => {
+  it("runs at most 16 revocations at a time, and queues the rest", async () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);
     for (let id = 1n; id <= 40n; id++) lessor.grant(id, 1, clock.monotonicMs());

@@ -158,8 +158,8 @@ export class LeaseExpiry {
     const now = raft.status();
     if (this.#closed || now.role !== "leader" || now.term !== term) return;
     this.#leadingTerm = term;
-    // A former leader may still renew leases. One of an older release does so until its own check
-    // of the quorum ends its leadership, up to two election timeouts after its last contact.
+    // A former leader may still renew leases. In older releases, it does so until its own quorum
+    // check ends its leadership. That can take up to two election timeouts after its last contact.
     lessor.promote(clock.monotonicMs(), Math.max(2 * electionTimeoutMs, FORMER_LEADER_MS));
     logger.debug("this member manages the leases now", { term, leases: lessor.size });
   }
@@ -190,7 +190,9 @@ export class LeaseExpiry {
     }
   }
 
-  /** A client may have revoked the lease and granted its id again since it was found expired. */
+  /**
+   * Checks the expiry again. A client may have revoked the lease and reused its id in the meantime.
+   */
   #revokeIfExpired(id: bigint, term: number): Promise<void> | undefined {
     if (!this.#pending.has(id) && this.#isExpired(id)) {
       this.#pending.set(id, this.#revoke(id, term));

@@ -38,7 +38,7 @@ describe("Lessor", () => {
     expect(lessor.byExpiry().map(({ id }) => id)).toEqual([2n, 3n, 1n]);
   });
 
-  it("renew() never shortens the extension from promote()", () => {
+  it("renew() never shortens the extension granted by promote()", () => {
     const lessor = new Lessor();
     lessor.grant(1n, 5, 0);
     lessor.promote(10_000, 2_000);
@@ -48,7 +48,7 @@ describe("Lessor", () => {
     expect(lessor.get(1n)?.expiresMs).toBe(19_000);
   });
 
-  it("a key belongs to its last attached lease after any sequence of calls", () => {
+  it("a key belongs to the lease it was last attached to, after any sequence of calls", () => {
     const id = fc.constantFrom(0n, 1n, 2n, 3n);
     const call = fc.oneof(
       fc.record({ kind: fc.constant("attach" as const), key: fc.constantFrom("a", "b", "c"), id }),

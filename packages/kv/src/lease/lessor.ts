@@ -99,8 +99,8 @@ export class Lessor {
 
   /**
    * Renews the lease and returns its TTL. Returns undefined if it does not exist. Call it only on
-   * the leader. A renewal never shortens the time that `promote` gave, because a former leader that
-   * does not know about its successor may still promise later expiry times for a while.
+   * the leader. A renewal never shortens the expiry time set by `promote`. A former leader may not
+   * know about its successor yet, and may still promise later expiry times for a while.
    */
   renew(id: bigint, nowMs: number): number | undefined {
     const lease = this.#leases.get(id);

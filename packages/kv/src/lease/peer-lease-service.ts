@@ -42,9 +42,8 @@ const PeerLeaseService: {
 };
 
 /**
- * The requests that followers send to the leader. Over the network, refusals are `RpcError`s. If
- * the lease is known here, a renewal is answered without a promise, because there are many
- * renewals.
+ * The requests that followers send to the leader. Over the network, refusals are `RpcError`s.
+ * Renewals are frequent, so a lease that is known locally is renewed synchronously.
  */
 export interface PeerLeases {
   renew(request: LeaseKeepAliveRequest): LeaseKeepAliveResponse | Promise<LeaseKeepAliveResponse>;

@@ -74,7 +74,9 @@ class Elections {
     yield* queueCall(call, this.#dependencies).queue(name).firsts();
   }
 
-  /** Resigning has no effect if the caller is no longer the leader, and the answer is the same. */
+  /**
+   * If the caller is no longer the leader, resigning has no effect but returns the same response.
+   */
   async resign({ leader }: ResignRequest, call: ServerCall): Promise<ResignResponse> {
     const { store } = queueCall(call, this.#dependencies);
     const { header } = await leave(store, placeOf(leader));

@@ -1,6 +1,6 @@
 /**
- * Functions for both Lock and Election: access to the store in the caller's name, removal of
- * abandoned places in a queue, and errors.
+ * Helpers shared by the Lock and Election services. They access the store as the caller, remove
+ * abandoned queue entries, and convert errors.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { type LocalChannel, RpcError, type ServerCall, StatusCode } from "@sagong/rpc";
@@ -49,8 +49,8 @@ export function queueCall(
 }
 
 /**
- * Removes the status codes of errors. etcd's services of this kind return only the texts, and
- * clients rely on the texts.
+ * Strips status codes from errors. etcd's lock and election services return only error texts, and
+ * clients rely on those texts.
  */
 export async function withoutCodes<T>(answer: Promise<T>): Promise<T> {
   try {

@@ -42,7 +42,7 @@ export class AuthRequests implements AuthApi {
     const { authenticator, authorization, reads, log } = this.#parts;
     const requester = authenticator.requesterIfEnabled(caller);
     if (requester && hasPassword(change)) {
-      // A hash is expensive, so only root may cause one.
+      // Hashing a password is expensive, so only root may trigger it.
       await reads.wait();
       authorization.checkRoot(requester);
     }

@@ -13,7 +13,10 @@ interface ClientProposerParts {
   readonly log: RequestProposer;
   readonly quota: Pick<Quota, "admit" | "admitPlain">;
   readonly authenticator: Authenticator;
-  /** Whether guarded keys are closed to the caller. Such callers may fill only a part of the store. */
+  /**
+   * Whether the caller has no access to guarded keys. Such callers may fill only a part of the
+   * store.
+   */
   readonly isPlain: (caller: Caller | undefined) => boolean;
 }
 

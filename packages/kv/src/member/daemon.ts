@@ -35,13 +35,16 @@ export interface StoreDependencies {
   readonly logger: Logger;
   /** Seed of election timeouts and lease ids. Must be a safe integer. */
   readonly randomSeed: number;
-  /** Ends a start that waits for other members. To stop a running store, close it. */
+  /** Aborts a start that is waiting for other members. To stop a running store, call `close`. */
   readonly signal?: AbortSignal | undefined;
   /** The storage of the member. Default: the folder in its settings. */
   readonly disk?: MemberDisk;
   /** The part of V8's heap that this member may use. Default: all of it. */
   readonly heapBytes?: number;
-  /** Allows browsers to use the JSON gateway over WebSockets. The store itself has no library for them. */
+  /**
+   * Allows browsers to use the JSON gateway over WebSockets. The store has no WebSocket library of
+   * its own.
+   */
   readonly acceptWebsocket?: AcceptSocket;
   /** Resolves names for `discoverySrv`. Default: the system's resolver. */
   readonly names?: NameService;
@@ -84,8 +87,8 @@ export async function startStore(
 /** Maximum time for running calls to finish when the member closes. */
 const CLOSE_GRACE_MS = 3_000;
 /**
- * Maximum time for running calls after the member learns that it was removed. Requests that were on
- * their way to the leader at that time will not be answered here.
+ * Grace period for running calls after the member learns that it was removed. Requests that were on
+ * their way to the leader at that point will get no answer from this member.
  */
 const LAST_CALLS_MS = 300;
 
@@ -111,7 +114,8 @@ class Store implements RunningStore {
       clock,
       logger,
       randomSeed,
-      // A member with peers must go on if its disk hangs: it resigns, and reports the disk.
+      // A member with peers must keep running if its disk hangs, so that it can step down and
+      // report the disk problem.
       disk = nodeMemberDisk(config.dataDir, config.walDir, () => this.#isOnlyVoter),
     } = dependencies;
     // In-memory members skip the native checksum library, to start faster.
@@ -264,8 +268,8 @@ class Store implements RunningStore {
   async #close(): Promise<void> {
     const alive = this.#fatal === undefined;
     const graceMs = alive ? CLOSE_GRACE_MS : 0;
-    // A failed leader cannot transfer leadership. Close its peer port first, because followers send
-    // it writes for as long as they can reach it.
+    // A failed leader cannot transfer leadership. Close the peer port first, because followers keep
+    // forwarding writes while the leader is reachable.
     const peerClosed = alive ? undefined : this.#listeners.peer.close(0);
     await Promise.all([peerClosed, this.#listeners.client.close(graceMs)]);
     await this.#listeners.http.close(0);

@@ -12,7 +12,7 @@ function target(action: number, version: string, current = ""): string {
   }
 }
 
-it("downgradeTarget() is one minor version back, one downgrade at a time", () => {
+it("downgradeTarget() allows only the previous minor version, and one downgrade at a time", () => {
   const { VALIDATE, ENABLE, CANCEL } = DowngradeAction;
   expect(target(VALIDATE, "3.5.0")).toBe("3.5.0");
   expect(target(ENABLE, "3.5")).toBe("3.5.0");

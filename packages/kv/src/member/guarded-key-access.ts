@@ -1,7 +1,7 @@
 /**
  * Decides which callers may access a member's guarded keys: callers within this process, and
- * clients with a certificate from the authority that the store trusts. If a component of this
- * process forwards requests of others (like a gateway), it must also forward their identity.
+ * clients with a certificate from the authority that the store trusts. An in-process component that
+ * forwards requests, such as a gateway, must also forward the original caller's identity.
  */
 import { GuardedKeys } from "../apply/guarded-keys.js";
 import type { Caller } from "../authentication/authenticator.js";
@@ -18,7 +18,10 @@ export class GuardedKeyAccess {
     this.#compaction = new PlainCompaction(prefix, store);
   }
 
-  /** Returns the substitute for compactions, or undefined if the caller may compact the store. */
+  /**
+   * Returns the object that simulates compactions for this caller. Returns undefined if the caller
+   * may really compact the store.
+   */
   compactionOf(caller: Caller | undefined): PlainCompaction | undefined {
     return this.keysForbiddenTo(caller) && this.#compaction;
   }

@@ -1,6 +1,6 @@
 /**
- * Closes the listener for clients while its member waits for other members before it takes part. A
- * client that finds a closed port tries another member. A client whose request is refused may not.
+ * Keeps the client listener closed while the member waits for its peers before joining. A client
+ * that finds a closed port tries another member. A client that gets an error response might not.
  */
 import type { Bootstrap } from "../cluster/bootstrap.js";
 import { type Listener, NO_TRAFFIC } from "./listen-on-urls.js";

@@ -4,7 +4,8 @@
  *     write   validate ─▶ quota ─▶ log ─▶ raft ─▶ apply ─▶ result ─▶ response
  *     read    validate ─▶ (linearizable: one ReadIndex round for all) ─▶ local state ─▶ response
  *
- * Many pairs are read in turns, for a write after it is applied (large-range.ts).
+ * Large results are read over several event loop turns. For a write, this happens after it is
+ * applied (large-range.ts).
  */
 import { assert, type Deferred } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc";
@@ -142,7 +143,9 @@ export class KvRequests implements KvApi {
     return { ...answer.response.value, header };
   }
 
-  /** The parts of a split operation do not count towards the client's maximum number of operations. */
+  /**
+   * The extra operations created by splitting do not count towards the client's operation limit.
+   */
   async #txnOnVisibleKeys(
     hidden: KeyRange,
     request: TxnRequest,
@@ -163,7 +166,8 @@ export class KvRequests implements KvApi {
     try {
       return await this.#complete(response, caller);
     } catch (error) {
-      // A snapshot has replaced the pairs. "compacted" would tell the client that nothing was written.
+      // A snapshot has replaced the pairs. Returning "compacted" would wrongly suggest that nothing
+      // was written.
       const isLost = error instanceof StoreError && error.code === "compacted";
       throw isLost ? new StoreError("timeout", { cause: error }) : error;
     }

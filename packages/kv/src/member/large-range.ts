@@ -26,7 +26,7 @@ export const ANSWER_BYTES_MAX: number = 2 ** 31 - 1;
 /** Time that a range may use in one turn. Concurrent ranges use separate turns. */
 const TURN_MS = 2;
 
-/** Resolves after the cursor's last step. Rejects with the error of a step, or at one of the limits. */
+/** Resolves after the cursor's last step. Rejects if a step fails or a limit is exceeded. */
 export async function finishRange(
   cursor: Pick<RangeCursor, "step" | "close" | "byteLength">,
   { clock, defer, replacement }: LargeRangeDependencies,

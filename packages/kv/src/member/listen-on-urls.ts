@@ -119,7 +119,7 @@ async function listenOn(
   }
 }
 
-/** Removes the socket of a killed member, which no process answers any more. */
+/** Removes a stale socket file left by a killed member, if no process answers on it. */
 async function removeStaleSocket(path: string): Promise<void> {
   const stats = await lstat(path).catch((error: unknown) => {
     if (hasCode(error, "ENOENT")) return undefined;

@@ -1,6 +1,6 @@
 /**
- * The administration of a running member: members, status, alarms, hashes and leadership. Changes
- * of the members and declarations of operators go through the log. Sizes are those of this member
+ * The administration of a running member: members, status, alarms, hashes and leadership.
+ * Membership changes, alarms and downgrades go through the log. Reported sizes refer to this member
  * only.
  */
 import { type Clock, ETCD_API_VERSION, type Histogram } from "@sagong/base";
@@ -153,7 +153,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     });
   }
 
-  /** Alarms that all members know, and this member's own ones, which the others may not know yet. */
+  /** The cluster-wide alarms plus this member's local alarms, which its peers may not know yet. */
   alarms(): readonly AlarmMember[] {
     const { memberId, declarations, members } = this.#parts;
     const { damaged } = declarations;
@@ -166,7 +166,9 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     ];
   }
 
-  /** Alarms that affect this member's clients. Damaged data on another member does not. */
+  /**
+   * Alarms that affect this member's clients. Damaged data on another member does not affect them.
+   */
   ownAlarms(): readonly AlarmMember[] {
     const { quota, memberId, declarations, isDamaged } = this.#parts;
     const alarms = [...declarations.alarms];
@@ -188,8 +190,9 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     }
     if (action !== AlarmAction.GET) {
       const { guard, log } = this.#parts;
-      // Alarms stop the writes of all clients, including those with access to guarded keys. Only a
-      // request that disarms an alarm that is not raised has no effect, so it is always allowed.
+      // Alarms stop the writes of all clients, including those with access to guarded keys.
+      // Disarming an alarm that is not raised is the only change without effect, so it is always
+      // allowed.
       const isChange = action === AlarmAction.ACTIVATE || this.alarms().length > 0;
       if (isChange && guard?.keysForbiddenTo(caller)) throw new StoreError("permissionDenied");
       return await log.propose("alarm", request, caller);
@@ -263,7 +266,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     return { header: this.#parts.header(), hash, compactRevision, hashRevision: revision };
   }
 
-  /** Runs the steps. Between them, the event loop can do other work. */
+  /** Runs the steps, and yields to the event loop between them. */
   async #finish(
     steps: HashSteps,
     durations: Histogram = this.#parts.metrics.hashKvSeconds,

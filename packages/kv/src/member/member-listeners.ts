@@ -44,8 +44,8 @@ interface MemberListenersOptions {
 /** Messages between members contain whole batches of entries. */
 const PEER_MESSAGE_BYTES_MAX = 512 * 1024 * 1024;
 /**
- * Limits for callers that have not named the cluster yet. They have no reason to send large
- * messages, because snapshots between members are sent in parts of 64 KiB.
+ * Limits for callers that have not yet shown which cluster they belong to. They have no reason to
+ * send large messages, because snapshots are sent in parts of 64 KiB.
  */
 const PEER_STRANGERS: UnauthenticatedLimits = {
   requestBytesMax: 1024 * 1024,
@@ -150,7 +150,7 @@ async function listenToClients(
     });
   const clients = await open();
   const { bootstrap } = member;
-  // If the system has chosen the port, the listener would get another one when it is opened again.
+  // If the system chose the port, reopening the listener would give it a different port.
   const isHidden = bootstrap && !listenClientUrls.some(({ port }) => port === 0);
   return isHidden ? hideWhileWaiting(clients, { bootstrap, listen: open, onFatal }) : clients;
 }

@@ -4,8 +4,8 @@
  * (daemon.ts) passes the real ones and adds sockets. The simulator passes its own. This module does
  * not know the difference.
  *
- * If the start fails, everything that is open is closed. To stop, the member transfers its
- * leadership to a peer, and then closes the member, raft and the state.
+ * If the start fails, everything that is open is closed. On shutdown, leadership is first
+ * transferred to a peer. Then the parts, raft and the state are closed.
  */
 import { delay, errorText, MetricsRegistry, seededRandom } from "@sagong/base";
 import { type RaftNode, startRaftNode } from "@sagong/raft";
@@ -26,9 +26,9 @@ import { type MemberParts, openParts } from "./open-parts.js";
 import type { MemberDependencies } from "./surroundings.js";
 
 /**
- * Time for which a member that has handed its leadership over passes proposals on to the new leader.
- * The other members send theirs here until they hear from it. A lost proposal would cost its client
- * a timeout.
+ * Time for which a former leader forwards proposals to its successor after a transfer. Peers keep
+ * sending proposals here until they hear from the new leader. A lost proposal would make its client
+ * time out.
  */
 const PASS_ON_MS = 100;
 
@@ -37,7 +37,10 @@ export interface RunningMember {
   readonly raft: RaftNode;
   readonly parts: MemberParts;
   readonly registry: MetricsRegistry;
-  /** Defined for a member without data. Its owner starts it when peers can reach the member. */
+  /**
+   * Defined for a member without data. The caller starts the bootstrap once peers can reach the
+   * member.
+   */
   readonly bootstrap: Bootstrap | undefined;
   /**
    * Tries to transfer leadership to one peer after another. If no peer accepts it, the cluster
@@ -98,7 +101,7 @@ export async function startMember(
       await parts.close();
       await follow.close();
     });
-    // If the system chooses the port, only the listener knows it, and publishes the URL later.
+    // If the system chooses the port, only the listener knows it. The URL is then published later.
     const { advertiseClientUrls } = config;
     if (!advertiseClientUrls.some(isPortOpen)) parts.publish(advertiseClientUrls);
     await parts.start();
@@ -141,8 +144,8 @@ function openMeasuredState(
 }
 
 /**
- * Adds the service that answers members without data. If this member has no data itself, it serves
- * no other requests until it takes part.
+ * Adds the service that answers bootstrap queries from members without data. If this member has no
+ * data itself, it serves no other requests until it has joined.
  */
 function withBootstrapGate(
   parts: MemberParts,

@@ -1,6 +1,6 @@
 /**
- * Opens the work that continues between requests: clean-up after compactions, watchers that lag
- * behind, and the removal of old changes from memory.
+ * Starts the background work: cleaning up after compactions, serving lagging watchers, and dropping
+ * old changes from memory.
  */
 import type { Timer } from "@sagong/base";
 import { BackgroundLoop } from "../state/background-loop.js";
@@ -15,7 +15,7 @@ export interface BackgroundTasks {
   close(): void;
 }
 
-/** Pause before a watcher that lags behind and cannot continue is tried again (10 ms in etcd). */
+/** Retry delay for a lagging watcher that is blocked (10 ms in etcd). */
 const CATCH_UP_PAUSE_MS = 10;
 /**
  * Minimum time for which changes are kept in memory for watchers that lag behind. Slower watchers

@@ -25,7 +25,7 @@ export interface Consensus {
   close(stopped: Error): void;
 }
 
-/** Part of etcd's request timeout, which is 5 s and twice the election timeout. */
+/** The fixed part of etcd's request timeout, which is 5 s plus twice the election timeout. */
 const REQUEST_TIMEOUT_BASE_MS = 5_000;
 /** The first proposal id is random and below 2^52, so that two runs of a member do not use the same ids. */
 const FIRST_ID_HIGH = 2 ** 20;
@@ -41,7 +41,7 @@ export function openConsensus(context: MemberContext, header: HeaderFactory): Co
     ...context,
     reads,
     applied,
-    // A member that once lost its disk may have applied more than its log has.
+    // A member that once lost its disk may have applied entries that are no longer in its log.
     formerIndex: Math.max(lastEntryWithData(raft.inspect().log), state.rejoinPoint?.lastIndex ?? 0),
     hasServed: () => state.membership.hasServed(identity.memberId),
     electionTimeoutMs,

@@ -1,4 +1,7 @@
-/** Opens the leases: their expiry on the leader, and requests to the leader, which knows the remaining times. */
+/**
+ * Sets up lease handling: expiry on the leader, and forwarding of requests to the leader, which
+ * knows the remaining TTLs.
+ */
 import type { ServiceImplementation } from "@sagong/rpc";
 import type { PeerChannels } from "../cluster/peer-channels.js";
 import { LeaderLeases, OwnLeases } from "../lease-expiry/ask-leader.js";
@@ -38,7 +41,7 @@ export function openLeases(
     clock,
     logger,
     electionTimeoutMs,
-    // The revocation has no effect in another term than that in which the lease was found expired.
+    // The revocation takes effect only in the term in which the expiry was detected.
     revoke: async ({ id, term }) => {
       await log.proposeOwn("leaseRevoke", { id, expiredInTerm: term });
       metrics.leaseExpired.increment();

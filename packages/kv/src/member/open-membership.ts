@@ -1,4 +1,4 @@
-/** Opens the changes of the cluster's members, and the publication of this member's client URLs. */
+/** Sets up membership changes and the publishing of this member's client URLs. */
 import { DEFAULT_RULES } from "../cluster/check-reconfiguration.js";
 import { MemberChanges } from "../cluster/member-changes.js";
 import type { PeerChannels } from "../cluster/peer-channels.js";

@@ -1,6 +1,6 @@
 /**
- * Opens the parts of a member around its state and its raft node, from the log to the services. Each
- * part gets the earlier ones that it uses. It starts only its own timers.
+ * Opens the parts of a member around its state and its raft node, from the log to the services.
+ * Each part receives the earlier parts that it depends on, and starts only its own timers.
  *
  *     consensus ─▶ upkeep, leases, membership, users ─▶ requests ─▶ integrity ─▶ services
  */
@@ -43,7 +43,7 @@ export function openParts(context: MemberContext): MemberParts {
   const { memberId } = identity;
   const closing = new AbortController();
   const { signal } = closing;
-  // Every renewal that waits for a leader adds a listener, so their number is unlimited.
+  // Every renewal that waits for a leader adds a listener, so the listener limit is disabled.
   setMaxListeners(0, signal);
   const header = headersOf({ ...identity, ...state, raft });
   const isLearner = (): boolean => state.membership.isLearner(memberId);

@@ -1,7 +1,6 @@
 /**
- * Opens a member's services: etcd's, with a guard in front of every method, and those for other
- * members. Locks and elections are clients of the other services, with the permissions of their
- * callers.
+ * Opens a member's etcd services, with a guard in front of every method, and its peer services.
+ * Locks and elections are clients of the other services, with the permissions of their callers.
  */
 import { createHealthService, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
 import type { Access } from "../authentication/access.js";
@@ -57,12 +56,15 @@ export interface Services {
 }
 
 /**
- * Allowance for the data around a request, above the request limit. Also the size of a watch
- * fragment. Both as in etcd.
+ * Allowance for gRPC overhead on top of the request size limit. Also used as the size of a watch
+ * fragment. etcd does the same.
  */
 export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
 
-/** Heap for the watches of callers without access to guarded keys, as a share of the state's limit. */
+/**
+ * Heap budget for watches by callers who cannot access guarded keys, as a share of the state's heap
+ * limit.
+ */
 const PLAIN_WATCH_SHARE = 1 / 4;
 
 export function openServices(context: MemberContext, parts: ServedParts): Services {

@@ -1,4 +1,7 @@
-/** Connections to the other members over the network, and the identity that only they may know. */
+/**
+ * Connects to peers over the network. Also finds this member's identity, which in some cases only
+ * the peers know.
+ */
 import type { Clock, Logger } from "@sagong/base";
 import { RpcTransport } from "@sagong/raft";
 import { type Channel, createChannel } from "@sagong/rpc";

@@ -1,7 +1,8 @@
 /**
- * Compactions by clients without access to guarded keys. A real one would remove the old revisions
- * of guarded keys, too. So it only sets a mark, below which the ranges and watches of such clients
- * fail as after a compaction. The space is freed by the next real compaction.
+ * Compactions by clients without access to guarded keys. A real compaction would also remove old
+ * revisions of guarded keys, so the request only sets a mark. Below that mark, ranges and watches
+ * by such clients fail as if the store had been compacted. The space is freed by the next real
+ * compaction.
  *
  * The mark is a guarded key, written by an ordinary transaction. Members of earlier releases apply
  * it like any other.
@@ -14,7 +15,7 @@ import { toBinaryString } from "../mvcc/binary-string.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { ClientProposer } from "./client-proposer.js";
 
-/** Marks have the same length, so that their bytes have the order of their revisions. */
+/** Marks are padded to this length, so that byte order matches revision order. */
 const MARK_DIGITS = 16;
 
 export class PlainCompaction {
@@ -29,13 +30,15 @@ export class PlainCompaction {
     this.#store = store;
   }
 
-  /** The oldest revision that such clients can read. */
+  /** The oldest revision that clients without access to guarded keys can read. */
   get revision(): number {
     const mark = this.#store.get(toBinaryString(this.#key));
     return Math.max(this.#store.compactRevision, (mark && Number(decodeUtf8(mark.value))) || 0);
   }
 
-  /** Throws `StoreError` if the revision of a read is below the mark. 0 is the present. */
+  /**
+   * Throws `StoreError` if the requested revision is below the mark. 0 means the current revision.
+   */
   checkRead(revision: number): void {
     if (revision > 0 && revision < this.revision) throw new StoreError("compacted");
   }

@@ -1,4 +1,4 @@
-/** The headers of responses. Their revision and term are those of the moment of the answer. */
+/** Builds response headers, with the revision and term at the time of the response. */
 import type { RaftNode } from "@sagong/raft";
 import type { ApplyResponse, ApplyResult } from "../apply/applier.js";
 import type { ResponseHeader } from "../gen/rpc.js";

@@ -1,6 +1,6 @@
 /**
- * The environment of a member, which it uses but does not own. The daemon or a simulator provides
- * it. The parts of the member get a part of it, together with the state and the raft node.
+ * The environment that a member uses but does not own. The daemon or a simulator provides it. Each
+ * of the member's components receives a subset, together with the state and the raft node.
  */
 import type { Clock, DiskReserve, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { LogStorage, RaftNode, IdleFollowerLimits, Transport } from "@sagong/raft";
@@ -42,9 +42,14 @@ export interface MemberDependencies {
   readonly segmentBytes?: number;
   /** Maximum size of versions in memory. Default: chosen by the store. */
   readonly heldBytesMax?: number;
-  /** Limits within which raft may inform a follower later if the majority does not need it. Default: chosen by raft. */
+  /**
+   * Limits on how long raft may delay updates to a follower that the majority does not need.
+   * Default: chosen by raft.
+   */
   readonly idleFollowers?: IdleFollowerLimits;
-  /** Whether no client uses this member. Default: the member determines it from its clients. */
+  /**
+   * Whether this member has no active clients. Default: derived from the member's client activity.
+   */
   readonly isIdle?: () => boolean;
   /** Wraps the log, to observe its writes. */
   readonly aroundLog?: (log: LogStorage) => LogStorage;

@@ -14,9 +14,9 @@ export interface Backend {
 }
 
 /**
- * A writer whose pairs may combine several commits. Therefore it creates them only when a batch is
- * sent to the disk. `get` returns the pairs from then on. Before that, only the writer can read
- * them.
+ * A writer that combines several commits into its pairs, and so creates the pairs only when a batch
+ * is sent to the disk. From then on, `get` returns those pairs. Before that, only the writer can
+ * read the data.
  */
 export interface LateWriter {
   /** Approximate size of the committed data that has not been handed over yet. */
@@ -44,7 +44,10 @@ export const SPACE_REVISION = 0x72;
 export const SPACE_BLOCK = 0x76; // "v": revision of the first version → block of versions
 
 export const APPLIED_MARK_KEY: Uint8Array = Uint8Array.of(SPACE_META, 0x61);
-/** The key of the sagong.store.GroupRecord. It has the form of the key of member 0, which never exists. */
+/**
+ * The key of the sagong.store.GroupRecord. It is the key that member 0 would have, and that member
+ * never exists.
+ */
 export const GROUP_KEY: Uint8Array = Uint8Array.of(SPACE_MEMBER, 0, 0, 0, 0, 0, 0, 0, 0);
 
 export function leaseKey(id: bigint): Uint8Array {

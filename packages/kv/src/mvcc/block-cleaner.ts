@@ -1,8 +1,8 @@
 /**
- * Frees the space of superseded versions. Blocks without living versions are removed. Blocks with
- * less than half of them living are rewritten. For other blocks, a list of the dead versions is
- * stored (dead-list.ts). The cleaner also merges small adjacent blocks, because with few writes,
- * each batch creates a block with only a few versions.
+ * Frees the space of superseded versions. Blocks without living versions are removed. Blocks in
+ * which fewer than half of the versions are live are rewritten. For other blocks, a list of the
+ * dead versions is stored (dead-list.ts). The cleaner also merges small adjacent blocks, because
+ * with few writes, each batch creates a block with only a few versions.
  *
  * A sweep goes through all blocks in the order of their revisions, in steps. The changes of a step
  * are written in one batch, together with the checksum of all blocks.
@@ -78,7 +78,7 @@ export class BlockCleaner {
   }
 
   /**
-   * Continues the sweep or begins one. The work of a call is about that of copying `versionsMax`
+   * Continues the sweep or begins one. Each call does about as much work as copying `versionsMax`
    * versions. Returns true at the end of the sweep. All changes are committed afterwards, even if a
    * read has failed.
    */
@@ -96,9 +96,9 @@ export class BlockCleaner {
 
   #begin(): void {
     if (this.#at !== undefined) return;
-    // Dead versions in open blocks are part of this sweep, too, so these blocks are handed over
-    // first. They need a batch of their own. If the sweep fails, the applied mark may still be
-    // written, and it depends on these blocks.
+    // This sweep also covers dead versions in open blocks, so those blocks are handed over first.
+    // They need their own batch: if the sweep fails, the applied mark may still be written, and the
+    // mark depends on those blocks.
     if (this.#dying > 0) {
       this.#log.flushToBackend();
       this.#backend.commit();

@@ -1,7 +1,10 @@
 import { type BlockArena, UnfinishedBlock } from "./unfinished-block.js";
 import type { VersionBlock, VersionSource } from "./version-block.js";
 
-/** Creates blocks from encoded versions. Must be finished in one turn, because others use the same arena. */
+/**
+ * Creates blocks from encoded versions. A copier must finish within one event loop turn, because
+ * its arena is shared.
+ */
 export class BlockCopier {
   readonly #arena: BlockArena;
   readonly #blocks: VersionBlock[] = [];

@@ -1,7 +1,7 @@
 /**
- * All blocks in the order of their revisions. The directory holds the data that is needed to find
- * the block of a version, and to find the blocks that are worth a clean-up. The bytes of a block
- * are elsewhere, unless the block is held in memory.
+ * All blocks in the order of their revisions. The directory holds the metadata needed to locate a
+ * version's block and to pick blocks for clean-up. The bytes of a block are elsewhere, unless the
+ * block is held in memory.
  */
 import type { UnfinishedBlock } from "./unfinished-block.js";
 import type { Revision } from "./revision.js";
@@ -9,7 +9,7 @@ import type { VersionSource } from "./version-block.js";
 
 export interface BlockEntry {
   readonly first: Revision;
-  /** Number of versions in the block, and how many of them are on its list of dead ones. */
+  /** Number of versions in the block, and how many of those are on the block's dead list. */
   count: number;
   dead: number;
   /** Size on disk. For an open block, the size so far. */
@@ -24,7 +24,10 @@ export interface BlockEntry {
   isUsed: boolean;
   /** Defined until the block is handed over to the database. */
   open: UnfinishedBlock | undefined;
-  /** Pairs of main and sub. A compaction has superseded these versions, but they are not on the list yet. */
+  /**
+   * Versions that a compaction has superseded but that are not on the dead list yet, as (main, sub)
+   * pairs.
+   */
   dying: number[] | undefined;
 }
 

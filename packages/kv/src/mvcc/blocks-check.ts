@@ -1,11 +1,11 @@
 /**
  * Checks that no block of versions is missing in the database. The check value is the sum of the
- * checksums of all blocks and all lists of dead versions. It is written in one batch with every
- * change of them, and with every applied mark. The checksum of a pair only proves that this pair is
- * intact. The sum also proves that no pair is missing, and that no removed pair has reappeared. A
- * disk that reports a sync too early can lose batches in the middle, and a flipped bit in a key can
- * hide a pair. Above the compacted revision, the gap in the revisions would reveal this. Below it,
- * only the sum does.
+ * checksums of all blocks and all lists of dead versions. The sum is written in the same batch as
+ * every change to a block or list, and with every applied mark. The checksum of a pair only proves
+ * that this pair is intact. The sum also proves that no pair is missing, and that no removed pair
+ * has reappeared. A disk that reports a sync too early can lose batches in the middle, and a
+ * flipped bit in a key can hide a pair. Above the compacted revision, the gap in the revisions
+ * would reveal this. Below it, only the sum does.
  *
  * It is a sum and not XOR, because CRCs are linear: the XOR of the checksums of four similar
  * versions, which differ only in counters, may well be zero.

@@ -1,6 +1,6 @@
 /**
- * The first half of a clean-up. It goes through all keys in steps, and removes superseded versions
- * of a compaction from the index.
+ * The first phase of a clean-up. It walks all keys in steps, and removes from the index the
+ * versions that a compaction has superseded.
  */
 import { historyHeapBytes } from "./history-heap-bytes.js";
 import type { KeyHistory } from "./key-history.js";
@@ -24,8 +24,8 @@ export class IndexCompaction {
    */
   #isAgainNeeded = false;
   /**
-   * Heap bytes of keys that remain only because they were deleted at the compacted revision, as of
-   * the last walk.
+   * Heap bytes of keys that are kept only because they were deleted at the compacted revision.
+   * Measured by the last walk.
    */
   keptDeletionBytes = 0;
   /** Like `keptDeletionBytes`, for the keys that the current walk has visited. */

@@ -1,9 +1,9 @@
 /**
- * The dead versions of a block. When a compaction has superseded some versions of a block, but too
- * many others are still living, the block is not rewritten. Instead, a small pair beside it lists
- * the dead versions. After a restart, these versions are ignored, so the state is the same as
- * before. Without the list, a deleted key could reappear: its deletion was removed with one block,
- * while an earlier put is still in another.
+ * The dead versions of a block. A block is not rewritten after a compaction if too many of its
+ * versions are still live. Instead, a small pair beside it lists the dead versions. After a
+ * restart, these versions are ignored, so the state is the same as before. Without the list, a
+ * deleted key could reappear: its deletion was removed with one block, while an earlier put is
+ * still in another.
  *
  *     main - first main (4) | sub (4) | …, in order | CRC-32C (4), begun with the key's
  */
@@ -53,7 +53,10 @@ function checksum(first: Revision, bytes: Uint8Array): number {
   return crc32c(bytes, seed, 0, bytes.length - CHECKSUM_BYTES);
 }
 
-/** Merges two lists in the order of revisions. The lists may be unsorted, because clean-ups go through the keys. */
+/**
+ * Merges two lists into revision order. The input may be unsorted, because clean-ups run in key
+ * order.
+ */
 export function mergeRevisions(a: Revisions, b: Revisions): number[] {
   const pairs: [number, number][] = [];
   for (const list of [a, b]) {

@@ -1,6 +1,6 @@
 /**
- * The space that a key takes on V8's heap, with its places in the tree and the hash table. The
- * figures are those of 64-bit Node.js, rounded up.
+ * Estimates the space that a key takes on V8's heap, including its entries in the tree and the hash
+ * table. The figures are for 64-bit Node.js, rounded up.
  */
 import type { KeyHistory } from "./key-history.js";
 import { LONG } from "./revision-list.js";

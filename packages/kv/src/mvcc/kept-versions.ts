@@ -27,7 +27,10 @@ export interface KeptRange {
 /** Maximum size of the versions that one step visits. */
 const STEP_BYTES = 256 * 1024;
 
-/** The caller must ensure that no later compaction than `compactRevision` is cleaned up in the meantime. */
+/**
+ * The caller must prevent the clean-up of any compaction later than `compactRevision` during the
+ * visit.
+ */
 export function* visitKept(
   store: { readonly log: VersionLog; readonly index: KeyIndex },
   { revision: last, compactRevision }: KeptRange,

@@ -1,5 +1,5 @@
 /**
- * The hash of a key for the index. Each start of a member has its own seed, so that no list of keys
+ * Hashes keys for the index. A member picks a new seed at each start, so that no set of keys
  * collides on every member.
  */
 
@@ -14,7 +14,7 @@ const PRIME = 0x01000193; // The prime of FNV.
 /**
  * Hashes a key given as text. `hashOfBytes` returns the same hash. The result is a small integer,
  * so it needs no object of its own. Four independent chains are faster than one, because each
- * product must wait for the previous one in its chain.
+ * multiplication must wait for the previous one in its chain.
  */
 export function hashOfText(key: string, seed = 0): number {
   const { length } = key;

@@ -24,7 +24,7 @@ function write(steps: readonly { isDelete: boolean; isSameTransaction: boolean }
 }
 
 describe("KeyHistory.restore()", () => {
-  it("restores the written history, in whatever order the changes are loaded", () => {
+  it("restores the written history, regardless of the order in which changes are loaded", () => {
     const step = fc.record({ isDelete: fc.boolean(), isSameTransaction: fc.boolean() });
     const loads = fc
       .array(step, { minLength: 1, maxLength: 300, size: "max" })

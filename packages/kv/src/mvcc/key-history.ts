@@ -23,7 +23,10 @@ export class KeyHistory {
   readonly key: string;
   /** The hash of the key in its `KeyTable`. */
   readonly hash: number;
-  /** Pairs of main and sub. For a deletion, the complement of sub is stored, which is negative. */
+  /**
+   * Pairs of main and sub. A deletion stores the bitwise complement of sub, so its value is
+   * negative.
+   */
   #older: RevisionList = NONE;
   /** 0 if there is no revision. */
   #main = 0;
@@ -69,7 +72,7 @@ export class KeyHistory {
 
   #push(main: number, signedSub: number): void {
     if (this.#main !== 0) {
-      // Begins with an array of exactly two elements. An array that grows from zero would get space
+      // Starts with an array of exactly two elements. Growing an empty array would reserve space
       // for sixteen.
       if (this.#older.length === 0) this.#older = [this.#main, this.#sub];
       else this.#older = withPair(this.#older, this.#main, this.#sub);
@@ -144,8 +147,8 @@ export class KeyHistory {
   /**
    * Returns the first position that a compaction at `revision` keeps. The compaction keeps all
    * changes from `revision` on, so that a watch that begins there reports each of them (etcd issues
-   * 18089 and 19179). If the key did not change in `revision`, it also keeps the put that is current
-   * there.
+   * 18089 and 19179). If the key did not change in `revision`, the compaction also keeps the put
+   * that is current at that revision.
    */
   keepFrom(revision: number): number {
     const at = this.positionAt(revision);

@@ -43,7 +43,7 @@ export function overlaps(a: KeyRange, b: KeyRange): boolean {
   return (b.end === undefined || a.start < b.end) && (a.end === undefined || b.start < a.end);
 }
 
-/** Returns the parts of a range that remain without the hidden keys, in order. */
+/** Subtracts the hidden keys from a range, and returns the remaining parts in order. */
 export function without(range: KeyRange, hidden: KeyRange): readonly KeyRange[] {
   if (!overlaps(range, hidden)) return [range];
   const { start, end } = range;
@@ -57,7 +57,7 @@ export function without(range: KeyRange, hidden: KeyRange): readonly KeyRange[] 
 export class KeyIndex {
   #tree = new KeyTree();
   #table: KeyTable;
-  /** The last result, because a put looks for its key several times. */
+  /** The last lookup result, cached because a put looks up its key several times. */
   #last: KeyHistory | undefined;
   /** Keys that were loaded at startup and are not in the tree yet. */
   #restored: KeyHistory[] = [];

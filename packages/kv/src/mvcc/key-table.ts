@@ -128,8 +128,8 @@ function takeSlot(slots: (KeyHistory | undefined)[], history: KeyHistory): boole
 }
 
 /**
- * After a slot was emptied, moves keys closer to their home slots if they were placed later because
- * the slot was occupied.
+ * Fills an emptied slot. Keys that were displaced while the slot was occupied move closer to their
+ * home slots.
  */
 function closeGap(slots: (KeyHistory | undefined)[], emptied: number): void {
   const mask = slots.length - 1;

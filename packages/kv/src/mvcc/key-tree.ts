@@ -10,8 +10,8 @@
 import type { KeyHistory } from "./key-history.js";
 
 /**
- * Maximum entries of a node. With a smaller value the tree would be higher. With a larger one, more
- * entries would move for each new key.
+ * Maximum entries per node. A smaller value would make the tree deeper. A larger value would move
+ * more entries on each insert.
  */
 const ENTRIES_MAX = 64;
 /** Entries of a node that is created from sorted keys. This leaves space for later keys. */
@@ -177,7 +177,7 @@ function remove(node: Node, history: KeyHistory): void {
   joinWithNext(node, left);
 }
 
-/** Merges a child with its right neighbour if both fit into one node with space for more. */
+/** Merges a child with its right neighbour if both fit into one node with room to spare. */
 function joinWithNext(node: InnerNode, at: number): void {
   const [left, right] = [node.nodes[at], node.nodes[at + 1]];
   if (left === undefined || right === undefined) return;

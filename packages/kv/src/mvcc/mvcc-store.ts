@@ -41,8 +41,8 @@ export interface HashResult {
 }
 
 /**
- * Maximum number of superseded versions that wait for a sweep. Above it, the walk through the index
- * waits for a sweep.
+ * Maximum number of superseded versions awaiting a sweep. Above this limit, the index walk pauses
+ * until a sweep has run.
  */
 const DYING_MAX = 250_000;
 
@@ -312,7 +312,10 @@ export class MvccStore {
     return this.#walk.isUnderWay || this.#cleaner.dyingCount > 0;
   }
 
-  /** Heap of the keys that were deleted at the compacted revision. The next compaction removes them. */
+  /**
+   * Heap bytes used by keys that were deleted at the compacted revision. The next compaction
+   * removes these keys.
+   */
   get keptDeletionBytes(): number {
     return this.#walk.keptDeletionBytes;
   }
@@ -322,14 +325,14 @@ export class MvccStore {
     return this.isCompacting || this.#cleaner.isSweeping || this.#cleaner.wantsMerge;
   }
 
-  /** Whether a read in steps still needs versions that the clean-up would remove. */
+  /** Whether a multi-step read still needs versions that the clean-up would remove. */
   get isCleanUpHeld(): boolean {
     for (const revision of this.#pins.keys()) if (revision < this.#compactRevision) return true;
     return false;
   }
 
   /**
-   * Continues the clean-up. The work of a call is about that of copying `versionsMax` versions.
+   * Continues the clean-up. Each call does about as much work as copying `versionsMax` versions.
    * Returns true if nothing is left to do. The caller commits the backend's batch. If the clean-up
    * is held up by a reader, the caller tries again later.
    */
@@ -352,7 +355,7 @@ export class MvccStore {
     return this.#hash(asked, () => new StateHash());
   }
 
-  /** Computes etcd's hash in the same way, without the `hidden` keys. */
+  /** Like `hash`, but computes etcd's hash and leaves out the `hidden` keys. */
   hashKv(asked: number, hidden?: KeyRange): Generator<undefined, HashResult> {
     return this.#hash(asked, (range) => new EtcdHash(this.index, range), hidden);
   }
@@ -378,8 +381,8 @@ export class MvccStore {
   }
 
   /**
-   * Whether the version's own transaction has changed its key again. etcd and earlier releases
-   * remove such a version when they compact at its revision, so no hash may cover it.
+   * Whether the same transaction changed the key again after this version. etcd and earlier Sagong
+   * releases remove such a version when they compact at its revision, so hashes must skip it.
    */
   #isSuperseded({ head, revision: { main, sub } }: KeptVersion): boolean {
     const history = this.index.get(this.index.textOf(head.key));

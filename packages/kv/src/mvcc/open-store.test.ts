@@ -146,7 +146,7 @@ describe("StoreLoader", () => {
     ]);
   });
 
-  it("names the damaged version and block for a change at any byte", () => {
+  it("names the damaged version and block, whichever byte is corrupted", () => {
     const fixture = new StateFixture();
     for (const key of ["a", "b", "c"]) fixture.put(key, "value");
     const pairs = markedPairs(fixture);
@@ -192,9 +192,9 @@ describe("StoreLoader", () => {
 });
 
 /**
- * A database of the release that wrote one pair per version. It has puts of b, a, c, b, d and
- * "leased" (lease 9). Then c was deleted and put again, and the range a to b was deleted. It is
- * compacted at 8, and the clean-up is half done.
+ * A database from the release that wrote one pair per version. Its history is: put b, a, c, b, d
+ * and "leased" (lease 9); delete c; put c; delete the range a to b. The database is compacted at 8,
+ * and the clean-up is half done.
  */
 const OLD_LAYOUT: readonly (readonly [key: string, value: string])[] = [
   ["6c0000000000000009", "0809103c"],

@@ -3,8 +3,8 @@
  * order of their keys, and builds the key index and the leases. Then it applies the applied mark.
  *
  * LevelDB silently skips damaged parts of its own log, and therefore whole batches. These would be
- * missing on this member only, and forever. Therefore the loader checks that only revisions are
- * missing that a compaction can have removed, and that leases and blocks are those that were
+ * missing on this member only, and forever. So the loader checks that every missing revision could
+ * have been removed by a compaction. It also checks that the leases and blocks match what was
  * written.
  */
 import { toHex } from "@sagong/base";
@@ -35,7 +35,7 @@ export class StoreLoader {
   #mark: AppliedMark = AppliedMark.create({ revision: FIRST_REVISION - 1 });
   /** Revisions that no compaction can have removed. */
   readonly #revisions = new RevisionRuns();
-  /** The list of dead versions of the next block. It comes immediately before its block. */
+  /** The dead list of the next block. In a scan, each list comes immediately before its block. */
   #list: Uint8Array | undefined;
   /** Undefined in older databases. */
   #blocksSum: number | undefined;
@@ -51,8 +51,7 @@ export class StoreLoader {
       if (key[0] === SPACE_BLOCK) this.#loadBlock(key, value);
       else if (key[0] === SPACE_REVISION) this.#loadPair(revisionOfKey(key), value);
       else if (key[0] === SPACE_LEASE) {
-        // Leases are loaded before revisions, so they exist when the keys that are attached to them
-        // are loaded.
+        // Leases are loaded before revisions, so a lease already exists when its keys are loaded.
         const { id, ttl } = openSealed(
           [key, value],
           () => `lease ${toHex(key.subarray(1))}`,
@@ -108,8 +107,8 @@ export class StoreLoader {
   }
 
   /**
-   * A batch that granted or ended a lease may contain no revision, so the check of revisions would
-   * not detect its loss.
+   * A batch that only grants or revokes a lease may contain no revision, so the revision check
+   * would not detect its loss.
    */
   #checkLeases({ leasesCheck }: AppliedMark): void {
     if (leasesCheck === 0 || leasesCheck === this.#lessor.check) return;
@@ -118,7 +117,7 @@ export class StoreLoader {
     );
   }
 
-  /** Detects missing blocks with revisions that a compaction could have removed but has not. */
+  /** Detects lost blocks below the compacted revision, where gaps in the revisions are normal. */
   #checkBlocks(): void {
     const { sum } = this.#store.log.check;
     if (this.#blocksSum === undefined || this.#blocksSum === sum) return;

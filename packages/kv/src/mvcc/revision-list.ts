@@ -1,8 +1,8 @@
 /**
- * The older revisions of one key, as pairs of numbers in order. Short lists are arrays, and most
- * keys have short ones. Long lists are typed arrays, because V8's garbage collector scans every
- * array of numbers whenever it marks. A key that is written continuously can have millions of
- * revisions between two compactions.
+ * The older revisions of one key, as pairs of numbers in order. Short lists, which most keys have,
+ * are plain arrays. Long lists are typed arrays, because V8's garbage collector scans every array
+ * of numbers whenever it marks. A key that is written continuously can have millions of revisions
+ * between two compactions.
  */
 
 /** A list of this many elements or more is a typed array. */

@@ -1,8 +1,8 @@
 /**
- * Sorts histories by their keys, using three characters at a time as numbers. So a common prefix is
- * read only once instead of in every comparison, and the memory of a key is accessed a few times
- * instead of twenty. The keys of a store are long and have long common prefixes. Comparing whole
- * keys took several times as long.
+ * Sorts histories by their keys, using three characters at a time as numbers. A common prefix is
+ * then read only once, not in every comparison. Each key is accessed a few times instead of twenty.
+ * The keys of a store are long and have long common prefixes. Comparing whole keys took several
+ * times as long.
  *
  *     group ─▶ length of the common prefix ─▶ next three characters and position, in one number
  *           ─▶ numbers sorted ─▶ groups with the same three characters
@@ -86,7 +86,10 @@ function sortByDigits(
   addGroup(groups, { from: start, to, depth: depth + DIGITS }, last);
 }
 
-/** A group of keys that have ended contains only one key, because keys differ. It needs no further sorting. */
+/**
+ * Skips a group whose keys have ended. Keys are unique, so such a group has only one key and needs
+ * no further sorting.
+ */
 function addGroup(groups: Group[], group: Group, digits: number): void {
   if (group.to - group.from > 1 && digits % CODES !== 0) groups.push(group);
 }

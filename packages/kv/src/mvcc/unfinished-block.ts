@@ -1,8 +1,8 @@
 /**
  * A block that is still being filled. Versions are written directly into the bytes that the
  * database will get. Their entries are collected as numbers, and `finish` appends them. Blocks are
- * cut one after another from a `BlockArena`, because an array buffer for each block would take more
- * time than writing it.
+ * cut one after another from a `BlockArena`, because allocating an array buffer per block would
+ * take longer than filling it.
  */
 import { assert, crc32c, uninitializedBytes } from "@sagong/base";
 import type { Revision } from "./revision.js";
@@ -17,13 +17,13 @@ import {
 import { type Version, versionBytesMax, writeVersion } from "./version-bytes.js";
 
 /**
- * Size of the versions at which a block is finished. It is small enough to be read for a single
- * version, and large enough that about fifty versions share LevelDB's overhead for a pair.
+ * A block is finished when its versions reach this size. The block is small enough to read for a
+ * single version, and large enough for about fifty versions to share LevelDB's per-pair overhead.
  */
 export const BLOCK_BYTES: number = 16 * 1024;
 /**
- * Size of an arena. The first ones are smaller, and each is twice as large as the previous one, so
- * that a small store needs little memory.
+ * Size of an arena. Arenas start smaller and double up to this size, so that a small store needs
+ * little memory.
  */
 const ARENA_BYTES = 128 * 1024;
 const FIRST_ARENA_BYTES = 32 * 1024;
@@ -33,9 +33,9 @@ const TWO_32 = 2 ** 32;
 /** The count of numbers in each entry. */
 const NUMBERS = 4;
 /**
- * Initial entry capacity of a block, in versions. Under low load a block has one or two versions,
- * and a recent change keeps each of these blocks in memory. V8 stores so few entries inside the
- * object.
+ * Initial entry capacity of a block, in versions. Under low load, a block has only one or two
+ * versions, and recent changes keep all such blocks in memory. V8 stores an array this small
+ * inline.
  */
 const FIRST_VERSIONS = 4;
 const ENTRIES_GROWTH = 4;

@@ -31,9 +31,10 @@ export class StateHash implements VersionHash {
 const SEED = crc32c(encodeUtf8("key"));
 
 /**
- * At or below the compacted revision, etcd hashes a version only if its key still has it at the hashed
- * revision. If no key exists there at all, it hashes every put that the compaction has kept. A
- * key that the hashed revision deletes and puts again does not count as existing.
+ * At or below the compacted revision, etcd hashes a version only if it is still the key's current
+ * version at the hashed revision. If no key exists at the hashed revision, etcd hashes every put
+ * that the compaction has kept. A key that is deleted and put again in the hashed revision does not
+ * count as existing.
  */
 export class EtcdHash implements VersionHash {
   readonly #index: KeyIndex;
@@ -72,7 +73,7 @@ export class EtcdHash implements VersionHash {
     return history !== undefined && history.mainAt(at) === main && history.subAt(at) === sub;
   }
 
-  /** Whether this put is in the hashed revision, which has deleted the key before. */
+  /** Whether this put recreates a key that was deleted earlier in the hashed revision. */
   #isPutAgain({ head, revision }: KeptVersion): boolean {
     if (revision.main !== this.#range.revision) return false;
     const history = this.#index.get(this.#index.textOf(head.key));

@@ -201,7 +201,7 @@ describe("BlockCleaner", () => {
     }
   }
 
-  it("drops dead blocks, rewrites mostly dead ones, and lists dead versions for the rest", () => {
+  it("drops dead blocks, rewrites mostly dead blocks, and writes dead lists for the rest", () => {
     const { backend, log, cleaner } = createFilledLog(30);
     const [first = [], second = [], third = []] = writtenRevisions(backend);
     for (const main of first) cleaner.markDead(main, 0);

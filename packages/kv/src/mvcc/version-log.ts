@@ -23,8 +23,8 @@ import { SingleVersion, VersionBlock, type VersionSource } from "./version-block
 import { type Version, versionBytesMax, VersionHead } from "./version-bytes.js";
 
 /**
- * Maximum size of the blocks that are held in memory. Together with the index, they need less
- * memory than etcd maps of its database for the same number of keys.
+ * Maximum size of the blocks held in memory. These blocks and the index together need less memory
+ * than etcd maps for the same number of keys.
  */
 const HELD_BYTES_MAX = 112 * 1024 * 1024;
 /** Smaller blocks are merged with their neighbours. */
@@ -133,8 +133,8 @@ export class VersionLog implements LateWriter {
     this.#pending.splice(0, count);
     this.#committedBlocks = 0;
     this.#committedInLast = 0;
-    // This must come last: to make room for one block, another may be evicted, which the database
-    // must already have.
+    // This must come last. Making room for one block may evict another, and the database must
+    // already have the evicted block.
     for (const entry of leaving) this.#count(entry);
   }
 
@@ -221,7 +221,7 @@ export class VersionLog implements LateWriter {
     }
   }
 
-  /** Releases the memory of a block that the database has. */
+  /** Releases the memory of a block that is already in the database. */
   release(entry: BlockEntry): void {
     if (entry.held) this.#heldBytes -= heldBytes(entry);
     entry.held = undefined;
@@ -238,8 +238,8 @@ export class VersionLog implements LateWriter {
   }
 
   /**
-   * Returns the block that contains `from`, or else the next one. Returns undefined after the last
-   * one. Used to visit all blocks once, so the blocks that are read are not held.
+   * Returns the block that contains `from`, or else the next block. Returns undefined after the
+   * last block. Used for one-off scans, so the blocks that it reads are not cached.
    */
   blockFrom({ main, sub }: Revision): VersionSource | undefined {
     for (let i = Math.max(0, this.directory.find(main, sub)); i < this.directory.size; i++) {

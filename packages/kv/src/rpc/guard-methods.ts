@@ -1,9 +1,9 @@
 /**
- * The guard in front of every method. It compares the state of the member and the caller with the
- * access to the method (methods.ts). As in etcd, a learner serves its status, a snapshot, and
- * serializable reads. A member with damaged data serves its status and alarms, so that the damage is
- * visible. Clients must send all other requests to a voting member with intact data. A member that
- * has just started answers from its own state only when it has caught up.
+ * The guard in front of every method. It checks the member's state and the caller against the
+ * method's access rules (methods.ts). As in etcd, a learner serves its status, a snapshot, and
+ * serializable reads. A member with damaged data serves its status and alarms, so that the damage
+ * is visible. Clients must send all other requests to a voting member with intact data. A member
+ * that has just started answers from its own state only when it has caught up.
  */
 import type { ServerCall, ServiceImplementation } from "@sagong/rpc";
 import type { MethodAccess, RequiredAccess } from "../auth/method-access.js";
@@ -18,7 +18,10 @@ export interface MethodGuard {
   readonly isLearner: () => boolean;
   readonly isDamaged: () => boolean;
   readonly startup: Pick<StartupGate, "isOpen" | "wait">;
-  /** Whether guarded keys are closed to the caller. Undefined if every caller may access all keys. */
+  /**
+   * Whether the caller has no access to guarded keys. Undefined if every caller may access all
+   * keys.
+   */
   readonly isClosedTo: ((call: ServerCall) => boolean) | undefined;
 }
 
@@ -55,7 +58,7 @@ export function guardMethods(
   return { descriptor, handlers: guarded };
 }
 
-/** Returns a function that throws if this member does not serve the method, or not for this caller. */
+/** Returns a function that throws if this member does not serve the method to this caller. */
 function createAccessCheck(
   path: string,
   { isOpen, alsoOn }: MethodAccess,
@@ -73,7 +76,7 @@ function createAccessCheck(
   };
 }
 
-/** Checks the caller's permission, after the work that identifies the caller. */
+/** Identifies the caller, and then checks the caller's permission. */
 function withAuthentication(
   handler: AnyHandler,
   { access, isUnary }: { readonly access: MethodAccess; readonly isUnary: boolean },

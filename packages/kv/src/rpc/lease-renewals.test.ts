@@ -37,7 +37,7 @@ describe("streamRenewals()", () => {
     expect(await ran).toEqual({ seen: idsTo(30), error: undefined });
   });
 
-  it("sends the responses before an error, then the error, and nothing after it", async () => {
+  it("sends earlier responses first, then the error, and nothing after the error", async () => {
     const refuse = (how: "throws" | "rejects"): Renew => {
       return ({ id }) => {
         if (id < 3n) return delay(realClock(), 1).then(() => answer(id));

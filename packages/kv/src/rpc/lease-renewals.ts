@@ -27,7 +27,7 @@ type Answer = { readonly response: LeaseKeepAliveResponse } | { readonly error: 
 class Renewals {
   readonly #renew: Renew;
   readonly #outbox: Outbox<LeaseKeepAliveResponse>;
-  /** Answers, beginning with the oldest renewal. An element is undefined until the answer has arrived. */
+  /** The answers, oldest renewal first. An element is undefined until its answer has arrived. */
   #answers: (Answer | undefined)[] = [];
   /** Number of the first answer, counted from the beginning of the stream. */
   #first = 0;

@@ -1,7 +1,7 @@
 /**
- * The access to each method of etcd's services. A method without a row does not compile, and a
- * service without a table does not start. A new method is therefore closed until its access is
- * defined. Methods that send a request through the log have the access of that request.
+ * The access rules for each method of etcd's services. A method without a row does not compile, and
+ * a service without a table does not start. A new method is therefore unavailable until it has
+ * rules. A method that writes to the log uses the rules of its request type.
  */
 import type { ServiceDescriptor } from "@sagong/rpc";
 import { REQUEST_TYPES } from "../apply/request-types.js";
@@ -33,8 +33,8 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
     txn: withLocalCheck(txn.method, isSerializableTxn),
     compact: compact.method,
   }),
-  // A refused watch gets a refusal as its answer, and the stream continues. The stream itself
-  // waits until the member has caught up (watch-service.ts).
+  // A rejected watch gets an error response, and the stream continues. The stream itself waits
+  // until the member has caught up (watch-service.ts).
   ...rowsOf(WatchService, { watch: open("per-request") }),
   ...rowsOf(LeaseService, {
     leaseGrant: leaseGrant.method,
@@ -95,8 +95,8 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
 ]);
 
 /**
- * Also answers callers without access to guarded keys. The handler leaves out these keys and their
- * leases, or refuses the request (apply/guarded-keys.ts).
+ * Defines a method that also serves callers without access to guarded keys. The handler must hide
+ * those keys and their leases, or reject the request (apply/guarded-keys.ts).
  */
 function open(needs: RequiredAccess, ...alsoOn: SpecialMember[]): MethodAccess {
   return { needs, isOpen: true, alsoOn };

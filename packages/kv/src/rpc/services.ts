@@ -1,4 +1,7 @@
-/** etcd's unary services, and leases with their stream of renewals: each method calls the member. */
+/**
+ * etcd's unary services and its Lease service, which also streams renewals. Each method delegates
+ * to the member.
+ */
 import { implement, type ServiceImplementation } from "@sagong/rpc";
 import {
   AuthService,

@@ -16,8 +16,8 @@ export function toRpcError(error: unknown): RpcError {
 }
 
 /**
- * Formats a whole status like Go. etcd returns it as the reason of a refused watch, and clients
- * check how it ends.
+ * Formats a status the way Go does. etcd returns this text as the reason for a rejected watch, and
+ * clients match on its suffix.
  */
 export function statusText({ status, message }: StoreError): string {
   const name = status.charAt(0).toUpperCase() + status.slice(1);

@@ -1,8 +1,11 @@
 import type { KeyRange } from "../mvcc/key-index.js";
 
-/** Heap of a watch without its keys, rounded up. */
+/** Heap bytes per watch, excluding its keys. Rounded up. */
 const WATCH_BYTES = 1_024;
-/** Maximum size of the responses that all watch streams of a member together hold for slow clients. */
+/**
+ * Maximum total size of the responses buffered for slow clients, across all of a member's watch
+ * streams.
+ */
 const BYTES_MAX = 256 * 1024 * 1024;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Encoded watch responses with events. The head differs between watches only in the watch id. The
- * events are shared by all watches that get the same ones.
+ * Encodes watch responses that carry events. Response heads differ only in the watch id. Watches
+ * that receive the same events share the encoded bytes.
  */
 import { EncodedMessage } from "@sagong/rpc";
 import { type ResponseHeader, WatchResponse } from "../gen/rpc.js";

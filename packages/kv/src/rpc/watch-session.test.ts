@@ -106,7 +106,7 @@ describe("WatchSession", () => {
     expect(drain().at(-1)?.events).toHaveLength(1);
   });
 
-  it("answers a negative start revision with created and canceled, in etcd's words", () => {
+  it("answers a negative start revision with 'created' and 'canceled', and etcd's reason", () => {
     const { create, drain } = setup();
     create({ key, startRevision: -1 });
     const cancelReason = "etcdserver: mvcc: required revision has been compacted";

@@ -50,7 +50,10 @@ export interface WatchSessionDependencies {
   readonly fragmentBytes: number;
   /** The keys that the client may not access. Undefined if there are none. */
   readonly closed?: GuardedKeys | undefined;
-  /** The oldest revision that the client may watch, if that may be later than the store's. */
+  /**
+   * The oldest revision that the client may watch. Set only if it can be later than the store's
+   * oldest revision.
+   */
   readonly oldestRevision?: (() => number) | undefined;
   /** Returns the reason why the client may not watch these keys, or undefined if it may. */
   readonly refusalOf?: (range: Pick<WatchCreateRequest, "key" | "rangeEnd">) => string | undefined;
@@ -310,8 +313,8 @@ export class WatchSession implements WatchSink {
   }
 
   /**
-   * Handles a WatchProgressRequest. There is one response for the whole stream, if every watch has
-   * received all events.
+   * Handles a WatchProgressRequest. Sends one response for the whole stream, but only if every
+   * watch has caught up.
    */
   #handleProgressRequest(): void {
     if (this.#watches.size === 0 || this.#isProgressWanted) return;
@@ -339,7 +342,7 @@ export class WatchSession implements WatchSink {
     this.#queueResponse(WatchResponse.create({ ...fields, header, watchId }));
   }
 
-  /** Sends the response after the accepted events, together with them. */
+  /** Queues the response behind the accepted events, so that they are sent together. */
   #queueResponse(response: WatchResponse): void {
     this.flush();
     this.outbox.send([response]);

@@ -32,7 +32,7 @@ describe("BackgroundLoop", () => {
     await loop.waitUntilIdle();
   });
 
-  it("pauses when asked to, and a wake ends the pause", () => {
+  it("pauses when asked to, and resumes early on wake()", () => {
     const { loop, turn, clock, steps } = setup(["later", "later", "idle"]);
     loop.wake();
     turn();

@@ -28,7 +28,10 @@ const SLICE_MS = 4;
 const PAUSE_MS = 8;
 /** Number of keys and versions that are processed between two checks of the time. */
 const STEP_VERSIONS = 100;
-/** Maximum size of the removals that wait for the disk. Above it, the clean-up waits, too. */
+/**
+ * Maximum size of the removals that are waiting to be written. Above this limit, the clean-up
+ * pauses.
+ */
 const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 
 export function createCompactionLoop(options: CompactionLoopOptions): BackgroundLoop {

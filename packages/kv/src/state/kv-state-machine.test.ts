@@ -322,7 +322,7 @@ describe("KvStateMachine.apply()", () => {
     );
   });
 
-  it("the next mark reveals a batch that was lost below the compacted revision", async () => {
+  it("the next applied mark reveals a batch that was lost below the compacted revision", async () => {
     const opened = await openMachine("one");
     const { machine, medium, store } = opened;
     const after = async (...entries: Entry[]): Promise<Map<string, Pair>> => {
@@ -365,7 +365,7 @@ describe("users and roles", () => {
       value: { request: { kind: "userAdd", value: AuthUserAddRequest.create({ name }) } },
     });
 
-  it("survive a restart, and a database that has lost one is rejected", async () => {
+  it("survive a restart, and a database with a missing user is rejected", async () => {
     const first = await openMachine("users");
     first.machine.apply([user(1, "alice"), user(2, "bob")]);
     await first.machine.flush();

@@ -54,8 +54,8 @@ export interface KvStateMachineParts {
 /** Observes applied entries. All methods are synchronous and must not throw. */
 interface ApplyObserver {
   /**
-   * Receives the results, in order, of the requests that `memberId` has proposed with numbers from
-   * `firstSequence` on.
+   * Receives the results of the requests that `memberId` proposed, in order. Their sequence numbers
+   * start at `firstSequence`.
    */
   onResults(
     proposal: { readonly memberId: bigint; readonly firstSequence: number },

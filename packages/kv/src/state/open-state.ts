@@ -32,8 +32,8 @@ export interface OpenState {
   readonly membership: Membership;
   readonly machine: KvStateMachine;
   /**
-   * The state machine for raft. It is either `machine` itself or delays entries until its state has
-   * been restored from other members.
+   * The state machine passed to raft. It is either `machine` itself, or a wrapper that holds
+   * entries until the state has been restored from peers.
    */
   readonly refillable: ResettableStateMachine;
   /** Closed by the raft node that uses it. */
@@ -72,8 +72,8 @@ export async function openState(dependencies: OpenStateDependencies): Promise<Op
   try {
     return await open(dependencies, { startsAnew: false });
   } catch (error) {
-    // Without a log, nobody can tell what this member has acknowledged. bootstrap.ts handles that
-    // case.
+    // Without a log, there is no record of what this member has acknowledged. bootstrap.ts handles
+    // that case.
     const canRefill = defer && identity.members.length > 1 && (await disk.hasLog());
     if (!canRefill || !isDamage(error)) throw error;
     logger.warn("the database is damaged: this member will restore it from other members", {
@@ -148,9 +148,9 @@ async function open(
 }
 
 /**
- * Removes the log of a member that was refused. It took no part in the group, but its log may
- * contain a term that it heard of. If the operator has replaced the member since, the new one
- * starts in the same directory.
+ * Removes the log of a member that was refused. That member never joined the group, but its log may
+ * still record a term. If the operator has since replaced the member, the replacement starts in the
+ * same directory.
  */
 async function removeEmptyLog(disk: MemberDisk, log: LogStorage): Promise<void> {
   const { snapshot, entries } = log.stored;

@@ -4,9 +4,9 @@
  *
  *     applying ──hold──▶ held: entries wait ──a snapshot, then the waiting entries──▶ applying
  *
- * F1 entries wait in order and without a gap after the point F. A snapshot is accepted if it is from
- *    F or later, and if this member's log has its last entry: the log knows every entry that the
- *    database reports as applied.
+ * F1 entries wait in order and without a gap after the point F. A snapshot is accepted if it is
+ *    from F or later, and if its last entry is in this member's log. So the log knows every entry
+ *    that the database reports as applied.
  * F2 while entries are held, this member provides no snapshots, and its log is not truncated.
  */
 import type {
@@ -22,7 +22,10 @@ import type { KvStateMachine } from "./kv-state-machine.js";
 
 interface ResettableStateMachineOptions {
   readonly machine: Pick<KvStateMachine, keyof StateMachine>;
-  /** Defined if there is no state. Raft's log begins at this point, and a snapshot must reach it. */
+  /**
+   * Defined if there is no state. Raft's log begins at this point, so a snapshot must be at least
+   * this recent.
+   */
   readonly emptyBefore?: SnapshotMetadata | undefined;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
@@ -103,7 +106,7 @@ export class ResettableStateMachine implements StateMachine {
     this.#wakeWaiters();
   }
 
-  /** Waits until the state is restored, so that the log is not truncated before. */
+  /** Waits until the state is restored, so that the log is not truncated too early. */
   async flush(): Promise<LogIndex> {
     while (this.#held && !this.#isClosed) await this.#waitForChange();
     return await this.#machine.flush();

@@ -46,7 +46,7 @@ export class RandomRequests {
     ])();
   }
 
-  /** Returns a random transaction. Only validation limits which ones occur. */
+  /** Returns a random transaction. Any transaction that passes validation can occur. */
   #validTxn(): TxnRequest {
     for (;;) {
       const txn = this.#txn(0);
@@ -104,7 +104,10 @@ export class RandomRequests {
     return DeleteRangeRequest.create({ ...this.#range(), prevKv: true });
   }
 
-  /** One key, all keys from one on, or the keys between two. The last form may be empty or reversed. */
+  /**
+   * Returns a single key, an open-ended range, or a range between two keys. The last form may be
+   * empty or reversed.
+   */
   #range(): { readonly key: Uint8Array; readonly rangeEnd: Uint8Array } {
     const ends = [fromBinaryString(""), fromBinaryString("\0"), this.#key()];
     return { key: this.#key(), rangeEnd: this.#oneOf(ends) };

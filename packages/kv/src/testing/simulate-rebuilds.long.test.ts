@@ -4,7 +4,7 @@ import { simulateRebuilds } from "./simulate-rebuilds.js";
 const SEEDS = Array.from({ length: 12 }, (_, i) => i + 1);
 
 describe("a state that is loaded from its database", () => {
-  it.each(SEEDS)("serves what it served before, with seed %i", (seed) => {
+  it.each(SEEDS)("a rebuilt state serves the same data as before, with seed %i", (seed) => {
     expect(simulateRebuilds(seed)).toBeUndefined();
   });
 });

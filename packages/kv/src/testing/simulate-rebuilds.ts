@@ -1,7 +1,7 @@
 /**
  * Checks that a rebuilt state equals the one that was served. Two state machines apply the same
- * random requests. One of them removes compacted versions in steps, and is loaded from its database
- * at random moments. The other one does neither. Both must give the same answers and serve the same
+ * random requests. The first removes compacted versions in steps, and is reloaded from its database
+ * at random moments. The second does neither. Both must give the same answers and serve the same
  * state.
  *
  * No disk, network or Raft takes part, so a run takes a fraction of a second.
@@ -99,7 +99,7 @@ function firstDifference(
   lines: readonly string[],
   expected: readonly string[],
 ): string | undefined {
-  // The last line is always that of the hashes, so lists of different lengths differ in a line.
+  // The last line always holds the hashes, so lists of different lengths also differ in some line.
   const at = expected.findIndex((line, i) => line !== lines[i]);
   return at < 0 ? undefined : `the state has "${lines[at]}", expected "${expected[at]}"`;
 }

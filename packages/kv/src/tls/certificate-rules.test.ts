@@ -16,7 +16,7 @@ describe("refusalOf()", () => {
     expect(refusalOf(member, {}, NOBODY)).toBeUndefined();
     expect(refusalOf(member, { allowedCommonNames: ["m2", "m1"] }, NOBODY)).toBeUndefined();
     expect(refusalOf(member, { allowedHostnames: ["x", "10.0.0.1"] }, NOBODY)).toBeUndefined();
-    // A common name is no host name, and the other way round.
+    // A common name does not match as a host name, and vice versa.
     expect(refusalOf(member, { allowedCommonNames: ["m1.example"] }, NOBODY)).toBe(
       'client certificate authentication failed: its common name is "m1"',
     );
@@ -43,7 +43,7 @@ describe("refusalBySource()", () => {
   const by = (certificate: X509Certificate, address: string) =>
     refusalBySource({ certificate, address }, names);
 
-  it("accepts a certificate with an IP only from that IP, and one without SANs from any", () => {
+  it("accepts a certificate with an IP SAN only from that IP, and one without SANs from any IP", () => {
     expect(by(issue({ commonName: "m1" }), "10.0.0.9")).toBeUndefined();
     const addressed = issue({ addresses: ["10.0.0.1", "::1"] });
     expect(by(addressed, "10.0.0.1")).toBeUndefined();

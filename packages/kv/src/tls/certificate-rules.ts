@@ -1,4 +1,4 @@
-/** Refuses certificates that are valid according to their authority but not allowed by etcd's additional rules. */
+/** Rejects certificates that have a valid signature but break etcd's additional rules. */
 import type { X509Certificate } from "node:crypto";
 import { type Refusal, subjectOf } from "@sagong/rpc";
 import { areNamesOf, namesOf } from "@sagong/rpc/x509";

@@ -1,8 +1,8 @@
 /**
  * Checks whether a peer connects from a location for which its certificate is valid, as in etcd.
- * Its address must be in the certificate, or must belong to one of the names in it. So a stolen
- * certificate cannot be used elsewhere. A certificate without addresses and names is accepted from
- * everywhere.
+ * The peer's address must be listed in the certificate, or must belong to a name listed there. So a
+ * stolen certificate cannot be used elsewhere. A certificate without addresses and names is
+ * accepted from everywhere.
  */
 import { lookup, Resolver } from "node:dns/promises";
 import { Mutex } from "@sagong/base";
@@ -28,7 +28,7 @@ export function refusalBySource(
   );
 }
 
-/** Returns true as soon as one of the lookups confirms it. */
+/** Returns true as soon as any lookup links the address to one of the names. */
 async function belongsTo(
   address: string,
   dnsNames: readonly string[],
@@ -59,8 +59,8 @@ const REVERSE_LOOKUP = { timeout: 2_000, tries: 2 } as const;
 /** Uses the resolver of the operating system. */
 export function systemNames(): HostNames {
   const resolver = new Resolver(REVERSE_LOOKUP);
-  // A lookup occupies one of the few threads that also sync the log, as long as the name server
-  // does not answer. Therefore only one lookup runs at a time, and only one for each name.
+  // A lookup blocks a pool thread until the name server answers, and the same few threads sync the
+  // log. So only one lookup runs at a time, and only one per name.
   const mutex = new Mutex();
   const underWay = new Map<string, Promise<readonly string[]>>();
   return {

@@ -1,7 +1,6 @@
 /**
- * The TLS settings of a member for its clients or for its peers: the current content of its files
- * at each handshake, and the rules for accepted certificates. Open connections are not affected by
- * changes.
+ * A member's TLS settings for its clients or its peers. Each handshake uses the current file
+ * contents and the rules for accepted certificates. Changes do not affect open connections.
  */
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
@@ -80,7 +79,7 @@ export function openTls(files: TlsFiles, side: TlsSide, owner: TlsOwner): OpenTl
       ...(ca ? { clientCa: ca() } : {}),
       current,
       protocol,
-      // Omitted without rules, to save the time in each handshake.
+      // Omitted if there are no rules, which saves time in each handshake.
       ...(hasRules || !takesFromEverywhere ? { refusalOf: refusal } : {}),
       onRefused: createRefusalLogger(side, owner),
     },
@@ -96,7 +95,7 @@ export function openTls(files: TlsFiles, side: TlsSide, owner: TlsOwner): OpenTl
   };
 }
 
-/** The flags of revocation lists have another prefix than the other flags of their side. */
+/** The flags for revocation lists use a different prefix from the other TLS flags. */
 function sideFile(side: TlsSide, path: string): NamedFile {
   return { flag: `--${side}-crl-file`, path };
 }

@@ -59,7 +59,10 @@ export function readChanging<T>(
   };
 }
 
-/** Returns a text that changes with the files. Returns undefined if the next change might not alter it. */
+/**
+ * Returns a fingerprint that changes when the files change. Returns undefined if the next change
+ * might leave the fingerprint the same.
+ */
 function stampOf(files: readonly NamedFile[], clock: Clock): string | undefined {
   const stamps = files.map(({ path }) => {
     const stats = statSync(path, { throwIfNoEntry: false });

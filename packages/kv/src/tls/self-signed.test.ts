@@ -29,7 +29,7 @@ it("keepSelfSigned() creates a certificate for the member's names and an owner-o
   expect(statSync(files.keyFile).mode & 0o777).toBe(0o600);
 });
 
-it("keepSelfSigned() keeps it until a month before expiry, and reports that time", () => {
+it("keepSelfSigned() keeps a certificate until a month before expiry, and returns that time", () => {
   const renewalMs = keep();
   const first = certificate().serialNumber;
   clock.advance(330 * DAY_MS);

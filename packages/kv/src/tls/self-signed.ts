@@ -19,7 +19,10 @@ export interface SelfSignedFiles {
 }
 
 const YEAR_MS = 365 * 86_400_000;
-/** Fraction of the validity that remains when a certificate is renewed: one month of a year. */
+/**
+ * Fraction of the validity that remains when a certificate is renewed. For a one-year certificate,
+ * this is one month.
+ */
 const RENEWED_AT = 1 / 12;
 /** The clocks of other machines may be slow. */
 const BACKDATE_MS = 300_000;

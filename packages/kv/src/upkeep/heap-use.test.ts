@@ -41,7 +41,7 @@ describe("heapUseOf()", () => {
     expect(usedBytes()).toBe(0);
   });
 
-  it("counts deleted keys as half after one compaction, and as zero after the next", () => {
+  it("counts deleted keys at half their size after one compaction, and at zero after the next", () => {
     const { fixture, usedBytes, compact } = setup();
     for (let i = 0; i < COUNT; i++) fixture.put(`k${i}`.padEnd(1_000), "");
     const full = usedBytes();

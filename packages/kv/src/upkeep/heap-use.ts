@@ -3,7 +3,7 @@
  * full, and all members hold the same state. So writes are refused well before that.
  *
  * The use is computed from numbers of keys, revisions, leases and blocks. V8's own figure includes
- * garbage, and a collection of a large heap would stop the member for longer than an election.
+ * garbage, and collecting a large heap would pause the member for longer than an election.
  */
 import type { Lessor } from "../lease/lessor.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";

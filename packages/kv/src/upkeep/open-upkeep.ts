@@ -38,7 +38,7 @@ export interface Upkeep {
   readonly quota: Quota;
   /** The service to register on the peer port. */
   readonly service: ServiceImplementation;
-  /** Whether this member refuses writes that the others accept, because its disk is full. */
+  /** Whether this member's disk is full, so that it rejects writes that its peers still accept. */
   isFullAlone(): boolean;
   /** Called after each batch of entries. */
   onApplied(): void;

@@ -36,8 +36,8 @@ export function createSpaceService(quota: Pick<Quota, "isAlarmed">): ServiceImpl
 }
 
 /**
- * Whether the other voters have a majority with space. Never rejects. A member that does not answer
- * counts as full, and so does one of an older release.
+ * Whether enough other voters have space to form a majority. Never rejects. A member counts as full
+ * if it does not answer or runs an older release.
  */
 export async function othersHaveSpace(asker: PeerSpaceDependencies): Promise<boolean> {
   const { voters } = asker.membership.confState;

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType } from "../gen/rpc.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
 
-it("SpaceAlarmPublisher leaves rejecting writes to the log during a CORRUPT alarm", () => {
+it("SpaceAlarmPublisher lets the log reject writes during a CORRUPT alarm", () => {
   const isShut: boolean[] = [];
   const full: AlarmMember = { memberId: 1n, alarm: AlarmType.NOSPACE };
   const damaged: AlarmMember = { memberId: 2n, alarm: AlarmType.CORRUPT };
@@ -36,7 +36,8 @@ it("SpaceAlarmPublisher leaves rejecting writes to the log during a CORRUPT alar
 it("the leader disarms the alarm of a removed member, and no other alarm", async () => {
   const requests: AlarmRequest[] = [];
   const noSpaceAlarm = (memberId: bigint): AlarmMember => ({ memberId, alarm: AlarmType.NOSPACE });
-  // 1 is a member and 2 was one. 0 and 7 come from an operator.
+  // Id 1 is a current member and id 2 is a removed member. The alarms for 0 and 7 were raised by an
+  // operator.
   const declarations = {
     alarms: [noSpaceAlarm(0n), noSpaceAlarm(7n), noSpaceAlarm(1n), noSpaceAlarm(2n)],
   };

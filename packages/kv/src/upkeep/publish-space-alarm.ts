@@ -4,8 +4,8 @@
  * member would have to store. Alarms of other members remain until those members or an operator
  * disarm them. A member that was removed or stays down cannot do that, so the leader does it.
  *
- * A full disk is the trouble of one machine. Its alarm is not published while the other members
- * have a majority with space, so that they go on accepting writes.
+ * A full disk affects only one machine. Its alarm is not published as long as the other members
+ * with space form a majority, so that they keep accepting writes.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
@@ -20,7 +20,7 @@ interface SpaceAlarmOptions {
   readonly othersHaveSpace: () => Promise<boolean>;
   readonly declarations: Pick<AlarmsAndDowngrade, "alarms">;
   readonly membership: Pick<Membership, "isRemoved">;
-  /** Whether this is the id of another member, and messages to it do not go through. */
+  /** Whether `id` is a peer that cannot be reached. */
   readonly isDown: (id: bigint) => boolean;
   readonly isLeader: () => boolean;
   /** Proposes the alarm change to the log. */
@@ -38,7 +38,7 @@ const DOWN_MS = 20_000;
 export class SpaceAlarmPublisher {
   readonly #options: SpaceAlarmOptions;
   #seen: AlarmsAndDowngrade["alarms"] = [];
-  /** The time at which each member with the alarm went down. Only the leader tracks it. */
+  /** The time when each member with an active alarm went down. Only the leader tracks this. */
   #downSinceMs = new Map<bigint, number>();
   #isDeclared = false;
   #isPublishing = false;
@@ -50,7 +50,7 @@ export class SpaceAlarmPublisher {
     this.#options = options;
   }
 
-  /** Whether this member refuses writes that the others accept. */
+  /** Whether this member rejects writes that its peers still accept. */
   get isFullAlone(): boolean {
     return this.#options.quota.isAlarmedByDisk && this.#othersHaveSpace;
   }
@@ -73,8 +73,8 @@ export class SpaceAlarmPublisher {
   }
 
   /**
-   * Called after each measurement. Updates the published alarm to the state of the quota. The leader
-   * also disarms the alarm of a member that is gone.
+   * Called after each measurement. Updates the published alarm to match the quota's state. The
+   * leader also disarms the alarm of a member that is gone.
    */
   look(): void {
     if (this.#isClosed || this.#isAsking) return;
@@ -101,9 +101,9 @@ export class SpaceAlarmPublisher {
   }
 
   /**
-   * A member with the alarm that was removed or stays down. If it returns full, it raises the alarm
-   * again. An id that never belonged to a member comes from an operator, so its alarm remains until
-   * it is disarmed, as in etcd.
+   * Finds a member that has an alarm but was removed or stays down. If that member returns and is
+   * still full, it raises the alarm again. An alarm whose id never belonged to a member was raised
+   * by an operator, and stays until it is disarmed, as in etcd.
    */
   #findGone(): bigint | undefined {
     const { declarations, membership, isLeader, isDown, clock } = this.#options;

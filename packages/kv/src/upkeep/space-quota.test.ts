@@ -68,7 +68,7 @@ describe("Quota", () => {
     quota.admit(900);
   });
 
-  it("refuses while another member is full, without an alarm of its own", async () => {
+  it("rejects writes while another member is full, but raises no alarm of its own", async () => {
     const { quota } = await setup(1_000);
     quota.setAlarmOfAll(true);
     expect(() => quota.admit(1)).toThrow("space exceeded");
@@ -115,12 +115,12 @@ describe("Quota", () => {
     expect(quota.isAlarmed).toBe(false);
   });
 
-  it("admits no more between two measurements than the disk has room for", async () => {
+  it("admits only as many bytes between two measurements as the disk has room for", async () => {
     const { quota } = await setup(-1);
     expect(() => quota.admit(60 * GIBIBYTE)).toThrow("space exceeded");
   });
 
-  it("raises no alarm for a request that does not fit on the disk of an empty store", async () => {
+  it("raises no alarm for a request that would not fit on the disk even if the store were empty", async () => {
     const { quota, state, measure } = await setup(-1);
     state.freeBytes = 100 * 1024 ** 2;
     await measure();

@@ -30,7 +30,10 @@ interface QuotaOptions {
   /** Rejects with `DataDirError` if the member's folder no longer exists. */
   readonly room: () => Promise<DiskReserve>;
   readonly heap: HeapUse;
-  /** Called once if the folder no longer exists. The member would write to files that nobody can find again. */
+  /**
+   * Called once if the folder no longer exists. Anything that the member wrote from then on would
+   * be lost.
+   */
   readonly onLost: (error: DataDirError) => void;
   /** Called after each measurement, and when the alarm is raised. */
   readonly onLook?: () => void;
@@ -40,18 +43,18 @@ interface QuotaOptions {
   readonly logger: Logger;
 }
 
-/** Interval of the measurements. In between, the sizes of the accepted requests are added up. */
+/** Interval between measurements. In between, the sizes of accepted requests are added up. */
 const MEASURE_MS = 1_000;
-/** The alarm is cleared only below this share of the quota, so that it does not change too often. */
+/** The alarm is cleared only below this share of the quota, so that it does not flap. */
 const CLEAR_SHARE = 0.95;
 /**
- * Maximum disk space per byte of a request until the next measurement. It covers the log and
- * database of three members on the same disk (5 were measured), and clean-up.
+ * Worst-case disk bytes per request byte until the next measurement. This covers the logs and
+ * databases of three members on one disk (measured: 5), plus clean-up.
  */
 const DISK_BYTES_PER_BYTE = 8;
 /**
- * The disk is nearly full if its free space is below this multiple of the space that clears the
- * alarm.
+ * The disk counts as nearly full if its free space is below this multiple of the space needed to
+ * clear the alarm.
  */
 const SHORT_TIMES = 2;
 /**
@@ -65,7 +68,10 @@ export class Quota {
   readonly #plain: UnguardedQuota;
   #measuredBytes = 0;
   #room: DiskReserve = { freeBytes: Infinity, totalBytes: Infinity };
-  /** Size that may be accepted until the next measurement, and size that was accepted since the last one. */
+  /**
+   * Bytes that may be accepted until the next measurement, and bytes accepted since the last
+   * measurement.
+   */
   #leftBytes = 0;
   #admittedBytes = 0;
   #alarmed = false;
@@ -114,7 +120,10 @@ export class Quota {
     return this.#alarmed && this.#fitsQuota && !this.#fitsDisk;
   }
 
-  /** Defined while writes are refused, if this member's own data is a cause that the quota does not show. */
+  /**
+   * The cause of rejected writes, if it lies in this member's own data and the quota does not show
+   * it. Undefined while writes are accepted.
+   */
   get shortage(): Shortage | undefined {
     if (!this.#shut) return undefined;
     if (this.#isHeapShort) return "heap";
@@ -154,7 +163,7 @@ export class Quota {
     const bytes = this.#admittedBytes + costBytes;
     if (!this.#shut && bytes <= this.#leftBytes) {
       this.#admittedBytes = bytes;
-      // The estimate is pessimistic, so the size is measured again before it leads to a refusal.
+      // The estimate is pessimistic, so the size is measured again before a request is rejected.
       if (bytes > this.#leftBytes / 2) void this.#measure();
       return;
     }

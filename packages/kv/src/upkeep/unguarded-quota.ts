@@ -1,8 +1,8 @@
 /**
- * The part of the quota, the disk and the heap that clients without access to guarded keys may fill.
- * Their writes are refused before the store is full, and without an alarm. The rest stays free for
- * the owners of the guarded keys. Deletions are always accepted, so the share leaves room for them.
- * The decision is made before a request enters the log, and has no effect on apply.
+ * Limits how much of the quota, disk and heap may be filled by clients that cannot access guarded
+ * keys. Their writes are refused before the store is full, and without an alarm. The rest stays
+ * free for the owners of the guarded keys. Deletions are always accepted, so the share leaves room
+ * for them. The decision is made before a request enters the log, and has no effect on apply.
  */
 import { type DiskReserve, reserveBytesOf } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
@@ -16,7 +16,7 @@ export interface SpaceMeasurement {
 }
 
 const QUOTA_SHARE = 3 / 4;
-/** A deletion of all keys makes their state on the heap up to 70 % larger. */
+/** Share of the heap limit. Deleting all keys makes their heap state up to 70 % larger. */
 const HEAP_SHARE = 1 / 2;
 /**
  * Free disk space that must remain, as a multiple of the reserve. Below three reserves, a disk
@@ -55,7 +55,10 @@ export class UnguardedQuota {
     this.#admittedHeapBytes = onHeap;
   }
 
-  /** Returns the function that takes the result. Requests that are admitted until then still count. */
+  /**
+   * Returns a function that receives the measurement's result. Requests admitted in the meantime
+   * still count.
+   */
   beginMeasurement(): (measured: SpaceMeasurement) => void {
     const [bytes, heapBytes] = [this.#admittedBytes, this.#admittedHeapBytes];
     return ({ sizeBytes, quotaBytes, room }) => {

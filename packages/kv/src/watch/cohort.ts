@@ -4,8 +4,8 @@
  * watchers, possibly over several turns. Then the position of the whole cohort moves to the end of
  * the slice.
  *
- * G1 a watcher of the cohort has received everything below its `from` or the cohort's `position`,
- *    whichever is greater.
+ * G1 each watcher in the cohort has received everything below max(its `from`, the cohort's
+ *    `position`).
  * G2 during a slice, the `from` of a watcher that has already received its events is after the
  *    slice. Only watchers that need no changes of the slice may join.
  */
@@ -17,7 +17,7 @@ import { NO_DELETE, NO_PUT, PREV_KV, type Watcher } from "./watcher.js";
 import { WatchIndex } from "./watch-index.js";
 
 export interface CohortServices {
-  /** A random number that clients do not know (interval-tree.ts). */
+  /** A random seed that is kept secret from clients (interval-tree.ts). */
   readonly seed: number;
   readonly previous: PreviousBytes;
   /** Offers the block to the watcher's sink. */
@@ -93,7 +93,10 @@ export class Cohort {
     return watchers;
   }
 
-  /** Moves the cohort to `position`. There must be no changes for any of its watchers before it. */
+  /**
+   * Moves the cohort to `position`. None of its watchers may have pending changes before that
+   * position.
+   */
   skipTo(position: number): void {
     this.#position = position;
     this.#jobs = [];
@@ -120,8 +123,8 @@ export class Cohort {
   }
 
   /**
-   * Offers the changes of the current slice. Returns true if all were offered, or false if the time
-   * was up before. `isTimeUp` may cause sinks to end watchers.
+   * Offers the changes of the current slice. Returns true if all were offered, or false if time ran
+   * out first. `isTimeUp` may cause sinks to end watchers.
    */
   run(isTimeUp: () => boolean): boolean {
     const to = this.#to;
@@ -138,9 +141,9 @@ export class Cohort {
   }
 
   /**
-   * Visits the list from its end. If a watcher is refused, it leaves the list, and the last one
-   * takes its place. A watcher that is visited twice is recognised by its `from`. After a pause,
-   * the visit begins again at the end, for the same reason.
+   * Visits the list backwards. A watcher whose sink is full leaves the list, and the last watcher
+   * takes its slot. A watcher that is visited twice is recognised by its `from`. Because watchers
+   * can move, the visit restarts at the end after a pause.
    */
   #runJob(job: Job, to: number, isTimeUp: () => boolean): boolean {
     const { watchers } = job;
@@ -162,7 +165,7 @@ export class Cohort {
     return true;
   }
 
-  /** Returns the part of the slice for a watcher that begins within it. */
+  /** Returns the part of the slice needed by a watcher that starts in the middle of it. */
   #partOf({ changes, variant }: Job, from: number, to: number): EventBlock | undefined {
     const wanted = changes.filter(({ revision }) => revision >= from);
     return wanted.length === 0 ? undefined : this.#blockOf(wanted, { variant, to });
@@ -180,7 +183,9 @@ export class Cohort {
   }
 }
 
-/** Returns the changes that the watcher, and all others with its variant, receive. */
+/**
+ * Returns the changes for this watcher. All watchers with the same variant get the same changes.
+ */
 export function changesFor(
   changes: readonly Change[],
   { variant, hidden }: Pick<Watcher, "variant" | "hidden">,

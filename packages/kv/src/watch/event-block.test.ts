@@ -46,7 +46,7 @@ describe("EventBlock", () => {
     );
   });
 
-  it("fragments() packs as many whole events as fit, and an oversized event alone", () => {
+  it("fragments() packs as many whole events as fit, and puts an oversized event in its own fragment", () => {
     const sizes = [10, 10, 1_000, 10, 10, 10];
     const block = new EventBlock(
       sizes.map((size) => change("k", size)),

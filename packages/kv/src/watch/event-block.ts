@@ -1,6 +1,6 @@
 /**
- * Encoded events, created once for all watchers that receive the same ones. They form the field
- * `events` of a WatchResponse, which follows the fields that differ between watchers.
+ * Encoded events, shared by all watchers that receive the same events. They form the `events` field
+ * of a WatchResponse, which follows the per-watcher fields.
  */
 import { EventType } from "../gen/kv.js";
 import type { Change } from "../mvcc/change.js";
@@ -16,7 +16,7 @@ const PREV_KV_TAG = (3 << 3) | 2;
 export type PreviousBytes = (change: Change) => Uint8Array | undefined;
 
 export class EventBlock {
-  /** The changes in order. At least one. A revision is always complete. */
+  /** The changes in order. There is at least one, and a revision is never split across blocks. */
   readonly changes: readonly Change[];
   /** The revision for the header. All wanted events up to this revision are in this block or an earlier one. */
   readonly revision: number;

@@ -6,7 +6,7 @@ import { IntervalTree } from "./interval-tree.js";
 const name = (range: KeyRange): string => `${range.start}:${range.end ?? "∞"}`;
 
 describe("IntervalTree", () => {
-  it("has an entry for each range, and finds it by its range alone", () => {
+  it("keeps one entry per range, and looks it up by that range", () => {
     const tree = new IntervalTree<number>();
     tree.insert({ start: "a", end: "b" }, 1);
     tree.insert({ start: "a", end: undefined }, 2);

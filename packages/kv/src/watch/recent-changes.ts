@@ -10,7 +10,7 @@ import type { Change } from "../mvcc/change.js";
 
 /** Approximate memory of a change in addition to its pair: its objects, and its key as text. */
 const OVERHEAD_BYTES = 200;
-/** Maximum number of removed transactions that remain in the array before it is cut. */
+/** Maximum number of removed transactions that stay in the array before it is trimmed. */
 const GONE_MAX = 1_024;
 
 export class RecentChanges {
@@ -69,8 +69,8 @@ export class RecentChanges {
   }
 
   /**
-   * Drops the changes that the previous call has seen. Called at an interval, so that a change is
-   * kept for one to two intervals.
+   * Drops the changes that were already present at the previous call. Called periodically, so a
+   * change is kept for one to two intervals.
    */
   expire(): void {
     while (!this.isEmpty && this.#first <= this.#seen) this.#forgetFirst();

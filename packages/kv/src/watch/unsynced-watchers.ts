@@ -2,8 +2,8 @@
  * Watchers that lag behind, and how they catch up in steps of limited size. If the recent changes
  * in memory contain everything that a watcher needs, it is served in a cohort. The cohort that lags
  * furthest behind goes first, so that it reaches the others and the changes are read only once. For
- * older changes, watchers of few keys read the history of their own keys, each alone. The others
- * read all changes in cohorts. A watcher whose sink is full waits for it.
+ * older changes, a watcher of only a few keys reads the history of those keys by itself. Other
+ * watchers read all changes in cohorts. A watcher with a full sink waits until the sink has room.
  */
 import { isSingleKey, type KeyRange } from "../mvcc/key-index.js";
 import type { Change } from "../mvcc/change.js";
@@ -52,7 +52,7 @@ export class UnsyncedWatchers {
     );
   }
 
-  /** Adds a watcher that has no place yet, depending on its `from`. */
+  /** Adds a watcher that has no place yet. Its `from` decides where it goes. */
   place(watcher: Watcher): void {
     if (watcher.isCancelled) return;
     const { store, recent, cohorts, onCaughtUp, onCompacted } = this.#dependencies;
@@ -83,7 +83,7 @@ export class UnsyncedWatchers {
     else this.#stalled.set(watcher.sink, new Set([watcher]));
   }
 
-  /** Removes a watcher that is in this object. */
+  /** Removes a watcher, which must currently be unsynced. */
   remove(watcher: Watcher): void {
     const { place, sink } = watcher;
     watcher.place = undefined;
@@ -112,8 +112,8 @@ export class UnsyncedWatchers {
   /** Continues until the time is up. Returns true if any watcher made progress. */
   run(): boolean {
     let hasMoved = this.#readmit();
-    // The three kinds take turns, so that neither a long history nor a large number of one kind
-    // delays the others.
+    // The three kinds of work take turns, so that no kind can delay the others with a long history
+    // or with many watchers.
     do {
       const moved = [this.#stepRecent(), this.#stepAlone(), this.#stepOld()];
       if (!moved.includes(true)) break;
@@ -144,7 +144,9 @@ export class UnsyncedWatchers {
 
   // ── In cohorts ───────────────────────────────────────────────────────────────────────────────
 
-  /** Runs a step of the cohort that lags furthest behind among those within the recent changes. */
+  /**
+   * Runs one step for the furthest-behind cohort that can still be served from the recent changes.
+   */
   #stepRecent(): boolean {
     const { recent, store, limits } = this.#dependencies;
     const { cohort, next } = this.#nextCohort((position) => recent.has(position));
@@ -164,8 +166,8 @@ export class UnsyncedWatchers {
     if (!cohort) return false;
     if (!cohort.isBusy) {
       this.#waiting.delete(cohort.position);
-      // Watchers of single keys were added when the recent changes still contained their position.
-      // Now each of them continues alone.
+      // Single-key watchers joined this cohort while its position was still within the recent
+      // changes. Now each of them continues alone.
       if (cohort.position < store.compactRevision || cohort.hasSingleKeys) {
         this.placeAll(cohort.removeAll());
         return true;
@@ -178,8 +180,8 @@ export class UnsyncedWatchers {
   }
 
   /**
-   * Returns the matching cohort that is processing a slice, or else the one that lags furthest
-   * behind. `next` is the position of the next cohort.
+   * Returns a matching cohort that is processing a slice, or else the matching cohort that is
+   * furthest behind. `next` is the position of the following cohort.
    */
   #nextCohort(matches: (position: number) => boolean): {
     readonly cohort: Cohort | undefined;

@@ -5,7 +5,10 @@ export interface WatchLimits {
   /** Size of a response, and of the changes that are read at once. The last transaction may exceed it. */
   readonly sliceBytes: number;
   readonly sliceRevisions: number;
-  /** Maximum time in which one turn may offer events. The rest follows later, after other work of the event loop. */
+  /**
+   * Maximum time spent offering events in one event loop turn. The remaining events follow in a
+   * later turn.
+   */
   readonly turnMs: number;
   /** If a range has at most this many keys, its watcher reads the history of these keys instead of all changes. */
   readonly aloneKeys: number;
@@ -17,7 +20,7 @@ export const DEFAULT_WATCH_LIMITS: WatchLimits = {
   sliceBytes: 128 * 1024,
   // The same value as in etcd.
   sliceRevisions: 1_000,
-  // A fifth of the allowed delay of the event loop at the 99th percentile.
+  // One fifth of the allowed p99 event loop delay.
   turnMs: 4,
   aloneKeys: 256,
 };

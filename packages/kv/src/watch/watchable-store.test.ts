@@ -84,7 +84,8 @@ describe("WatchableStore", () => {
 
   it("handles ranges that would unbalance the tree under a different seed", () => {
     const fixture = new StateFixture(undefined, 12_345);
-    // The priorities for the seed 0. With them, these ranges form a chain deeper than the stack.
+    // These are the priorities for seed 0. With that seed, the ranges form a chain deep enough to
+    // overflow the stack.
     let priority = 0x9e3779b9;
     const sinks = Array.from({ length: 20_000 }, () => {
       priority ^= priority << 13;
@@ -107,7 +108,7 @@ describe("WatchableStore", () => {
     expect(seen.events).toEqual(["+b@3", "-a@4", "-b@4"]);
   });
 
-  it("a start in the future waits for that revision, and sees nothing before it", () => {
+  it("a watcher with a future start revision waits for it, and sees no earlier events", () => {
     const fixture = new StateFixture();
     const seen = watch(fixture, { startRevision: 4 });
     for (const key of ["a", "b", "c"]) fixture.put(key, "1");
@@ -153,7 +154,7 @@ describe("WatchableStore", () => {
     expect(at.events).toEqual(["+a@4", "+a@5", "+a@6"]);
   });
 
-  it("prevKv is the previous pair, or absent for a creation or a compacted revision", () => {
+  it("prevKv is the previous pair, and is absent after a creation or if that pair was compacted", () => {
     const fixture = new StateFixture();
     const { previous } = watch(fixture, { prevKv: true });
     fixture.put("a", "1");
@@ -185,7 +186,7 @@ describe("WatchableStore", () => {
     expect(previous).toEqual(["1", undefined]);
   });
 
-  it("delivers a batch when it ends, in one block shared by identical watchers", () => {
+  it("delivers events at the end of a batch, in one block that identical watchers share", () => {
     const fixture = new StateFixture();
     const blocks: EventBlock[] = [];
     class Noting extends RecordingSink {

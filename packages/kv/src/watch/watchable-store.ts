@@ -30,7 +30,10 @@ export interface WatchableStoreOptions {
   readonly limits?: WatchLimits;
 }
 
-/** Maximum number of offers before the accepted events are sent. Sending takes a part of the turn's time, too. */
+/**
+ * Maximum number of offers before the accepted events are sent. Sending also counts towards the
+ * turn's time limit.
+ */
 const OFFERS_A_FLUSH = 1_024;
 
 export class WatchableStore {
@@ -137,8 +140,8 @@ export class WatchableStore {
 
   /**
    * Lets watchers that lag behind catch up for a few milliseconds. Returns true if any of them made
-   * progress. While `hasUnsynced` is true, it must be called again: immediately after progress,
-   * otherwise later.
+   * progress. Call it again while `hasUnsynced` is true: immediately if it made progress, otherwise
+   * after a delay.
    */
   syncWatchers(): boolean {
     this.#beginTurn();
@@ -149,7 +152,9 @@ export class WatchableStore {
     return hasMoved;
   }
 
-  /** Called at an interval. Drops the recent changes that the previous call has seen. */
+  /**
+   * Called periodically. Drops the recent changes that were already present at the previous call.
+   */
   expireRecent(): void {
     this.#recent.expire();
   }
@@ -170,7 +175,10 @@ export class WatchableStore {
     return head.size === 0 || (!head.isBusy && head.position > this.#store.revision);
   }
 
-  /** The watcher needs nothing of the current slice, because it only wants later events (G2). */
+  /**
+   * Adds a watcher to the head cohort. It only wants later events, so it needs nothing from the
+   * current slice (G2).
+   */
   #join(watcher: Watcher): void {
     const head = this.#head;
     if (head.size === 0) head.skipTo(this.#store.revision + 1);

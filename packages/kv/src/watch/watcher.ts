@@ -4,7 +4,7 @@ import type { Cohort } from "./cohort.js";
 import type { EventBlock } from "./event-block.js";
 import type { WatchGroup } from "./watch-index.js";
 
-/** Receives the events of some watchers, which belong to one stream. It never calls the store. */
+/** Receives the events of the watchers that belong to one stream. A sink never calls the store. */
 export interface WatchSink {
   /** Whether the sink would refuse events now. */
   readonly isFull: boolean;
@@ -23,7 +23,10 @@ export interface WatcherOptions {
   readonly prevKv: boolean;
   readonly noPut: boolean;
   readonly noDelete: boolean;
-  /** Keys in the range whose changes are not delivered. All watchers with hidden keys have the same ones. */
+  /**
+   * Keys in the range whose changes are not delivered. If set, this is the same range for every
+   * watcher.
+   */
   readonly hidden?: KeyRange | undefined;
   readonly sink: WatchSink;
 }
@@ -34,7 +37,7 @@ export const NO_PUT = 2;
 export const NO_DELETE = 4;
 const HIDES = 8;
 
-/** The watchable store manages the fields below the options. */
+/** A watcher's options, followed by fields that the watchable store manages. */
 export class Watcher {
   readonly range: KeyRange;
   readonly startRevision: number;

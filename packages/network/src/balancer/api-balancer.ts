@@ -3,8 +3,9 @@
  * kubectl, which only supports a single address, and by our own components. The data is not
  * modified, so TLS works directly between client and server.
  *
- * The health of each server is checked periodically. If a server does not respond, its connections are
- * closed and the clients connect again. A machine without power would never close them itself.
+ * The health of each server is checked periodically. If a server does not respond, its connections
+ * are closed and the clients connect again. A machine that has lost power would never close these
+ * connections itself.
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
@@ -34,8 +35,9 @@ interface Backend {
 }
 
 /**
- * Server name that clients of the balancer must check. The certificate of every API server contains
- * this name, also with kubeadm. Not all certificates contain this machine's loopback address.
+ * Server name that clients of the balancer must check. Every API server's certificate contains this
+ * name, including certificates made by kubeadm. Not all certificates contain this machine's
+ * loopback address.
  */
 export const SERVER_NAME = "kubernetes";
 

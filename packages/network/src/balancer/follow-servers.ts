@@ -1,7 +1,7 @@
 /**
  * Updates a balancer's list of API servers with the endpoints of the service `kubernetes`. The list
- * is also stored in a file. If the only known server is gone when the machine starts, it can then
- * use another one.
+ * is also stored in a file. The file lets the machine use another server if its only configured
+ * server is gone at startup.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { ENDPOINT_SLICES } from "@sagong/api";
@@ -17,8 +17,8 @@ export interface FollowOptions {
   /** API server on this machine. Undefined if there is none. */
   readonly preferred: string | undefined;
   /**
-   * URL at which the node joined the cluster. Always tried last. If it belongs to a load balancer,
-   * it still works after all known machines were replaced.
+   * URL at which the node joined the cluster. Always tried last. A load balancer's URL keeps
+   * working even after all known machines were replaced.
    */
   readonly joined?: string;
 }

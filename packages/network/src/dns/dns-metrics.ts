@@ -1,6 +1,6 @@
 /**
- * Metrics of the DNS server with the names and labels of CoreDNS, for its public dashboards. The
- * labels are those of a CoreDNS server that has one block for all names: the zone is ".".
+ * Metrics of the DNS server. They use CoreDNS's names and labels, so that its public dashboards
+ * work. The labels match a CoreDNS server with a single block for all names, so the zone is ".".
  */
 import type { SocketAddress } from "@sagong/api/meta";
 import {

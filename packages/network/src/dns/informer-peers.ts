@@ -22,9 +22,9 @@ const BY_NAME: IndexDefinition<Pod> = {
   },
 };
 /**
- * Addresses that identify the sender of a query. Other programs also send from the node's addresses
- * and from loopback addresses. Pods without the annotation count, too: the status of an old pod may
- * still show an address that such a pod has now.
+ * Indexes pods by the addresses that identify a query's sender. Node and loopback addresses are
+ * left out, because other programs also send from them. Pods without the annotation are included,
+ * because an old pod's status may still show an address that now belongs to such a pod.
  */
 const BY_OWN_ADDRESS: IndexDefinition<Pod> = {
   keysOf: (pod) => {

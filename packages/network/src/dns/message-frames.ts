@@ -1,5 +1,5 @@
 /**
- * Splits a TCP stream into DNS messages. Each message follows its length in two bytes (RFC 1035
+ * Splits a TCP stream into DNS messages. Each message is prefixed with a two-byte length (RFC 1035
  * §4.2.2).
  */
 const LENGTH_BYTES = 2;

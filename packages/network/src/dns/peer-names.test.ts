@@ -101,7 +101,7 @@ describe("DNS for pods with the annotation sagong.dev/names", () => {
     },
   );
 
-  it("answers all replicas, each by its number, and each by its host name", async () => {
+  it("resolves a name to all replicas, and each replica by its number or host name", async () => {
     expect(await ask("worker", WEB)).toEqual(["10.1.1.1", "10.1.1.2"]);
     expect(await ask("shop-worker-2", WEB)).toEqual(["10.1.1.2"]);
     expect(await ask("worker-a", WEB)).toEqual(["10.1.1.1"]);
@@ -120,7 +120,7 @@ describe("DNS for pods with the annotation sagong.dev/names", () => {
     expect(await ask("backend", API)).toBe(FORWARDED);
   });
 
-  it("shows no name to other namespaces, plain pods or shared addresses", async () => {
+  it("reveals no names to other namespaces, to unannotated pods or to shared addresses", async () => {
     expect(await ask("web", OTHER)).toEqual([OTHER]);
     expect(await ask("example.com", WEB)).toBe(FORWARDED);
     for (const from of [OTHER, PLAIN, NODE, "127.0.0.1"]) {
@@ -134,11 +134,11 @@ describe("DNS for pods with the annotation sagong.dev/names", () => {
     expect(await ask(name, WEB)).toEqual(await ask(name, NODE));
   });
 
-  it("denies an ended pod in a response that is not cached", async () => {
+  it("returns an uncacheable negative response for a finished pod", async () => {
     expect(await reply("job", WEB)).toMatchObject({ rcode: "NXDOMAIN", authorities: [] });
   });
 
-  it("holds the query of a pod until its address is known", async () => {
+  it("delays a new pod's query until the pod's address is known", async () => {
     const late = await createPod("late", "front=late");
     const answer = ask(`web.${late.metadata.uid}.peers.cluster.local`, NODE);
     await report(late, "10.1.2.1");
@@ -147,7 +147,7 @@ describe("DNS for pods with the annotation sagong.dev/names", () => {
     expect(await answer).toEqual([WEB]);
   });
 
-  it("gets no invalid annotation, because the API refuses it", async () => {
+  it("never sees an invalid annotation, because the API rejects it", async () => {
     await expect(createPod("bad", "front=a b")).rejects.toThrow(
       /annotations\[sagong.dev\/names\].*"a b" is invalid, expected a name/,
     );

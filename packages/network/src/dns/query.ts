@@ -68,7 +68,7 @@ export function readQuery(message: Buffer, protocol: Protocol): Query | undefine
   }
   try {
     const { id = 0, flags = 0, questions = [], additionals = [] } = decode(message);
-    // Names with binary data, or with a dot inside a label, could not be repeated correctly in the
+    // A name with binary data or with a dot inside a label cannot be echoed correctly in the
     // response.
     const repeated = encode({ questions }).subarray(HEADER_BYTES);
     const asked = message.subarray(HEADER_BYTES, HEADER_BYTES + repeated.length);
@@ -76,7 +76,7 @@ export function readQuery(message: Buffer, protocol: Protocol): Query | undefine
     const edns = additionals.find((one) => one.type === "OPT");
     return { id, flags, questions, edns, protocol };
   } catch {
-    // The response is an error for a message without a readable question.
+    // A message without a readable question gets an error response.
     const [id, flags] = [message.readUInt16BE(0), message.readUInt16BE(2)];
     return { id, flags, questions: [], edns: undefined, protocol };
   }
@@ -138,8 +138,8 @@ export function writeReply(
 }
 
 /**
- * The query for an upstream server. Data that only concerns the connection between the client and
- * us is removed.
+ * Builds the query for an upstream server, without the data that only concerns the client's
+ * connection.
  */
 export function upstreamQuery(query: Query, question: Question): Buffer {
   const { flags, edns } = query;

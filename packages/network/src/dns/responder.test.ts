@@ -60,7 +60,7 @@ it("Responder returns SERVFAIL, not NXDOMAIN, until it has synced", async () => 
   expect(answer && decode(answer).flags).toBe(256 | 2);
 });
 
-it("Responder lets a new pod wait although another asker has taken all places", async () => {
+it("Responder lets a new pod's query wait even if another client has filled the wait queue", async () => {
   const clock = new VirtualClock();
   const responder = new Responder({ ...parts, clock, isReady: () => true });
   const codes: Record<string, number[]> = { "10.1.0.1": [], "10.1.0.2": [] };
@@ -75,7 +75,7 @@ it("Responder lets a new pod wait although another asker has taken all places", 
   const asked = [askMany(100, "10.1.0.1"), askMany(2, "10.1.0.2"), askMany(1, "10.1.0.1")];
   clock.advance(100);
   await setImmediate();
-  // Two queries have lost their place, and one has got none.
+  // Two queries were evicted from the wait queue, and one was never admitted.
   const failed = Array.from({ length: 3 }, () => RCODE.serverFailure);
   expect(codes).toEqual({ "10.1.0.1": failed, "10.1.0.2": [] });
   clock.advance(2_000);

@@ -33,11 +33,14 @@ export interface ResponderParts {
 
 /** Maximum length of a chain of aliases. */
 const ALIASES_MAX = 8;
-/** Lifetime of a pod's own names. A replaced pod has a new address at once. */
+/**
+ * TTL of the names from pod annotations. It is short, because a replacement pod has a new address
+ * at once.
+ */
 const PEER_TTL_SECONDS = 1;
 /**
- * A container can ask before its pod's address has reached this server. Such queries wait, up to
- * these limits. The time is less than the resolvers' timeouts.
+ * A container can send a query before this server knows its pod's address. Such queries wait, up to
+ * these limits. The wait is shorter than the resolvers' timeouts.
  */
 const NEW_POD_WAIT_MS = 2_000;
 const NEW_POD_POLL_MS = 20;
@@ -88,7 +91,7 @@ export class Responder {
       : this.#resolve(query, question);
   }
 
-  /** Resolves with false if the query had no place to wait until the end. */
+  /** Resolves with false if the query got no place in the wait queue or lost its place. */
   async #waitForPod(name: string, from: string | undefined): Promise<boolean> {
     const place = this.#waiting.take(from ?? "");
     if (!place) return false;
@@ -179,8 +182,8 @@ export class Responder {
   }
 
   /**
-   * Answers a query whose alias leads out of the cluster: the alias, followed by the upstream
-   * server's records for its target.
+   * Answers a query whose alias points outside the cluster. Returns the alias, followed by the
+   * upstream records for its target.
    */
   async #followExternalAlias(
     query: Query,

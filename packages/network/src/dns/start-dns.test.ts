@@ -15,7 +15,7 @@ import { type DnsOptions, type RunningDns, startDns } from "./start-dns.js";
 const LOOPBACK = { host: "127.0.0.1", port: 0 };
 const namespace = "default";
 
-/** The clock stands still, so that no response is late on a busy machine. */
+/** The clock is frozen, so that no response times out on a busy machine. */
 let clock: VirtualClock;
 let cluster: MemoryCluster;
 let stops: (() => Promise<void>)[];

@@ -72,7 +72,7 @@ export async function startDns(
   const directory = informerDirectory(context);
   const zone = new ClusterZone(clusterDomain.toLowerCase(), directory);
   const peers = new PeerNames(zone.name, informerPeers(context), directory);
-  // Excludes our own address. Otherwise there would be a loop if the machine uses this server.
+  // Excludes our own address, which would cause a loop if the machine uses this server.
   const servers = (): readonly SocketAddress[] =>
     (upstream ?? systemServers()).filter(
       ({ host, port }) => host !== listener.address.host || port !== listener.address.port,

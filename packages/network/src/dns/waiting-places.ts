@@ -1,4 +1,6 @@
-/** Shares a fixed number of places among askers, so that none can keep the others out. Pure. */
+/**
+ * Shares a fixed number of wait slots among clients, so that no client can starve the others. Pure.
+ */
 
 export interface Place {
   /** False after another asker has taken the place. */
@@ -17,8 +19,8 @@ export class WaitingPlaces {
   }
 
   /**
-   * If no place is free, the asker with the most places loses its oldest. Returns undefined if that
-   * would not make the shares more equal.
+   * If no place is free, evicts the oldest entry of the client that holds the most places. Returns
+   * undefined if that would not make the shares more equal.
    */
   take(asker: string): Place | undefined {
     const own = this.#held.get(asker) ?? new Set<Place>();

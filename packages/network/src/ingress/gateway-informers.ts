@@ -38,8 +38,8 @@ const CLASS_NAME = "sagong";
 const RETRY_MS = 1_000;
 
 /**
- * Whether the API server has the kinds of the Gateway API. Other servers only have them if somebody
- * has installed them.
+ * Whether the API server serves the Gateway API kinds. Servers other than Sagong serve them only if
+ * the definitions were installed.
  */
 export async function servesGateways(
   { client, clock }: ControllerContext,
@@ -79,7 +79,10 @@ export class GatewayInformers {
     {
       addresses,
     }: {
-      /** The addresses for the status of gateways. Undefined: another process writes the status. */
+      /**
+       * The addresses to report in gateway statuses. Undefined if another process writes the
+       * status.
+       */
       readonly addresses: (() => readonly string[]) | undefined;
     },
   ) {
@@ -110,7 +113,7 @@ export class GatewayInformers {
     this.#grants.onChange(onChange);
     this.#namespaces.onChange(onChange);
     this.#secrets.onChange(onChange);
-    // Only the existence of services matters, and the addresses of our own service.
+    // Only two things matter: whether a service exists, and the addresses of our own service.
     this.#services.onChange((now, before) => {
       if (!now || !before || now.status !== before.status) onChange();
     });

@@ -27,7 +27,10 @@ export const CLASS_NAME = "sagong";
 /** Key for the IngressClass in the queue. No ingress can have this key. */
 const CLASS_KEY = "class";
 
-/** Addresses of the load balancer. Without one: this machine's loopback address. */
+/**
+ * Returns the load balancer's addresses, or this machine's loopback address if there is no load
+ * balancer.
+ */
 export function publicAddresses({ service }: PublishedService): readonly string[] {
   const given = service?.status?.loadBalancer?.ingress ?? [];
   const addresses = given.flatMap(({ ip, hostname }) => ip ?? hostname ?? []);

@@ -1,6 +1,6 @@
 /**
- * The parts that every process of an ingress has: routes, endpoints and certificates from
- * informers, and the connections of clients.
+ * The parts that every ingress process has: client connections, and informers for routes, endpoints
+ * and certificates.
  */
 import { SECRETS } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
@@ -24,7 +24,7 @@ export interface OpenIngressOptions extends Pick<
   "hosts" | "ports" | "onListening"
 > {
   readonly nodeName?: string | undefined;
-  /** The certificate for hosts that have none. */
+  /** The certificate for hosts that have no certificate of their own. */
   readonly defaultPair: KeyPair;
   /** Whether this process writes the status of gateways. */
   readonly writesStatus: boolean;

@@ -23,7 +23,7 @@ import {
   serviceEndpoints,
 } from "./routes/service-endpoints.js";
 
-/** Time in which changes are collected. */
+/** Debounce time for changes. */
 const SETTLE_MS = 20;
 
 export class RouteInformers {

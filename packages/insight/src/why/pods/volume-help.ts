@@ -13,7 +13,7 @@ const NOT_FOUND = /cannot find|can't open|cannot open|no such file|nonexistent|n
 /** Absolute paths in messages like `'/app/db.js'` or `sh: 1: /app/run:`. */
 const PATHS = /(?<=^|[\s'"`(=])\/[^\s'"`():,;]+/g;
 
-/** Undefined if the program's messages do not concern such a path. */
+/** Returns undefined if the program's messages do not mention a path in a volume. */
 export function volumeHelp(
   {
     container,

@@ -1,4 +1,6 @@
-/** Objects of a simulated cluster, and the sentences of an answer about them. */
+/**
+ * Test helpers that build the objects of a simulated cluster and list the sentences of an answer.
+ */
 import { type KubeObject, NODES, PODS, type Resource } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";

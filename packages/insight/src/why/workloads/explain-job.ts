@@ -66,8 +66,8 @@ function ownerOf({ metadata }: Job): OwnerReference | undefined {
 }
 
 /**
- * Solutions for a failed job. If the job has an owner, the owner must be changed: it creates the
- * job again in its old form, and changes to the job itself are lost.
+ * Solutions for a failed job. If the job has an owner, the user must change the owner. The owner
+ * recreates the job in its old form, so changes to the job itself are lost.
  */
 function failureHelp(job: Job): readonly string[] {
   const owner = ownerOf(job);

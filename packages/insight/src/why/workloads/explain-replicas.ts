@@ -167,8 +167,8 @@ export function explainStatefulSet(facts: Facts, set: Stored<StatefulSet>): Answ
 }
 
 /**
- * Pods that count as replicas. A deleted pod does not: its replacement exists already, or it is not
- * needed any more.
+ * Pods that count as replicas. A deleted pod does not count, because it is already replaced or no
+ * longer needed.
  */
 function replicasOf(facts: Facts, set: KubeObject): readonly Stored<Pod>[] {
   return podsOf(facts, set).filter(({ metadata }) => metadata.deletionTimestamp === undefined);

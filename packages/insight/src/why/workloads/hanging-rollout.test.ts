@@ -1,4 +1,6 @@
-/** A rollout that does not finish: who began it, and who set the limit that stops it. */
+/**
+ * Tests the explanation of a stuck rollout: who started it, and who set the limit that blocks it.
+ */
 import { DEPLOYMENTS, type KubeObject } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";

@@ -85,7 +85,7 @@ describe("explainPod()", () => {
   const fresh = pod("web-2-x", ownerMetadata("ReplicaSet", "web-2"), CRASHED);
   const rollout = [deployment, replicaSet("web-1", 1), replicaSet("web-2", 2), fresh, NODE];
 
-  it("says how to remove the old pod that holds the port of a rollout's new pod", () => {
+  it("says how to remove an old pod that holds the port that its replacement needs", () => {
     const old = pod("web-1-x", ownerMetadata("ReplicaSet", "web-1"), READY);
     const event = taken("web-2-x", "default/web-1-x, which listens on 0.0.0.0:80");
     expect(helpOf(whyOf(DEPLOYMENTS, { objects: [...rollout, old, event] }))).toEqual([

@@ -29,8 +29,8 @@ export function podsOf(facts: Facts, owner: KubeObject): readonly Stored<Pod>[] 
 }
 
 /**
- * Explains an object of which some pods have finished with exit code 0, and all others are ready.
- * Such pods stay without being ready, which is no problem. Undefined in all other cases.
+ * Explains an object whose pods are all either ready or finished with exit code 0. Finished pods
+ * are never ready, which is not a problem. Returns undefined in all other cases.
  */
 export function explainFinished(
   about: string,
@@ -48,7 +48,9 @@ export function explainFinished(
   return healthyAnswer(about, text);
 }
 
-/** Problems of the unready pods. If all pods are ready, their other problems. */
+/**
+ * Returns the problems of the unready pods. If all pods are ready, returns their other problems.
+ */
 export function explainPodProblems(facts: Facts, pods: readonly Stored<Pod>[]): readonly Answer[] {
   const unready = pods.filter((pod) => !isReady(pod) && !hasFinished(pod));
   const looked = (unready.length > 0 ? unready : pods).slice(0, MAX_EXPLAINED);
@@ -64,8 +66,8 @@ export function explainPodProblems(facts: Facts, pods: readonly Stored<Pod>[]): 
 }
 
 /**
- * The reason why no pod was created, according to the last refusal. For example a quota, a policy
- * or a service account.
+ * Explains why no pod was created, based on the last rejection. Typical causes are a quota, a
+ * policy or a service account.
  */
 export function creationFailure(facts: Facts, owner: KubeObject, about: string): readonly Answer[] {
   const refused = facts.events(owner).findLast(({ reason }) => reason === "FailedCreate")?.message;

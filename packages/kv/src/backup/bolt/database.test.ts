@@ -6,7 +6,7 @@ import { BoltDatabase, type FileBytes, type FoundPair } from "./read-database.js
 import { type BucketSource, type Pair, planDatabase, writeDatabase } from "./write-database.js";
 
 describe("writeDatabase()", () => {
-  it("makes a file that BoltDatabase reads, with thousands of pairs and values of many pages", async () => {
+  it("writes a readable file with thousands of pairs and with values that span many pages", async () => {
     const many = numberedPairs(20_000, (i) => new Uint8Array(i % 97));
     const large = numberedPairs(3, (i) => new Uint8Array(10_000 * i).fill(i));
     const database = new BoltDatabase(
@@ -19,7 +19,7 @@ describe("writeDatabase()", () => {
     expect([...database.pairs("other")]).toEqual([]);
   });
 
-  it("makes a file of pairs whose keys are longer than a page", async () => {
+  it("writes a file with keys that are longer than a page", async () => {
     const long = numberedPairs(9, () => new Uint8Array(1)).map(([key, value]): Pair => [
       concatBytes([key, new Uint8Array(3 * PAGE_BYTES)]),
       value,

@@ -1,6 +1,6 @@
 /**
- * The first two pages of a bbolt file. They hold the positions of everything else, as of the last
- * two transactions. The newer page with a correct checksum is valid.
+ * The first two pages of a bbolt file. Each locates the rest of the file as of one of the last two
+ * transactions. Readers use the newest page that has a correct checksum.
  *
  *     magic (4) | version (4) | page size (4) | flags (4) | root page (8) | sequence (8)
  *     freelist page (8) | pages (8) | transaction (8) | FNV-1a of all before (8)
@@ -46,7 +46,9 @@ export function metaPage(id: 0 | 1, meta: Meta): Uint8Array {
   return page;
 }
 
-/** `bytes` begin after the page header. Returns a text with the reason if they are not a valid meta page. */
+/**
+ * `bytes` start after the page header. If the meta page is invalid, returns the reason as a string.
+ */
 export function readMeta(bytes: Uint8Array): Meta | string {
   if (bytes.length < META_BYTES) return `it has ${bytes.length} bytes, expected ${META_BYTES}`;
   const view = viewOf(bytes);

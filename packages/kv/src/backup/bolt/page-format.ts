@@ -54,14 +54,17 @@ export function readPageHead(view: DataView): PageHead {
   };
 }
 
-/** Returns the value that represents a bucket with pages of its own in its parent. */
+/** Returns the value that a parent bucket stores for a child bucket that has its own pages. */
 export function bucketValue(root: number): Uint8Array {
   const bytes = new Uint8Array(BUCKET_BYTES);
   setUint64(viewOf(bytes), 0, root);
   return bytes;
 }
 
-/** Returns the value that represents an empty bucket in its parent: an inline page without elements. */
+/**
+ * Returns the value that a parent bucket stores for an empty child: an inline page without
+ * elements.
+ */
 export function emptyBucketValue(): Uint8Array {
   const bytes = new Uint8Array(BUCKET_BYTES + PAGE_HEAD_BYTES);
   const page = viewOf(bytes.subarray(BUCKET_BYTES));

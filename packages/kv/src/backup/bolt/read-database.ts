@@ -95,7 +95,8 @@ export class BoltDatabase {
     for (let next = waiting.pop(); next; next = waiting.pop()) {
       const { depth } = next;
       const page = typeof next.page === "number" ? this.#page(next.page) : next.page;
-      // Empty pages have no keys whose order would reveal that a page is visited again and again.
+      // Empty pages have no keys, so the key order check cannot detect repeated visits to such a
+      // page.
       if (typeof next.page === "number") pagesLeft -= 1 + page.head.overflow;
       if (pagesLeft < 0) throw new DamagedFileError(page.offset, "its tree uses pages twice");
       if (page.head.flags === PAGE_BRANCH) {

@@ -1,8 +1,8 @@
 /**
  * Writes the pages of one bucket from its pairs, in the order of their keys. Each leaf and branch
  * page is written as soon as it is full, so memory holds only one page for each level. The
- * positions of the pages depend only on the lengths of keys and values. A first run without `emit`
- * therefore tells all positions and the root.
+ * positions of the pages depend only on the lengths of keys and values. A dry run without `emit`
+ * therefore yields all page positions and the root.
  */
 import { assert, compareBytes } from "@sagong/base";
 import {

@@ -1,8 +1,8 @@
 /**
  * Writes a whole bbolt file as a stream: the meta pages, an empty freelist, the buckets, and
- * finally the bucket with the names of the others. The first pages contain the positions of the
- * last ones. Therefore all pairs are read twice: once for their lengths (`planDatabase`), and once
- * for their bytes. Memory holds one page for each level and one batch of pairs.
+ * finally the root bucket, which lists all other buckets. The first pages refer to the positions of
+ * the last pages. Therefore all pairs are read twice: once for their lengths (`planDatabase`), and
+ * once for their bytes. Memory holds one page for each level and one batch of pairs.
  */
 import { assert, encodeUtf8 } from "@sagong/base";
 import { metaPage } from "./meta-page.js";

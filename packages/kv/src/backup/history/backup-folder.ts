@@ -68,8 +68,8 @@ export function changesBehind(
 }
 
 /**
- * Removes all files that no moment from `sinceMs` on needs: these moments need the last snapshot
- * before `sinceMs` and everything after it. The oldest files are removed first, so that a crash
+ * Removes the files that are not needed to restore any time from `sinceMs` on. Keeps the last
+ * snapshot before `sinceMs` and all later files. Removes the oldest files first, so that a crash
  * leaves a shorter backup without gaps. Returns the number of removed files.
  */
 export async function pruneBackup(dir: string, sinceMs: number): Promise<number> {

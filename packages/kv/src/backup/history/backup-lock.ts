@@ -1,4 +1,4 @@
-/** Locks a backup's folder for one process, because two processes would write to the same file. */
+/** Locks a backup's folder, so that two processes never write to the same file. */
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode } from "@sagong/base";
@@ -6,7 +6,7 @@ import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/ba
 
 const NAME = "backup.lock";
 
-/** Resolves with a function that releases the lock. A lock of a dead process does not count. */
+/** Resolves with a function that releases the lock. A lock held by a dead process is ignored. */
 export async function lockBackup(dir: string): Promise<() => Promise<void>> {
   const path = join(dir, NAME);
   const text = JSON.stringify(identifyProcess(process.pid));

@@ -10,7 +10,7 @@ import { BackupRecord } from "../../gen/store.js";
 import { changesName, listBackup } from "./backup-folder.js";
 import { encodeRecord, FILE_HEAD_BYTES, fileHead, readRecords } from "./change-records.js";
 
-/** The size at which the next file begins. Only whole files can be removed. */
+/** A new file is started at this size, because pruning can only remove whole files. */
 const FILE_BYTES = 64 * 1024 * 1024;
 
 interface OpenFile {
@@ -98,8 +98,8 @@ export class ChangeWriter {
   }
 
   /**
-   * Whether the store reports other changes for a revision that this backup already has. The store
-   * has then been restored and has another history.
+   * Whether the store's events differ from the backup's events for the same revision. If so, the
+   * store was restored and its history has diverged.
    */
   contradicts(events: readonly Event[]): boolean {
     const revision = this.#lastEvents[0]?.kv?.modRevision;

@@ -142,7 +142,7 @@ it("restores any revision after arbitrary writes and restarts of the backup", as
   }
 });
 
-it("restores a requested time, and rejects an unknown time with the available range", async () => {
+it("restores a requested time, and reports the available range if that time is not covered", async () => {
   start();
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   await waitUntilRestorable(2);
@@ -223,7 +223,7 @@ it("tolerates a torn last record, and reports the position of other damage", asy
   await waitUntilRestorable(7);
 });
 
-it("rejects a folder that another process uses or that holds no backup", async () => {
+it("rejects a folder that is used by another process or contains no backup", async () => {
   start();
   await waitUntilRestorable(1);
   const again = continuousBackup({

@@ -8,7 +8,7 @@
  * B1 the watch starts at a revision before the first snapshot, so that the changes cover every
  *    snapshot.
  * B2 if the store has compacted missing changes, the backup begins anew with an immediate snapshot.
- * B3 a watch does not report users and roles: after a change of them, a snapshot follows.
+ * B3 a watch does not report users and roles, so a change to either triggers a snapshot.
  * B4 changes from before the start of a watch have no time. So a restore to a point in time never
  *    returns the state of another one.
  */
@@ -28,11 +28,11 @@ export interface BackupOptions {
   readonly dir: string;
   readonly client: EtcdClient;
   readonly clock: Clock;
-  /** Time between two snapshots. A restore reads the changes since one of them. */
+  /** Interval between snapshots. A restore replays the changes made since a snapshot. */
   readonly snapshotMs: number;
   /**
-   * Retention period: every moment within it can be restored. Files that only older moments need
-   * are removed. 0 keeps everything.
+   * Retention period. Any time within this period can be restored, and files needed only for older
+   * times are removed. 0 keeps everything.
    */
   readonly keepMs: number;
   readonly signal: AbortSignal;
@@ -40,7 +40,7 @@ export interface BackupOptions {
   readonly tell: (text: string) => void;
 }
 
-/** Interval at which the store is asked for its revision, so that times without changes can be restored, too. */
+/** Interval for polling the store's revision, so that idle periods can be restored too. */
 const ASK_MS = 10_000;
 /** Delay before another attempt if the store does not answer. */
 const RETRY_MS = 1_000;
@@ -105,8 +105,8 @@ class Backup {
   /** Runs until aborted, or until the store has compacted the next changes. */
   async #follow(changes: ChangeWriter): Promise<void> {
     const { client, clock, signal, tell } = this.#options;
-    // Starts at the last known revision again: a watch that starts at a future revision gets no
-    // answer to progress requests.
+    // Starts at the last known revision, not the next one. A watch that starts at a future revision
+    // gets no answer to progress requests.
     const startRevision = changes.lastRevision ?? 1;
     this.#revisionAtWatchStart = (await this.#fetchHeader()).revision;
     await this.#snapshots.beginIfDue(changes.lastRevision ?? 0);
@@ -156,7 +156,7 @@ class Backup {
     }
     const isNew = (event: Event): boolean => (event.kv?.modRevision ?? 0) > last;
     const events = revision > last ? batch.events.filter(isNew) : [];
-    // A progress response that arrives before its events (as from old versions of etcd) proves
+    // Old etcd versions may send a progress response before its events. Such a response proves
     // nothing.
     if (events.length === 0 && revision !== last) return;
     const leases = await this.#fetchNewLeases(events);
@@ -176,7 +176,7 @@ class Backup {
     return header;
   }
 
-  /** Asks for the TTL of new leases, because a watch reports only the lease of a key. */
+  /** Fetches the TTL of new leases, because a watch event contains only the lease's id. */
   async #fetchNewLeases(events: WatchBatch["events"]): Promise<readonly LeaseRecord[]> {
     const { client, signal } = this.#options;
     const found: LeaseRecord[] = [];

@@ -21,8 +21,8 @@ export async function readBackup(dir: string, atMs?: number): Promise<Restorable
 }
 
 /**
- * Calls `use` with the selected state of the store and its revision. Rejects with the available
- * range if the backup does not contain that state.
+ * Calls `use` with the selected state of the store and its revision. If the backup lacks that
+ * state, rejects with an error that gives the available range.
  */
 export async function withBackup<T>(
   dir: string,

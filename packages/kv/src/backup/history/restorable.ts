@@ -1,8 +1,8 @@
 /**
  * Computes which moments and revisions a backup can restore. A moment can be restored only if the
  * backup was in contact with the store at that time. While the backup did not run or could not
- * reach the store, the exact time of a change is unknown. Such states can only be selected by their
- * revision.
+ * reach the store, the exact time of a change is unknown. States from those periods can only be
+ * selected by revision.
  */
 import type { BackupRecord } from "../../gen/store.js";
 import type { BackupFiles, BackupSnapshot } from "./backup-folder.js";
@@ -26,10 +26,13 @@ export interface RestorableRange {
   readonly revisionAt: number | undefined;
 }
 
-/** The backup asks the store twice within this time. After a longer silence, a change may have been reported late. */
+/**
+ * The backup polls the store twice within this time. After a longer silence, a change may have been
+ * reported late.
+ */
 const SILENCE_MAX_MS = 20_000;
 
-/** `records` returns the records of a file. Errors of reading them are thrown. */
+/** `records` returns the records of a file. Read errors propagate to the caller. */
 export function findRestorable(
   { snapshots, changes }: BackupFiles,
   records: (path: string) => Iterable<BackupRecord>,
@@ -40,7 +43,10 @@ export function findRestorable(
   let waiting: readonly BackupSnapshot[] = snapshots;
   /** A sequence of changes without a gap: after revision `start`, up to `last`. */
   let chain = { start: 0, last: -1 };
-  /** The range of the current sequence. It begins with a snapshot, because earlier states cannot be restored. */
+  /**
+   * The restorable range of the current sequence. It starts at a snapshot, because earlier states
+   * cannot be restored.
+   */
   let present: { readonly from: number; to: number } | undefined;
   const takeSnapshots = (isDue: (snapshot: BackupSnapshot) => boolean): void => {
     for (let [next] = waiting; next && isDue(next); [next] = waiting) {

@@ -1,7 +1,6 @@
 /**
- * Takes the snapshots of a continuous backup, one at a time and beside the watch. Each snapshot is
- * checked before it counts. After a failure, another snapshot is taken as soon as the store is
- * heard from again.
+ * Takes the snapshots of a continuous backup, one at a time, while the watch runs. Each snapshot is
+ * verified before it is used. A failed snapshot is retried as soon as the store responds again.
  */
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -17,7 +16,7 @@ import type { BackupOptions } from "./continuous-backup.js";
 import { isWholeBehindSnapshot } from "./open-backup.js";
 
 const NEW_NAME = "snapshot.new";
-/** Interval of the checks whether a snapshot is due, and the delay before another attempt. */
+/** Interval for checking whether a snapshot is due. Also the retry delay. */
 const LOOK_MS = 5_000;
 /** Number of versions that are checked before the event loop gets a turn. */
 const TURN_VERSIONS = 5_000;
@@ -57,9 +56,9 @@ export class SnapshotSeries {
 
   /**
    * Begins a snapshot if one is due. Returns true if another snapshot has been completed since the
-   * last call. `lastRevision` is the last revision of the recorded changes. A snapshot older than
-   * that is refused: either the member that was asked is behind, or the store has been restored
-   * from older data and has another history.
+   * last call. `lastRevision` is the last revision of the recorded changes. An older snapshot is
+   * rejected. It means that the member is lagging, or that the store was restored from older data
+   * and has a different history.
    */
   async beginIfDue(lastRevision: number): Promise<boolean> {
     const hasNew = this.#hasNew;

@@ -17,7 +17,7 @@ export class StateAtRevision implements StoreContents {
   readonly #revision: number;
 
   /**
-   * `records` returns all records from the snapshot's revision or earlier on. Every call must
+   * `records` returns all records, starting at or before the snapshot's revision. Every call must
    * return the same records.
    */
   constructor(base: StoreContents, records: () => Iterable<BackupRecord>, revision: number) {

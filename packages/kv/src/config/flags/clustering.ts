@@ -30,7 +30,7 @@ export interface InitialMember {
 
 export interface DiscoverySrv {
   readonly domain: string;
-  /** Added to `etcd-server-ssl-` and `etcd-server-`. */
+  /** A suffix for the SRV service names `etcd-server-ssl-` and `etcd-server-`. */
   readonly serviceName?: string | undefined;
 }
 
@@ -136,8 +136,8 @@ export const CLUSTERING: FlagGroup<
       isGiven: isGiven("initial-cluster"),
       isDiscovered: domain !== undefined,
     });
-    // A joining member was announced with its peer URLs by `member add`. Its entry in
-    // `--initial-cluster` repeats them.
+    // `member add` has already announced a joining member's peer URLs. The member's entry in
+    // `--initial-cluster` repeats those URLs.
     const isJoining = flags["initial-cluster-state"] === "existing";
     const self = isJoining && initialCluster.find(({ name }) => name === flags.name);
     return {
@@ -180,8 +180,8 @@ export const CLUSTERING: FlagGroup<
 };
 
 /**
- * Whether the URLs differ only in their hosts and one of the hosts is a name. The name may resolve
- * to the other's address.
+ * Whether the URLs differ only in their hosts, and one host is a name. That name may resolve to the
+ * other host's address.
  */
 function mayBeSame(some: readonly string[], others: readonly string[]): boolean {
   const shapes = [some, others].map((urls) =>
@@ -214,7 +214,7 @@ export function describeMismatch(
   );
 }
 
-/** Without the flag, the cluster consists of this member alone, with its own name and URLs. */
+/** Without `--initial-cluster`, this member is the only one, and its own name and URLs are used. */
 function initialMembers(
   text: string,
   given: {

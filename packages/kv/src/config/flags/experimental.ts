@@ -50,7 +50,7 @@ export const EXPERIMENTAL: FlagGroup<
     transport: flags["experimental-transport"],
     guardedPrefix: flags["experimental-guarded-prefix"],
   }),
-  /** Every caller of a peer port counts as a member, and members may access all keys. */
+  /** Any caller on a peer port is treated as a member, and members may access all keys. */
   check({ guardedPrefix, clientTls, peerTls, listenPeerUrls }) {
     if (guardedPrefix === undefined) return undefined;
     const flag = "--experimental-guarded-prefix";

@@ -21,7 +21,7 @@ export interface LoggingConfig {
   readonly logFormat?: "console" | "json" | undefined;
   /** `stderr`, `stdout` and files. Default: standard error. */
   readonly logOutputs?: readonly string[] | undefined;
-  /** Rotation of the only log file. Without it, the file grows without limit. */
+  /** Rotation settings for the single log file. If unset, the file grows without limit. */
   readonly logRotation?: LogRotation | undefined;
   /** `basic` omits the histograms of call durations. */
   readonly metrics?: "basic" | "extensive" | undefined;
@@ -33,8 +33,8 @@ export interface LoggingConfig {
 const STANDARD_ERROR: ReadonlySet<string> = new Set(["default", "stderr", "systemd/journal"]);
 
 /**
- * Treats etcd's levels `panic` and `fatal` as `error`. In etcd they define how the process ends.
- * Our process ends in the same way without them.
+ * Treats etcd's levels `panic` and `fatal` as `error`. In etcd, these levels determine how the
+ * process exits. Sagong exits the same way without them.
  */
 const LEVEL: FlagKind<LogLevel> = {
   parse: (text) =>

@@ -21,7 +21,10 @@ export interface MaintenanceConfig {
   readonly autoCompaction?: AutoCompaction | undefined;
   /** Policy for the members' data comparisons. Default: no comparisons. */
   readonly corruptCheck?: HashCheckPolicy | undefined;
-  /** Whether a member that starts with data compares it with the others' in the background. Default: false. */
+  /**
+   * Whether a member that starts with data compares that data with its peers in the background.
+   * Default: false.
+   */
   readonly comparesAfterStart?: boolean | undefined;
 }
 

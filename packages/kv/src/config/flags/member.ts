@@ -55,7 +55,7 @@ export interface MemberConfig {
   readonly initialElectionTickAdvance?: boolean | undefined;
   /** Number of applied entries after which the log is truncated up to a snapshot point. */
   readonly snapshotCount: number;
-  /** Number of entries that are kept before that point, for followers that lag slightly behind. */
+  /** Number of entries kept before the snapshot point, for followers that lag slightly behind. */
   readonly snapshotCatchUpEntries: number;
   readonly maxRequestBytes: number;
   readonly maxTxnOps: number;

@@ -1,4 +1,4 @@
-/** The TLS flags for one side: clients or peers. The names of the flags differ only in their prefix. */
+/** The TLS flags for either clients or peers. The two sets of flags differ only in their prefix. */
 import { join } from "node:path";
 import { ConfigError } from "../flag-group.js";
 
@@ -25,9 +25,8 @@ export interface TlsFiles {
   readonly certFile: string;
   readonly keyFile: string;
   /**
-   * The authority that must have signed the other side's certificate. With it, a server refuses TLS
-   * clients without a certificate, as in etcd. Without it, a client trusts the usual public
-   * authorities.
+   * The CA that must have signed the other side's certificate. If set, a server rejects TLS clients
+   * that have no certificate, as in etcd. If unset, a client trusts the usual public CAs.
    */
   readonly trustedCaFile?: string | undefined;
   /** The certificate that a member uses as a client of its peers, instead of `certFile` and `keyFile`. */
@@ -42,8 +41,8 @@ export interface TlsFiles {
   /** Accepts peers whose certificates are not valid for their source address. */
   readonly skipsSourceCheck?: boolean | undefined;
   /**
-   * The member creates certificate and key itself, with a validity of this many years, and renews
-   * them before they expire.
+   * If set, the member creates a self-signed certificate and key, valid for this many years. It
+   * renews them before they expire.
    */
   readonly selfSignedYears?: number | undefined;
 }
@@ -51,7 +50,9 @@ export interface TlsFiles {
 /** Maximum validity. A later expiry date would not fit the usual date format of certificates. */
 const SELF_SIGNED_YEARS_MAX = 100;
 
-/** Returns undefined if no certificate is given or has to be created. Throws `ConfigError`. */
+/**
+ * Returns undefined if no certificate is given and none has to be generated. Throws `ConfigError`.
+ */
 export function tlsFilesOf(flags: TlsFlags, side: TlsSide, dataDir: string): TlsFiles | undefined {
   const prefix = side === "client" ? "" : "peer-";
   const certFile = flags[`${prefix}cert-file`];
@@ -71,7 +72,7 @@ export function tlsFilesOf(flags: TlsFlags, side: TlsSide, dataDir: string): Tls
   );
 }
 
-/** etcd stores its self-signed certificates in the same place, and existing ones are used. */
+/** Uses the same paths as etcd, so existing self-signed certificates are reused. */
 function selfSignedFiles(flags: TlsFlags, side: TlsSide, dataDir: string): TlsFiles {
   const years = flags["self-signed-cert-validity"];
   if (years < 1 || years > SELF_SIGNED_YEARS_MAX) {

@@ -1,4 +1,4 @@
-/** Caches responses of upstream servers for their lifetime, but at most 30 s, like CoreDNS. */
+/** Caches upstream responses for their TTL, up to 30 s, like CoreDNS. */
 import type { Clock } from "@sagong/base";
 import { reduceTtls, ttlSeconds } from "./record-ttls.js";
 
@@ -13,7 +13,7 @@ export interface CacheCounts {
   readonly misses: number;
   /** Answers with records. */
   readonly success: { readonly hits: number; readonly entries: number };
-  /** Answers that a name or its records do not exist. */
+  /** Negative answers: the name or its records do not exist. */
   readonly denial: { readonly hits: number; readonly entries: number };
 }
 

@@ -85,8 +85,8 @@ export function withId(message: Buffer, id: number): Buffer {
 }
 
 /**
- * The reason why a response is not usable. Either it does not match the query, or it is an error
- * and another server may have a better response.
+ * Returns the reason why a response is unusable. It may not match the query, or it may be an error
+ * that another server might not return.
  */
 function faultOf(answer: Buffer, query: Buffer): string | undefined {
   const { type, flags = 0, questions: [said] = [] } = decode(answer);

@@ -1,6 +1,6 @@
 /**
- * Reads and reduces the lifetimes of the records in a message. Works on the encoded bytes, so that
- * records of unknown types stay unchanged.
+ * Reads and reduces the record TTLs in a message. Works on the encoded bytes, so that records of
+ * unknown types stay unchanged.
  */
 const HEADER_BYTES = 12;
 /** Length of type and class, which follow the name of a question. */

@@ -42,7 +42,10 @@ const slices = [
   ]),
 ];
 
-/** A zone for these services. Searches all objects and not an index, with the same results. */
+/**
+ * Builds a zone for these services. It scans all objects instead of using an index, which gives the
+ * same results.
+ */
 function zoneOf(services: readonly Service[]): ClusterZone {
   const isAt = (addresses: readonly string[], name: string): boolean =>
     addresses.some((address) => reverseName(address) === name);

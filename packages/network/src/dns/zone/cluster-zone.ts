@@ -52,9 +52,9 @@ export class ClusterZone {
   }
 
   /**
-   * Returns our zone that contains the name. Only this server can answer queries in such a zone.
-   * Reverse names of non-loopback addresses are in no such zone, because other servers may know
-   * them.
+   * Returns the zone served here that contains the name. Only this server can answer queries in
+   * such a zone. Reverse names of non-loopback addresses belong to none of these zones, because
+   * other servers may know them.
    */
   zoneOf(name: string): string | undefined {
     return [this.name, LOOPBACK_ZONE].find((zone) => name === zone || name.endsWith(`.${zone}`));
@@ -104,8 +104,8 @@ export class ClusterZone {
   }
 
   /**
-   * Finds the records of a name below a namespace. `rest`: labels before the namespace, last one
-   * first.
+   * Finds the records of a name below a namespace. `rest` holds the labels before the namespace, in
+   * reverse order.
    */
   #recordsInNamespace(
     namespace: string | undefined,

@@ -61,7 +61,10 @@ export class PeerNames {
     return dot < 0 ? undefined : { name: rest.slice(0, dot), uid: rest.slice(dot + 1) };
   }
 
-  /** The first of the asker's networks in which the name runs gives the answer. */
+  /**
+   * Searches the asking pod's networks in order, and answers from the first network where a running
+   * pod has the name.
+   */
   #find(asker: Peer, asked: string): readonly string[] | undefined {
     const name = asker.links.get(asked) ?? asked;
     let isKnown = false;

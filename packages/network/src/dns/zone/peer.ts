@@ -1,4 +1,4 @@
-/** Reads what DNS must know about a pod with the annotation `sagong.dev/names`. Pure. */
+/** Extracts the DNS data of a pod that has the annotation `sagong.dev/names`. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   annotatedHostname,
@@ -14,7 +14,7 @@ import {
 export interface Peer {
   readonly uid: string;
   readonly namespace: string;
-  /** Replicas are numbered in the order of this text: the oldest first. */
+  /** Sort key for numbering replicas. The oldest replica sorts first. */
   readonly rank: string;
   /** Names by network, including the host name. */
   readonly networks: NetworkNames;

@@ -1,6 +1,6 @@
 /**
- * Counts the connections with requests, and selects a share of them. The selected clients are asked
- * to reconnect, so that another process can accept them.
+ * Counts the connections that have requests, and selects a fraction of them. The selected clients
+ * are asked to reconnect, so that another process can accept them.
  */
 export class ActiveConnections {
   #share = 0;
@@ -8,8 +8,8 @@ export class ActiveConnections {
   #interval = 1;
   #count = 0;
   /**
-   * Grows by the share for each connection of this interval. A connection is selected whenever the
-   * sum reaches a whole number.
+   * An accumulator that grows by `share` for each connection in this interval. A connection is
+   * selected whenever the sum reaches a whole number.
    */
   #sum = 0;
   /** Number of connections with requests in the last complete interval. */

@@ -79,7 +79,10 @@ export class Certificates {
   }
 }
 
-/** A self-signed certificate for hosts that have none. Clients show a warning. */
+/**
+ * A self-signed certificate for hosts that have no certificate of their own. Clients show a
+ * warning.
+ */
 export function selfSignedPair({ clock }: { readonly clock: Clock }): KeyPair {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const subject = { commonName: "Sagong ingress without certificate", organization: "" };

@@ -269,7 +269,7 @@ function randomRequest(random: Random, target: string): Sent {
   return { method, body, text };
 }
 
-it("requests parse the same however their bytes are split (300 seeds)", async () => {
+it("requests are parsed the same way no matter how their bytes are split (300 seeds)", async () => {
   for (let seed = 1; seed <= 300; seed++) {
     const random = seededRandom(seed);
     const { client } = await open(async (exchange) => {

@@ -116,7 +116,7 @@ export class ClientConnection
       if (!isWhole) body.destroy();
       return;
     }
-    // The client must not take the aborted response for a complete one.
+    // The client must not mistake the aborted response for a complete response.
     if (this.#hasResponded) return void this.#socket.destroy();
     this.#hasResponded = true;
     const framing = framingOf(response, exchange.head);
@@ -281,7 +281,10 @@ export class ClientConnection
     this.#readRequests();
   }
 
-  /** Closes our side. The client has some time to close its own, so that it gets the response. */
+  /**
+   * Closes our side of the connection. The client gets some time to close its side, so that it can
+   * still read the response.
+   */
   #end(): void {
     this.#ignoresInput = true;
     this.#held = NO_BYTES;

@@ -204,7 +204,7 @@ it("a connection is not reused if the server responds before the request ends", 
   expect(received).toHaveLength(2);
 });
 
-it("a request does not get an idle connection that was closed", async () => {
+it("a request is not sent on an idle connection that has been closed", async () => {
   const { ask, opened } = await open(["HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"]);
   await ask();
   clock.advance(5_000);

@@ -81,7 +81,7 @@ export class ConnectionPool {
 function requestText({ method, path, lines, length, body, upgrade }: UpstreamRequest): string {
   if (!PATH.test(path))
     throw new TypeError("Cannot send the path: it has characters that must be escaped");
-  // Without a length or encoding, the server would take the body for the next request.
+  // Without a length or encoding, the server would parse the body as the next request.
   const chunked = body === undefined ? "" : "transfer-encoding: chunked\r\n";
   const framing = length === undefined ? chunked : `content-length: ${length}\r\n`;
   const change = upgrade === undefined ? "" : `connection: upgrade\r\nupgrade: ${upgrade}\r\n`;

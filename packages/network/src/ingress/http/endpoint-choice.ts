@@ -1,5 +1,5 @@
 /**
- * Selects the endpoint for the next request: in turn, and without those that recently did not
+ * Selects the endpoint for the next request, round-robin. Skips endpoints that recently failed to
  * respond.
  */
 import type { Clock } from "@sagong/base";
@@ -22,7 +22,8 @@ export class EndpointChoice {
   }
 
   /**
-   * The next endpoint that is not in `tried`. An avoided one is only selected if there is no other.
+   * Returns the next endpoint that is not in `tried`. An avoided endpoint is selected only as a
+   * last resort.
    */
   choose(
     endpoints: readonly SocketEndpoint[],

@@ -222,7 +222,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
 
   /** Called after a complete response. `isClean`: no further bytes were received. */
   #release(isClean: boolean): void {
-    // The endpoint has answered before it has the whole request.
+    // The endpoint may answer before it has received the whole request.
     const isSent = this.#output === undefined;
     this.#output?.stop();
     this.#output = undefined;

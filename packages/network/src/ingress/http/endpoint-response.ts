@@ -1,6 +1,6 @@
 /**
- * Requests to endpoints and their responses, independent of the HTTP version, and the error of a
- * failed attempt.
+ * Types for requests to endpoints, their responses, and the error of a failed attempt. They do not
+ * depend on the HTTP version.
  */
 import type { Duplex, Readable } from "node:stream";
 import { errorText } from "@sagong/base";
@@ -11,7 +11,7 @@ export interface UpstreamRequest {
   readonly method: string;
   /** Path with the query. */
   readonly path: string;
-  /** Header lines, without those for framing and for the connection. */
+  /** Header lines, excluding framing and connection headers. */
   readonly lines: string;
   /** Announced length of the body. Undefined if there is no body, or if its length is unknown. */
   readonly length: number | undefined;
@@ -28,10 +28,10 @@ export interface UpstreamRequest {
 /** A response for the client. */
 export interface ResponseMessage {
   readonly status: number;
-  /** Header lines, without those for framing and for the connection. */
+  /** Header lines, excluding framing and connection headers. */
   readonly lines: string;
   readonly hasDate: boolean;
-  /** Announced length of the body. A response to HEAD has one without a body. */
+  /** Announced length of the body. A response to HEAD has a length but no body. */
   readonly length: number | undefined;
   /** The complete body, or a stream. */
   readonly body: Buffer | Readable;
@@ -47,8 +47,8 @@ export interface UpstreamAnswer extends ResponseMessage {
 }
 
 /**
- * Idempotent methods (RFC 9110 §9.2.2). Their requests can be repeated if their body is not a
- * stream, because a stream can only be read once.
+ * Idempotent methods (RFC 9110 §9.2.2). Such requests can be retried unless the body is a stream,
+ * which can be read only once.
  */
 const IDEMPOTENT = new Set(["DELETE", "GET", "HEAD", "OPTIONS", "PUT"]);
 
@@ -64,7 +64,7 @@ export function mayRepeat({ method, body, upgrade }: UpstreamRequest): boolean {
  */
 export interface AttemptReceiver {
   /**
-   * Whether this attempt is a retry. The first one may have used a connection that was being
+   * Whether this attempt is a retry. The first attempt may have used a connection that was being
    * closed.
    */
   readonly isRepeated: boolean;
@@ -82,9 +82,9 @@ export type SendRequest = (
 export class AttemptError extends Error {
   override readonly name: string = "AttemptError";
   /**
-   * Whether the endpoint may have received the request. After `no` every request can be sent again.
-   * After `maybe` the endpoint may have processed it, so only idempotent requests can be sent
-   * again.
+   * Whether the endpoint may have received the request. With `no`, any request can be retried. With
+   * `maybe`, the endpoint may have processed the request, so it is retried only if it is
+   * idempotent.
    */
   readonly wasTaken: "maybe" | "no";
   /** Whether the attempt timed out. Otherwise the response was invalid or missing. */
@@ -101,11 +101,11 @@ export class AttemptError extends Error {
 }
 
 /**
- * Timeout of a connection attempt. A missing machine does not respond; then another endpoint is
- * tried.
+ * Connect timeout. A machine that is gone never responds, so another endpoint is tried after this
+ * time.
  */
 export const CONNECT_MS = 3_000;
-/** Timeout without any received or sent byte: the same as nginx's proxy_read_timeout. */
+/** Timeout when no bytes are sent or received. Same as nginx's proxy_read_timeout. */
 export const ANSWER_MS = 60_000;
 /** Maximum size of a response's head. */
 export const HEADER_BYTES: number = 64 * 1024;

@@ -21,7 +21,9 @@ export interface ReceivedRequest {
   readonly body: Buffer | Readable | undefined;
   /** Lines of the trailer fields. Only valid after the end of the body. */
   readonly trailers: () => string;
-  /** Protocol to which the client wants to change. Undefined if this is not supported. */
+  /**
+   * The protocol that the client wants to upgrade to. Undefined if that upgrade is not supported.
+   */
   readonly upgrade: string | undefined;
   /** The value of any header field, by its name in lower case. */
   header(name: string): string | undefined;

@@ -1,11 +1,14 @@
-/** Header lines of forwarded requests, and the changes that routes make to header lines. */
+/** Builds the header lines of forwarded requests, and applies the routes' header changes. */
 import type { HeaderChange } from "../routes/route.js";
 import { withoutFields } from "../http1/message/field-lines.js";
 import type { ReceivedRequest } from "./exchange.js";
 import type { RequestHead } from "./request-head.js";
 
 const PORTS = { http: "80", https: "443" } as const;
-/** Values without line ends and other control characters, which could start another field. */
+/**
+ * Matches values without line breaks or other control characters. Such characters could start
+ * another field.
+ */
 const SAFE = /^[\t\x20-\x7e\x80-\xff]*$/;
 const NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 

@@ -87,7 +87,8 @@ describe("an ingress", () => {
     let answers = 0;
     const pods = Array.from({ length: 3 }, () =>
       createServer((request, response) => {
-        // Closes a third of the connections without a warning, when the next request may be under way.
+        // Closes a third of the connections without warning, at a moment when the next request may
+        // be in flight.
         if (answers++ % 3 === 0) response.once("finish", () => request.socket.destroySoon());
         request.resume().once("end", () => response.end("here"));
       }),
@@ -134,7 +135,7 @@ describe("an ingress", () => {
     expect(answer.text).toBe("new");
   });
 
-  it("returns 503 for a service without pods, and 502 if it does not speak HTTP", async () => {
+  it("returns 503 if a service has no pods, and 502 if the service does not speak HTTP", async () => {
     await open([]);
     expect((await cluster.get(URL_OF_WEB)).status).toBe(503);
     const noise = await cluster.listen(createTcpServer((socket) => void socket.end("noise\n")));

@@ -21,7 +21,7 @@ const IDLE_MS = 60_000;
 
 export class Http2Client {
   readonly #sessions = new Map<string, ClientHttp2Session>();
-  /** Sessions that were connected at some time. */
+  /** Sessions that have connected successfully at least once. */
   readonly #connected = new WeakSet<ClientHttp2Session>();
   readonly #clock: Clock;
 

@@ -74,7 +74,7 @@ export class Http2Exchange implements Exchange {
     throw new TypeError("Cannot take the connection of an HTTP/2 request: it has other streams");
   }
 
-  /** Aborts the response, so that the client does not take it for a complete one. */
+  /** Aborts the response, so that the client does not mistake it for a complete response. */
   #abort(): void {
     this.#stream.close(constants.NGHTTP2_INTERNAL_ERROR);
   }

@@ -1,7 +1,7 @@
 /**
- * Listens on two ports, for HTTP and HTTPS. Both support HTTP/1.1 and HTTP/2. If another program
- * uses a port, it is tried again until it is free. Several processes can accept connections from
- * the same ports (folder `workers`).
+ * Listens on two ports, for HTTP and HTTPS. Both support HTTP/1.1 and HTTP/2. If a port is in use
+ * by another program, the server retries until the port is free. Several processes can accept
+ * connections from the same ports (folder `workers`).
  */
 import { once } from "node:events";
 import { createServer as createHttp2Server, type ServerHttp2Session } from "node:http2";
@@ -151,8 +151,8 @@ export class IngressServer {
   }
 
   /**
-   * Accepts no more connections. The open ones end after their next response over HTTP/1.1, or when
-   * they are idle.
+   * Stops accepting connections. Open connections close when idle, or after their next HTTP/1.1
+   * response.
    */
   retire(): void {
     this.#listener.pause();

@@ -1,4 +1,7 @@
-/** Tests routes with protecting annotations and filters, beside a broader route to the same service. */
+/**
+ * Tests routes whose annotations or filters restrict access, next to a broader route to the same
+ * service.
+ */
 import { createServer } from "node:http";
 import { EVENTS, GATEWAYS, HTTP_ROUTES, INGRESSES, NAMESPACES, SERVICES } from "@sagong/api";
 import { type IngressCluster, openIngressCluster, ruleTo } from "@sagong/fixtures/ingress-cluster";

@@ -16,7 +16,7 @@ import { answerText, joinStreams } from "./write-response.js";
 export interface RequestHandlerParts extends ServiceClientParts {
   /** Undefined until the informers have synced. */
   readonly table: () => RouteTable | undefined;
-  /** Ports through which clients connect, in addition to 80 and 443. */
+  /** The ports that clients connect to, in addition to 80 and 443. */
   readonly doors: () => readonly PortPair[];
   readonly random: Random;
 }

@@ -28,15 +28,15 @@ export interface ServiceClientParts {
 }
 
 /**
- * Delay and number of retries if no endpoint is available. The known endpoints may be outdated, and
- * their successors will soon appear.
+ * Retry delay and retry count when no endpoint is available. The known endpoints may be outdated,
+ * with replacements about to appear.
  */
 const WAIT_MS = 100;
 const WAITS_MAX = 5;
 const ATTEMPTS_MAX = 20;
 /**
- * Maximum number of repetitions after a request may have reached an endpoint. A request that
- * crashes pods must not reach all of them.
+ * Maximum number of retries once a request may have reached an endpoint. A request that crashes
+ * pods must not reach every pod.
  */
 const REPEATS_MAX = 2;
 

@@ -1,4 +1,4 @@
-/** Responses to clients that do not come from an endpoint, and connections after an upgrade. */
+/** Writes responses that the ingress generates itself, and joins connections after an upgrade. */
 import type { Duplex } from "node:stream";
 import { STREAM_MS, type UpstreamAnswer } from "./endpoint-response.js";
 import type { Exchange } from "./exchange.js";

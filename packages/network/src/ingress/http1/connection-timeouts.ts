@@ -7,7 +7,7 @@ import type { Clock, Timer } from "@sagong/base";
 const CHECK_MS = 1_000;
 
 export interface TimedConnection {
-  /** Time of the clock at which `onTimeout` is due. Infinity: no timeout. */
+  /** Clock time at which `onTimeout` is due. Infinity means no timeout. */
   timeoutAtMs: number;
   onTimeout(): void;
 }

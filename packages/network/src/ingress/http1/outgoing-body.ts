@@ -2,7 +2,7 @@
  * Sends a streamed body over a connection, and reads no faster than the connection accepts data.
  *
  * OB1 A body that is shorter or longer than its announced length fails. Otherwise the receiver
- *     would take a part of the next message for the body, or the other way round.
+ *     would read part of the next message as the body, or part of the body as the next message.
  */
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
@@ -20,7 +20,7 @@ export interface OutgoingBodyOptions {
 /** Announced length of the body, or how its end is marked. */
 export type BodyFraming = number | "chunked" | "close";
 
-/** Maximum size of a chunk that is copied into one text together with its framing. */
+/** Chunks up to this size are copied into one string together with their framing. */
 const COPIED_BYTES = 8 * 1024;
 
 export class OutgoingBody {

@@ -6,7 +6,7 @@
  */
 import type { SocketWriter } from "@sagong/base/real";
 
-/** Maximum size of a body that is copied into one text together with the head. */
+/** Bodies up to this size are copied into one string together with the head. */
 const COPIED_BYTES = 8 * 1024;
 
 export interface BatchedWriter {

@@ -1,4 +1,4 @@
-/** Assignment of secrets with certificates to hosts. */
+/** Maps hosts to the secrets that hold their certificates. */
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 
 export interface CertificateUse {

@@ -139,7 +139,9 @@ function fieldMatch({ type, name, value }: HTTPValueMatch, compile: PatternCompi
   return { name, value, pattern: type === PATTERN ? compile(value) : undefined };
 }
 
-/** The action of a rule. `mirrors`: mirrors of the rule itself, without those of its backends. */
+/**
+ * Builds a rule's action. `mirrors` holds the rule's own mirrors, not the mirrors of its backends.
+ */
 export function actionOf(
   { filters = [], timeouts }: HTTPRouteRule,
   {

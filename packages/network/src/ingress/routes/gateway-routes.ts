@@ -1,7 +1,7 @@
 /**
  * Converts gateways and their attached routes to our routes, and plans their status. A route is
- * either served completely or not at all. The status of a route names its unsupported part. Rules
- * with filters of other controllers refuse their requests.
+ * served either completely or not at all, and its status names any unsupported part. A rule that
+ * uses another controller's filter rejects all requests.
  */
 import { GATEWAYS, HTTP_ROUTES, keyOf, keyText, type KubeObject } from "@sagong/api";
 import type { Namespace, Secret, Service } from "@sagong/api/gen/core-v1";
@@ -255,8 +255,8 @@ function backendFault(
   if (!service)
     return { reason: "BackendNotFound", message: `there is no service ${namespace}/${name}` };
   if (service.spec?.type === "ExternalName") {
-    // The specification advises against external names: with them the author of a route could reach
-    // everything that the gateway can reach.
+    // The specification advises against external names, because they would let a route's author
+    // reach everything that the gateway can reach.
     const message = `the service ${namespace}/${name} has the type ExternalName`;
     return { reason: "InvalidKind", message };
   }

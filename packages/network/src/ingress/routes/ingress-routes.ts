@@ -45,7 +45,7 @@ function routesOfSpec(ingress: Ingress): readonly Route[] {
 function actionOf(backend: IngressBackend | undefined, namespace: string): Action {
   const service = backend?.service;
   const port = service?.port?.number ?? service?.port?.name;
-  // A backend without a service is a resource. We support none.
+  // A backend without a service is a resource backend, which we do not support.
   const key = service && port !== undefined ? { namespace, name: service.name, port } : undefined;
   return { type: "forward", backends: [{ service: key, weight: 1 }] };
 }

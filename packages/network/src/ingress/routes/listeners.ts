@@ -54,7 +54,8 @@ export function takesRoutesOf(
 }
 
 /**
- * The hosts that both match. Undefined if there are none. An empty string stands for every host.
+ * Returns the hosts that match both the listener and the route, or undefined if there are none. An
+ * empty string stands for every host.
  */
 export function commonHost(listener: string, route: string): string | undefined {
   if (listener === "" || listener === route) return route;

@@ -43,9 +43,9 @@ export function admitsClient({ allowLists, denied }: ClientLists, peer: string):
 }
 
 /**
- * Widens a path that was written as a regular expression. Taken literally, it would match no
- * request, and a broader route would get them. The result matches everything that begins with the
- * path's fixed part, ignoring case.
+ * Widens a path that was written as a regular expression. Taken literally, the path would match
+ * nothing, and its requests would fall through to a broader route. The result matches everything
+ * that begins with the path's fixed part, ignoring case.
  */
 function widenExpressionPath(path: PathMatch): PathMatch {
   const { value } = path;

@@ -7,8 +7,8 @@
 export type Pattern = (text: string) => boolean;
 
 /**
- * Maximum length of a text. Longer ones never match, because each character costs time, and no real
- * path or header value is that long.
+ * Maximum length of a text to match. Longer texts never match. Each character costs time, and no
+ * real path or header value is that long.
  */
 const TEXT_MAX = 4_096;
 /** Maximum length of an expression. RE2 itself limits the size of expanded repetitions. */

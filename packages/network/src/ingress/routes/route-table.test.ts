@@ -9,8 +9,8 @@ import { RouteTable } from "./route-table.js";
 const to = (name: string) => ({ service: { name, port: { number: 80 } } });
 
 /**
- * Creates rules from texts like `HOST/PATH TYPE`. Each leads to a service with the same text as its
- * name.
+ * Creates rules from texts like `HOST/PATH TYPE`. Each rule leads to a service that is named after
+ * the rule's text.
  */
 const rules = (...texts: readonly string[]): IngressSpec => ({
   rules: texts.map((text) => {
@@ -99,7 +99,7 @@ describe("RouteTable", () => {
     expect(serviceOf(new RouteTable([...newer, ...older]).find(request("x/")))).toBe("old");
   });
 
-  it("tries default backends last, regardless of their ingress", () => {
+  it("tries default backends last, whichever ingress they belong to", () => {
     const table = new RouteTable([
       ...routesOf("a", { defaultBackend: to("rest") }, "2020-01-01T00:00:00Z"),
       ...routesOf("b", rules("/ Prefix", "web/a Exact")),

@@ -47,7 +47,7 @@ export interface PathMatch {
 
 /** A match of a header or query parameter. Names of headers are in lower case. */
 export interface FieldMatch extends HeaderField {
-  /** Regular expression that replaces the comparison with `value`. */
+  /** If set, this regular expression is matched instead of comparing with `value`. */
   readonly pattern?: Pattern | undefined;
 }
 
@@ -56,7 +56,7 @@ export interface HeaderField {
   readonly value: string;
 }
 
-/** The object that contains the route. Decides between routes that are otherwise equal. */
+/** The object that contains the route. Used to break ties between otherwise equal routes. */
 export interface RouteOrigin extends ObjectKey {
   readonly createdAt: string;
   /** Index of the route within the object. */

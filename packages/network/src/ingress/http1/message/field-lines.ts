@@ -37,8 +37,8 @@ const COLON = 58;
 const CR = 13;
 const LF = 10;
 /**
- * Maximum length of a head whose lines an idle connection caches. V8 keeps the whole head in memory
- * as long as the lines exist.
+ * An idle connection caches header lines only if the head is at most this long. V8 keeps the whole
+ * head in memory as long as the lines exist.
  */
 const KEPT_BYTES = 2 * 1024;
 const LENGTH = /^\d{1,15}$/;
@@ -46,8 +46,8 @@ const LENGTH = /^\d{1,15}$/;
 const OPTIONS = new Set(["", "close", "keep-alive", "te", "upgrade"]);
 
 /**
- * Scans the header fields of a connection's messages. Most messages have the same fields as the one
- * before, and these are not scanned again.
+ * Scans the header fields of a connection's messages. Most messages repeat the previous message's
+ * fields, and repeated fields are not scanned again.
  */
 export class FieldScanner {
   readonly #roles: FieldRoles;
@@ -145,7 +145,7 @@ function recordField(
       return;
     case "transfer-encoding":
       if (found.isChunked) throw new MessageError("the message has several transfer encodings");
-      // Other encodings would be lost when the message is forwarded.
+      // Any encoding other than chunked would be lost when the message is forwarded.
       if (value.toLowerCase() !== "chunked")
         throw new MessageError("the only supported transfer encoding is chunked", 501);
       found.isChunked = true;

@@ -54,7 +54,7 @@ const LOWER_CASE = 32;
 
 /** The roles by name. Names are compared in place, because a copy of each would be slow. */
 export class FieldRoles {
-  /** Names and roles by the length of the name. */
+  /** Names and roles, indexed by name length. */
   readonly #byLength: (readonly (readonly [string, FieldRole])[])[];
 
   constructor(roles: readonly (readonly [string, FieldRole])[]) {
