@@ -1,4 +1,4 @@
-/** Calls of the file system for which a missing file is a normal result. */
+/** File system calls for which a missing file is a normal result. */
 import { hasCode } from "@sagong/base";
 
 /** Resolves with undefined if the file does not exist. */

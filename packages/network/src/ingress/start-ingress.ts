@@ -1,6 +1,6 @@
 /**
- * Starts the ingress controller, which forwards external requests to services. The folder `routes`
- * contains pure functions that decide what to do, and the folder `http` carries it out.
+ * Starts the ingress controller, which forwards external requests to services. Pure functions in
+ * the folder `routes` make the routing decisions. The folder `http` carries them out.
  */
 import { networkInterfaces } from "node:os";
 import { errorText } from "@sagong/base";
@@ -111,8 +111,8 @@ export async function startIngress(
 }
 
 /**
- * The published address for a listening address. For "all addresses", the first one that other
- * machines can reach.
+ * Returns the address to publish for a listening address. For a wildcard address, returns the first
+ * address that other machines can reach.
  */
 function reachableAddress(host = "127.0.0.1"): string {
   if (host !== "0.0.0.0" && host !== "::") return host;

@@ -106,7 +106,7 @@ describe.skipIf(!canMakeNetworks())("startNetworkPolicies()", () => {
     await vi.waitFor(async () => expect(await held()).toContain("10.0.0.5"));
   });
 
-  it("leaves the policies in force when it closes", async () => {
+  it("leaves the policies in force after close()", async () => {
     await createPolicy("deny");
     await createPod("runs-on");
     await placePod("runs-on", "10.0.0.6");

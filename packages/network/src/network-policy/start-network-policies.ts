@@ -69,8 +69,8 @@ export async function startNetworkPolicies(
   const admitted = new Map<string, Pod>();
   const closing = new AbortController();
   /**
-   * Each transaction starts after the previous one is accepted, and contains all changes until
-   * then.
+   * Serializes transactions. Each one starts after the previous one is accepted, and contains all
+   * changes collected so far.
    */
   const mutex = new Mutex();
   let resolveSynced = (): void => undefined;
@@ -145,7 +145,10 @@ export async function startNetworkPolicies(
   };
 }
 
-/** The pod with the addresses from its node, which may be newer than its status. */
+/**
+ * Returns the pod with the addresses that its node reported. These may be newer than the pod's
+ * status.
+ */
 function withAddresses(pod: Pod, podIPs: PodStatus["podIPs"]): Pod {
   return { ...pod, status: { ...pod.status, podIPs } };
 }

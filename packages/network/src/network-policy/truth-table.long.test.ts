@@ -13,7 +13,7 @@ import { connectionsOf, type World, world } from "./testing/random-worlds.js";
 const FAMILIES = ["IPv4", "IPv6"] as const;
 const SERVICE = "service-of-x/a";
 const PODS = ["x/a", "x/b", "x/c", "y/a", "y/b"];
-/** Ports of the pods. The same name stands for different numbers. */
+/** The pods' ports. One port name can map to different numbers in different pods. */
 const PORTS: Readonly<Record<string, readonly { name: string; containerPort: number }[]>> = {
   "x/a": [{ name: "web", containerPort: 80 }],
   "x/b": [{ name: "web", containerPort: 81 }],

@@ -1,3 +1,3 @@
-/** Changes of the kernel's packet filter. */
+/** Updates the kernel's packet filter. */
 export { Nftables } from "./nftables.js";
 export { runTool } from "./run-tool.js";

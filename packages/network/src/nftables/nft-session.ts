@@ -11,13 +11,15 @@ import type { Readable, Writable } from "node:stream";
 import { raisePriority, withToolPath } from "@sagong/base/real";
 
 const ANSWER_MS_MAX = 60_000;
-/** Maximum number of characters for one process. nft stores every line in its history. */
+/**
+ * Maximum number of characters written to one process, because nft keeps every line in its history.
+ */
 const WRITTEN_LENGTH_MAX = 16 * 1024 * 1024;
 const FAULT = /^(?:\S+: )?Error: /;
 
 interface PendingCommand {
   readonly word: string;
-  /** Called with the result. Undefined if the process has ended. */
+  /** Called with the result, or with undefined if the process has ended. */
   readonly answer: (isAccepted: boolean | undefined) => void;
 }
 

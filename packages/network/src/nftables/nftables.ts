@@ -16,8 +16,8 @@ const ERRORS_BYTES_MAX = 64 * 1024;
  */
 const LINE_SHOWN_MAX = 300;
 /**
- * Maximum number of characters for `nft -i`, which reads each line character by character. At this
- * length it takes as long as a new process.
+ * Maximum transaction length for `nft -i`, which reads each line character by character. At this
+ * length, `nft -i` is as slow as starting a new process.
  */
 const SMALL_LENGTH_MAX = 64 * 1024;
 

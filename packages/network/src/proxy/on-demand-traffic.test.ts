@@ -4,7 +4,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { OnDemandTraffic } from "./on-demand-traffic.js";
 
-/** A socket without a connection, whose counters the test sets. */
+/** Returns an unconnected socket. The test sets its byte counters. */
 function socketOf(): Socket & { bytesRead: number } {
   return Object.assign(new EventEmitter(), {
     bytesRead: 0,

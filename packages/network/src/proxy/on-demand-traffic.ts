@@ -1,6 +1,6 @@
 /**
- * Connections to services that have no pods while nobody uses them. A connection without an endpoint
- * waits here until there is one. The traffic decides whether a service is in use: an open connection
+ * Tracks connections to on-demand services, which have no pods while idle. A connection waits here
+ * until the service has an endpoint. Only traffic marks a service as in use: an open connection
  * without data does not count.
  */
 import type { Socket } from "node:net";
@@ -15,20 +15,23 @@ const MAX_WAITING = 4_096;
  * their services.
  */
 const MAX_WAITING_PER_NAMESPACE = 1_024;
-/** Time between two attempts of a waiting connection to reach an endpoint. */
+/** Delay before a waiting connection tries again to reach an endpoint. */
 const RETRY_MS = 100;
 
 export interface Visit {
   /**
    * Waits before the next attempt to reach an endpoint. Resolves with false if the connection must
-   * be refused, because it has waited too long or too many others wait.
+   * be refused, because it has waited too long or too many connections are waiting.
    */
   wait(): Promise<boolean>;
   /** Must be called when the connection has an endpoint or is refused. */
   end(): void;
 }
 
-/** Called when a service is used. `isWaiting`: a connection waits for the first endpoint. */
+/**
+ * Called when a service is used. `isWaiting` is true if a connection is waiting for the first
+ * endpoint.
+ */
 type OnUse = (isWaiting: boolean) => void;
 
 export class OnDemandTraffic {

@@ -1,4 +1,4 @@
-/** Selects how connections reach endpoints: the configured way, or the best available one. */
+/** Selects the proxy mode: the configured mode, or the best available one. */
 import { errorText } from "@sagong/base";
 import { isAtLocalhost, LocalhostPortsProxy } from "./nftables/localhost-ports.js";
 import { NftablesProxy, type NftablesProxyOptions } from "./nftables/nftables-proxy.js";

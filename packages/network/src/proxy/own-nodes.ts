@@ -1,6 +1,6 @@
 /**
- * The nodes that a proxy serves. All nodes on one machine share its network, so the pods of each of
- * them are local.
+ * The nodes that a proxy serves. All nodes on one machine share its network, so all their pods are
+ * local.
  */
 import { NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
@@ -15,7 +15,7 @@ export class OwnNodes {
   readonly #names: readonly string[];
   readonly #nodes: Informer<Node>;
 
-  /** `names`: the first one is the main node of the proxy. */
+  /** The first entry in `names` is the proxy's main node. */
   constructor(context: ControllerContext, names: readonly string[]) {
     this.#names = names;
     const [first] = names;

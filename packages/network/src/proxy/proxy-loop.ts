@@ -40,12 +40,12 @@ export interface ProxyLoopParts {
 }
 
 /**
- * Time in which changes are collected. Users do not notice it, but the changes of a rollout come in
- * groups.
+ * Time window for batching changes. Too short for users to notice, but long enough to group the
+ * changes of a rollout.
  */
 const GATHER_MS = 50;
 const RETRY: BackoffPolicy = { firstMs: 1_000, maxMs: 30_000 };
-/** Time between two checks whether the rules still exist. */
+/** Interval at which to check that the rules still exist. */
 const RESTORE_MS = 30_000;
 /** Time after which a lasting problem is reported again. */
 const REMINDER_MS = 30 * 60_000;
@@ -108,7 +108,7 @@ export class ProxyLoop {
     });
   }
 
-  /** Reports as an event that a part of a service does not work on this node. */
+  /** Records a warning event when part of a service does not work on this node. */
   warn(service: string, reason: string, message: string): void {
     const object = this.#services.get(service);
     this.#context.logger.warn("a service is not fully served", { service, message });

@@ -1,6 +1,6 @@
 /**
- * Interface for the ways to forward connections from services to endpoints: in the kernel, or in
- * this process.
+ * Interface for proxies that forward connections from services to endpoints, either in the kernel
+ * or in this process.
  */
 import type { ServiceRule } from "./service-rule.js";
 

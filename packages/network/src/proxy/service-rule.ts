@@ -14,8 +14,8 @@ export interface ServiceRule {
   readonly protocol: Protocol;
   readonly family: IpFamily;
   /**
-   * Whether the service has only this address family. Its node ports then listen at localhost in
-   * both families, because programs may use either address for localhost.
+   * Whether the service has only this address family. Its node ports then listen on localhost in
+   * both families, because programs may use either loopback address.
    */
   readonly isOnlyFamily: boolean;
   /** Port number for all addresses below. Node ports have their own number. */
@@ -29,8 +29,8 @@ export interface ServiceRule {
   /** Port number at the node's own addresses. */
   readonly nodePort: number | undefined;
   /**
-   * Session affinity: time that a client keeps its endpoint after its last new connection.
-   * Undefined: no affinity.
+   * Session affinity timeout: how long a client keeps its endpoint after its last new connection.
+   * Undefined disables affinity.
    */
   readonly affinitySeconds: number | undefined;
   /** Endpoints for connections to the cluster IP. */
@@ -48,13 +48,13 @@ export interface ServiceRule {
     readonly keepsSource: boolean;
   };
   /**
-   * Whether there is any endpoint in the cluster. If there is none, connections are rejected. If
-   * there is one but a list above is empty, packets are dropped, so that the load balancer tries
+   * Whether the service has any endpoint in the cluster. If false, connections are rejected. If
+   * true and an endpoint list above is empty, packets are dropped so that the load balancer tries
    * another node.
    */
   readonly hasEndpoints: boolean;
   /**
-   * Whether the service has no pods while nobody uses it. Connections then wait for the first
+   * Whether the service scales to zero pods while idle. Connections then wait for the first
    * endpoint, and the proxy reports the service's use.
    */
   readonly isOnDemand: boolean;

@@ -1,4 +1,4 @@
-/** Options of a node agent, and what it gets from its process: the API, a runtime, time and a logger. */
+/** A node agent's options and its dependencies: the API, a runtime, a clock and a logger. */
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { FlagTexts } from "@sagong/client/controller";
@@ -51,17 +51,22 @@ export interface NodeAgentOptions {
   readonly shutdownGraceCriticalMs?: number | undefined;
   /** Thresholds for evicting pods when the machine runs short of a resource. */
   readonly eviction?: EvictionOptions;
-  /** Images on the node that pods may only use with valid pull credentials. Default: as in the kubelet. */
+  /**
+   * Selects which images on the node require valid pull credentials. The default matches the
+   * kubelet's.
+   */
   readonly imageVerification?: ImageVerification | undefined;
-  /** Folders with device descriptions of drivers (CDI). Default: /etc/cdi and /var/run/cdi. */
+  /** Folders in which drivers describe their devices (CDI). Default: /etc/cdi and /var/run/cdi. */
   readonly cdiFolders?: readonly string[] | undefined;
-  /** Reads the Docker configuration of the machine's user, for images that pods pull. Default: none. */
+  /**
+   * Reads the local user's Docker configuration, which is used to pull pod images. Default: none.
+   */
   readonly readDockerConfig?: () => Promise<DockerConfig>;
   /** Mirrors and insecure registries, for images that are used as volumes. */
   readonly registries?: RegistrySettings | undefined;
-  /** Whether pods may run as processes of the machine. Default: `allow`. */
+  /** Whether pods may run as host processes. Default: `allow`. */
   readonly hostProcesses?: HostProcessPolicy | undefined;
-  /** Variables such as PATH, which would come from the image under a container runtime. */
+  /** Variables such as PATH. Under a container runtime, the image would provide them. */
   readonly hostEnv: Readonly<Record<string, string>>;
 }
 
@@ -73,6 +78,6 @@ export interface NodeAgentDependencies {
   readonly logger: Logger;
   /** Registry to which the agent adds its metrics. Default: a new one. */
   readonly metrics?: MetricsRegistry | undefined;
-  /** Reads the available resources. Default: from the machine. */
+  /** Reads the available resources. By default, they are read from the machine. */
   readonly readSignals?: () => Signals;
 }

@@ -37,7 +37,10 @@ export interface NodeAgent {
   readonly port: number;
   /** Replaces the certificate of the agent's server. */
   renewCertificate(tls: AgentServerOptions["tls"]): void;
-  /** Returns the last result of the pod check, and runs it if there is none. Never rejects. */
+  /**
+   * Returns the last result of the pod check. Runs the check if there is no result yet. Never
+   * rejects.
+   */
   checkPods(): Promise<PodCheckResult>;
   /** Leaves containers running unless `shutdownGraceMs` is set. */
   close(): Promise<void>;
@@ -233,9 +236,9 @@ class Agent implements NodeAgent {
 /**
  * Creates the agent's data folder.
  *
- * Pods that run as other users must be able to pass through the folder, but must not read the logs.
- * Node.js takes a script's module type from the nearest package.json. Scripts in volumes therefore
- * find the one in this folder, and not that of a project around the cluster.
+ * Pods that run as other users must be able to traverse the folder, but must not read the logs.
+ * Node.js takes a script's module type from the nearest package.json. This folder has its own, so
+ * scripts in volumes do not pick up the package.json of an enclosing project.
  */
 function prepareDataDir(dataDir: string): void {
   mkdirSync(join(dataDir, "logs"), { recursive: true, mode: 0o700 });

@@ -1,6 +1,6 @@
 /**
- * Permissions of folders that pods must pass through. The processes of a pod may run as another
- * user than the agent.
+ * Permissions for folders that pods must traverse. A pod's processes may run as a different user
+ * than the agent.
  */
 import { chmodSync, existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
@@ -17,8 +17,8 @@ export function makeOpenFolder(path: string): void {
 }
 
 /**
- * Lets other users pass through a folder without listing its content. Pods that run as other users
- * need this to reach their own folders.
+ * Lets other users traverse a folder, but not list it. Pods that run as other users need this to
+ * reach their own folders.
  */
 export function letOthersPass(folder: string): void {
   const mode = statSync(folder).mode & 0o7777;

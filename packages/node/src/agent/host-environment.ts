@@ -1,4 +1,7 @@
-/** Variables that an image would set. Without images, pods find programs in the same way as the agent. */
+/**
+ * Variables that an image would normally set. Pods without an image find programs the same way as
+ * the agent.
+ */
 const INHERITED = ["PATH", "LANG", "LC_ALL", "TZ", "TMPDIR"] as const;
 
 export function hostEnvironment(

@@ -65,9 +65,9 @@ export function nodeResources(facts: NodeFacts): Readonly<Record<string, string>
 }
 
 /**
- * Returns the required changes of the allocatable extended resources. Other programs advertise such
- * resources in the node's capacity; this makes them allocatable. Null removes a resource that is no
- * longer advertised.
+ * Returns the changes that the node's allocatable extended resources need. Other programs advertise
+ * such resources in the node's capacity, and these changes make them allocatable. Null removes a
+ * resource that is no longer advertised.
  */
 export function diffExtendedResources({
   capacity = {},
@@ -78,7 +78,7 @@ export function diffExtendedResources({
   return Object.fromEntries(changed.map((name) => [name, capacity[name] ?? null]));
 }
 
-/** Returns the resources of device plug-ins that differ from the node's status. */
+/** Returns the device plug-in resources that differ from the node's status. */
 export function diffPluginResources(
   { capacity = {}, allocatable = {} }: NonNullable<Node["status"]>,
   plugged: PluginResources,
@@ -97,7 +97,7 @@ export type PluginResources = Readonly<
 
 export interface NodeStatusInput {
   readonly pressure: NodePressure;
-  /** Reason why pods cannot have a network yet. */
+  /** Explains why the pod network is not ready yet. */
   readonly networkNotReadyReason?: string | undefined;
   readonly isShuttingDown?: boolean;
   /** The current conditions in the API. */
@@ -105,7 +105,7 @@ export interface NodeStatusInput {
   readonly nowMs: number;
 }
 
-/** Features that older agents lack, with the names of Kubernetes' feature gates. Sorted. */
+/** Features that older agents lack, named after Kubernetes' feature gates. Sorted. */
 const FEATURES = [
   "InPlacePodLevelResourcesVerticalScaling",
   "InPlacePodVerticalScalingInitContainers",
@@ -195,7 +195,7 @@ function nodeConditions(input: NodeStatusInput): NodeCondition[] {
   ];
 }
 
-/** Returns the reasons of the events for all conditions that changed from `before` to `now`. */
+/** Returns the event reason for each condition that changed from `before` to `now`. */
 export function conditionEvents(
   before: readonly NodeCondition[],
   now: readonly NodeCondition[],

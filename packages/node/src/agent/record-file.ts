@@ -1,6 +1,6 @@
 /**
- * JSON files in which an agent leaves its state for the next one. A rename replaces each file, so it
- * is complete even if the agent dies.
+ * JSON files in which an agent saves its state for the next agent. Each file is replaced by a
+ * rename, so it is complete even if the agent dies.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { replaceFile } from "@sagong/base/real";

@@ -1,4 +1,4 @@
-/** Errors of images: a sentence for people and a reason for programs. */
+/** Image errors. Each has a message for people and a reason for programs. */
 export type ImageErrorReason =
   /** A name, platform or setting is not valid. */
   | "invalid"
@@ -9,7 +9,7 @@ export type ImageErrorReason =
   | "unreachable"
   /** Content does not match its digest, size or format. */
   | "damaged"
-  /** Content would do harm: paths that leave the image, or more data than fits. */
+  /** The content is dangerous: it has paths that leave the image, or too much data. */
   | "refused"
   /** The content is valid, but its format or platform is not supported. */
   | "unsupported";

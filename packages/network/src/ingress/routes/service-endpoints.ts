@@ -7,12 +7,12 @@ export interface ServiceEndpoints {
   readonly endpoints: readonly SocketEndpoint[];
   /** Whether to use HTTP/2 without TLS (`appProtocol: kubernetes.io/h2c`). */
   readonly isHttp2: boolean;
-  /** The reason why the service can have no endpoints, whatever its pods do. */
+  /** Explains why the service cannot have endpoints, regardless of its pods. */
   readonly fault?: string;
 }
 
 export interface SocketEndpoint {
-  /** Identifies the endpoint and how it is connected. */
+  /** Identifies the endpoint and the way to connect to it. */
   readonly key: string;
   /** IP address, or host name of an external service. */
   readonly address: string;
@@ -61,8 +61,9 @@ export const EXTERNAL_FORBIDDEN: ServiceEndpoints = {
 };
 
 /**
- * The ready endpoints of a service port. If there are none, terminating endpoints that still serve.
- * The last pod therefore gets requests until it is gone, even while it is being replaced.
+ * Returns the ready endpoints of a service port. If there are none, returns terminating endpoints
+ * that still serve. The last pod therefore gets requests until it is gone, even while it is being
+ * replaced.
  */
 export function serviceEndpoints(
   service: Service | undefined,

@@ -1,4 +1,4 @@
-/** The end of a client's connection, for tests that decide how its bytes are cut into pieces. */
+/** A fake client socket. Tests use it to control how the client's bytes are split into chunks. */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 
@@ -61,7 +61,7 @@ export interface ReceivedResponse {
 }
 
 /**
- * Splits what a client has received into responses. `methods` are those of the requests. Leaves out
+ * Splits the text that a client received into responses. `methods` lists the request methods. Omits
  * an incomplete response at the end.
  */
 export function responsesIn(text: string, methods: readonly string[]): readonly ReceivedResponse[] {

@@ -9,8 +9,8 @@ export function loadOf(server: IngressServer, utilization: number): ProcessLoad 
 }
 
 /**
- * Measures how busy the event loop is. Returns a function that returns the busy share of the time
- * since its last call, from 0 to 1.
+ * Measures how busy the event loop is. The returned function reports the utilization since its last
+ * call, from 0 to 1.
  */
 export function loadMeter(): () => number {
   let before = performance.eventLoopUtilization();

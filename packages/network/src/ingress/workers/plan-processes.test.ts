@@ -13,7 +13,7 @@ const load = (utilization: number, connections = 10): ProcessLoad => ({
   active: connections,
 });
 
-/** The seconds after which the number of processes changes, and how. */
+/** Returns the first change in the number of processes, and the seconds until that change. */
 function firstChange(loads: readonly ProcessLoad[], processesMax = 4): readonly number[] {
   let history: LoadHistory = NO_HISTORY;
   for (let second = 1; second < 1_000; second++) {

@@ -13,9 +13,7 @@ export interface ProcessLoad {
   readonly active: number;
 }
 
-/**
- * Duration of the current period of high load, or of load so low that one process could be removed.
- */
+/** Tracks how long the load has been high, or low enough to remove one process. */
 export interface LoadHistory {
   readonly busyMs: number;
   readonly quietMs: number;
@@ -40,13 +38,13 @@ const BUSY_MS = 2_000;
 const QUIET = 0.3;
 const QUIET_MS = 180_000;
 /**
- * Seconds that each busier second subtracts from the quiet time. Short peaks thus do not prevent
- * the removal of a process.
+ * Each second above the quiet level subtracts this many seconds from the quiet time. Short peaks
+ * thus do not prevent the removal of a process.
  */
 const PEAK_WEIGHT = 3;
 /**
- * Utilization at which a process is saturated. The value then no longer shows how many requests
- * wait.
+ * Utilization at which a process is saturated. Above this level, utilization no longer shows how
+ * many requests wait.
  */
 const FULL = 0.95;
 /** Fraction of a process's load that is too small to justify moving connections. */

@@ -16,7 +16,7 @@ import {
   type MessageToWorker,
 } from "./worker-messages.js";
 
-/** The channel to the process that has started this one. Node's `process` has these methods. */
+/** The IPC channel to the parent process. Node's `process` has these methods. */
 export interface ParentChannel {
   readonly connected: boolean;
   on(event: "message", listener: (message: unknown, socket: unknown) => void): unknown;
@@ -25,7 +25,7 @@ export interface ParentChannel {
 }
 
 export interface IngressWorkerOptions {
-  /** The same addresses as those of the first process. */
+  /** The addresses that the first process listens on. */
   readonly hosts: readonly string[];
   readonly graceMs?: number;
 }

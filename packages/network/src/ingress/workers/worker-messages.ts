@@ -4,7 +4,7 @@ import type { Entry } from "../routes/route.js";
 import type { ProcessLoad } from "./plan-processes.js";
 
 export type MessageToWorker =
-  /** The first message. `defaultPair`: the certificate for hosts that have none. */
+  /** The first message. `defaultPair` is the certificate for hosts without their own. */
   | { readonly type: "begin"; readonly defaultPair: KeyPair }
   /** Accept connections from the server that comes with the message. */
   | { readonly type: "accept"; readonly entry: Entry; readonly host: string }

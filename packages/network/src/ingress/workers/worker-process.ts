@@ -16,13 +16,13 @@ export interface WorkerProgram {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Prints the workers' logs. */
   readonly print: (text: string) => void;
-  /** Clock for the decisions when to start and to end workers. Default: the clock of the ingress. */
+  /** Clock used to decide when workers start and stop. Default: the ingress's clock. */
   readonly clock?: Clock;
 }
 
 export interface WorkerOptions {
   readonly program: WorkerProgram;
-  /** The certificate for hosts that have none. All processes show the same one. */
+  /** The certificate for hosts without their own. All processes present the same certificate. */
   readonly defaultPair: KeyPair;
   /** Time that running requests have to finish when the worker ends. */
   readonly graceMs: number;
@@ -105,14 +105,14 @@ export class WorkerProcess {
     this.#send({ type: "move", share });
   }
 
-  /** Lets the worker end as soon as its clients do not need it any more. */
+  /** Tells the worker to exit as soon as its clients no longer need it. */
   retire(): void {
     this.phase = "retiring";
     this.#ports.clear();
     this.#send({ type: "retire" });
   }
 
-  /** Ends the worker, after its running requests. */
+  /** Stops the worker after its running requests have finished. */
   async end(): Promise<void> {
     this.phase = "ending";
     this.#child.stdin?.end();

@@ -27,7 +27,7 @@ import {
 interface Element {
   readonly set: string;
   readonly key: string;
-  /** For elements of a map: the policies in the chain to which the element leads. */
+  /** The policies in the chain that this element jumps to. Only set for map elements. */
   readonly isolation?: Isolation;
 }
 

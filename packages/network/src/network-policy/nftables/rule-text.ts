@@ -22,7 +22,8 @@ export const FAMILY_WORDS: Readonly<
 };
 
 /**
- * A condition of a rule. If it has an address family, it never matches packets of the other family.
+ * A condition in a rule. A condition with an address family never matches packets of the other
+ * family.
  */
 interface Match {
   readonly family?: IpFamily;

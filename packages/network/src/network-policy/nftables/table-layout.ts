@@ -13,7 +13,7 @@ import { nftName } from "../../nftables/nft-text.js";
 import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";
 import { FAMILIES, FAMILY_WORDS, namedPortSet, selectionSet } from "./rule-text.js";
 
-/** Name of the map from addresses to the chain with all policies that apply to the address. */
+/** Name of the map from each address to the chain that checks all of its policies. */
 export function isolationMap(direction: Direction, family: IpFamily): string {
   return `held-${direction}${FAMILY_WORDS[family].digit}`;
 }
@@ -58,7 +58,7 @@ export function emptyTable(table: string): readonly string[] {
   ];
 }
 
-/** Packets that IPv6 needs to find its way over a bridge (RFC 4861, RFC 3810). */
+/** Packets that IPv6 needs to find neighbours on a bridge (RFC 4861, RFC 3810). */
 const NEIGHBOUR_DISCOVERY = `icmpv6 type { ${[
   "nd-router-solicit",
   "nd-router-advert",

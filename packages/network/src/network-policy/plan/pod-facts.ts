@@ -50,8 +50,8 @@ export function podFacts(pod: Pod): PodFacts | undefined {
 }
 
 /**
- * Whether the pod uses the network of its node. Either it requests this, or the node gives its pods
- * only loopback addresses.
+ * Whether the pod uses its node's network. This is the case if the pod requests the host network,
+ * or if the node gives its pods only loopback addresses.
  */
 export function sharesItsNodesNetwork({ spec, status }: Pod): boolean {
   if (spec?.hostNetwork === true) return true;

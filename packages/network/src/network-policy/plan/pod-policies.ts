@@ -1,6 +1,6 @@
 /**
- * Finds the policies that apply to a pod. If any applies to a direction, all other connections in
- * this direction are refused. Pure.
+ * Finds the policies that apply to a pod. If a policy applies to a direction, connections in that
+ * direction are refused unless a policy allows them. Pure.
  */
 import type { NamedPort, PodFacts } from "./pod-facts.js";
 import type { Direction, PolicyRules } from "./traffic-rules.js";
@@ -15,8 +15,8 @@ export interface PodPolicies extends Readonly<Record<Direction, readonly string[
   readonly selections: readonly string[];
   readonly namedPorts: readonly NamedPort[];
   /**
-   * Policies that apply to the pod, by name. A connection needs the permission of one of them.
-   * Undefined: everything is allowed, or another node is responsible.
+   * Names of the policies that apply to the pod. At least one must allow a connection. Undefined if
+   * everything is allowed, or if another node is responsible.
    */
   readonly ingress: readonly string[] | undefined;
   readonly egress: readonly string[] | undefined;

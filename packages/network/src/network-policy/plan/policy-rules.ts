@@ -1,6 +1,6 @@
 /**
- * Converts a NetworkPolicy to rules. Parts that the API server only accepts for compatibility, and
- * that have no valid meaning, allow nothing.
+ * Converts a NetworkPolicy to rules. The API server accepts some invalid values for compatibility.
+ * Such values allow no traffic.
  */
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type {

@@ -89,7 +89,7 @@ describe("TrafficPlan", () => {
     );
   });
 
-  it("assigns a shared address to the newest pod, and to the older one after that", () => {
+  it("assigns a shared address to the newest pod that still exists", () => {
     const plan = new TrafficPlan();
     const [old, young] = ["2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z"].map(
       (creationTimestamp, i) => {

@@ -1,7 +1,7 @@
 /**
- * Predicts whether policies allow a new connection, and which ones refuse it. The result is only
- * used for explanations: the rules of nftables/enforce-policies.ts do the blocking, with the same
- * results. Both ignore connections between a pod and its own node.
+ * Predicts whether policies allow a new connection, and which policies refuse it. The result is
+ * only used for explanations. The actual blocking is done by nftables/enforce-policies.ts, with the
+ * same results. Prediction and enforcement both ignore connections between a pod and its own node.
  */
 import { type IpAddress, parseIp, rangeHolds } from "@sagong/api/meta";
 import type { PodPolicies } from "./pod-policies.js";
@@ -16,7 +16,7 @@ import {
 
 export interface Connection {
   readonly source: string;
-  /** Address of the pod itself, not that of a service. */
+  /** The pod's own address, not a service address. */
   readonly destination: string;
   readonly protocol: Protocol;
   readonly port: number;

@@ -20,7 +20,7 @@ export interface TrafficPlanOptions {
   readonly node?: string | undefined;
 }
 
-/** Changed policies and addresses. Undefined values are removed. */
+/** Changed policies and addresses. An undefined value means that the entry was removed. */
 export interface TrafficChange {
   readonly policies: ReadonlyMap<string, PolicyRules | undefined>;
   readonly standings: ReadonlyMap<string, PodPolicies | undefined>;
@@ -97,7 +97,7 @@ export class TrafficPlan {
     return { policies, standings };
   }
 
-  /** Makes the next `takeChange` return everything, for a filter that starts again. */
+  /** Makes the next `takeChange` return everything. Used when the packet filter is rebuilt. */
   forget(): void {
     for (const key of this.#policies.keys()) this.#changedPolicies.add(key);
     for (const address of this.#claims.keys()) this.#changedAddresses.add(address);

@@ -47,7 +47,7 @@ export interface PortRange {
 }
 
 export interface PodSelection {
-  /** Equal for selections with the same meaning. */
+  /** Selections with the same meaning have the same key. */
   readonly key: string;
   readonly namespaces: { readonly name: string } | { readonly selector: LabelSelector };
   readonly pods: LabelSelector;

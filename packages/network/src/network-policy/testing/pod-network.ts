@@ -1,11 +1,11 @@
 /**
- * A node with pods, simulated by two network namespaces: the node, and everything around it. In the
- * second namespace each pod has addresses on a link to the node's bridge, and an external host has
- * one behind a router. Packets between them leave the namespace, as if each were a separate
- * machine. One program acts for all of them.
+ * Simulates a node with pods in two network namespaces: one for the node, and one for everything
+ * around it. In the second namespace, each pod has addresses on a link to the node's bridge, and an
+ * external host has an address behind a router. Packets between these hosts leave the namespace, as
+ * if each host were a separate machine. One program acts for all hosts.
  *
- * The tests do not need timeouts to detect blocked connections: the node records which packets arrive at
- * its filter, and which ones leave it.
+ * The tests do not need timeouts to detect blocked connections: the node records which packets
+ * arrive at its filter, and which ones leave it.
  */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -18,7 +18,7 @@ import { NetworkNamespace } from "@sagong/base/testing";
 import { Nftables } from "../../nftables/nftables.js";
 import type { Protocol } from "../plan/traffic-rules.js";
 
-/** This folder in `src`, also when the compiled module runs. */
+/** Path of this folder under `src`, even when the compiled module runs. */
 const SOURCE_FOLDER = new URL("../../../src/network-policy/testing/", import.meta.url);
 
 const PROGRAM = fileURLToPath(new URL("pod-program.mjs", SOURCE_FOLDER));
@@ -31,7 +31,7 @@ export type Addresses = Readonly<Record<IpFamily, string>>;
 
 export interface Probe {
   readonly from: string;
-  /** Name of the destination, or an address if nothing has this name. */
+  /** Name of the destination. An unknown name is used as an address. */
   readonly to: string;
   readonly family: IpFamily;
   readonly protocol: Protocol;
@@ -55,8 +55,8 @@ interface Place extends Programs {
 }
 
 /**
- * Number of links. Pods whose positions in the list differ by a multiple of this share a link, and
- * cannot reach each other.
+ * Number of links. Two pods share a link if their list positions differ by a multiple of this
+ * number. Pods that share a link cannot reach each other.
  */
 const WIRES = 5;
 const OUTSIDE: Addresses = { IPv4: "192.0.2.10", IPv6: "2001:db8::10" };
@@ -101,8 +101,8 @@ export class PodNetwork {
   }
 
   /**
-   * Tries connections. Returns what the other end received for each one, or undefined if the filter
-   * blocked it.
+   * Tries each connection. Returns the message that the other end received, or undefined if the
+   * filter blocked the connection.
    */
   async probe(probes: readonly Probe[]): Promise<readonly (ReceivedMessage | undefined)[]> {
     const numbered = probes.map((probe) => ({ probe, port: this.#portNext++ }));
@@ -150,7 +150,8 @@ export class PodNetwork {
   }
 
   /**
-   * The ports whose packets had arrived at one check, but had not left the filter by the next one.
+   * Returns the ports whose packets reached the filter by one check and had not left it by the next
+   * check.
    */
   async #keptOf(ports: readonly number[]): Promise<ReadonlySet<number>> {
     const open = new Set(ports);
@@ -191,7 +192,7 @@ export class PodNetwork {
     for (const [name, addresses] of places) this.#places.set(name, { ...around, addresses });
   }
 
-  /** Starts the programs of the node, and those around it. */
+  /** Starts the programs in the node's namespace and in the surrounding namespace. */
   async #startPrograms(): Promise<readonly [Programs, Programs]> {
     const folder = await mkdtemp(`${tmpdir()}/sagong-sctp-`);
     const startIn = async ({ entrance }: NetworkNamespace): Promise<Programs> => ({

@@ -9,7 +9,7 @@ import { connect, createServer } from "node:net";
 import { createInterface } from "node:readline";
 
 const ports = process.argv.slice(2).map(Number);
-/** Long enough for the header of any protocol that it is taken for. */
+/** Long enough to fill the header of any protocol that this payload is parsed as. */
 const GREETING = "hello, pod. hello, pod.";
 
 /** @param {unknown} line */

@@ -1,7 +1,7 @@
 /**
- * Health check ports for load balancers. With `externalTrafficPolicy: Local` a load balancer asks
- * each node whether it has endpoints of the service. The answer is 200 if it has, and 503 if it has
- * none, as in kube-proxy (pkg/proxy/healthcheck/service_health.go).
+ * Health check ports for load balancers. With `externalTrafficPolicy: Local`, a load balancer asks
+ * each node whether it has endpoints for the service. A node with endpoints answers 200, and a node
+ * without answers 503, as in kube-proxy (pkg/proxy/healthcheck/service_health.go).
  */
 import { errorText, hasCode } from "@sagong/base";
 import type { ListeningServer } from "@sagong/client/controller";
@@ -15,8 +15,8 @@ export interface HealthCheck {
 interface OpenPort {
   readonly port: number;
   /**
-   * Hosts on which the port is open. Addresses that are still being configured are missing. They
-   * are tried again at the service's next change.
+   * Hosts on which the port is open. Omits addresses that are still being configured. Those
+   * addresses are retried when the service next changes.
    */
   readonly hosts: (string | undefined)[];
   localEndpoints: number;
@@ -28,8 +28,8 @@ export interface HealthCheckPortsOptions {
   readonly hosts: () => readonly (string | undefined)[];
   readonly isHealthy: () => boolean;
   /**
-   * Reports the service and the reason if a port cannot be opened. It is tried again at the
-   * service's next change.
+   * Called with the service and the reason if a port cannot be opened. The port is retried when the
+   * service next changes.
    */
   readonly onFault: (service: string, message: string) => void;
 }

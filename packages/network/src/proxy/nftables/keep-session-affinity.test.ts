@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { keepSessionAffinity } from "./keep-session-affinity.js";
 
-it("keepSessionAffinity() copies the clients of remaining sets from its own table", () => {
+it("keepSessionAffinity() copies its own table's clients to sets that still exist", () => {
   const set = (name: string, elements: string): string =>
     `\tset ${name} {\n\t\ttype ipv4_addr\n\t\tsize 1000000\n\t\tflags dynamic,timeout\n\t\ttimeout 3h\n${elements}\t}\n`;
   const elements =

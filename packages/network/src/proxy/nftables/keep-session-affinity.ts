@@ -1,8 +1,8 @@
 /** Keeps the session affinity of clients when a table is replaced. */
 
 /**
- * Reads the output of `nft list sets` for `table`. Returns commands that add the clients to those
- * sets that the new table also has. Clients of removed endpoints are dropped.
+ * Parses the output of `nft list sets` for `table`. Returns commands that copy the clients into the
+ * sets that still exist in the new table. Clients of removed endpoints are dropped.
  */
 export function keepSessionAffinity(
   listing: string,

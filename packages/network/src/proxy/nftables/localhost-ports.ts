@@ -1,6 +1,6 @@
 /**
- * Combines the kernel's proxy with a process that serves node ports at localhost. The kernel does
- * not forward packets from a loopback address to a pod. For IPv6 this is impossible. For IPv4 it
+ * Combines the kernel proxy with a process that serves node ports on localhost. The kernel does not
+ * forward packets from a loopback address to a pod. IPv6 does not support such forwarding. IPv4
  * needs `route_localnet`, which would let neighbouring machines connect to services on this
  * machine's loopback addresses.
  */
@@ -9,7 +9,10 @@ import type { RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
 import type { ListenAddress } from "../userspace/listen-places.js";
 
-/** Whether the userspace proxy must listen at this place, because the kernel cannot serve it. */
+/**
+ * Whether the userspace proxy must listen on this address and port, because the kernel cannot serve
+ * them.
+ */
 export function isAtLocalhost({ kind, address }: ListenAddress): boolean {
   return kind === "node" && isLoopback(address);
 }
@@ -44,8 +47,8 @@ export class LocalhostPortsProxy implements ServiceProxy {
 }
 
 /**
- * The part of a change that concerns node ports. Most services have none, so the userspace proxy
- * ignores them.
+ * Returns the part of a change that concerns node ports. Most services have no node port, so the
+ * userspace proxy ignores those services.
  */
 function changeOfPorts({ set, removed, node }: RuleChange): RuleChange {
   const [own, others]: [Map<string, ServiceRule>, string[]] = [new Map(), []];

@@ -11,7 +11,10 @@ import type { ServiceRule } from "../service-rule.js";
 const execute = promisify(execFile);
 const SETTING = "net.ipv4.conf.all.route_localnet";
 
-/** Messages by rule key. `entrance` is a command prefix that enters another network namespace. */
+/**
+ * Returns messages by rule key. `entrance` is a command prefix that enters another network
+ * namespace.
+ */
 export async function loopbackFaults(
   rules: ReadonlyMap<string, ServiceRule>,
   entrance: readonly string[] = [],

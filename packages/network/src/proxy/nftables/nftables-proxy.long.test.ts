@@ -111,7 +111,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     }
   });
 
-  it("apply() clears stale flows when a failed change is applied with the next one", async () => {
+  it("apply() clears stale flows when a failed change is retried with the next change", async () => {
     const folder = mkdtempSync(`${tmpdir()}/sagong-nftables-`);
     const fault = `${folder}/fault`;
     const fail = `if [ "$1" = nft ] && [ -e ${fault} ]; then exit 1; fi; exec "$@"`;
@@ -139,7 +139,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     }
   });
 
-  it("close() keeps the rules, unless it was asked to remove them", async () => {
+  it("close() keeps the rules unless cleanup on exit is enabled", async () => {
     const other = await open({ tableName: "other" });
     await other.apply(changeTo(sticky));
     const proxy = await open({ cleanupOnExit: true });

@@ -70,7 +70,7 @@ export class NftablesProxy implements ServiceProxy {
   }
 
   /**
-   * Checks without any change whether the proxy can work. Rejects with `NftablesError` if
+   * Checks whether the proxy can work, without changing anything. Rejects with `NftablesError` if
    * permissions or kernel features are missing.
    */
   static async open(options: NftablesProxyOptions, logger: Logger): Promise<NftablesProxy> {
@@ -119,8 +119,8 @@ export class NftablesProxy implements ServiceProxy {
   }
 
   /**
-   * Whether the tables exist. Tested by a change without an effect, because listing the tables
-   * would need an additional process.
+   * Checks whether the tables exist by sending a no-op change. Listing the tables would need an
+   * additional process.
    */
   async #tablesExist(): Promise<boolean> {
     const chains = this.#families.map((family) => `add chain ${this.#tableOf(family)} refuse\n`);

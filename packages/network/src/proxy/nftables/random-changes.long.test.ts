@@ -6,13 +6,16 @@ import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
 import { exampleRule } from "../testing/rule-examples.js";
 import { NftablesProxy } from "./nftables-proxy.js";
 
-/** Seeds of histories that run in parallel, because each change waits for one or two processes. */
+/**
+ * Seeds for the random histories. The histories run in parallel, because each change waits for one
+ * or two processes.
+ */
 const HISTORIES = [7, 8, 9, 10];
 const CHANGES = 10;
 const TIMEOUT_MS = 120_000;
 const NODE = { addresses: ["192.0.2.1"], podRanges: ["10.1.0.0/16"] };
 
-/** A random rule for one of a few services. Some of them use the same external address. */
+/** Returns a random rule for one of a few services. Some services share an external address. */
 function randomRule(below: (limit: number) => number): ServiceRule {
   const pick = <T>(...choices: readonly [T, ...T[]]): T =>
     choices[below(choices.length)] ?? choices[0];
@@ -43,7 +46,7 @@ function randomRule(below: (limit: number) => number): ServiceRule {
   });
 }
 
-/** Content of the table without the indexes of endpoints and the owners of contested addresses. */
+/** Returns the table's content. Omits endpoint indexes and the owners of contested addresses. */
 async function keysIn(network: NetworkNamespace, table: string): Promise<readonly string[]> {
   const texts = await Promise.all(
     ["ip", "ip6"].map((ip) => network.run("nft", "list", "table", ip, table)),

@@ -27,8 +27,8 @@ export interface StaleFlows {
 }
 
 /**
- * The allowed endpoints for all destinations of the `changed` rules. `rules` contains all current
- * rules.
+ * Returns the allowed endpoints for each destination in the `changed` rules. `rules` contains all
+ * current rules.
  */
 export function liveTargetsOf(
   rules: Iterable<ServiceRule>,
@@ -81,8 +81,8 @@ export interface UdpFlowsOptions {
 }
 
 /**
- * Runs in the background. Changes do not wait for it, because it starts processes, which can take a
- * second on a busy machine.
+ * Deletes stale flows in the background. Changes do not wait for the cleanup, because starting its
+ * processes can take a second on a busy machine.
  */
 export class UdpFlows {
   readonly #options: UdpFlowsOptions;

@@ -1,8 +1,8 @@
 /**
- * Forwards the connections to on-demand services in this process, together with a proxy in the
- * kernel. The kernel can neither hold a connection nor measure how long a service was idle. It
- * therefore sends the connections of these services to a port of this process (a gate), and all
- * others to the endpoints.
+ * Forwards connections to on-demand services in this process, alongside a kernel proxy. The kernel
+ * can neither hold a connection nor measure how long a service was idle. The kernel therefore sends
+ * connections for these services to a port of this process (a gate). All other connections go
+ * directly to the endpoints.
  */
 import { ipFamilyOf } from "@sagong/api/meta";
 import { errorText } from "@sagong/base";
@@ -113,8 +113,8 @@ export class OnDemandProxy implements ServiceProxy {
 }
 
 /**
- * Whether a client may use the port of a gate. Other machines can reach the port directly, and must
- * not get more access there than at the service's own addresses.
+ * Whether a client may use a gate's port. Other machines can reach the port directly, so it must
+ * not grant more access than the service's own addresses do.
  */
 export function mayEnter(
   { nodePort, externalIps, loadBalancerIps, sourceRanges }: ServiceRule,

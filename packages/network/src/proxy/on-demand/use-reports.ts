@@ -1,7 +1,8 @@
 /**
  * Reports the use of on-demand services as Events, one per service and node. The autoscaler's
- * controller reads them. Events are the one object that the proxies of all nodes may write: a right to
- * change Services would also let a node redirect their traffic. No timer runs without connections.
+ * controller reads these Events. Events are the only objects that every node's proxy may write:
+ * permission to change Services would also let a node redirect their traffic. No timer runs while
+ * there are no connections.
  */
 import { EVENTS, isApiError, SERVICES } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";

@@ -1,4 +1,4 @@
-/** All endpoints of a service port from its EndpointSlices, before a selection is made. */
+/** Collects all endpoints of a service port from its EndpointSlices, before any are selected. */
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { type IpFamily, ipFamilyOf, ipText, parseIp } from "@sagong/api/meta";
 import type { Endpoint, Protocol } from "../service-rule.js";

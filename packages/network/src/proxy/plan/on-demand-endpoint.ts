@@ -1,7 +1,7 @@
 /**
- * The endpoint of an on-demand service for a proxy that otherwise connects to pods itself, such as the
- * ingress. It is the service's own address. The service proxy holds the connection there until a pod is
- * ready, and reports the use. Pure.
+ * Returns an on-demand service's endpoint for proxies that normally connect directly to pods, such
+ * as the ingress. The endpoint is the service's own address. At that address, the service proxy
+ * holds the connection until a pod is ready, and reports the use. Pure.
  */
 import type { Service } from "@sagong/api/gen/core-v1";
 import { ON_DEMAND } from "@sagong/api/types";

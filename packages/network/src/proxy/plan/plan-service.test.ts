@@ -107,7 +107,7 @@ describe("planService()", () => {
     );
   });
 
-  it("creates no rules for services without a cluster IP that we manage", () => {
+  it("creates no rules unless the service has a cluster IP and is managed by this proxy", () => {
     const plan = (one: Service): number => planService(one, [slice("a")], NODE).rules.length;
     expect(plan(service())).toBe(1);
     expect(planService(service(), [], NODE).rules[0]?.isOnlyFamily).toBe(true);
@@ -167,8 +167,8 @@ describe("planService()", () => {
         clusterIp: "10.96.0.1",
         externalIps: ["203.0.113.1"],
         loadBalancerIps: ["198.51.100.1"],
-        // The node is allowed. If the load balancer's address is one of its own, its connections
-        // come from that address.
+        // The node is an allowed source. If the load balancer's address belongs to the node, the
+        // node's connections come from that address.
         sourceRanges: ["192.0.2.0/24", "198.51.100.1/32"],
         endpoints: [{ address: addressOf("a") }],
       },

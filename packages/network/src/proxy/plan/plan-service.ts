@@ -115,8 +115,8 @@ function addressesOf(
   const admitsNode = node.addresses
     .flatMap((ip) => parseIp(ip) ?? [])
     .some((ip) => ranges.some((range) => rangeHolds(range, ip)));
-  // The load balancer's address may also be an address of this node. The node's own connections
-  // then have it as their source.
+  // The load balancer's address may also belong to this node. The node's own connections then use
+  // that address as their source.
   const own = admitsNode ? loadBalancerIps.flatMap((ip) => parseIp(ip) ?? []) : [];
   return {
     externalIps: (spec.externalIPs ?? []).flatMap((ip) => canonicalIp(ip, family) ?? []),

@@ -6,7 +6,7 @@ import { isReachable, type ServiceSpec } from "@sagong/api/kinds";
 import type { Endpoint, ServiceRule } from "../service-rule.js";
 import type { Candidate } from "./candidate.js";
 
-/** The location of this machine, which may be several nodes. */
+/** The location of this machine. One machine may run several nodes. */
 export interface NodeTopology {
   readonly nodes: readonly string[];
   /** Zones of the nodes. */
@@ -30,8 +30,8 @@ export function endpointsByPolicy(
 }
 
 /**
- * The ready endpoints that are intended for this location. If no endpoint is ready in the whole
- * cluster, terminating endpoints that still serve.
+ * Returns the ready endpoints that are intended for this location. If no endpoint in the cluster is
+ * ready, returns terminating endpoints that still serve.
  */
 function clusterEndpoints(all: readonly Candidate[], place: NodeTopology): readonly Endpoint[] {
   const ready = all.filter(({ isReady }) => isReady);
@@ -51,9 +51,9 @@ function localEndpoints(all: readonly Candidate[]): readonly Endpoint[] {
 }
 
 /**
- * Applies the topology hints. They only count if every ready endpoint has one and at least one is
- * intended for this location. An endpoint without a hint means that the hints are just being
- * changed (KEP-2433, KEP-3015).
+ * Applies topology hints. Hints count only if every ready endpoint has a hint and at least one
+ * endpoint is intended for this location. An endpoint without a hint means that the hints are being
+ * updated (KEP-2433, KEP-3015).
  */
 function nearOf(ready: readonly Candidate[], { nodes, zones }: NodeTopology): readonly Candidate[] {
   if (ready.every(({ forNodes }) => forNodes.length > 0)) {

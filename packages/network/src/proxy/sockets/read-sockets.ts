@@ -3,8 +3,8 @@ import { readFile } from "node:fs/promises";
 import { parseConnections, parseSocketTable, type ListeningSocket } from "./socket-table.js";
 
 /**
- * The listening sockets in the network namespace of process `of`. Empty if the system does not
- * provide them.
+ * Returns the listening sockets in the network namespace of the process given as `of`. Empty if the
+ * system does not expose them.
  */
 export async function readSockets(
   protocol: "TCP" | "UDP",

@@ -1,12 +1,12 @@
 /**
- * Parses the listening sockets in Linux' /proc/net, and finds those that answer at an address.
- * Pure. `read-sockets.ts` reads the files.
+ * Parses the listening sockets in Linux's /proc/net, and finds the sockets that answer at an
+ * address. Pure. `read-sockets.ts` reads the files.
  */
 
 export interface ListeningSocket {
   /**
-   * Address of the socket. `0.0.0.0` and `::` mean all addresses. An IPv4 address of an IPv6 socket
-   * is written as IPv4.
+   * The socket's address. `0.0.0.0` and `::` mean all addresses. IPv4-mapped addresses are written
+   * as IPv4.
    */
   readonly address: string;
   readonly port: number;
@@ -15,7 +15,7 @@ export interface ListeningSocket {
 }
 
 /**
- * State numbers of waiting sockets: LISTEN for TCP, and the number of CLOSE for unconnected UDP
+ * State codes of sockets that wait for clients: LISTEN for TCP, and CLOSE for unconnected UDP
  * sockets.
  */
 const WAITING = { TCP: "0A", UDP: "07" } as const;
@@ -47,8 +47,8 @@ export function parseConnections(text: string): string[] {
 }
 
 /**
- * The sockets that can receive a connection to `address`. The kernel prefers sockets that are bound
- * to exactly this address. There are several if they share the port (SO_REUSEPORT).
+ * Returns the sockets that can receive a connection to `address`. The kernel prefers sockets that
+ * are bound to exactly this address. Several sockets match if they share the port (SO_REUSEPORT).
  */
 export function findAcceptingSockets(
   sockets: readonly ListeningSocket[],

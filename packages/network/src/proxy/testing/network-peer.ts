@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { NetworkNamespace } from "@sagong/base/testing";
 
-/** This folder in `src`, also when the compiled module runs. */
+/** Path of this folder under `src`, even when the compiled module runs. */
 const SOURCE_FOLDER = new URL("../../../src/proxy/testing/", import.meta.url);
 
 export interface Target {
@@ -15,8 +15,8 @@ export interface Target {
 }
 
 /**
- * Name of the server, and the client address that the server saw. If there was no answer: the
- * system's error code, or `NO_ANSWER`.
+ * The server's name, and the client address that the server saw. If there was no answer, holds the
+ * system's error code or `NO_ANSWER`.
  */
 export interface Answer {
   readonly server?: string;

@@ -1,7 +1,7 @@
 /**
- * A program inside a test's network: it listens and connects there, as `network-peer.ts` tells it by lines of
- * JSON. A server says its name and where it sees the client, at each word that it is sent. Plain JavaScript, so
- * that it starts at once.
+ * A program that listens and connects inside a test's network. `network-peer.ts` controls it with
+ * lines of JSON. A server answers each message with its name and the client's address. Written in
+ * plain JavaScript so that it starts quickly.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";

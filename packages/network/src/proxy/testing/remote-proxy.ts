@@ -1,7 +1,7 @@
 /**
- * Runs a `ServiceProxy` in a separate process, for a proxy that must be in the network namespace
- * that it serves. The test uses this class. A small program calls `serveProxy` in the other
- * process. `emitProgram` returns the path of that program; arguments may follow.
+ * Runs a `ServiceProxy` in a separate process, because a proxy must be in the network namespace
+ * that it serves. The test uses this class. In the other process, a small program calls
+ * `serveProxy`. `emitProgram` returns that program's path, and arguments may follow the path.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

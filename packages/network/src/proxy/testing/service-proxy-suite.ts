@@ -1,7 +1,7 @@
 /**
  * Tests for every `ServiceProxy`, with real connections in separate network namespaces. `lacks`
- * contains what an implementation cannot do. For example, a userspace proxy hides the client's
- * address.
+ * lists the features that an implementation does not support. For example, a userspace proxy hides
+ * the client's address.
  */
 import type { IpFamily } from "@sagong/api/meta";
 import { canMakeNetworks, type NetworkNamespace } from "@sagong/base/testing";
@@ -23,7 +23,7 @@ export interface ServiceProxyFixture {
  * machine.
  */
 const TIMEOUT_MS = 120_000;
-/** Number of connections after which both of two endpoints have almost certainly been used. */
+/** Enough connections to reach each of two endpoints almost certainly. */
 const MANY = 30;
 const CLUSTER_IP: Readonly<Record<IpFamily, string>> = { IPv4: "10.96.0.10", IPv6: "fd00:96::10" };
 

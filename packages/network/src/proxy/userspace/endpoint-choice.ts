@@ -13,7 +13,7 @@ const MAX_CLIENTS = 10_000;
 export class EndpointChoice {
   readonly #clock: Clock;
   readonly #random: Random;
-  /** The last connection, by client address. The latest one is last in the map. */
+  /** The latest connection of each client address. The map is ordered from oldest to newest. */
   readonly #last = new Map<string, { readonly key: string; readonly atMs: number }>();
 
   constructor({ clock, random }: { readonly clock: Clock; readonly random: Random }) {
@@ -39,7 +39,8 @@ export class EndpointChoice {
       const rank = (endpoint: Endpoint): number => Number(endpointKey(endpoint) !== last.key);
       return { endpoints: order.toSorted((a, b) => rank(a) - rank(b)), note };
     }
-    // A client may open its first connections at the same time. They must go to the same endpoint.
+    // A client may open its first connections concurrently. All of them must go to the same
+    // endpoint.
     if (order[0]) note(order[0]);
     return { endpoints: order, note };
   }

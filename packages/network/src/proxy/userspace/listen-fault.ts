@@ -1,6 +1,5 @@
 /**
- * Message for a service's events if one of its addresses cannot be opened. Also suggests a
- * solution.
+ * Builds the event message for a service address that cannot be opened. The message suggests a fix.
  */
 import { errorText, hasCode } from "@sagong/base";
 import type { ListenAddress } from "./listen-places.js";

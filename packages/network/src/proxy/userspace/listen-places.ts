@@ -21,14 +21,15 @@ export interface ListenAddress {
   readonly kind: "cluster" | "external" | "balancer" | "node";
 }
 
-/** Unique key of a place on this machine. */
+/** Returns a unique key for a protocol, address and port on this machine. */
 export function placeKey({ protocol, address, port }: ListenAddress): string {
   return `${protocol} ${address} ${port}`;
 }
 
 /**
- * The places for a rule. Empty for a service without any endpoint: the system then refuses
- * connections, because nothing listens. An on-demand service holds them instead.
+ * Returns the addresses and ports to listen on for a rule. Empty for a service without endpoints,
+ * so that the system refuses its connections. An on-demand service keeps listening and holds the
+ * connections instead.
  */
 export function placesOf(
   rule: ServiceRule,

@@ -10,7 +10,7 @@ import { runTool } from "../../nftables/run-tool.js";
 import type { ServiceRule } from "../service-rule.js";
 
 export interface LocalAddressesOptions {
-  /** Ranges of the addresses that may be added. Others may belong to another machine. */
+  /** Only addresses in these ranges may be added. Other addresses may belong to another machine. */
   readonly ranges: readonly string[];
   /** Name of the interface. The kernel allows up to 15 characters. */
   readonly interfaceName: string;
@@ -32,8 +32,8 @@ export class LocalAddresses {
   }
 
   /**
-   * Sets exactly the addresses of `rules`. If the system refuses an address, the attempt to listen
-   * on it reports the problem.
+   * Makes the interface hold exactly the addresses in `rules`. If the system refuses an address,
+   * the later attempt to listen on that address reports the problem.
    */
   async follow(rules: Iterable<ServiceRule>): Promise<void> {
     if (this.#ranges.length === 0) return;

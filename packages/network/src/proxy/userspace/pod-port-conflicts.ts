@@ -1,9 +1,8 @@
 /**
- * Avoids port conflicts with pods that are processes in this machine's network. A server that
- * listens on all addresses cannot start while the proxy listens on the same port of any address. A
- * service whose port is also its pods' port therefore waits until the pods listen. A pod that
- * listens on all addresses also answers at the service's address, so the proxy does not listen
- * there.
+ * Avoids port conflicts with pods that are processes in this machine's network. A server cannot
+ * listen on all addresses while the proxy holds the same port on any address. If a service uses the
+ * same port as its pods, the proxy therefore waits until the pods listen. A pod that listens on all
+ * addresses also answers at the service's address, so the proxy does not listen there.
  */
 import { readConnections, readSockets } from "../sockets/read-sockets.js";
 import { findAcceptingSockets, type ListeningSocket } from "../sockets/socket-table.js";
@@ -34,9 +33,7 @@ export class SocketSnapshot {
     }
   }
 
-  /**
-   * Determines how a service's pods use a port. This includes their use of it for other services.
-   */
+  /** Determines how a service's pods use a port, even if they use the port for other services. */
   async claim(
     { protocol, port }: Pick<ListenAddress, "protocol" | "port">,
     rule: ServiceRule,

@@ -1,7 +1,7 @@
 /**
  * A TCP listener for one address of a service port. Each connection goes to the first endpoint that
- * accepts it. Data is forwarded without changes. Each side may close its half first, and no side is
- * read faster than the other one accepts data.
+ * accepts it. Data is forwarded unchanged and with backpressure. Either side may half-close the
+ * connection.
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";

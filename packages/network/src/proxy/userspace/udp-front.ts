@@ -14,8 +14,7 @@ import type { ListenAddress } from "./listen-places.js";
 const IDLE_MS = 120_000;
 const SWEEP_MS = 10_000;
 /**
- * Maximum number of flows per address. If there are more, the flow that has been silent the longest
- * is dropped.
+ * Maximum number of flows per address. Above the limit, the least recently active flow is dropped.
  */
 const MAX_FLOWS = 2_048;
 /** Maximum number of stored datagrams. A client that gets no response sends them again. */
@@ -125,7 +124,10 @@ class Flow {
   #isConnected = false;
   #isClosed = false;
   #lastMs = 0;
-  /** Datagrams without a response so far. If this endpoint refuses them, the next one gets them. */
+  /**
+   * Datagrams that have no response yet. If this endpoint refuses them, they go to the next
+   * endpoint.
+   */
   #unanswered: Buffer[] = [];
 
   constructor(client: RemoteInfo, chosen: ChosenEndpoints, ends: FlowEnds) {

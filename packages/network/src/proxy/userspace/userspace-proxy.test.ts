@@ -9,8 +9,8 @@ import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
 import { UserspaceProxy } from "./userspace-proxy.js";
 
 /**
- * Loopback addresses that only this process uses, so that no other one takes a port between two
- * steps.
+ * Returns a loopback address that only this process uses, so that no other process can take a port
+ * between two steps.
  */
 const privateLoopbackAddress = (octet: number): string =>
   `127.${octet}.${(process.pid >> 8) & 255}.${(process.pid & 127) + 1}`;
@@ -111,7 +111,7 @@ describe("a service over TCP", () => {
     expect([...answers].toSorted()).toEqual(["a", "b"]);
   });
 
-  it("skips endpoints that refuse connections, and refuses clients if there is none", async () => {
+  it("skips endpoints that refuse connections, and refuses clients if no endpoint is left", async () => {
     const gone = { address: HOST, port: await freePort(), isLocal: true };
     const rule = await ruleOf([gone, await endpoint("b")]);
     await apply(rule);
@@ -206,7 +206,7 @@ describe("a service over TCP", () => {
 });
 
 describe("a service with the same port as its pods", () => {
-  it("leaves the port to a server on all addresses, even while that server starts", async () => {
+  it("leaves the port free for a server that listens on all addresses, even while it starts", async () => {
     const server = createServer((socket) => socket.end("pod"));
     const port = await freePort();
     const rule = await ruleOf([{ address: "127.0.0.1", port, isLocal: true }], { port });
@@ -237,7 +237,7 @@ describe("a service with the same port as its pods", () => {
     expect(await ask(port, { host: BALANCER })).toBe("pod");
   });
 
-  it("frees the port for an on-demand service's first pod, and holds the client", async () => {
+  it("frees the port for an on-demand service's first pod, and keeps the client waiting", async () => {
     const port = await freePort();
     const serve = async (): Promise<Server> => {
       const server = createServer((socket) => socket.end("pod"));

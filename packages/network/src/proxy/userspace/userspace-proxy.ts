@@ -35,7 +35,10 @@ import { openUdpFront } from "./udp-front.js";
  * Delay between attempts to open an address. Short at first, because a pod may just be starting.
  */
 const RETRY: BackoffPolicy = { firstMs: 100, maxMs: 5_000 };
-/** Time in which a port stays free for the first pod of an on-demand service that needs it. */
+/**
+ * Defines how long a port stays free for an on-demand service's first pod, if the pod needs that
+ * port.
+ */
 const FREE_MS = 60_000;
 
 interface ServedRule {
@@ -46,14 +49,14 @@ interface ServedRule {
 
 interface Listener {
   readonly place: ListenAddress;
-  /** Key of the rule that owns this place. Undefined while the place changes its owner. */
+  /** Key of the rule that owns this address and port. Undefined while the owner changes. */
   owner: string | undefined;
   front: Front | undefined;
   /** Use of this port by the pods of the service. */
   claim: PodClaim;
   /** Whether a pod of the service listened on all addresses, or ended before it could listen. */
   needsPort: boolean;
-  /** End of the time in which the port stays free for the first pod of an on-demand service. */
+  /** The port stays free for an on-demand service's first pod until this time. */
   freeUntilMs: number;
   fault: string | undefined;
 }
@@ -68,8 +71,8 @@ export interface UserspaceProxyOptions {
   /** Name for everything that the proxy creates on the machine while it runs. */
   readonly tableName: string;
   /**
-   * Whether this proxy must listen at a place. Default: always. Otherwise another proxy serves the
-   * remaining places.
+   * Whether this proxy must listen on an address and port. Another proxy serves the rest. Default:
+   * always true.
    */
   readonly isOwn?: (place: ListenAddress) => boolean;
 }
@@ -78,7 +81,10 @@ export interface UserspaceProxyDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Connections to on-demand services. Default: these are refused while there is no endpoint. */
+  /**
+   * Tracks connections to on-demand services. Without this option, such connections are refused
+   * while there is no endpoint.
+   */
   readonly traffic?: OnDemandTraffic | undefined;
 }
 
@@ -90,7 +96,7 @@ export class UserspaceProxy implements ServiceProxy {
   readonly #addresses: LocalAddresses;
   /** Rules by their key. */
   readonly #rules = new Map<string, ServedRule>();
-  /** Places by their key. */
+  /** Listeners by `placeKey`. */
   readonly #listeners = new Map<string, Listener>();
   /** Reported problems by rule key. */
   #reportedFaults: ReadonlyMap<string, string> = new Map();
@@ -153,7 +159,7 @@ export class UserspaceProxy implements ServiceProxy {
     );
   }
 
-  /** Assigns each place to a rule that needs it. The current owner keeps its place. */
+  /** Assigns each listener to a rule that needs it. A current owner keeps its listener. */
   #claimAll(): void {
     for (const [name, listener] of this.#listeners) {
       const owner = this.#rules.get(listener.owner ?? "");
@@ -178,8 +184,8 @@ export class UserspaceProxy implements ServiceProxy {
   }
 
   /**
-   * Closes the places whose port a starting pod may need. The proxy opens them again if the pod listens
-   * at its own address only.
+   * Closes the listeners whose port a starting pod may need. The proxy reopens them if the pod
+   * listens only on its own address.
    */
   async #leavePorts(keys: Iterable<string>): Promise<void> {
     const sockets = this.#snapshot();
@@ -210,7 +216,7 @@ export class UserspaceProxy implements ServiceProxy {
     return new SocketSnapshot([...this.#rules.values()].map(({ rule }) => rule));
   }
 
-  /** Closes the places that no rule needs, and opens the missing ones. */
+  /** Closes the listeners that no rule needs, and opens the missing ones. */
   async #reconcile(): Promise<void> {
     this.#retry?.cancel();
     const closed: Promise<void>[] = [];
@@ -298,7 +304,7 @@ export class UserspaceProxy implements ServiceProxy {
   }
 }
 
-/** Whether a pod listens at this place itself, or may do so soon. */
+/** Whether a pod itself listens on this address and port, or may do so soon. */
 function isLeftToPod({ claim, needsPort }: Listener, { isOnDemand }: ServiceRule): boolean {
   // If possible, an on-demand service keeps listening while its first pod starts.
   return claim === "everywhere" || (claim === "starting" && (needsPort || !isOnDemand));

@@ -25,7 +25,7 @@ describe("cdiVariables()", () => {
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
-  it("returns the variables of devices and their specs; the later folder wins", () => {
+  it("returns the variables of devices and their specs, and prefers the later folder", () => {
     expect(cdiVariables(["a.com/gpu=x", "a.com/gpu=b"], folders)).toEqual({
       ALL: "1",
       X: "new",

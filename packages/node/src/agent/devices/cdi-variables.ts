@@ -1,7 +1,7 @@
 /**
- * Environment variables that devices add to a container, from the specifications of their drivers
- * (Container Device Interface). Mounts in these specifications are ignored: processes find device
- * nodes and libraries at their places on the machine.
+ * Reads the environment variables that devices add to a container from their drivers' specs
+ * (Container Device Interface). Mounts in these specs are ignored, because processes find device
+ * nodes and libraries at their usual paths on the machine.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +24,10 @@ interface Specification {
   readonly containerEdits?: Edits;
 }
 
-/** Returns the variables for the given devices. Throws `RuntimeError` if a device is in no specification. */
+/**
+ * Returns the variables for the given devices. Throws `RuntimeError` if no spec describes one of
+ * the devices.
+ */
 export function cdiVariables(
   ids: readonly string[],
   folders: readonly string[],

@@ -18,7 +18,7 @@ export async function claimsWithDevices(
   { client, signal }: { readonly client: ObjectClient; readonly signal: AbortSignal },
 ): Promise<readonly UsedClaim[]> {
   if (!pod.spec?.resourceClaims?.length) return [];
-  // A pod that was assigned to its node by hand may get its claims later.
+  // A pod that was bound to its node manually may get its claims later.
   const latest = (await ifFound(client.get(PODS, keyOf(pod), { signal }))) ?? pod;
   const { namespace } = pod.metadata;
   const known = new Map<string, Stored<ResourceClaim>>();

@@ -1,7 +1,7 @@
 /**
- * Device plug-ins (the kubelet's deviceplugin/v1beta1). Each registers a resource such as
- * `nvidia.com/gpu` and lists its devices. The node offers the healthy ones, and every container
- * gets exclusive devices.
+ * Device plug-ins (the kubelet's deviceplugin/v1beta1). Each plug-in registers a resource such as
+ * `nvidia.com/gpu` and lists its devices. The node offers the healthy devices. A device is never
+ * shared between containers.
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -34,7 +34,7 @@ export interface DevicePluginsDependencies {
   readonly onChange: () => void;
 }
 
-/** Amounts of a resource in the Node's status. */
+/** A resource's quantities in the Node's status. */
 export interface PluginResource {
   readonly capacity: string;
   readonly allocatable: string;
@@ -54,7 +54,10 @@ const CALL_MS = 30_000;
 export class DevicePlugins {
   readonly #folder: string;
   readonly #dependencies: DevicePluginsDependencies;
-  /** Keyed by resource. A plug-in that is gone stays here, without allocatable devices. */
+  /**
+   * Keyed by resource. A plug-in that has disconnected keeps its entry, but has no allocatable
+   * devices.
+   */
   readonly #plugins = new Map<string, Plugin>();
   readonly #tasks: TaskGroup;
   #server: RpcServer | undefined;
@@ -194,7 +197,9 @@ export class DevicePlugins {
     this.#tasks.run("watch devices", () => this.#watch(resourceName, plugin));
   }
 
-  /** Follows the list of devices until the plug-in ends. The plug-in registers again when it returns. */
+  /**
+   * Watches the device list until the plug-in exits. The plug-in registers again when it restarts.
+   */
   async #watch(resource: string, plugin: Plugin): Promise<void> {
     const { logger, onChange } = this.#dependencies;
     try {
@@ -217,7 +222,10 @@ function isHealthy({ health }: Device): boolean {
   return health === "Healthy";
 }
 
-/** Returns an error with the kubelet's message. The kubelet fails such pods; here they wait. */
+/**
+ * Returns an error with the kubelet's message. The kubelet fails the pod in this case, but this
+ * agent lets the pod wait.
+ */
 function allocationError(why: string): DeviceError {
   return new DeviceError(`Allocate failed due to ${why}, which is unexpected`, {
     reason: "UnexpectedAdmissionError",

@@ -1,11 +1,11 @@
 /**
- * File with the devices that are allocated to pods of this node. After a restart, the next agent
- * can release unused devices, and does not allocate a device twice.
+ * A file that records which devices are allocated to this node's pods. After a restart, the agent
+ * uses it to release unused devices and to avoid allocating a device twice.
  */
 import { readRecordFile, writeRecordFile } from "../record-file.js";
 
 export interface PreparedDevice {
-  /** Requests of the claim that the device belongs to. Empty: all requests. */
+  /** The claim's requests that use this device. Empty means all requests. */
   readonly requests: readonly string[];
   /** Fully qualified names, for example `vendor.com/gpu=gpu0`. */
   readonly cdiIds: readonly string[];
@@ -14,15 +14,15 @@ export interface PreparedDevice {
 export interface PreparedClaim {
   readonly namespace: string;
   readonly name: string;
-  /** Drivers that have prepared devices for the claim, possibly only some of them. */
+  /** Drivers that have prepared some or all of their devices for the claim. */
   readonly drivers: readonly string[];
   readonly devices: readonly PreparedDevice[];
   readonly isReady: boolean;
-  /** Uid of each pod that uses the claim → names of the claim in the pod's specification. */
+  /** Maps the uid of each pod that uses the claim to the claim's names in that pod's spec. */
   readonly users: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Devices of one resource for one container. */
+/** The devices allocated to one container for one resource. */
 export interface Allocation {
   readonly container: string;
   readonly resource: string;

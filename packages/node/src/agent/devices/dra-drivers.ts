@@ -30,8 +30,8 @@ export interface DraDriversDependencies {
 /** Timeout of one call, as in the kubelet. */
 const CALL_MS = 45_000;
 /**
- * Delay before the slices of a missing driver are removed, as in the kubelet. A driver that is
- * being updated returns earlier.
+ * Delay before a missing driver's slices are removed, as in the kubelet. A driver that is only
+ * being updated is back before the delay ends.
  */
 const WIPE_MS = 30_000;
 const VERSION = "v1.DRAPlugin";
@@ -95,8 +95,8 @@ export class DraDrivers {
   }
 
   /**
-   * Releases the claims of a pod that has ended. Rejects if a driver does not respond, and must
-   * then be called again.
+   * Releases the claims of a pod that has ended. Rejects if a driver does not respond. The caller
+   * must then retry.
    */
   async release(podUid: string): Promise<void> {
     for (const [uid, { users }] of this.#dependencies.records.claims) {
@@ -158,7 +158,7 @@ export class DraDrivers {
     }
     const { namespace, name, drivers } = claim;
     const { nodeUnprepareResources } = DraPluginService.methods;
-    // Marked first, so that a new pod must prepare the claim again.
+    // Mark the claim as not ready first, so that a new pod must prepare it again.
     this.#save(uid, { ...claim, isReady: false });
     for (const driver of drivers) {
       const { claims } = await this.#call(driver, "NodeUnprepareResources", (channel) =>
@@ -193,7 +193,9 @@ export class DraDrivers {
     }
   }
 
-  /** Whether a driver program exists for these devices. False if the devices were entered by hand. */
+  /**
+   * Whether a driver program manages these devices. False if the devices were registered manually.
+   */
   async #hasDriver(driver: string): Promise<boolean> {
     const { client, nodeName, records, signal } = this.#dependencies;
     if (this.#drivers.has(driver) || records.drivers.has(driver)) return true;
@@ -228,7 +230,7 @@ export class DraDrivers {
 }
 
 /**
- * Whether a driver on a node has created the slice. Such slices are owned by the Node and deleted
+ * Whether the slice was created by a node's driver. Such slices are owned by the Node and deleted
  * with it.
  */
 function isOfNode({ metadata }: ResourceSlice): boolean {

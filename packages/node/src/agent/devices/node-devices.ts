@@ -1,5 +1,5 @@
 /**
- * Devices of this node, provided to pods as in the kubelet: drivers serve resource claims, and
+ * Provides this node's devices to pods, as the kubelet does. Drivers serve resource claims, and
  * device plug-ins serve extended resources. A process learns about its devices from environment
  * variables.
  */
@@ -20,7 +20,7 @@ import { PluginWatcher } from "./plugin-watcher.js";
 export interface NodeDevicesOptions {
   readonly nodeName: string;
   readonly dataDir: string;
-  /** Folders with device descriptions of drivers. Default: CDI's own folders. */
+  /** Folders in which drivers describe their devices. Default: the standard CDI folders. */
   readonly cdiFolders?: readonly string[] | undefined;
 }
 
@@ -34,8 +34,8 @@ export interface NodeDevicesDependencies {
 }
 
 /**
- * Handler for plug-ins of one type. `add` throws or rejects to refuse a plug-in, which receives the
- * error.
+ * Handler for one plug-in type. To refuse a plug-in, `add` throws or rejects. The error is sent to
+ * the plug-in.
  */
 export interface PluginHandler {
   add(plugin: PluginInfo): void | Promise<void>;
@@ -116,7 +116,7 @@ export class NodeDevices {
 
   /**
    * Returns the device variables for a container. Must be called before each start. Rejects with
-   * `RuntimeError` if a device is in no specification.
+   * `RuntimeError` if no spec describes one of the devices.
    */
   async variablesFor(
     pod: Stored<Pod>,
@@ -144,7 +144,9 @@ export class NodeDevices {
     return allocations.has(uid) || [...claims.values()].some(({ users }) => uid in users);
   }
 
-  /** Releases the devices of a pod that has ended. Rejects if a driver must be called again. */
+  /**
+   * Releases the devices of a pod that has ended. Rejects if the call to a driver must be retried.
+   */
   async release(uid: string): Promise<void> {
     if (this.#records.allocations.delete(uid)) this.#records.save();
     await this.#drivers.release(uid);
@@ -183,7 +185,10 @@ export class NodeDevices {
   }
 }
 
-/** Matches a request by name. If a request has alternatives, the chosen one is appended: `gpu/large`. */
+/**
+ * Matches a request by name. For a request with alternatives, the name ends with the chosen
+ * alternative, as in `gpu/large`.
+ */
 function isOf(request: string): (one: string) => boolean {
   return (one) => one.split("/", 1)[0] === request;
 }

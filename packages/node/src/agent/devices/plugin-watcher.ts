@@ -13,7 +13,7 @@ import { pluginChannel } from "../runtime/plugin-channel.js";
 export interface PluginWatcherDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Throws or rejects to refuse a plug-in, which receives the error. */
+  /** Throws or rejects to refuse a plug-in. The error is sent to the plug-in. */
   readonly onRegister: (plugin: PluginInfo) => void | Promise<void>;
   readonly onDeregister: (plugin: PluginInfo) => void;
 }
@@ -148,8 +148,8 @@ export class PluginWatcher {
 }
 
 /**
- * Returns the sockets with an identifier of each file, which differs if a socket is created again.
- * Returns none if the folder was removed.
+ * Returns each socket with a file identifier, which changes when the socket is recreated. The
+ * result is empty if the folder was removed.
  */
 function socketsIn(folder: string): ReadonlyMap<string, string> {
   const sockets = new Map<string, string>();

@@ -113,7 +113,7 @@ describe("readLog()", () => {
       vi.waitFor(() => expect(String(log.at(-1))).toBe(line));
     let count = 0;
     for (let round = 0; round < 30; round++) {
-      // Later files are longer, so their size does not reveal that they are new files.
+      // Later files are longer, so the reader cannot detect a new file by its size.
       for (let i = 0; i <= round * 10; i++) appendFileSync(path, record(1, String(count++)));
       if (round % 10 === 9) await seen(`${count - 1}\n`);
       else if (round % 3 === 2) {

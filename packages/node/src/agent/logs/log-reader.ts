@@ -59,7 +59,7 @@ interface Start {
   readonly offset: number;
 }
 
-/** Finds the earliest position at which the first requested line can be. */
+/** Returns the earliest position where the first requested line can start. */
 async function startOf(files: readonly LogFile[], query: LogQuery): Promise<Start> {
   const { tailLines, sinceMs = 0 } = query;
   const recent = files.findIndex(({ modifiedAtMs }) => modifiedAtMs >= sinceMs);
@@ -79,8 +79,8 @@ async function startOf(files: readonly LogFile[], query: LogQuery): Promise<Star
 }
 
 /**
- * Yields new records. `files` contains the current file, or nothing if no file exists yet. The
- * caller closes it.
+ * Yields new records. `files` holds the current file, or is empty if no file exists yet. The caller
+ * closes that file.
  */
 async function* follow(
   source: LogSource,

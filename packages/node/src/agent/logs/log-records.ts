@@ -35,7 +35,7 @@ export interface LocatedRecord {
 /** Yields the complete records of the file, the last one first. */
 export async function* recordsBackwards(handle: FileHandle): AsyncGenerator<LocatedRecord> {
   let { size: end } = await handle.stat();
-  /** End of a record whose start has not been read yet. */
+  /** The tail of a record whose beginning has not been read yet. */
   let rest: string | undefined;
   while (end > 0) {
     const start = Math.max(0, end - BLOCK_BYTES);

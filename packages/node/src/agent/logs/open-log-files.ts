@@ -1,6 +1,7 @@
 /**
- * The log files of one container: `0.log` is the current one, and `0.log.1`, `0.log.2` … are older.
- * Rotation renames the files, so a reader keeps its file open to be sure of it.
+ * Opens one container's log files. `0.log` is the current file, and `0.log.1`, `0.log.2` … are
+ * older. Rotation renames the files, so a reader keeps its file open instead of relying on the
+ * name.
  */
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { ifExists } from "../../if-exists.js";
@@ -14,10 +15,7 @@ export interface LogFile {
 
 const ROTATED_MAX = 10;
 const NAMES = Array.from({ length: ROTATED_MAX + 1 }, (_none, n) => (n === 0 ? "" : `.${n}`));
-/**
- * Maximum attempts to find a file. A log that rotates more often than this in the meantime cannot
- * be followed.
- */
+/** Maximum attempts to find a file. A log cannot be followed if it rotates during every attempt. */
 const TRIES = 5;
 
 /** Opens all files, the oldest first. The caller closes them. */
@@ -28,7 +26,7 @@ export async function openLogFiles(path: string): Promise<LogFile[]> {
       const file = await openFile(path + name);
       if (file) files.push(file);
     }
-    // After a rotation in between, a file may be missing or listed twice.
+    // If the log rotated while the files were being opened, a file may be missing or listed twice.
     const isConsistent = files.at(-1)?.inode === (await inodeOf(path));
     if (isConsistent || tries === TRIES) return files;
     for (const { handle } of files) await handle.close();
@@ -55,7 +53,7 @@ export async function openNext(path: string, { inode }: LogFile): Promise<LogFil
     const place = await indexOfInode(path, inode);
     if (place === 0) return undefined;
     const next = await (place === undefined ? openOldest(path) : openFile(path + NAMES[place - 1]));
-    // After another rotation in between, the name may belong to a later file.
+    // If the log has rotated again, the name may now belong to a later file.
     if (next && next.inode !== inode && (await indexOfInode(path, inode)) === place) return next;
     await next?.handle.close();
   }

@@ -22,7 +22,7 @@ it("a missing bridge netfilter setting is reported", async () => {
 const refuse = (program: string): Promise<never> =>
   Promise.reject(new Error(`${program}: Operation not permitted`));
 
-it("a user who cannot run modprobe loads the module through a rule that needs it", async () => {
+it("a user who cannot run modprobe loads the module by adding a rule that needs it", async () => {
   const path = `${folder}/bridge-nf-call-iptables`;
   await enableBridgeFilter(folder, async (program, args) => {
     if (!args.includes("physdev")) return refuse(program);
@@ -32,7 +32,7 @@ it("a user who cannot run modprobe loads the module through a rule that needs it
   expect(readFileSync(path, "utf8")).toBe("1");
 });
 
-it("a module that cannot be loaded is reported, with the command for root", async () => {
+it("a failure to load the module is reported, with the command to run as root", async () => {
   await expect(enableBridgeFilter(folder, refuse)).rejects.toThrow(
     /modprobe: Operation not permitted.*To fix it: sudo modprobe br_netfilter$/,
   );

@@ -1,7 +1,7 @@
 /**
- * Packets between pods of one node only pass through its bridge. Network policies and service
- * translation see these packets only if the kernel hands them to nftables (module br_netfilter).
- * This is a setting of each network namespace, and may be off.
+ * Packets between pods on the same node pass only through the node's bridge. Network policies and
+ * service translation see these packets only if the kernel hands them to nftables (module
+ * br_netfilter). Each network namespace has its own setting for this, and the setting may be off.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ type Run = (program: string, args: readonly string[]) => Promise<unknown>;
  */
 const TRIAL = "--net iptables --append FORWARD --match physdev --physdev-is-bridged".split(" ");
 
-/** Turns the setting on. Rejects with the machine's error if this is not possible. */
+/** Enables bridge filtering. Rejects with the system's error if that fails. */
 export async function enableBridgeFilter(
   folder: string = SETTINGS,
   run: Run = runTool,
@@ -29,7 +29,10 @@ export async function enableBridgeFilter(
   }
 }
 
-/** Resolves with whether the kernel has the module, after a user without root has tried to load it. */
+/**
+ * Tries to load the module without root. Resolves with whether the kernel has the module
+ * afterwards.
+ */
 export async function loadBridgeFilterWithoutRoot(
   run: Run = runTool,
   folder: string = SETTINGS,

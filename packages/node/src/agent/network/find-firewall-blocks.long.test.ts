@@ -41,7 +41,7 @@ describe.skipIf(!canMakeNetworks())("findFirewallBlocks()", () => {
       "INPUT",
     ],
     ["ip6tables -A FORWARD -s fd00::/8 -j DROP", "The ip6tables chain FORWARD"],
-  ])("reports the cause after `%s`, until its fix has run", async (script, cause) => {
+  ])("reports the cause after `%s`, until the fix is applied", async (script, cause) => {
     const blocks = await blocksAfter(script);
     expect(blocks).toMatchObject([
       { cause: expect.stringContaining(cause), isOpenedByNode: false },
@@ -60,7 +60,7 @@ describe.skipIf(!canMakeNetworks())("findFirewallBlocks()", () => {
     expect(await blocksAfter(script)).toEqual([]);
   });
 
-  it("marks a DROP policy of iptables as one that the node opens itself", async () => {
+  it("marks an iptables DROP policy as a block that the node fixes itself", async () => {
     expect(await blocksAfter("iptables -P FORWARD DROP")).toMatchObject([{ isOpenedByNode: true }]);
   });
 

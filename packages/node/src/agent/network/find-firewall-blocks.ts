@@ -1,6 +1,7 @@
 /**
- * Finds the chains of the machine's firewall that drop the traffic of pods. These chains belong to
- * the administrator, so they are only reported, with the command that opens them.
+ * Finds the firewall chains on this machine that drop pod traffic. These chains belong to the
+ * administrator, so they are only reported. The report includes the command that lets the traffic
+ * through.
  */
 import { shellWord } from "@sagong/base";
 import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
@@ -25,7 +26,7 @@ interface ListedChains {
 }
 
 interface Table {
-  /** `iptables`, `ip6tables`, or the family and name of a table of nftables. */
+  /** `iptables`, `ip6tables`, or an nftables table's family and name. */
   readonly name: string;
   readonly isOfIptables: boolean;
   readonly isIpv6: boolean;

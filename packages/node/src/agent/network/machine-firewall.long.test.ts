@@ -22,7 +22,7 @@ describe.skipIf(!canMakeNetworks())("the firewall of a network namespace", () =>
     expect(await network.run("nft", "list", "ruleset")).toBe("");
   });
 
-  it("openFirewall() adds its rules once, after those of the administrator, and removes them", async () => {
+  it("openFirewall() appends its rules once, after the administrator's, and can remove them", async () => {
     await network.run("iptables", "-P", "FORWARD", "DROP");
     await network.run("iptables", "-A", "FORWARD", "-d", "203.0.113.1", "-j", "DROP");
     const before = await network.run("iptables", "-S");

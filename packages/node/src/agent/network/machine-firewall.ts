@@ -6,7 +6,7 @@ import { CHAINS, type FirewallNeeds, planFirewall } from "./plan-firewall.js";
 /** Command prefix that enters another network namespace. */
 export type NamespacePrefix = readonly string[];
 
-/** Adds and removes rules of iptables until they fit `needs`. Idempotent. */
+/** Adds and removes iptables rules until they match `needs`. Idempotent. */
 export async function openFirewall(
   needs: FirewallNeeds,
   entrance: NamespacePrefix = [],

@@ -1,6 +1,6 @@
 /**
- * Sets this machine's routes to the pods of other nodes, using iproute2. Routes are recorded in a
- * file, so that the next agent can remove unused ones without touching routes of others.
+ * Sets this machine's routes to pods on other nodes, using iproute2. The routes are recorded in a
+ * file, so that the next agent can remove unused ones without touching other programs' routes.
  */
 import { createHash } from "node:crypto";
 import { runTool } from "@sagong/network/nftables";
@@ -83,8 +83,8 @@ function commandsToAdd({ cidr, node, isTunnelled }: PodRoute): readonly Line[] {
 }
 
 /**
- * Commands that remove a route. The forwarding entry of the other node stays: without a neighbour
- * entry it is not used.
+ * Returns the commands that remove a route. The other node's forwarding entry stays, because it has
+ * no effect without a neighbour entry.
  */
 function commandsToRemove(
   { cidr, isTunnelled }: PodRoute,
@@ -105,7 +105,7 @@ async function runCommands(lines: readonly Line[], { mustPass = false } = {}): P
     const own = lines.filter((line) => line[0] === program).map(([, words]) => `${words}\n`);
     if (own.length === 0) continue;
     const done = runTool(program, [...(mustPass ? [] : ["-force"]), "-batch", "-"], own.join(""));
-    // Routes to remove may already be gone together with their interface.
+    // A route may already be gone, because its interface was deleted.
     await (mustPass ? done : done.catch(() => ""));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Rules for nftables that replace the source address of packets that leave the cluster with the
- * node's address. Pure.
+ * Builds nftables rules that give packets the node's source address when they leave the cluster.
+ * Pure.
  */
 
 const MULTICAST = { ip: "224.0.0.0/4", ip6: "ff00::/8" } as const;
@@ -9,7 +9,9 @@ export interface MasqueradeOptions {
   readonly table: string;
   /** Pod address ranges of this node. */
   readonly own: readonly string[];
-  /** Ranges and addresses that receive packets with the pods' own addresses. */
+  /**
+   * Destination ranges and addresses that are not masqueraded. They see the pods' own addresses.
+   */
   readonly inside: readonly string[];
 }
 

@@ -1,8 +1,7 @@
 /**
- * The node's part of the pod network: applies the address ranges that the cluster assigns, sets
- * routes to the pods of other nodes, and masquerades traffic that leaves the cluster. Runs on
- * changes of Node objects and also periodically, because somebody may change the machine's network
- * by hand.
+ * The node's part of the pod network. Applies the address ranges that the cluster assigns, sets
+ * routes to pods on other nodes, and masquerades traffic that leaves the cluster. Syncs when a Node
+ * changes. Also syncs periodically, because somebody may change the machine's network manually.
  */
 import { createHash } from "node:crypto";
 import { NODES } from "@sagong/api";
@@ -39,11 +38,11 @@ export interface NodeNetworkDependencies {
   readonly random: Random;
   readonly logger: Logger;
   readonly runtime: ContainerRuntime;
-  /** Called when pods can have networks. */
+  /** Called when the node is ready to set up pod networks. */
   readonly onReady: () => void;
   /**
-   * Called with the reason if network policies do not apply to all traffic of this node's pods.
-   * Called once per reason.
+   * Called if some traffic of this node's pods escapes network policies. Called once for each
+   * reason.
    */
   readonly onUnenforced: (why: string) => void;
   /** Called once for each firewall that may drop the traffic of pods. */
@@ -113,7 +112,7 @@ export class NodeNetwork {
     const nodes = this.#nodes.list();
     const self = nodes.find(({ metadata }) => metadata.name === nodeName);
     const own = self ? rangesOf(self) : [];
-    // Assigned ranges are a change of the Node, which triggers the next sync.
+    // Assigning the ranges changes the Node, which triggers the next sync.
     if (own.length === 0) return;
     if (this.#ranges !== own.join()) {
       await runtime.updateRuntimeConfig?.({ podCidrs: own });
@@ -170,7 +169,7 @@ async function closeFirewall(owner: string, logger: Logger): Promise<void> {
   );
 }
 
-/** The part of a Node that affects the network of other nodes. */
+/** Returns the Node fields that affect other nodes' networking. */
 function placeOf(node: Node): string {
   return [...rangesOf(node), ...addressesOf(node)].join();
 }

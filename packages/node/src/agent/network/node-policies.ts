@@ -1,7 +1,7 @@
 /**
  * Enforces network policies on a node that creates its pods' networks itself. Policies apply to a
- * pod before its first container starts. If the node may not read policies (other API servers give
- * nodes no such right), they are not enforced, and an event of the node reports this.
+ * pod before its first container starts. Other API servers do not let nodes read policies. In that
+ * case, policies are not enforced, and a node event reports this.
  */
 import { ifFound, isApiError, NETWORK_POLICIES, PODS } from "@sagong/api";
 import { delay, errorText, type Logger } from "@sagong/base";

@@ -61,7 +61,7 @@ export function parseNftTable(listing: string): readonly FirewallChain[] {
   );
 }
 
-/** Statements that neither match nor decide. */
+/** Statements that are neither a condition nor a verdict. */
 const NEUTRAL = /\bcomment ".*"$|\bcounter(?: packets \d+ bytes \d+)?|\blog(?: prefix "[^"]*")?/g;
 
 function nftRule(line: string): FirewallRule {

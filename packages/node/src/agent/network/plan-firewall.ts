@@ -1,13 +1,17 @@
 /**
- * Plans the rules that let pods through a firewall whose policy is DROP, such as Docker's or ufw's.
- * They must be in the firewall's own chains: a packet that one chain drops cannot be accepted by
- * another table. They are appended, so the administrator's rules come first. Pure.
+ * Plans the rules that let pod traffic through a firewall whose policy is DROP, such as Docker's or
+ * ufw's. The rules must be in the firewall's own chains, because another table cannot accept a
+ * packet that one chain drops. The rules are appended, so the administrator's rules come first.
+ * Pure.
  */
 import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
 export const CHAINS = ["FORWARD", "INPUT"] as const;
 export type Chain = (typeof CHAINS)[number];
 
-/** `node`: no pods run on other machines. `cluster`: some do. `none`: removes all rules. */
+/**
+ * `node`: no pods run on other machines. `cluster`: some pods run on other machines. `none`: all
+ * rules are removed.
+ */
 export type PodTraffic = "cluster" | "node" | "none";
 
 export interface FirewallNeeds {
@@ -24,7 +28,7 @@ interface Rule {
 }
 
 export const BRIDGES: string = `${BRIDGE_PREFIX}+`;
-/** Replies, and connections to a service or host port. */
+/** Matches replies, and connections to a service or host port. */
 export const EXPECTED = "-m conntrack --ctstate RELATED,ESTABLISHED,DNAT";
 
 const RULES: readonly Rule[] = [

@@ -13,7 +13,7 @@ const plan = (nodes: readonly Node[], reach: Readonly<Record<string, Reachabilit
   planRoutes("own", nodes, new Map(Object.entries(reach)));
 
 describe("planRoutes()", () => {
-  it("routes directly to a node in the same subnet, by its address of the same family", () => {
+  it("routes directly to a node in the same subnet, using its address in the same IP family", () => {
     const { routes, inside } = plan([own, other], { "10.0.0.2": "link", "fd00::2": "link" });
     expect(routes).toEqual([
       { cidr: "10.244.1.0/24", node: "10.0.0.2", isTunnelled: false },
@@ -22,7 +22,7 @@ describe("planRoutes()", () => {
     expect(inside).toContain("10.0.0.2");
   });
 
-  it("uses a tunnel if a node is behind a router or lacks an address of the family", () => {
+  it("uses a tunnel if a node is behind a router or has no address in the IP family", () => {
     const one = plan([own, other], { "10.0.0.2": "link" });
     expect(one.routes.map(({ isTunnelled }) => isTunnelled)).toEqual([false, true]);
     const { routes, inside } = plan([own, other], { "10.0.0.2": "gateway" });

@@ -1,12 +1,14 @@
 /**
- * Plans how this node reaches the pods of other nodes. Nodes on the same machine share its network.
- * Neighbours without a router in between get a plain route. All others get a tunnel (VXLAN, RFC
- * 7348), because routers do not know pod addresses. Pure.
+ * Plans how this node reaches pods on other nodes. Nodes on the same machine share its network.
+ * Nodes on the same link get a plain route. All other nodes get a tunnel (VXLAN, RFC 7348), because
+ * routers do not know pod addresses. Pure.
  */
 import type { Node } from "@sagong/api/gen/core-v1";
 import { parseRange, rangeText } from "@sagong/api/meta";
 
-/** The way to an address: this machine itself, a direct link, or a router. */
+/**
+ * Describes how an address is reached: on this machine, over a direct link, or through a router.
+ */
 export type Reachability = "self" | "link" | "gateway";
 
 export interface PodRoute {
@@ -43,8 +45,8 @@ export function planRoutes(
     if (node.metadata.name === own || addresses.some((one) => reach.get(one) === "self")) continue;
     for (const cidr of cidrs) {
       const isV6 = cidr.includes(":");
-      // The next hop of a plain route must have the route's IP family, and this node must have it
-      // too. A tunnel carries both families.
+      // A plain route needs a next hop in its own IP family, and this node needs an address in that
+      // family too. A tunnel carries both families.
       const next = addresses.find(
         (one) => one.includes(":") === isV6 && families.has(isV6) && reach.get(one) === "link",
       );

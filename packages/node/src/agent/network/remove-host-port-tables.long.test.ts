@@ -31,7 +31,7 @@ describe.skipIf(!canMakeNetworks())("removeHostPortTables()", () => {
     await removeHostPortTables(network.entrance);
   });
 
-  it("keeps a table that has a pod's port or rules of another program", async () => {
+  it("keeps a table that holds a pod's host port or another program's rules", async () => {
     const port = [
       "add chain ip nat CNI-DN-1",
       "add rule ip nat CNI-DN-1 jump CNI-HOSTPORT-SETMARK",

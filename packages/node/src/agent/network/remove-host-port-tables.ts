@@ -1,11 +1,11 @@
 /**
- * Removes what the CNI plug-in `portmap` leaves behind after the last pod with a host port is gone:
- * chains in the table `nat` of iptables, which other programs may use too.
+ * Cleans up after the CNI plug-in `portmap` once the last pod with a host port is gone. The plug-in
+ * leaves chains in the iptables table `nat`, which other programs may also use.
  */
 import { runTool } from "@sagong/network/nftables";
 
 const FAMILIES = ["ip", "ip6"] as const;
-/** Contains a jump to a chain per pod. */
+/** The chain that holds one jump per pod, each to that pod's own chain. */
 const PORTS_CHAIN = "CNI-HOSTPORT-DNAT";
 /** The chains of pods jump to this chain. */
 const MARK_CHAIN = "CNI-HOSTPORT-SETMARK";
@@ -37,8 +37,8 @@ export async function removeHostPortTables(entrance: readonly string[] = []): Pr
     if (!tables.split("\n").includes(`table ${table}`)) continue;
     const listing = await runTool(program, [...args, "-j", "list", "table", family, "nat"]);
     if (!isLeftOver(JSON.parse(listing) as TableListing)) continue;
-    // If a pod of another cluster has got a port in the meantime, the kernel refuses the first
-    // line, and therefore both.
+    // If another cluster's pod has taken a host port in the meantime, the kernel refuses the first
+    // line. The whole transaction then fails.
     const removal = `delete chain ${table} ${MARK_CHAIN}\ndelete table ${table}\n`;
     await runTool(program, [...args, "-f", "-"], removal);
   }

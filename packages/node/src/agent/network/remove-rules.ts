@@ -11,8 +11,8 @@ export interface RemoveRulesOptions {
 }
 
 /**
- * Removes the rules. Never rejects: if the machine does not support nftables, the start has already
- * failed with this reason, and the other parts must still close.
+ * Removes the rules. Never rejects, because the other parts must still close. If the machine does
+ * not support nftables, startup has already reported that.
  */
 export async function removeRules(
   { table, entrance = [] }: RemoveRulesOptions,

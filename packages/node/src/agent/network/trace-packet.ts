@@ -1,7 +1,7 @@
 /**
- * Follows the first packet of a pod's connection through a firewall's chains, as `iptables -S` and
- * `nft list table` print them. A rule with an unknown condition counts as not matching, so a rule
- * is only reported if it certainly drops the packet. Pure.
+ * Traces the first packet of a pod's connection through a firewall's chains, as printed by
+ * `iptables -S` and `nft list table`. A rule with an unknown condition counts as not matching, so a
+ * rule is only reported if it certainly drops the packet. Pure.
  */
 import { BlockList, isIP } from "node:net";
 import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
@@ -9,7 +9,7 @@ import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
 export interface PodPacket {
   /** `forward`: from a pod to another one. `input`: from a pod to DNS or the API server on its machine. */
   readonly hook: "forward" | "input";
-  /** An address of the pods. Undefined if they have none of the table's family. */
+  /** A sample pod address. Undefined if pods have no address in the table's IP family. */
   readonly address: string | undefined;
 }
 
@@ -33,7 +33,10 @@ export interface FirewallRule {
 /** The kernel's limit for nested jumps. */
 const DEPTH_MAX = 16;
 
-/** Returns the rule that drops the packet, or `policy`. Undefined if the packet passes `base`. */
+/**
+ * Returns the rule that drops the packet, or `policy` if the chain's policy drops it. Returns
+ * undefined if the packet passes the chain `base`.
+ */
 export function tracePacket(
   packet: PodPacket,
   base: FirewallChain,

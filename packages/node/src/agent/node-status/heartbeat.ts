@@ -29,7 +29,7 @@ export interface HeartbeatDependencies {
   readonly logger: Logger;
   /** Resources that the machine is short of. Default: none. */
   readonly readPressure?: () => NodePressure;
-  /** Reason why pods cannot have a network yet. Default: none. */
+  /** Returns why the pod network is not ready yet. Default: no reason. */
   readonly readNetworkNotReadyReason?: () => string | undefined;
   /** Resources of device plug-ins. Default: none. */
   readonly readPlugged?: () => PluginResources;
@@ -44,7 +44,7 @@ export interface HeartbeatDependencies {
 export const LEASE_NAMESPACE = "kube-node-lease";
 const LEASE_DURATION_SECONDS = 40;
 const RENEW_MS = 10_000;
-/** Delay after a failure. Several retries fit into the duration of a lease. */
+/** Delay after a failure. Short enough for several retries before the lease expires. */
 const RETRY_MS = 1_000;
 const STATUS_REPORT_MS = 300_000;
 
@@ -56,7 +56,7 @@ export class Heartbeat {
   #reportedAtMs = Number.NEGATIVE_INFINITY;
   #state: "new" | "registered" | "deleted" = "new";
   #failing = false;
-  /** Aborted if the report of a shutdown takes too long. */
+  /** Aborted if reporting a shutdown takes too long. */
   readonly #requests = new AbortController();
   #closed = false;
   #isShuttingDown = false;
@@ -87,8 +87,9 @@ export class Heartbeat {
   }
 
   /**
-   * Ends the heartbeats, and reports that the node shuts down, so that it gets no new pods. Rejects
-   * if the API server cannot store that. `signal` also ends a heartbeat that waits for the server.
+   * Stops the heartbeats and reports that the node is shutting down, so that it gets no new pods.
+   * Rejects if the API server cannot store the report. `signal` also aborts a heartbeat that is
+   * waiting for the server.
    */
   async reportShutdown(signal: AbortSignal): Promise<void> {
     if (this.#failing) throw new Error("the last heartbeat failed");

@@ -50,7 +50,7 @@ function readLine(path: string): string | undefined {
   try {
     return readFileSync(path, "utf8").trim();
   } catch {
-    // The file is missing or not readable for this user. The caller has another value.
+    // The file is missing or not readable by this user. The caller has a fallback value.
     return undefined;
   }
 }

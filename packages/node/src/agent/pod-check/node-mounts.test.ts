@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { nodePaths } from "./node-mounts.js";
 
-it("nodePaths() adds the program and the folders of libraries outside of the system's folders", () => {
+it("nodePaths() adds the program, and library folders outside the system folders", () => {
   const maps = [
     "/opt/my env/bin/node",
     "/opt/my env/lib/libnode.so.127",

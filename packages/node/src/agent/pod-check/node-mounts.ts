@@ -1,9 +1,9 @@
-/** The machine's files that Node.js needs in a container whose image is empty. */
+/** Lists the host files that Node.js needs to run in a container with an empty image. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Mount } from "../runtime/runtime.js";
 
-/** Places of the loader and of libraries, including the stores of Nix and Guix. */
+/** Locations of the dynamic loader and libraries, including the Nix and Guix stores. */
 const SYSTEM_PATHS: readonly string[] = [
   "/usr",
   "/lib",
@@ -21,7 +21,8 @@ export function nodeMounts(): readonly Mount[] {
 
 /**
  * `maps` lists the files that this process has loaded (proc_pid_maps(5)). A library needs its whole
- * folder, because the loader finds it by a link. No path of the result lies below another one.
+ * folder, because the loader finds it through a symlink. No returned path is inside another
+ * returned path.
  */
 export function nodePaths(program: string, maps: string): readonly string[] {
   const libraries = maps.match(/(?<= )\/.+\.so(?:\.\d+)*$/gm) ?? [];

@@ -2,7 +2,7 @@ import type { NodeCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { POD_CHECK_CONDITION } from "@sagong/api/types";
 
-/** The failure that a Node's conditions report. */
+/** Returns the pod check failure that a Node's conditions report. */
 export function reportedFailure(conditions: readonly NodeCondition[]): string | undefined {
   return conditions.find(({ type }) => type === POD_CHECK_CONDITION)?.message;
 }

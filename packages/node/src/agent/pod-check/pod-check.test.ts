@@ -11,7 +11,7 @@ describe("PodCheck with a runtime that starts no container", () => {
   let sandboxes: PodSandbox[];
   let clock: VirtualClock;
   let dataDir: string;
-  // A check that fails calls no other operation.
+  // A failing check calls no other runtime method.
   const runtime = {
     createContainer,
     runPodSandbox: async (config: PodSandboxConfig) => {
@@ -40,7 +40,7 @@ describe("PodCheck with a runtime that starts no container", () => {
   });
   afterEach(() => rmSync(dataDir, { recursive: true }));
 
-  it("runs once for two callers, removes its pod, and repeats until it is closed", async () => {
+  it("runs once for two callers, removes its pod, and repeats until close() is called", async () => {
     const check = open();
     await Promise.all([check.result({ isFresh: true }), check.result({ isFresh: true })]);
     expect([check.failure, sandboxes]).toEqual(["A container does not start: no runc", []]);

@@ -1,6 +1,7 @@
 /**
- * Tests whether pods work on this node. A check runs when a client asks for it, and again and again
- * while it fails, so that the Node's condition goes away after a repair. Only one runs at a time.
+ * Tests whether pods work on this node. A check runs when a client asks for it. A failed check is
+ * repeated until it passes, so that the Node's condition clears after a repair. Only one check runs
+ * at a time.
  *
  * Owns `pod-check/` in the agent's data folder.
  */
@@ -31,7 +32,9 @@ export interface PodCheckDependencies extends Omit<ProbeDependencies, "signal"> 
 /** Timeout of each step in the first check. The service proxy and DNS may still be starting. */
 const FIRST_STEP_TIMEOUT_MS = 10_000;
 const STEP_TIMEOUT_MS = 3_000;
-/** Time after which a check counts as failed, because the runtime hangs. */
+/**
+ * Timeout of a whole check. After this time, the runtime is assumed to hang and the check fails.
+ */
 const LIMIT_MS = 60_000;
 /** Delay before a failed check runs again. It doubles up to the maximum. */
 const RETRY: BackoffPolicy = { firstMs: 5_000, maxMs: 300_000 };
@@ -42,7 +45,7 @@ export class PodCheck {
   readonly #closing = new AbortController();
   readonly #allowed: Promise<void>;
   #allow: () => void = () => {};
-  /** The running check, until its pods are removed. */
+  /** The running check. Stays set until its pods are removed. */
   #running: Promise<PodCheckResult> | undefined;
   #last: PodCheckResult | undefined;
   #retry: Timer | undefined;
@@ -62,8 +65,8 @@ export class PodCheck {
   }
 
   /**
-   * Removes the pods of a previous agent's check, so that the agent does not mistake them for pods
-   * of the cluster.
+   * Removes the pods that a previous agent's check left behind, so that this agent does not mistake
+   * them for cluster pods.
    */
   recover(): Promise<void> {
     return removeProbePods(this.#folder, this.#dependencies.runtime);
@@ -74,7 +77,10 @@ export class PodCheck {
     this.#allow();
   }
 
-  /** Returns the last result. Runs a check if there is none, or with `isFresh`. Never rejects. */
+  /**
+   * Returns the last result. Runs a new check if there is no result yet, or if `isFresh` is set.
+   * Never rejects.
+   */
   async result({ isFresh }: { readonly isFresh: boolean }): Promise<PodCheckResult> {
     if (this.#last && !isFresh) return this.#last;
     this.#running ??= this.#run().finally(() => {
@@ -92,7 +98,7 @@ export class PodCheck {
     return result;
   }
 
-  /** Resolves when no pod of a check is left. */
+  /** Resolves when all check pods are gone. */
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
     this.#retry?.cancel();
@@ -109,7 +115,7 @@ export class PodCheck {
     const { signal } = this.#closing;
     if (!network && !hasOci(this.#dependencies.runtime))
       return skippedResult("Pods have neither containers of runc nor networks of their own");
-    // Plug-ins such as Calico refuse a pod that has no object.
+    // Plug-ins such as Calico refuse a pod that has no API object.
     if (network?.hasRoutes === false) return skippedResult("Other CNI plug-ins connect the pods");
     await this.#allowed;
     if (signal.aborted) return skippedResult("The node is stopping");

@@ -1,6 +1,6 @@
 /**
- * A pod that runs the probe program. Only the runtime knows it: it has no object, events or metrics.
- * Its logs are in the check's own folder.
+ * A pod that runs the probe program. The pod exists only in the runtime, and has no API object,
+ * events or metrics. Its logs are in the check's own folder.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -97,7 +97,7 @@ export function hasOci(runtime: ContainerRuntime): boolean {
   return runtime.handlers?.has("oci") === true;
 }
 
-/** Removes all probe pods and their folder, also those that a killed agent has left. */
+/** Removes all probe pods and their folder, including pods that a killed agent left behind. */
 export async function removeProbePods(folder: string, runtime: ContainerRuntime): Promise<void> {
   for (const { id, config } of await runtime.listPodSandboxes()) {
     if (config.namespace !== NAMESPACE) continue;

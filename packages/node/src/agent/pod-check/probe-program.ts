@@ -5,7 +5,10 @@
 import { readFileSync } from "node:fs";
 
 export interface ProbeTask {
-  /** Time in which each step must succeed once. A server ends after this time. */
+  /**
+   * Each step must succeed once within this time. In server mode, the program exits after this
+   * time.
+   */
   readonly patienceMs: number;
   /**
    * If set, the program runs as a server on this port. It then prints an empty answer as soon as it

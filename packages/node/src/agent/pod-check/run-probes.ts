@@ -7,7 +7,7 @@ import type { ProbeAnswer, ProbeTask } from "./probe-program.js";
 export interface ProbePlan extends Pick<ProbeTask, "patienceMs" | "name" | "service"> {
   /** Folder for logs, which is removed afterwards. */
   readonly folder: string;
-  /** Whether a second pod is started, to which the first one connects. */
+  /** Whether to start a second pod for the first pod to connect to. */
   readonly hasPeer: boolean;
 }
 
@@ -15,7 +15,7 @@ const PEER_PORT = 8080;
 /** The second pod ends by itself after this time, in case the agent is killed. */
 const PEER_LIFE_MS = 60_000;
 
-/** Resolves when the pods are removed again. Rejects only if that fails. */
+/** Resolves after the pods have been removed. Rejects only if the removal fails. */
 export async function runProbes(
   { folder, hasPeer, ...plan }: ProbePlan,
   dependencies: ProbeDependencies,

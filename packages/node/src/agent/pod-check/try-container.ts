@@ -1,4 +1,4 @@
-/** Starts one container on a machine that need not have a node, in the same way as a node would. */
+/** Starts one container the way a node would. The machine does not have to run a node. */
 import { join } from "node:path";
 import type { PodCheckStep } from "@sagong/api/types";
 import { type NodeRuntimeDependencies, openNodeRuntime } from "../runtime/open-runtime.js";

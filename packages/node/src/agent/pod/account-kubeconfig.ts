@@ -1,7 +1,8 @@
 /**
- * Creates a kubeconfig for each container that runs as a host process. Clients look for a service
- * account below `/`, where such a container has none. Without this file they would then use the
- * home folder, and find the credentials of the user who started the node.
+ * Creates a kubeconfig for each container that runs as a host process. Clients look for service
+ * account files below `/`, but a host process has no such files there. Without this kubeconfig,
+ * clients would fall back to the home folder and find the credentials of the user who started the
+ * node.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -58,7 +59,7 @@ function accountConfig(
     "certificate-authority": join(folder, "ca.crt"),
   };
   const tokenFile = join(folder, "token");
-  // client-node uses another name for this field and reads the file only once.
+  // client-node uses a different name for this field, and reads the file only once.
   const user = { tokenFile, "token-file": tokenFile };
   const context = { cluster: name, user: name, namespace: pod.metadata.namespace };
   return {

@@ -15,7 +15,7 @@ import { nodeAffinity, nodePorts } from "@sagong/scheduler/plugins";
 import type { PendingResize } from "./resize/pod-allocation.js";
 import { forbiddenSysctl } from "./safe-sysctls.js";
 
-/** Reason and message for the status of a pod that is refused and never runs on this node. */
+/** The status reason and message for a refused pod. Such a pod never runs on this node. */
 export interface Refusal {
   readonly reason: string;
   readonly message: string;
@@ -27,15 +27,15 @@ export interface NodeRoom {
   /** All other pods that run on this node or are about to. */
   readonly pods: readonly Pod[];
   /**
-   * Whether the pod's runtime applies sysctls. A runtime that does not apply them ignores them and
-   * reports this.
+   * Whether the pod's runtime applies sysctls. Other runtimes ignore sysctls and report that they
+   * did.
    */
   readonly appliesSysctls?: boolean;
 }
 
 const OS_LABEL = "kubernetes.io/os";
 
-/** Returns undefined if the pod may run, and otherwise the first reason against it. */
+/** Returns the first reason to refuse the pod, or undefined if the pod may run. */
 export function admitPod(pod: Pod, room: NodeRoom): Refusal | undefined {
   const { node } = room;
   const candidate = candidateOf(room);
@@ -74,7 +74,10 @@ function candidateOf({ node, pods }: NodeRoom): CandidateNode {
   return info as CandidateNode; // The node was set above.
 }
 
-/** Removes the status from the API, which may be outdated. The node itself knows the allocated resources. */
+/**
+ * Removes the pod's API status, which may be outdated. The node itself knows the allocated
+ * resources.
+ */
 function withoutStatus({ status: _status, ...pod }: Pod): Pod {
   return pod;
 }

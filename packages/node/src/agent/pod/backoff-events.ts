@@ -32,7 +32,7 @@ export function backoffEvents(
   return [...restarts, ...pulls];
 }
 
-/** Returns the containers that wait for this reason now, but did not before. */
+/** Returns the containers that have just started waiting for this reason. */
 function newlyWaitingContainers(
   now: PodStatus,
   reason: string,

@@ -49,7 +49,7 @@ describe("chooseRuntimeHandler()", () => {
     expect(choose(IMAGES, [container])).toEqual({ handler: undefined });
   });
 
-  it("waits for the image if the machine lacks the command of any container", () => {
+  it("waits for the image if any container's command is missing on the machine", () => {
     for (const other of [
       { image: "nginx" },
       { image: "nginx", args: ["--port=80"] },

@@ -24,7 +24,10 @@ export interface HandlerQuestion {
 export interface HandlerChoice {
   /** Undefined selects the node's first runtime. */
   readonly handler: string | undefined;
-  /** Handler for the pod if one of its images is not available. Undefined: the pod waits for it. */
+  /**
+   * Fallback handler if one of the pod's images is not available. If undefined, the pod waits for
+   * the image.
+   */
   readonly fallback?: string;
 }
 
@@ -60,7 +63,10 @@ export function imageHandlerOf({
 
 const runsOnHost = ({ image = "" }: Container): boolean => isHostImage(image);
 
-/** Arguments alone can be a complete command, for example in manifests for images with a shell. */
+/**
+ * Arguments alone can be a complete command, for example in manifests written for images with a
+ * shell.
+ */
 function isHostCommand(
   { command = [], args = [] }: Container,
   isProgram: HandlerQuestion["isProgram"],
@@ -69,7 +75,7 @@ function isHostCommand(
   return program !== undefined && isProgram(program);
 }
 
-/** Host processes name programs in volumes relative to their root folder. */
+/** A host process refers to a program in a volume by a path relative to its root folder. */
 function isProgramOfVolume({ command = [], volumeMounts = [] }: Container): boolean {
   const [program = "/"] = command;
   const path = program.startsWith(ROOT) ? program.slice(ROOT.length) : program;

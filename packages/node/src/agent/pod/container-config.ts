@@ -47,8 +47,8 @@ export async function containerConfig(
   const variables = new Map(env.map(({ name, value }) => [name, value]));
   const expand = (text: string): string => expandVariables(text, variables);
   const devices = containerDevices(container, place);
-  // Without isolation, a container sees the machine's devices. Block volumes are then linked to the
-  // same place as other volumes.
+  // Without isolation, a container sees the machine's devices. Block volumes are then linked at the
+  // same location as other volumes.
   const linked = place.isIsolated ? [] : devices.map((one) => ({ ...one, readOnly: false }));
   const mounts = [...(await containerMounts(container, place, expand)), ...linked];
   const lastWords = terminationMount(place, container);
@@ -99,7 +99,7 @@ const HOSTS = "/etc/hosts";
 /** The kubelet's folder, so that existing profiles on a node are found. */
 const SECCOMP_PROFILES = "/var/lib/kubelet/seccomp";
 
-/** Written again for each container, because the pod's network may have changed. */
+/** Writes the hosts file again for each container, because the pod's network may have changed. */
 function writeHosts({ pod, podDir, podIp, podIps = [podIp], node }: VolumeContext): string {
   const path = join(podDir, "etc-hosts");
   const hostname = podHostname(pod, node);

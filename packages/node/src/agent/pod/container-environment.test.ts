@@ -32,7 +32,7 @@ const from = (valueFrom: EnvVarSource, container: Partial<Container> = {}): stri
   environment({ ...container, env: [{ name: "X", valueFrom }] })["X"];
 
 describe("containerEnvironment()", () => {
-  it("lets later sources win: base, then envFrom in order, then env", () => {
+  it("lets env override envFrom, and later envFrom sources override earlier ones and base", () => {
     const envFrom = [{ configMapRef: { name: "cm" } }, { prefix: "S_", secretRef: { name: "s" } }];
     expect(environment({ envFrom, env: [{ name: "one", value: "mine" }] })).toEqual({
       PATH: "/bin",
@@ -42,7 +42,7 @@ describe("containerEnvironment()", () => {
     });
   });
 
-  it("rejects a value with a NUL byte, without quoting it", () => {
+  it("rejects a value with a NUL byte, and keeps the value out of the error", () => {
     const secrets = new Map([["s", { metadata: {}, data: { KEY: base64("sesame\0") } }]]);
     expect(() => environment({ envFrom: [{ secretRef: { name: "s" } }] }, { secrets })).toThrow(
       /^environment variable KEY contains a NUL byte, expected text$/,
@@ -85,7 +85,7 @@ describe("containerEnvironment()", () => {
     expect(from({ resourceFieldRef }, { resources })).toBe(value);
   });
 
-  it("defaults an unset limit to the node's, for GOMAXPROCS and GOMEMLIMIT", () => {
+  it("uses the node's limit for GOMAXPROCS and GOMEMLIMIT if the container sets none", () => {
     expect(from({ resourceFieldRef: { resource: "limits.cpu" } })).toBe("4");
     const divisor = "1Mi";
     expect(from({ resourceFieldRef: { resource: "limits.memory", divisor } })).toBe("1024");

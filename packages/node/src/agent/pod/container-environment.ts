@@ -11,7 +11,9 @@ import { expandVariables } from "./expand-variables.js";
 export interface EnvironmentInput extends PodAddresses {
   readonly pod: Stored<Pod>;
   readonly container: Container;
-  /** Allocatable resources of the node, which are the limits of a container that sets none. */
+  /**
+   * The node's allocatable resources. They are the default limits for containers without their own.
+   */
   readonly allocatable: Readonly<Record<string, string>>;
   /** Variables for every container of this runtime. Variables in the spec override them. */
   readonly base: Readonly<Record<string, string>>;
@@ -46,7 +48,8 @@ export function containerEnvironment(input: EnvironmentInput): EnvironmentVariab
   }
   return [...variables].map(([name, value]) => {
     if (!value.includes("\0")) return { name, value };
-    // The errors of Node.js and of runtimes quote the value, which may be a secret, in the pod's status.
+    // Errors from Node.js and from runtimes would quote the value in the pod's status. The value
+    // may be a secret.
     throw configError(`environment variable ${name} contains a NUL byte, expected text`);
   });
 }

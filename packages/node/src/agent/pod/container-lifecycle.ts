@@ -1,6 +1,7 @@
 /**
- * Carries out the planned actions for the containers of one pod: starts them including postStart,
- * and stops them including preStop. Records starts that failed before a process existed.
+ * Carries out the planned actions for one pod's containers. Starts containers and runs their
+ * postStart hooks. Runs preStop hooks and stops containers. Records starts that failed before a
+ * process existed.
  */
 import { mkdirSync } from "node:fs";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
@@ -42,7 +43,7 @@ export interface ContainerLifecycleOptions {
     /** The runtime of this node that runs the pod. */
     readonly handler: RuntimeHandler;
   };
-  /** Changes the common limits of the pod's containers. */
+  /** Changes the limits that the pod's containers share. */
   readonly limitPod: (limits: ResourceLimits) => Promise<void>;
   /** Aborted when the agent closes. After that, nothing new is started. */
   readonly signal: AbortSignal;
@@ -166,7 +167,7 @@ export class ContainerLifecycle {
     }
   }
 
-  /** Changes the resources of the pod as a whole. Rejects if the pod uses more memory. */
+  /** Changes the pod-level resources. Rejects if the pod uses more memory than the new limit. */
   async resizePod(): Promise<void> {
     try {
       await this.#options.limitPod(podLimits(this.#options.context().pod));
@@ -177,7 +178,7 @@ export class ContainerLifecycle {
     }
   }
 
-  /** Gives the pod enough resources for containers of their old and their new size. */
+  /** Raises the pod's limits to fit its containers at both their old and their new size. */
   async #raisePodLimits(): Promise<void> {
     const { pod, podLimits: now } = this.#options.context();
     const wanted = podLimits(pod);
@@ -185,8 +186,8 @@ export class ContainerLifecycle {
   }
 
   /**
-   * Throws `RuntimeError` if the container would be a host process and may not. This check runs for
-   * every container, however its runtime was chosen.
+   * Throws `RuntimeError` if the container would run as a host process without permission. This
+   * check runs for every container, regardless of how its runtime was chosen.
    */
   async #checkHostProcesses(): Promise<void> {
     const { pod, sources, handler } = this.#options.context();
@@ -194,7 +195,7 @@ export class ContainerLifecycle {
     const verdict = await sources.judgeHostProcesses(pod);
     if (verdict.kind === "allowed") return;
     const isFinal = verdict.kind === "forbidden";
-    // A configuration error is retried without a growing delay.
+    // A configuration error is retried without backoff.
     const reason = isFinal ? HOST_PROCESS_FORBIDDEN : "CreateContainerConfigError";
     throw new RuntimeError(reason, verdict.message);
   }
@@ -215,7 +216,10 @@ export class ContainerLifecycle {
     return image;
   }
 
-  /** Reports ignored fields of an ephemeral container. For other containers, this is done once per pod. */
+  /**
+   * Reports an ephemeral container's ignored fields. The fields of other containers are reported
+   * once per pod.
+   */
   #reportIgnoredFields(pod: Pod): void {
     const { event } = this.#dependencies;
     const { securityFields } = this.#options.context().handler.features;
@@ -235,8 +239,8 @@ export class ContainerLifecycle {
   }
 
   /**
-   * Returns whether the hook succeeded. Failures are only logged, because events have more readers
-   * than should see a server's response.
+   * Returns whether the hook succeeded. Failures are only logged, because not everybody who can
+   * read events should see a server's response.
    */
   async #runHook(
     container: Container,
@@ -260,7 +264,10 @@ export class ContainerLifecycle {
     return false;
   }
 
-  /** Removes old attempts of a container. The last ended one is kept, for lastState and `logs --previous`. */
+  /**
+   * Removes a container's old attempts. Keeps the most recently ended attempt for lastState and
+   * `logs --previous`.
+   */
   async #dropOldAttempts(sandboxId: string, name: string, next: number): Promise<void> {
     const { runtime } = this.#dependencies;
     for (const container of await runtime.listContainers()) {

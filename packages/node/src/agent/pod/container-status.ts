@@ -27,14 +27,17 @@ export interface ContainerStatusOptions {
   readonly scheme: string;
   /** Whether the runtime supports recursive read-only mounts. */
   readonly supportsRecursiveReadOnly?: boolean | undefined;
-  /** Whether a container that has not run yet waits for init containers. */
+  /** Whether a container that has not run yet is waiting for init containers. */
   readonly isInitializing: boolean;
 }
 
-/** Maximum size of the termination messages of all containers of a pod (the kubelet's limit). */
+/** Maximum total size of a pod's termination messages (the kubelet's limit). */
 const MESSAGES_BYTES_MAX = 12 * 1024;
 
-/** The kubelet's status of a container that never started, with the exit code of a killed process. */
+/**
+ * The status that the kubelet gives a container that never started. It has the exit code of a
+ * killed process.
+ */
 const NEVER_SEEN: ContainerStateTerminated = {
   exitCode: 137,
   reason: "ContainerStatusUnknown",
@@ -88,8 +91,8 @@ function factsOf(
 }
 
 /**
- * Reports for each read-only mount whether it is recursively read-only, also if `IfPossible` was
- * requested (KEP-3857).
+ * Reports whether each read-only mount is recursively read-only, including mounts that requested
+ * `IfPossible` (KEP-3857).
  */
 function mountsOf(
   { volumeMounts = [] }: Container,
@@ -169,7 +172,7 @@ function waitingForRestart(
     return { reason: failure.reason, message: failure.message };
   }
   const delayMs = delayMsAfter(observation, container, ended);
-  // Under Docker's policies, `terminated` is only reported for a container that stays ended.
+  // Under Docker's policies, `terminated` is only reported for a container that will not restart.
   const isDocker = dockerPolicyOf(pod, container) !== undefined;
   if (isDocker && delayMs === 0) return { reason: "ContainerCreating" };
   if (!isDocker && (delayMs === 0 || nowMs >= (ended.finishedAtMs ?? 0) + delayMs)) {

@@ -27,7 +27,7 @@ function endedRun(
   return { ...run, exitCode, annotations } as ContainerState;
 }
 
-/** The first runs of a container that always ends with the same code, at most 20. */
+/** Returns the first runs (at most 20) of a container that always exits with the same code. */
 function runsOf(pod: Pod, exitCode: number, isBack = false): readonly ContainerState[] {
   const runs = [endedRun(pod, exitCode, undefined, isBack)];
   while (runs.length < 20) {
@@ -73,7 +73,7 @@ describe("Docker's restart policies", () => {
     ]);
   });
 
-  it("retries a container that fails soon after it came back with its node", () => {
+  it("retries a container that fails soon after its node restarted", () => {
     const pod = podWith("no");
     expect(runsOf(pod, 1, true)).toHaveLength(13);
     expect(runsOf(pod, 0, true)).toHaveLength(1);
@@ -81,7 +81,7 @@ describe("Docker's restart policies", () => {
     expect(planPod(observePod(pod, { containers: [late], nowMs: 100_000 })).actions).toEqual([]);
   });
 
-  it("names an invalid policy", () => {
+  it("names an invalid policy in the error", () => {
     expect(() => endedRun(podWith("never"), 0)).toThrow(
       `${RESTART_POLICY}: "never" is invalid, expected no`,
     );

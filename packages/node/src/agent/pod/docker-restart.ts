@@ -1,6 +1,6 @@
 /**
- * Restarts by Docker's rules, for pods with the annotation `sagong.dev/restart-policy`. The counts
- * are stored in annotations of the container, so they survive a restart of the agent. Pure.
+ * Applies Docker's restart rules to pods with the annotation `sagong.dev/restart-policy`. The
+ * counts are stored in container annotations, so they survive an agent restart. Pure.
  */
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import {
@@ -13,35 +13,45 @@ import { type ContainerState, RuntimeError } from "../runtime/runtime.js";
 import type { NodeContext } from "./node-context.js";
 import { BACKOFF_ANNOTATION } from "./restart-backoff.js";
 
-/** Number of restarts since the container was last started for another reason than its own end. */
+/**
+ * Number of consecutive restarts caused by the container's own exit. A start for any other reason
+ * resets it.
+ */
 const RETRIES_ANNOTATION = "sagong.dev/retries";
-/** Number of restarts after a failure that the container gets in addition to those of its policy. */
+/** Number of extra restarts after a failure, on top of those that the container's policy allows. */
 const SPARE_ANNOTATION = "sagong.dev/spare-retries";
-/** The boot of the machine in which the container was created. */
+/** Identifies the machine boot during which the container was created. */
 const BOOT_ANNOTATION = "sagong.dev/boot-id";
 
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = 60_000;
 const RESET_AFTER_MS = 10_000;
 /**
- * Spare retries of a container that ended with its node. All pods of a node come back at once, so a
- * program may fail until its database is up. The delays add up to almost four minutes.
+ * Extra retries for a container that was stopped together with its node. All of a node's pods
+ * restart at once, so a program may fail until its database is up. The delays add up to almost four
+ * minutes.
  */
 const SPARE_RETRIES = 12;
-/** A run of this length shows that the container is back, and ends its spare retries. */
+/** A container that runs this long has recovered, and loses its spare retries. */
 const RECOVERED_AFTER_MS = 60_000;
-/** Exit codes after SIGKILL and SIGTERM. Runtimes also report the first if they have lost the code. */
+/**
+ * Exit codes after SIGKILL and SIGTERM. Runtimes also report the SIGKILL code if they have lost the
+ * real code.
+ */
 const SIGNAL_CODES: readonly (number | undefined)[] = [137, 143];
 
-/** Undefined if Kubernetes' rules apply: also to init containers, and to those with a policy of their own. */
+/**
+ * Returns undefined if Kubernetes' restart rules apply. They always apply to init containers and to
+ * containers with their own policy.
+ */
 export function dockerPolicyOf(pod: Pod, container: Container): RestartPolicy | undefined {
   const isMain = pod.spec?.containers.some(({ name }) => name === container.name) ?? false;
   return isMain && container.restartPolicy === undefined ? restartPolicyOf(pod) : undefined;
 }
 
 /**
- * Whether the pod keeps the phase Running after its containers have ended for good. In a final
- * phase, its controller would replace it, and the program would run again.
+ * Whether the pod stays in phase Running after its containers have ended permanently. If the pod
+ * reached a final phase, its controller would replace it and the program would run again.
  */
 export function staysAfterEnd(pod: Pod): boolean {
   return restartPolicyOf(pod) !== undefined && (pod.spec?.restartPolicy ?? "Always") === "Always";
@@ -63,8 +73,8 @@ export function dockerDelayMs(ended: ContainerState): number {
 }
 
 /**
- * Annotations for the attempt after `previous`. `isBack`: the last attempt did not end by itself.
- * Throws `RuntimeError` if the pod's policy is invalid.
+ * Returns the annotations for the attempt after `previous`. `isBack` is true if `previous` did not
+ * exit by itself. Throws `RuntimeError` if the pod's policy is invalid.
  */
 export function dockerRestartAnnotations(
   container: Container,
@@ -88,9 +98,10 @@ export function dockerRestartAnnotations(
 }
 
 /**
- * Ids of the containers that ended with their node, and not by themselves. They start again under
- * every policy, so that an app comes back after a reboot. An end that the pod's status already shows
- * was the container's own. `watchedSinceMs` is the time since which this agent watches the pod.
+ * Returns the ids of containers that were stopped together with their node. These containers
+ * restart under every policy, so that an app comes back after a reboot. If the pod's status already
+ * shows a container's exit, the container exited by itself. `watchedSinceMs` is when this agent
+ * started watching the pod.
  */
 export function findInterrupted(
   containers: readonly ContainerState[],

@@ -1,4 +1,7 @@
-/** The downward API: fields of a pod, and resources of its containers, as text for variables and files. Pure. */
+/**
+ * The downward API. Formats pod fields and container resources as text for variables and files.
+ * Pure.
+ */
 import { allContainers, type Stored } from "@sagong/api";
 import type { Container, Pod, ResourceFieldSelector } from "@sagong/api/gen/core-v1";
 import { parseQuantity } from "@sagong/api/meta";
@@ -56,7 +59,9 @@ export interface ResourceFieldContext {
   readonly pod: Pod;
   /** Used if the reference names no container. */
   readonly container?: Container;
-  /** Allocatable resources of the node, which are the limits of a container that sets none. */
+  /**
+   * The node's allocatable resources. They are the default limits for containers without their own.
+   */
   readonly allocatable: Readonly<Record<string, string>>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Finds the runtime for a new pod: the choice of choose-runtime-handler.ts, corrected by the images
- * that are available and by the permission for host processes.
+ * Finds the runtime for a new pod. Starts from the choice of choose-runtime-handler.ts, then takes
+ * into account which images are available and whether host processes are allowed.
  */
 import { allContainers } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -32,8 +32,8 @@ interface HandlerPlace {
 
 /**
  * Finds the handler for a pod. A pod that can only run as host processes gets that handler even if
- * it is forbidden; its containers then wait with that reason (container-lifecycle.ts). Rejects
- * while the permission is unknown.
+ * host processes are forbidden. Its containers then wait and report why (container-lifecycle.ts).
+ * Rejects while the permission is unknown.
  */
 export async function findHandler(
   pod: Pod,

@@ -22,7 +22,7 @@ export function ownGraceMs(spec: Pod["spec"]): number {
   return Number(spec?.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS) * 1_000;
 }
 
-/** The grace period of a container that stops now. */
+/** Returns the grace period for a container that is being stopped now. */
 export function graceMsOf(
   { metadata, spec }: Pick<Pod, "metadata" | "spec">,
   { graceSeconds, graceSecondsMax = Infinity }: GraceChoice,

@@ -1,7 +1,7 @@
 /**
- * Sends the GET request of an `httpGet` probe or hook like the kubelet's client (pkg/probe/http):
- * certificates are not verified, redirects are only followed on the same host, and the timeout
- * covers everything together.
+ * Sends the GET request for an `httpGet` probe or hook, like the kubelet's client (pkg/probe/http).
+ * Certificates are not verified. Redirects are only followed on the same host. One timeout covers
+ * the whole exchange.
  */
 import { once } from "node:events";
 import { type IncomingMessage, request as httpRequest } from "node:http";
@@ -79,7 +79,7 @@ function urlOf(
 
 type Headers = Readonly<Record<string, readonly string[]>>;
 
-/** An empty `Accept` header means that none is sent. */
+/** An empty `Accept` value means that no `Accept` header is sent. */
 function headersOf({ httpHeaders = [] }: HTTPGetAction, userAgent: string): Headers {
   const headers: Record<string, string[]> = {};
   for (const { name, value } of httpHeaders) (headers[name.toLowerCase()] ??= []).push(value);

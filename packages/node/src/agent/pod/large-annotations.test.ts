@@ -1,4 +1,4 @@
-/** Annotations of the maximum size. Work that grows faster than their size would take minutes. */
+/** Tests annotations of the maximum size. A worse-than-linear algorithm would take minutes. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { GROUP_ADD, VOLUME_OWNERS } from "@sagong/api/types";
 import { expect, it } from "vitest";

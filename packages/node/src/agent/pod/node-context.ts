@@ -22,9 +22,12 @@ export interface NodeContext {
   readonly hostname: string;
   /** DNS settings of the cluster. */
   readonly names: ClusterNames;
-  /** Allocatable resources as in the Node's status, which are the limits of a container that sets none. */
+  /**
+   * The allocatable resources from the Node's status. They are the default limits for containers
+   * without their own.
+   */
   readonly allocatable: Readonly<Record<string, string>>;
-  /** Variables such as PATH, which would come from the image under a container runtime. */
+  /** Variables such as PATH. Under a container runtime, the image would provide them. */
   readonly hostEnv: Readonly<Record<string, string>>;
   /** Host and port of the API server for the pods' variables KUBERNETES_SERVICE_HOST and _PORT. */
   readonly apiServer: { readonly host: string; readonly port: number } | undefined;
@@ -32,7 +35,7 @@ export interface NodeContext {
   readonly closedFolder: string | undefined;
   /** Changes with each start of the machine. */
   readonly bootId?: string | undefined;
-  /** Ids of the containers that the last shutdown of the node has stopped. */
+  /** Ids of the containers that were stopped by the node's last shutdown. */
   readonly stoppedContainers?: ReadonlySet<string> | undefined;
 }
 
@@ -47,7 +50,10 @@ export interface PodSources {
   machineCredentials?(image: string): Promise<readonly RegistryCredentials[]>;
   /** Returns a token of the pod's service account, renewed before it expires. Rejects with `ApiError`. */
   accountToken(pod: Pod, projection: ServiceAccountTokenProjection): Promise<string>;
-  /** Returns the volume that a claim is bound to. Rejects with `VolumeError` while there is none. */
+  /**
+   * Returns the volume that a claim is bound to. Rejects with `VolumeError` while the claim is
+   * unbound.
+   */
   volumeOfClaim(name: string): Promise<Stored<PersistentVolume>>;
   /** Mounts a storage driver's volume for the pod and returns the path. Rejects with `VolumeError`. */
   mountCsi(request: PublishRequest): Promise<string>;
@@ -64,7 +70,7 @@ export interface PodSources {
   runtimeHandler(className: string): Promise<string>;
   /** Decides whether the pod may run as processes of the machine. Never rejects. */
   judgeHostProcesses(pod: Pod): Promise<HostProcessVerdict>;
-  /** Returns the services of all namespaces, after they were read for the first time. */
+  /** Returns the services of all namespaces. Waits until they have been loaded once. */
   services(): Promise<readonly Stored<Service>[]>;
 }
 

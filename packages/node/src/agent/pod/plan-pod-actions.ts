@@ -57,7 +57,7 @@ export type PodAction =
       /** Whether the container's spec has changed. If so, it restarts regardless of its restart policy. */
       readonly isReplaced: boolean;
     }
-  /** Applies resources that the pod got after the container had started. */
+  /** Applies resources that were allocated after the container started. */
   | {
       readonly kind: "resize-container";
       readonly container: Container;
@@ -65,14 +65,16 @@ export type PodAction =
     }
   /** Restarts the pod from its init containers, after all containers have ended. */
   | { readonly kind: "reset-containers" }
-  /** Applies resources of the pod as a whole, after those of its containers. */
+  /** Applies the pod-level resources, after the containers' resources. */
   | { readonly kind: "resize-pod" }
-  /** Cleans up after all containers of a pod that must be removed have ended. */
+  /** Cleans up a pod that must be removed, after all its containers have ended. */
   | { readonly kind: "teardown" };
 
 export interface PodPlan {
   readonly actions: readonly PodAction[];
-  /** Time of the next planning if nothing happens before: the end of a backoff or a deadline. */
+  /**
+   * Time at which to plan again if nothing happens earlier: when a backoff or a deadline expires.
+   */
   readonly wakeAtMs: number | undefined;
 }
 
@@ -172,7 +174,7 @@ function isRestartedByOther(
   return reset.has(ended.id) && !restartsAll(container, ended.exitCode ?? 137);
 }
 
-/** The container whose end restarts all containers of the pod (KEP-5532). */
+/** Returns the container whose exit restarts all of the pod's containers (KEP-5532). */
 export function restartCause(observation: PodObservation): Container | undefined {
   const { initContainers = [], containers = [] } = observation.pod.spec ?? {};
   return [...initContainers, ...containers].find((container) => {
@@ -236,8 +238,7 @@ function planContainers(observation: PodObservation, wakes: number[]): PodAction
     planContainer(observation, container, wakes),
   );
   for (const container of pod.spec?.initContainers ?? []) {
-    // Running sidecars are kept running. Of the other init containers, only the next one is
-    // started.
+    // Keep running sidecars alive. Start only the next regular init container.
     if (container === pendingInit || isSidecar(pod, container)) {
       actions.push(...planContainer(observation, container, wakes));
     }
@@ -276,8 +277,8 @@ function planContainer(
 }
 
 /**
- * Plans a running container. Only changes of image and resources matter, as in the kubelet's hash
- * of a container: other fields cannot change.
+ * Plans the actions for a running container. Only changes to image and resources matter, as in the
+ * kubelet's container hash. Other fields cannot change.
  */
 function planRunning(
   { pod, probes }: PodObservation,
@@ -305,8 +306,8 @@ function planRunning(
 }
 
 /**
- * Plans the resize of the pod, which follows that of its containers. Until then, the pod's limits
- * cover both the old and the new size (`limitsDuringResize`).
+ * Plans the pod's resize, which happens after its containers are resized. Until then, the pod's
+ * limits cover both the old and the new size (`limitsDuringResize`).
  */
 function planPodSize(observation: PodObservation): PodAction[] {
   const { pod, sandbox, containers } = observation;

@@ -55,7 +55,10 @@ export function podConditions(observation: PodObservation, input: ConditionInput
   });
 }
 
-/** Condition of pods in which the end of one container can restart all of them (KEP-5532). */
+/**
+ * Returns the condition for pods in which one container's exit can restart all containers
+ * (KEP-5532).
+ */
 function restartAllConditions(
   observation: PodObservation,
   phase: string,
@@ -76,7 +79,7 @@ function disruptionConditions({
   return [["DisruptionTarget", { status: "True", reason: "TerminationByKubelet", message }]];
 }
 
-/** Only one container of a pod can have a health check by Docker's rules. */
+/** Only one container per pod can have a Docker-style health check. */
 function healthConditions({
   probes,
 }: PodObservation): (readonly [type: string, finding: Finding])[] {

@@ -8,8 +8,8 @@ import type { NodeContext } from "./node-context.js";
 const MAX_LENGTH = 63;
 
 /**
- * Returns the pod's host name, which is also its containers' HOSTNAME: from the spec, from an annotation, from the
- * pod's name, or from the machine if the pod shares its network.
+ * Returns the pod's host name, which is also its containers' HOSTNAME. The name comes from the
+ * spec, an annotation, or the pod's name. A pod on the host network gets the machine's name.
  */
 export function podHostname(
   pod: Stored<Pod>,

@@ -1,7 +1,7 @@
 /**
- * The loop of a pod's worker. Passes run one after another: when something has changed, or when the
- * time for the next one has come. Slow actions run beside the loop, one per name. Each requests a
- * pass when it has ended.
+ * The loop of a pod's worker. Passes run one at a time, when something has changed or a scheduled
+ * pass is due. Slow actions run in the background, at most one per name. Each action requests a
+ * pass when it ends.
  */
 import { type Clock, TaskGroup, type Timer } from "@sagong/base";
 
@@ -60,7 +60,7 @@ export class PodLoop {
     this.#wake = { atMs, timer };
   }
 
-  /** Runs a task beside the loop. */
+  /** Runs a task in the background, alongside the loop. */
   run(name: string, task: () => Promise<void>): void {
     this.#tasks.run(name, task);
   }
@@ -79,7 +79,7 @@ export class PodLoop {
     });
   }
 
-  /** Starts no more passes and actions. */
+  /** Prevents any further passes and actions from starting. */
   end(): void {
     this.#hasEnded = true;
     this.#wake?.timer.cancel();

@@ -1,4 +1,4 @@
-/** The state of one pod that planning and status reports are based on. */
+/** The observed state of one pod. Planning and status reports are based on this state. */
 import type { Container, Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import type { Health } from "@sagong/api/types";
 import { type ContainerState, type ResourceLimits, START_ERROR } from "../runtime/runtime.js";
@@ -7,14 +7,14 @@ import type { PendingResize } from "./resize/pod-allocation.js";
 export interface PodObservation {
   readonly pod: Pod;
   /**
-   * The status that this agent reported last, which is the base for transition times. The pod's own
-   * status is at least one write behind. If it were used, two successive reports would alternate
+   * The last status that this agent reported. Transition times are based on it. The pod's own
+   * status lags by at least one write, so using that status would make successive reports alternate
    * between different times forever.
    */
   readonly reported: PodStatus | undefined;
   readonly nowMs: number;
   readonly sandbox: ObservedSandbox | undefined;
-  /** Time at which a failed creation of the sandbox is tried again. */
+  /** Time of the next attempt after creating the sandbox has failed. */
   readonly sandboxRetryAtMs?: number | undefined;
   /** All attempts of this pod's containers that the runtime still knows. */
   readonly containers: readonly ContainerState[];
@@ -31,20 +31,23 @@ export interface PodObservation {
    * begins again with its init containers.
    */
   readonly reset: ReadonlySet<string>;
-  /** Ids of containers with Docker's restart policy that ended with their node. They restart at once. */
+  /**
+   * Ids of containers that have a Docker restart policy and were stopped together with their node.
+   * They restart at once.
+   */
   readonly interrupted: ReadonlySet<string>;
   /** Termination messages, keyed by container id. */
   readonly messages: ReadonlyMap<string, string>;
   /**
-   * Names of containers whose ports are answered by another pod. Empty if the runtime gives each
-   * pod its own network.
+   * Names of containers on whose ports another pod answers. Empty if the runtime gives each pod its
+   * own network.
    */
   readonly withoutPort: ReadonlySet<string>;
   /** State of the volumes, or the reason why they are not ready. */
   readonly volumes: "pending" | "ready" | { readonly message: string };
-  /** Reason why a requested resize is not applied yet. */
+  /** Explains why a requested resize has not been applied yet. */
   readonly pendingResize: PendingResize | undefined;
-  /** Reason why the agent itself ends the pod, independently of the API. */
+  /** Explains why the agent itself is ending the pod, independently of the API. */
   readonly eviction: PodEnd | undefined;
 }
 
@@ -53,7 +56,7 @@ export interface ObservedSandbox {
   readonly ip: string;
   /** Addresses of the pod, one per IP family. Default: only `ip`. */
   readonly ips?: readonly string[];
-  /** Common limits of the containers. Undefined if unknown. */
+  /** The limits that the containers share. Undefined if unknown. */
   readonly limits?: ResourceLimits | undefined;
   /** See `PodSandbox.isReady`. */
   readonly isReady?: boolean | undefined;
@@ -65,7 +68,7 @@ export interface PodEnd {
   /** Maximum grace period for the containers. Default: the pod's own. */
   readonly graceSeconds?: number;
   /**
-   * Whether the node ends the pod for a reason of its own. This is reported as the condition
+   * Whether the node ends the pod for the node's own reasons. Reported as the condition
    * DisruptionTarget (KEP-3329).
    */
   readonly isDisruption?: boolean;
@@ -76,9 +79,12 @@ export interface ProbeResults {
   readonly started: boolean;
   /** True if the readiness probe passes or there is none. */
   readonly ready: boolean;
-  /** Set if a liveness or startup probe has finally failed. The container must then be stopped. */
+  /**
+   * Set once a liveness or startup probe has reached its failure threshold. The container must then
+   * be stopped.
+   */
   readonly unhealthy: string | undefined;
-  /** Result of a health check by Docker's rules, which replaces the readiness probe. */
+  /** Result of a Docker-style health check, which replaces the readiness probe. */
   readonly health?: Health | undefined;
 }
 
@@ -98,14 +104,18 @@ export interface Attempts {
 }
 
 /**
- * Whether the container counts for the restart policy: it had a process, or its program could not
- * be started. A container whose agent died before that is ignored.
+ * Whether the container counts as an attempt for the restart policy. A container counts if it had a
+ * process, or if its program failed to start. A container is ignored if its agent died before
+ * either happened.
  */
 export function isAttempt({ startedAtMs, reason }: ContainerState): boolean {
   return startedAtMs !== undefined || reason === START_ERROR;
 }
 
-/** Whether the failed start counts as an attempt, so that the restart policy decides about the next one. */
+/**
+ * Whether the failed start counts as an attempt. If it does, the restart policy decides about the
+ * next attempt.
+ */
 export function isFailureOf(failure: StartFailure, ended: ContainerState | undefined): boolean {
   return failure.containerId !== undefined && failure.containerId === ended?.id;
 }

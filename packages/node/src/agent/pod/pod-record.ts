@@ -1,6 +1,6 @@
 /**
- * Saves the last known pod object in the pod's folder. If the object is deleted while no agent
- * runs, the next agent can still end the containers as the pod's spec requires.
+ * Saves the last known pod object in the pod's folder. If the object is deleted while no agent is
+ * running, the next agent can still stop the containers as the pod's spec requires.
  */
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +25,10 @@ export function readPod(podDir: string): Stored<Pod> | undefined {
   return existsSync(path) ? (readJson(readFileSync(path, "utf8")) as Stored<Pod>) : undefined;
 }
 
-/** Returns the recorded pod. Older agents kept no record; then only the names of the containers are known. */
+/**
+ * Returns the recorded pod. Older agents kept no record, so only the container names are known for
+ * their pods.
+ */
 export function restorePod(
   podDir: string,
   { id, config }: PodSandbox,

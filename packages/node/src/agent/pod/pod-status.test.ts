@@ -20,7 +20,8 @@ describe("podStatus()", () => {
 
   it("keeps unchanged timestamps even if the pod's stored status lags", () => {
     const first = podStatus(observe(pod, 10 * SECOND_MS, undefined), CONTEXT);
-    // The pod's status does not contain the first report yet, and the clock is one second further.
+    // The pod's status does not contain the first report yet, and the clock has advanced by one
+    // second.
     const second = podStatus(observe(pod, 11 * SECOND_MS, first), CONTEXT);
     expect(second).toEqual(first);
     // Now the status contains the first report, while a later one is being written.
@@ -81,7 +82,7 @@ describe("podStatus()", () => {
     expect(conditionWith("exited", 0)).toBe("containers with incomplete status: [init2]");
   });
 
-  it("terminates unstarted containers of a finished pod, except one that is starting", () => {
+  it("marks a finished pod's unstarted containers as terminated, unless they are starting", () => {
     const eviction = { reason: "DeadlineExceeded", message: "too long" };
     const observation = { ...observe(pod, 10 * SECOND_MS, undefined), eviction };
     const stateOf = (busy: readonly string[]): unknown =>

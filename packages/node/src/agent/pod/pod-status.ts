@@ -46,7 +46,7 @@ export function podStatus(observation: PodObservation, context: PodStatusContext
   const statuses = [...initContainerStatuses, ...containerStatuses];
   const conditions = podConditions(observation, { phase, isInitialized: initialized, statuses });
   // A refused pod has no container statuses. Otherwise kubectl would show their waiting reason
-  // instead of the reason of the refusal.
+  // instead of why the pod was refused.
   const isOver = eviction !== undefined || pod.status?.phase === "Failed";
   const isRefused = isOver && !sandbox && !(reported ?? pod.status)?.containerStatuses;
   const reason = eviction?.reason ?? pod.status?.reason;
@@ -71,7 +71,7 @@ export function podStatus(observation: PodObservation, context: PodStatusContext
   };
 }
 
-/** Resources of the pod as a whole (KEP-5419), if its spec has any. */
+/** Returns the pod-level resources (KEP-5419), if the spec has any. */
 function resourcesOfPod({
   pod,
   reported,
@@ -87,7 +87,7 @@ function resourcesOfPod({
 
 /**
  * Whether the pod has ended and this node no longer has its containers, for example after the store
- * was restored from a backup. Only the status then knows how they ended.
+ * was restored from a backup. Only the pod's status then records how the containers ended.
  */
 function isLeftover({ pod, containers }: PodObservation): boolean {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};

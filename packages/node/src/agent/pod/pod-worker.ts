@@ -1,6 +1,6 @@
 /**
- * Runs one pod according to its spec: observes, plans, acts, reports. There is one worker per pod
- * uid. Its loop (pod-loop.ts) is woken by changes of the spec, the containers or the probes, and at
+ * Runs one pod according to its spec: observes, plans, acts and reports. There is one worker per
+ * pod uid. Its loop (pod-loop.ts) wakes when the spec, the containers or the probes change, and at
  * the times that the plan requests.
  *
  * Owns the pod's folder and its probes. Does not own the API object, the runtime or the planning
@@ -54,7 +54,7 @@ export interface PodWorkerOptions {
   /** Folder for the containers' logs. */
   readonly logDir: string;
   readonly node: NodeContext;
-  /** Reason why the node refuses the pod, which then fails without having run. */
+  /** Explains why the node refuses the pod. A refused pod fails without running. */
   readonly refusal?: Refusal | undefined;
 }
 
@@ -70,11 +70,13 @@ export interface PodWorkerDependencies {
   /** Undefined if pods get no devices. */
   readonly devices?: PodDevices | undefined;
   readonly event: (pod: Pod, event: PodEvent) => void;
-  /** Returns the reason why the requested resources are not available now. Undefined if they are. */
+  /**
+   * Returns why the requested resources are not available now, or undefined if they are available.
+   */
   readonly admitResize: (pod: Pod) => PendingResize | undefined;
   /** Called with the status after each pass, even if nothing has changed. */
   readonly onStatus: (pod: Stored<Pod>, status: PodStatus) => void;
-  /** Called once, when everything has ended and is cleaned up. The API object may then be deleted. */
+  /** Called once, after the pod has ended and is cleaned up. The API object may then be deleted. */
   readonly onFinished: (pod: Pod) => void;
 }
 
@@ -216,8 +218,8 @@ export class PodWorker {
   }
 
   /**
-   * Releases the pod without stopping its containers, and starts nothing new. Resolves when running
-   * actions have ended. Closing the runtime interrupts them.
+   * Releases the pod without stopping its containers, and starts nothing new. Resolves when the
+   * running actions have ended. Closing the runtime interrupts those actions.
    */
   async close(): Promise<void> {
     this.#closed = true;
@@ -249,8 +251,8 @@ export class PodWorker {
   }
 
   /**
-   * Starts a refresh if it is due. Otherwise returns the time when it will be. The end of a refresh
-   * wakes the loop.
+   * Starts a volume refresh if one is due. Otherwise returns the time of the next refresh. A
+   * finished refresh wakes the loop.
    */
   #refreshVolumes(nowMs: number): number | undefined {
     if (this.#volumes.state !== "ready" || this.#loop.busy.has("volumes")) return undefined;
@@ -438,8 +440,8 @@ export class PodWorker {
   }
 
   /**
-   * Rejects with the first failure, which the task group logs before it wakes the loop for another
-   * attempt.
+   * Rejects with the first failure. The task group logs the failure, then wakes the loop for
+   * another attempt.
    */
   async #prepareVolumes(): Promise<void> {
     const [failure] = await this.#volumes.prepare();

@@ -1,6 +1,9 @@
 import type { Container } from "@sagong/api/gen/core-v1";
 
-/** Resolves the port of a probe or hook: a number, the name of a container port, or digits. */
+/**
+ * Resolves a probe's or hook's port, given as a number, a container port's name, or a numeric
+ * string.
+ */
 export function portNumber(port: string | number, container: Container): number {
   const value = findPort(port, container);
   if (value === undefined) throw new Error(`couldn't find port: "${port}"`);

@@ -4,8 +4,9 @@ import { errorText } from "@sagong/base";
 import { RuntimeError } from "../runtime/runtime.js";
 
 /**
- * Parses an annotation that applies to the pod's first container. Returns undefined if it is
- * missing, and for other containers. Throws `RuntimeError` if its value is invalid.
+ * Parses an annotation that applies to the pod's first container. Returns undefined if the
+ * annotation is missing or the container is not the first. Throws `RuntimeError` if the value is
+ * invalid.
  */
 export function readContainerAnnotation<T>(
   { metadata, spec }: Pod,

@@ -1,6 +1,7 @@
 /**
- * The containers that existed before a restart of all containers of the pod (KEP-5532). Their ids
- * are saved in the pod's folder, so that the next agent knows that the restart is complete.
+ * Records which containers existed before all of the pod's containers were restarted (KEP-5532).
+ * Their ids are saved in the pod's folder, so that the next agent knows that the restart is
+ * complete.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +24,7 @@ export class ResetContainers {
     return this.#ids;
   }
 
-  /** Replaces the ids by those of `containers`. Earlier ones are no longer needed. */
+  /** Replaces the stored ids with the ids of `containers`. The earlier ids are no longer needed. */
   set(containers: readonly ContainerState[]): void {
     const ids = containers.map(({ id }) => id);
     replaceFile(this.#path, `${ids.join("\n")}\n`, 0o600);

@@ -1,19 +1,22 @@
 /**
- * Backoff for restarting an ended container, as in the kubelet: no delay the first time, then 10 s,
- * doubled each time up to 5 min. After 10 min of running, the backoff is reset. The current delay,
- * and the time of the first crash, are stored in annotations of the container.
+ * Backoff for restarting an ended container, as in the kubelet. The first restart has no delay. The
+ * delay then starts at 10 s and doubles up to 5 min. The backoff resets after 10 min of running.
+ * The current delay and the time of the first crash are stored in container annotations.
  */
 import { backoffMs, type BackoffPolicy } from "@sagong/base";
 import type { ContainerState } from "../runtime/runtime.js";
 
 export const BACKOFF_ANNOTATION = "sagong.dev/restart-backoff-ms";
-/** End of the first attempt that crashed. Unlike the backoff, it survives a restart of the agent. */
+/**
+ * Time at which the first crashed attempt ended. Unlike the backoff, this time survives an agent
+ * restart.
+ */
 export const CRASHING_SINCE_ANNOTATION = "sagong.dev/crashing-since-ms";
 
 export const RESTART_BACKOFF: BackoffPolicy = { firstMs: 10_000, maxMs: 300_000 };
 const RESET_AFTER_MS = 600_000;
 
-/** Returns the delay between the end of `ended` and its next start. */
+/** Returns the delay between the container's exit and its next start. */
 export function restartDelayMs(ended: ContainerState): number {
   if (ranLongEnough(ended)) return 0;
   const recorded = Number(ended.annotations[BACKOFF_ANNOTATION] ?? "0");
@@ -21,8 +24,8 @@ export function restartDelayMs(ended: ContainerState): number {
 }
 
 /**
- * Resets the backoff of a container that ended before this agent started: it may have ended because
- * of the node or the missing agent. The kubelet's backoff does not survive its restart either.
+ * Resets the backoff of a container that ended before this agent started, because the node or the
+ * missing agent may have caused the exit. The kubelet also forgets its backoff when it restarts.
  */
 export function withoutBackoff(ended: ContainerState): ContainerState {
   return { ...ended, annotations: { ...ended.annotations, [BACKOFF_ANNOTATION]: "0" } };

@@ -12,7 +12,7 @@ export function restartsAfter(pod: Pod, container: Container, exitCode: number):
   return rule !== undefined || isRestarted(restartPolicy, exitCode);
 }
 
-/** Whether this end of the container restarts all containers of its pod (KEP-5532). */
+/** Whether this exit restarts all containers in the pod (KEP-5532). */
 export function restartsAll({ restartPolicyRules = [] }: Container, exitCode: number): boolean {
   const rule = restartPolicyRules.find((one) => matches(one, exitCode));
   return rule?.action === "RestartAllContainers";

@@ -1,4 +1,4 @@
-/** Backoff for creating a pod's sandbox, and the event about a changed sandbox. */
+/** Backoff for creating a pod's sandbox. Also defines the event for a changed sandbox. */
 import { Backoff, type BackoffPolicy } from "@sagong/base";
 import type { PodEvent } from "./pod-event.js";
 

@@ -16,9 +16,9 @@ import type { PodEvent } from "./pod-event.js";
 import { readContainerAnnotation } from "./read-annotation.js";
 
 /**
- * Returns the user of a container. Its own fields override the pod's, and both override the
- * annotations. Undefined selects the runtime's default user. Throws `RuntimeError` with the
- * kubelet's message if runAsNonRoot forbids the user.
+ * Returns the user that a container runs as. The container's fields override the pod's, and both
+ * override the annotations. Undefined selects the runtime's default user. Throws `RuntimeError`
+ * with the kubelet's message if runAsNonRoot forbids the user.
  */
 export function containerUser(pod: Pod, container: Container): ContainerUser | undefined {
   const context = {
@@ -38,7 +38,7 @@ export function containerUser(pod: Pod, container: Container): ContainerUser | u
   }
   const { fsGroup, supplementalGroups = [] } = pod.spec?.securityContext ?? {};
   const groups = [...supplementalGroups, fsGroup, ...added].filter((id) => typeof id === "number");
-  // Docker gives a user with an explicit group none of its groups in /etc/group.
+  // If a user has an explicit group, Docker does not add the user's groups from /etc/group.
   const isStrict =
     pod.spec?.securityContext?.supplementalGroupsPolicy === "Strict" ||
     annotated?.group !== undefined;
@@ -62,7 +62,7 @@ function splitIdOrName(
  */
 export function checkImageUser(pod: Pod, container: Container, { user }: RuntimeImage): void {
   const wanted = containerUser(pod, container);
-  // The runtime checks a user that the pod gives by name.
+  // If the pod specifies the user by name, the runtime does this check.
   if (!wanted?.nonRoot || (wanted.uid ?? wanted.names?.user) !== undefined) return;
   const who = `(pod: "${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})", container: ${container.name})`;
   const refuse = (why: string): RuntimeError =>

@@ -5,13 +5,16 @@ import { urlHost } from "@sagong/base";
 
 export interface ServiceVariablesOptions {
   readonly services: readonly Stored<Service>[];
-  /** Replaces the address of the service `kubernetes`, which may not be reachable on this node. */
+  /**
+   * Replaces the address of the service `kubernetes`, because that address may not be reachable
+   * from this node.
+   */
   readonly apiServer: { readonly host: string; readonly port: number } | undefined;
 }
 
 /**
- * Returns the variables of `kubernetes` and of all services with an address in the pod's namespace.
- * The latter are omitted if `enableServiceLinks` is false.
+ * Returns the variables for the service `kubernetes`, and for all services in the pod's namespace
+ * that have an address. If `enableServiceLinks` is false, only `kubernetes` is included.
  */
 export function serviceVariables(
   { metadata, spec }: Pod,

@@ -16,7 +16,7 @@ export function startFailureDelayMs(failures: number, reason = ""): number {
   return backoffMs(RESTART_BACKOFF, failures);
 }
 
-/** Time for which the status shows the reason of a failure, before it shows the backoff. */
+/** Defines how long the status shows a failure's reason before it shows the backoff. */
 const REASON_MS = 1_000;
 /** Failures that are later shown as ImagePullBackOff or CrashLoopBackOff. */
 const BACKED_OFF: readonly string[] = ["ErrImagePull", "RunContainerError"];

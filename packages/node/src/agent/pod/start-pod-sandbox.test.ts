@@ -163,13 +163,13 @@ describe("startPodSandbox() when images are preferred", () => {
     ]);
   });
 
-  it("chooses no runtime until it knows whether host processes are allowed", async () => {
+  it("waits to choose a runtime until it knows whether host processes are allowed", async () => {
     const verdict = { kind: "unknown", message: "no answer" } as const;
     await expect(start({}, { ...more(), verdict })).rejects.toThrow("no answer");
     expect((await start({}, { ...more(["node:1"]), verdict })).made).toHaveLength(1);
   });
 
-  it("uses images on a node that prefers host processes, if these are forbidden", async () => {
+  it("uses images if host processes are forbidden, even on a node that prefers them", async () => {
     const oci = { features: { ...processes.features, unpacksImages: true } };
     const node = { pod, handlers: new Map([["oci", oci]]) };
     const verdict = { kind: "forbidden", message: "No" } as const;

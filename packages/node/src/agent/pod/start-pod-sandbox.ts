@@ -114,9 +114,9 @@ export async function startPodSandbox(
 }
 
 /**
- * Whether the pod gets its own user namespace. If it requests one but a runtime with images does
- * not support it, this throws the kubelet's error: otherwise its containers would run as users of
- * the machine.
+ * Whether the pod gets its own user namespace. Throws the kubelet's error if the pod requests one
+ * and its image runtime does not support user namespaces. Otherwise its containers would run as
+ * host users.
  */
 function wantsUserNamespace(
   { spec }: Pod,
@@ -132,7 +132,10 @@ function wantsUserNamespace(
   );
 }
 
-/** Messages about name settings that are not applied because the pods use the machine's files. */
+/**
+ * Returns messages about name resolution settings that are ignored because pods use the machine's
+ * files.
+ */
 function namesNotApplied({ metadata, spec }: Pod): readonly string[] {
   const fields = [
     ...(spec?.hostAliases?.length ? ["spec.hostAliases"] : []),

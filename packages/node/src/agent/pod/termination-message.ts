@@ -1,8 +1,8 @@
 /**
- * Termination message of a container: the content of its terminationMessagePath or, if the policy
- * allows this and the container failed, the end of its log (the kubelet's getTerminationMessage).
- * Messages are saved in the pod's folder, because the next attempt writes to the same file, and the
- * next agent needs them too.
+ * Reads a container's termination message from its terminationMessagePath. If the container failed
+ * and the policy allows it, falls back to the end of the log (the kubelet's getTerminationMessage).
+ * Messages are saved in the pod's folder, because the next attempt writes to the same file and the
+ * next agent needs the messages too.
  */
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -2,8 +2,8 @@ import type { ContainerStatus, PodStatus } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 
 /**
- * Returns the status of a pod whose containers still run, but must get no more traffic, because
- * their node shuts down. Pure.
+ * Returns the status of a pod whose node is shutting down. Its containers still run, but must get
+ * no more traffic. Pure.
  */
 export function unreadyStatus(status: PodStatus, nowMs: number): PodStatus {
   const { containerStatuses: main, initContainerStatuses: init, conditions = [] } = status;

@@ -1,4 +1,4 @@
-/** Follows a user's name from the pod's annotations to the ids that a runtime uses. */
+/** Tests how a user name in the pod's annotations becomes the ids that a runtime uses. */
 import type { Container, Pod, PodSecurityContext } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { chooseUser } from "../runtime/cri/choose-user.js";
@@ -30,7 +30,7 @@ describe("the annotation sagong.dev/user", () => {
     ["web:audio", { uid: 101, gid: 104, groups: [104] }],
     ["101:102", { uid: 101, gid: 102, groups: [102] }],
     ["5:logs", { uid: 5, gid: 103, groups: [103] }],
-  ])("gives %s the groups that Docker gives", (user, expected) => {
+  ])("gives %s the same groups as Docker does", (user, expected) => {
     expect(imageUser("root:logs", userOf(user), FILES)).toEqual(expected);
   });
 
@@ -38,13 +38,13 @@ describe("the annotation sagong.dev/user", () => {
     expect(imageUser("", userOf("web", {}, "audio, 7"), FILES).groups).toEqual([102, 103, 7, 104]);
   });
 
-  it("names a user or group that the image does not have", () => {
+  it("reports a user or group that is missing from the image", () => {
     expect(() => imageUser("", userOf("ada"), FILES)).toThrow("unable to find user ada");
     expect(() => imageUser("", userOf("0x0"), FILES)).toThrow("unable to find user 0x0");
     expect(() => imageUser("", userOf("web", {}, "x"), FILES)).toThrow("unable to find group x");
   });
 
-  it("yields to the securityContext, and leaves other containers alone", () => {
+  it("is overridden by the securityContext, and does not affect other containers", () => {
     expect(imageUser("", userOf("root", { runAsUser: 101 }), FILES).uid).toBe(101);
     expect(() => userOf("0", { runAsNonRoot: true })).toThrow("breaks non-root policy");
     expect(userOf("root", { runAsNonRoot: true })?.nonRoot).toBe(true);

@@ -1,7 +1,7 @@
 /**
  * User id ranges for pods with their own user namespace (`hostUsers: false`). Each pod gets 65536
- * ids of the machine for itself, and its user 0 is the first of them. The range is stored with the
- * pod's sandbox, so the next agent knows which ranges are taken.
+ * host ids for itself, and its user 0 maps to the first id. The range is stored with the pod's
+ * sandbox, so the next agent knows which ranges are taken.
  */
 import { createHash } from "node:crypto";
 import { Mutex } from "@sagong/base";
@@ -21,8 +21,8 @@ export class UserRanges {
   /** Ranges of pods whose sandboxes are being created, keyed by uid. */
   readonly #reserved = new Map<string, IdRange>();
   /**
-   * Choosing and releasing a range exclude each other. Otherwise a range could look free while its
-   * new sandbox is not in the list that was read.
+   * Serializes choosing and releasing ranges. Otherwise a range could look free because its new
+   * sandbox is missing from a list that was read earlier.
    */
   readonly #mutex = new Mutex();
 

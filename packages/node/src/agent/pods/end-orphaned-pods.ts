@@ -1,6 +1,6 @@
 /**
- * Ends the pods in the data folder of a node that will not be started again. After a crash their
- * processes keep running, and no agent would ever stop them.
+ * Stops the pods recorded in the data folder of a node that will not be started again. After a
+ * crash their processes keep running, and no agent would ever stop them.
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -26,7 +26,9 @@ export interface OrphanedPodsOptions {
   readonly dataDir: string;
   /** Maximum grace period per pod, even if the pod asks for more. */
   readonly graceMsMax: number;
-  /** Network of pods that had addresses of their own. Default: they shared the machine's network. */
+  /**
+   * The pod network, if pods had their own addresses. Omit it if they shared the machine's network.
+   */
   readonly network?: PodNetworkOptions | undefined;
 }
 
@@ -40,8 +42,8 @@ export interface OrphanedPodsDependencies {
 const POD_CIDR = "127.64.0.0/16";
 
 /**
- * Ends all running pods and returns their number. Their folders stay: if the node is started again,
- * its agent continues the pods that are still wanted and removes the others.
+ * Stops all running pods and returns their count. Their folders stay. If the node is started again,
+ * its agent resumes the pods that are still wanted and removes the others.
  */
 export async function endOrphanedPods(
   { dataDir, graceMsMax, network }: OrphanedPodsOptions,

@@ -2,9 +2,10 @@
  * Builds the request that checks whether Pod Security allows host processes in a namespace, and
  * parses the result. Pure.
  *
- * A node may not read namespaces, and no client can read the cluster's default level. But every node
- * may create mirror pods, also on kube-apiserver. So it tries one in a dry run that violates
- * "baseline". Nothing that the author of the real pod writes can make this pod comply.
+ * A node may not read namespaces, and no client can read the cluster's default level. But every
+ * node may create mirror pods, even on kube-apiserver. The node therefore sends a dry run for a
+ * mirror pod that violates "baseline". The author of the real pod cannot make this mirror pod
+ * comply.
  */
 import { isApiError } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
@@ -46,8 +47,8 @@ const LATER = new RegExp(
 );
 
 /**
- * Returns the level that the namespace enforces, from the error of the dry run. Undefined if the
- * error names no level.
+ * Reads the namespace's enforced level from the dry run's error. Returns undefined if the error
+ * names no level.
  */
 export function levelOfRefusal(error: unknown): string | undefined {
   if (!isApiError(error)) return undefined;

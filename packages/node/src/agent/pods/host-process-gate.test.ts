@@ -50,7 +50,7 @@ describe("HostProcessGate", () => {
     expect(await gate.check(pod("a"))).toMatchObject({ kind });
   });
 
-  it("without a response, allows only pods that were allowed last time", async () => {
+  it("allows only previously allowed pods if the server does not respond", async () => {
     const { server, gate } = open();
     const kinds = async (refusal: string, uid: string) => {
       server.refusal = refusal;
@@ -65,7 +65,7 @@ describe("HostProcessGate", () => {
   });
 });
 
-it("stopForbiddenProcesses() checks once per namespace, and stops pods once it is labelled", async () => {
+it("stopForbiddenProcesses() checks each namespace once, and stops its pods when it is labelled", async () => {
   const { clock, server, gate } = open();
   const closing = new AbortController();
   const stopped: (string | undefined)[] = [];

@@ -1,6 +1,6 @@
 /**
- * Decides whether a pod may run as processes of the machine. The node's flag or the Pod Security
- * level of the pod's namespace can forbid it. Without an answer of the API server, nothing new is allowed.
+ * Decides whether a pod may run as host processes. The node's flag or the namespace's Pod Security
+ * level can forbid this. If the API server does not answer, no new pod is allowed.
  */
 import { PODS } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";

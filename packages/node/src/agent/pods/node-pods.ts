@@ -1,7 +1,7 @@
 /**
- * The pods of this node. Each pod has a worker from the moment its object is seen until the object
- * may be deleted. Continues pods that a previous agent left, and ends those that are no longer
- * wanted.
+ * Manages this node's pods. Each pod has a worker from the moment its object is seen until the
+ * object may be deleted. Resumes pods that a previous agent left behind, and stops those that are
+ * no longer wanted.
  *
  * Owns `pods/` and `logs/pods/` in the agent's data folder.
  */
@@ -64,7 +64,7 @@ export interface NodePodsDependencies {
   readonly sources: (namespace: string) => PodSources;
 }
 
-/** Form of a pod's uid. Folders with other names are not the agent's. */
+/** Matches a pod uid. Folders with other names do not belong to the agent. */
 const UID = /^[\da-f-]{32,36}$/;
 /** Delay before the removal of a pod object is tried again. */
 const FINISH_RETRY_MS = 1_000;
@@ -150,7 +150,7 @@ export class NodePods {
     }
   }
 
-  /** Called when services have changed, and therefore the ports that must be watched. */
+  /** Called when services have changed, because services determine which ports are watched. */
   onServicesChanged(): void {
     if (this.#workers.size > 0) this.#ports.wake();
   }
@@ -194,8 +194,8 @@ export class NodePods {
   /** Immediately stops starting new work. Resolves when running operations have ended. */
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
-    // All workers close at the same time: otherwise one worker could restart a container while
-    // another is awaited.
+    // Close all workers at the same time. Otherwise one worker could restart a container while we
+    // wait for another worker.
     const workers = [...this.#workers.values()].map((worker) => worker.close());
     await Promise.all([this.#ports.close(), ...workers]);
     await Promise.all([this.#tasks.settled(), this.#admission.settled()]);
@@ -218,7 +218,9 @@ export class NodePods {
     }
   }
 
-  /** Decides whether to refuse a new pod. Pods that already run were accepted before and stay. */
+  /**
+   * Decides whether to refuse a new pod. Running pods were accepted earlier and are never refused.
+   */
   #findRefusal(pod: Stored<Pod>, node?: Node): Refusal | undefined {
     const { phase } = pod.status ?? {};
     const isOver = phase === "Succeeded" || phase === "Failed" || isTerminating(pod);
@@ -234,8 +236,8 @@ export class NodePods {
   }
 
   /**
-   * Whether the pod's runtime applies sysctls. A RuntimeClass is read later, so its handler is
-   * assumed to do so.
+   * Whether the pod's runtime applies sysctls. A RuntimeClass is only read later, so its handler is
+   * assumed to apply them.
    */
   #appliesSysctls(pod: Pod): boolean {
     if (pod.spec?.runtimeClassName) return true;

@@ -1,7 +1,7 @@
 /**
- * Decides about new pods, and reads the node again before it refuses one because of the node's
- * labels: pods and nodes come from separate watches, so a label may be newer than the known node
- * (the kubelet's lifecycle/predicate.go).
+ * Admits or refuses new pods. Rereads the node before refusing a pod because of node labels. Pods
+ * and nodes come from separate watches, so the cached node may lack a new label (the kubelet's
+ * lifecycle/predicate.go).
  */
 import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
@@ -9,10 +9,10 @@ import { TaskGroup } from "@sagong/base";
 import type { Refusal } from "../pod/admit-pod.js";
 
 export interface PodAdmissionDependencies {
-  /** Decides with the known node, or with `node` if it is given. */
+  /** Decides using `node` if it is given, and the cached node otherwise. */
   readonly admit: (pod: Stored<Pod>, node?: Node) => Refusal | undefined;
   readonly readNode: () => Promise<Node>;
-  /** Called once for each pod, unless it is deleted before. */
+  /** Called once for each pod, unless the pod is deleted first. */
   readonly onDecision: (pod: Stored<Pod>, refusal: Refusal | undefined) => void;
   readonly onError: (error: unknown) => void;
 }

@@ -1,4 +1,6 @@
-/** Everything that the pods of a namespace use: objects of the API, tokens, volumes and devices. */
+/**
+ * Provides everything that a namespace's pods refer to: API objects, tokens, volumes and devices.
+ */
 import {
   CONFIG_MAPS,
   ifFound,
@@ -30,7 +32,7 @@ export interface PodReferencesParts {
   readonly storage: NodeStorage;
   readonly devices: NodeDevices;
   readonly services: Informer<Service>;
-  /** Default: the machine's user has no logins. */
+  /** If undefined, the local user is assumed to have no registry logins. */
   readonly readDockerConfig: (() => Promise<DockerConfig>) | undefined;
 }
 
@@ -77,10 +79,11 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
 }
 
 /**
- * Retries reads of objects that controllers create in every new namespace. The first pod may be
- * faster than the controllers.
+ * Retries reads of objects that controllers create in every new namespace. The first pod may start
+ * before the controllers have created them.
  *
- * Repeats `read` while it rejects with NotFound. After the last retry, its rejection is passed on.
+ * Repeats `read` while it rejects with NotFound. Passes on the last rejection when the retries are
+ * used up.
  */
 async function retryMissingObject<T>(
   read: () => Promise<T>,

@@ -1,8 +1,8 @@
 /**
- * Writes the status of pods to the API. Only the latest status is written, and only if it differs.
- * There is one write per pod at a time, which is retried until it succeeds or the pod is deleted.
- * Conditions of other components (PodScheduled, readiness gates) are kept: the current status is
- * read first, and only the difference is written.
+ * Writes pod statuses to the API. Only the latest status is written, and only if it has changed.
+ * Each pod has at most one write in flight. A write is retried until it succeeds or the pod is
+ * deleted. Conditions set by other components (PodScheduled, readiness gates) are kept: the current
+ * status is read first, and only the difference is written.
  */
 import { setMaxListeners } from "node:events";
 import { isApiError, keyOf, PODS, type Stored } from "@sagong/api";
@@ -41,8 +41,8 @@ interface Entry {
 const RETRY: BackoffPolicy = { firstMs: 200, maxMs: 10_000 };
 const FLUSH_POLL_MS = 5;
 /**
- * Maximum number of "forbidden" responses. kube-apiserver sends them for a deleted pod, but briefly
- * also for a pod that is new on the node.
+ * Maximum number of "forbidden" responses. kube-apiserver sends this response for a deleted pod,
+ * and briefly also for a pod that is new on the node.
  */
 const REFUSALS_MAX = 5;
 const IS_UNRELATED = /no relationship found between node/;
@@ -94,8 +94,8 @@ export class StatusManager {
   }
 
   /**
-   * Resolves when the pod's latest status is written or has been given up. After `closing`, a status
-   * that could not be written is not awaited: the API server may be down.
+   * Resolves when the pod's latest status has been written or abandoned. Once `closing` is aborted,
+   * stops waiting for a status that failed to write, because the API server may be down.
    */
   async flush(uid: string, closing: AbortSignal): Promise<void> {
     for (;;) {
@@ -105,7 +105,7 @@ export class StatusManager {
     }
   }
 
-  /** Reports all pods as unready from now on. Resolves when that is written. */
+  /** Reports all pods as unready from now on. Resolves when these statuses are written. */
   async markAllUnready(signal: AbortSignal): Promise<void> {
     this.#isShuttingDown = true;
     for (const { pod, status } of this.#entries.values()) this.set(pod, status);
@@ -183,7 +183,7 @@ function statusPatch(present: PodStatus | undefined, own: PodStatus): unknown {
       !PASSING_CONDITIONS.includes(type) &&
       !conditions.some((condition) => condition.type === type),
   );
-  // The claims of a pod are reported by their controller.
+  // A controller reports the pod's claims.
   const { resourceClaimStatuses: claims } = present ?? {};
   const wanted = {
     ...own,

@@ -1,6 +1,6 @@
 /**
  * Stops host processes that are no longer allowed. They may have started before their namespace got
- * its label, or under an agent with other flags or of an older version.
+ * its label, or under an older or differently configured agent.
  */
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";

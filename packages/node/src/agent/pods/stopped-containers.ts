@@ -1,6 +1,6 @@
 /**
- * The containers that a shutdown of the node has stopped. The next agent starts them again, even if
- * their restart policy would leave them ended.
+ * Records the containers that were stopped by a node shutdown. The next agent restarts them, even
+ * if their restart policy says otherwise.
  */
 import { join } from "node:path";
 import { readRecordFile, writeRecordFile } from "../record-file.js";
@@ -12,7 +12,10 @@ export function readStoppedContainers(dataDir: string): ReadonlySet<string> {
   return new Set(readRecordFile<readonly string[]>(join(dataDir, FILE)));
 }
 
-/** Records the containers that have not ended. Those of an earlier shutdown stay while they exist. */
+/**
+ * Records the containers that have not ended. Entries from an earlier shutdown are kept as long as
+ * their containers exist.
+ */
 export function saveStoppedContainers(dataDir: string, all: readonly ContainerState[]): void {
   const earlier = readStoppedContainers(dataDir);
   const stopped = all.filter(({ id, phase }) => phase !== "exited" || earlier.has(id));

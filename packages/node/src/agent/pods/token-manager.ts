@@ -1,7 +1,7 @@
 /**
- * Service account tokens for the pods of this node (the kubelet's token manager). Each token is
- * bound to its pod, so it becomes invalid with the pod, and is renewed long before it expires.
- * Tokens are kept here and in the volumes of their pods.
+ * Service account tokens for this node's pods (the kubelet's token manager). Each token is bound to
+ * its pod and becomes invalid when the pod is gone. Tokens are renewed long before they expire.
+ * They are kept here and in their pods' volumes.
  */
 import { SERVICE_ACCOUNTS } from "@sagong/api";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
@@ -35,8 +35,8 @@ export class TokenManager {
   }
 
   /**
-   * Returns a token that is valid for some time. If renewal fails, the previous token is returned
-   * until it expires. Then this rejects with `ApiError`.
+   * Returns a token that stays valid for some time. If renewal fails, returns the previous token
+   * until it expires, and rejects with `ApiError` after that.
    */
   async tokenFor(
     pod: Pod,

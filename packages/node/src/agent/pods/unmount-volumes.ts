@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { errorText, type Logger } from "@sagong/base";
 import { unmountBelow } from "../runtime/mounts.js";
 
-/** The data folder can then be moved or removed, as after a restart of the machine. */
+/** After this call, the data folder can be moved or removed, as after a reboot. */
 export async function unmountVolumes(dataDir: string, logger: Logger): Promise<void> {
   try {
     for (const folder of ["pods", "plugins"]) await unmountBelow(join(dataDir, folder));

@@ -1,5 +1,5 @@
 /**
- * Chooses the pod to evict when a node is short of a resource, and builds the message, with the
+ * Chooses the pod to evict when a node is short of a resource, and builds the message. Uses the
  * kubelet's order and texts (eviction/helpers.go). Pure.
  */
 import type { Stored } from "@sagong/api";
@@ -33,8 +33,8 @@ export function isCritical(pod: Pod): boolean {
 }
 
 /**
- * Chooses pods that use more than their requests first, then those with lower priority, then those
- * that exceed their requests the most.
+ * Ranks pods by whether their usage exceeds their request, then by lowest priority, then by the
+ * largest excess.
  */
 export function chooseVictim(signal: Signal, pods: readonly PodUsage[]): PodUsage | undefined {
   const judged = pods
@@ -77,7 +77,9 @@ export function evictionMessage(
   return texts.join("");
 }
 
-/** Formats an amount like Kubernetes' binary quantities, in the largest unit that divides it. */
+/**
+ * Formats an amount as a Kubernetes binary quantity, using the largest unit that divides it evenly.
+ */
 function amountText(amount: number): string {
   return amount > 0 && amount % 1024 === 0 ? canonicalQuantity(`${amount / 1024}Ki`) : `${amount}`;
 }

@@ -32,7 +32,7 @@ describe("excessOf()", () => {
     });
   });
 
-  it("counts disk volumes and logs, not memory volumes, against the summed limits", () => {
+  it("counts disk volumes and logs against the summed limits, but ignores memory volumes", () => {
     const emptyDir = { medium: "Memory" };
     const volumes = [
       { name: "scratch", emptyDir: {} },

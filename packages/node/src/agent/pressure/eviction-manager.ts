@@ -1,8 +1,8 @@
 /**
- * The eviction manager, as in the kubelet. Every 10 s it checks the machine's free resources. While
- * one is scarce, it evicts one pod at a time. It also evicts pods that exceed their own disk
- * limits. Scarce resources are reported in the Node's conditions, from which a controller creates
- * taints.
+ * The eviction manager, as in the kubelet. Checks the machine's free resources every 10 s. While a
+ * resource is scarce, evicts one pod at a time. Also evicts pods that exceed their own disk limits.
+ * Scarce resources are reported in the Node's conditions, and a controller turns these conditions
+ * into taints.
  */
 import { qosClass, type Stored, tolerates } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -29,9 +29,9 @@ export interface EvictionOptions {
   /** Default: the kubelet's signals with smaller thresholds. An empty list disables them. */
   readonly hard?: readonly Threshold[] | undefined;
   readonly soft?: readonly Threshold[];
-  /** Amount above a threshold that must be free again after it was crossed. Default: none. */
+  /** Extra amount to free beyond a threshold after that threshold was crossed. Default: none. */
   readonly reclaim?: ReadonlyMap<Signal, Portion>;
-  /** Time for which a condition stays after it was last observed. */
+  /** Defines how long a condition stays set after it was last observed. */
   readonly transitionMs: number;
   /** Maximum grace period for pods that are evicted because of a soft threshold. */
   readonly podGraceSecondsMax: number;

@@ -1,16 +1,16 @@
 /**
  * Tracks a node's resource pressure over time, as the kubelet does (eviction_manager.go). A
- * condition stays for some time after it was last observed, so that pods do not come and go with
- * it. Pure.
+ * condition stays set for a while after it was last observed, so that pods do not come and go with
+ * a flapping condition. Pure.
  */
 import type { Signal, Signals } from "../stats/signals.js";
 import type { NodePressure } from "./node-pressure.js";
 import { leastOf, type Portion, type Threshold } from "./thresholds.js";
 
 export interface PressureState {
-  /** Threshold → time since which it has been crossed without interruption. */
+  /** Maps each threshold to the time since which it has been crossed without interruption. */
   readonly since: ReadonlyMap<Threshold, number>;
-  /** Condition → time when it was last observed. */
+  /** Maps each condition to the time when it was last observed. */
   readonly seen: ReadonlyMap<keyof NodePressure, number>;
 }
 
@@ -35,7 +35,7 @@ export interface PressureInput {
   readonly signals: Signals;
   readonly nowMs: number;
   readonly transitionMs: number;
-  /** Amount above a crossed threshold that must be free before it no longer counts as crossed. */
+  /** Extra amount that must be free beyond a crossed threshold before the pressure ends. */
   readonly reclaim?: ReadonlyMap<Signal, Portion> | undefined;
 }
 

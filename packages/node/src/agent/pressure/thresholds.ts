@@ -12,7 +12,10 @@ export interface Portion {
 /** A resource is scarce if less than this amount is available. */
 export interface Threshold extends Portion {
   readonly signal: Signal;
-  /** Time for which the threshold must be crossed before pods are evicted. 0 for a hard threshold. */
+  /**
+   * Defines how long the threshold must stay crossed before pods are evicted. 0 for a hard
+   * threshold.
+   */
   readonly graceMs: number;
 }
 
@@ -36,7 +39,7 @@ const DEFAULTS =
 
 /**
  * Returns the default thresholds, capped at half of what was free when the agent started. Pods
- * should not be evicted for earlier usage.
+ * should not be evicted because of usage that predates the agent.
  */
 export function defaultThresholds(atStart: Signals): readonly Threshold[] {
   return parseThresholds(DEFAULTS).map((threshold) => {

@@ -1,7 +1,7 @@
 /**
- * Combines several runtimes into one. A pod's handler selects the runtime. All later calls go to
- * the runtime that has the pod. The first runtime takes pods without a handler. Listed sandboxes
- * always name the handler that runs them, also those of an older agent with another first runtime.
+ * Combines several runtimes into one. A pod's handler selects the runtime, and all later calls go
+ * to that runtime. Pods without a handler go to the first runtime. Listed sandboxes always name the
+ * handler that runs them, even if an older agent with a different first runtime created them.
  */
 import type { Duplex } from "node:stream";
 import {
@@ -34,14 +34,14 @@ export interface CombinedRuntime {
 }
 
 /**
- * Returns the features and images for pods of a handler. Returns those of the runtime itself if no
- * handler is named or there is only one.
+ * Returns the features and images that apply to a handler's pods. Falls back to the runtime's own
+ * if no handler is named or there is only one handler.
  */
 export function handlerOf(runtime: ContainerRuntime, name: string | undefined): RuntimeHandler {
   return (name ? runtime.handlers?.get(name) : undefined) ?? runtime;
 }
 
-/** The first choice takes pods that name no handler. */
+/** Pods that name no handler use the first choice. */
 export function chooseRuntime(
   choices: readonly CombinedRuntime[],
   options: Pick<ContainerRuntime, "fallbackHandler"> = {},
@@ -58,7 +58,7 @@ class ChosenRuntime implements ContainerRuntime {
   readonly #choices: readonly CombinedRuntime[];
   readonly #all: readonly ContainerRuntime[];
   readonly #byHandler = new Map<string, ContainerRuntime>();
-  /** Id of a sandbox or container → its runtime. */
+  /** Maps each sandbox id or container id to its runtime. */
   readonly #owners = new Map<string, ContainerRuntime>();
   readonly findPortHolders?: NonNullable<ContainerRuntime["findPortHolders"]>;
 
@@ -97,7 +97,7 @@ class ChosenRuntime implements ContainerRuntime {
     const { runtimeHandler } = config;
     const runtime = runtimeHandler ? this.#byHandler.get(runtimeHandler) : this.#first;
     if (!runtime) {
-      // containerd's message, because people search for it.
+      // Use containerd's message, because people search for it.
       const known = [...this.handlers.keys()].join(", ");
       const message = `failed to get sandbox runtime: no runtime for "${runtimeHandler}" is configured, expected one of ${known}`;
       throw new RuntimeError("SandboxError", message);
@@ -224,8 +224,8 @@ class ChosenRuntime implements ContainerRuntime {
   }
 
   /**
-   * Finds the owners of ports. If a runtime gives each pod its own network, its pods are assumed to
-   * answer themselves.
+   * Finds the owners of ports. If a runtime gives each pod its own network, each pod is assumed to
+   * answer on its own ports.
    */
   async #findPortHolders(
     places: readonly PortPlace[],
@@ -258,7 +258,10 @@ class ChosenRuntime implements ContainerRuntime {
     return lists.flat();
   }
 
-  /** Returns the runtime that has a sandbox or container. Also finds those that a previous agent left. */
+  /**
+   * Returns the runtime that owns a sandbox or container, even one that a previous agent left
+   * behind.
+   */
   async #find(id: string): Promise<ContainerRuntime | undefined> {
     if (!this.#owners.has(id)) await Promise.all([this.listPodSandboxes(), this.listContainers()]);
     return this.#owners.get(id);

@@ -1,4 +1,7 @@
-/** The containers that a runtime runs itself: by id and by pod, with the listeners for their changes. */
+/**
+ * Indexes the containers that a runtime runs itself, by id and by pod. Also holds the listeners for
+ * their changes.
+ */
 import type { Random } from "@sagong/base";
 import { type ContainerState, type RemoteProcess, RuntimeError } from "./runtime.js";
 

@@ -1,11 +1,13 @@
 /**
- * The user for host processes of an agent in a user namespace. There the agent is root, but its pods
- * must run as the user who started it, as without a namespace. They are therefore put into another
- * namespace below, which has only this user.
+ * The user for host processes when the agent runs in a user namespace. The agent is root in that
+ * namespace, but its pods must still run as the user who started the agent. Pods therefore run in a
+ * nested user namespace that contains only this user.
  */
 import type { ProcessUser } from "./runtime.js";
 
-/** Variable with the user and group of the agent outside of its namespace: `1000:1000`. */
+/**
+ * Variable that holds the agent's user and group outside its namespace, for example `1000:1000`.
+ */
 export const HOST_USER = "SAGONG_HOST_USER";
 
 const UNSHARE = "/usr/bin/unshare";
@@ -18,7 +20,10 @@ export function readHostUser(
   return uid === undefined ? undefined : { uid: Number(uid), gid: Number(gid), groups: [] };
 }
 
-/** Returns a command that runs `command` as this user. The namespace's root may enter and end it. */
+/**
+ * Returns a command that runs `command` as this user. The root user of the agent's namespace can
+ * still enter and kill the command.
+ */
 export function asHostUser({ uid, gid }: ProcessUser, command: readonly string[]): string[] {
   return [UNSHARE, "--user", `--map-user=${uid}`, `--map-group=${gid}`, "--", ...command];
 }

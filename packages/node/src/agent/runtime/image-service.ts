@@ -16,8 +16,8 @@ export interface ImageService {
    */
   pullImage(reference: string, options: PullImageOptions): Promise<PulledImage>;
   /**
-   * Returns the reason why the image cannot be pulled, without pulling it. Answers within a second
-   * if the registry cannot be reached. Undefined if the runtime cannot tell this in advance.
+   * Returns why the image cannot be pulled, without pulling it. Answers within a second if the
+   * registry is unreachable. Returns undefined if the runtime cannot tell in advance.
    */
   findPullObstacle?(
     reference: string,
@@ -32,7 +32,7 @@ export interface ImageService {
 
 export interface PullObstacle {
   readonly message: string;
-  /** Whether the registry itself refuses the image. Otherwise it cannot be reached. */
+  /** True if the registry refuses the image. False if the registry is unreachable. */
   readonly isRefusal: boolean;
 }
 
@@ -74,17 +74,17 @@ export interface RuntimeImage {
   readonly user?: { readonly uid: number } | { readonly name: string };
   /** The image's HEALTHCHECK. The CRI does not report it. */
   readonly healthCheck?: ImageHealthCheck;
-  /** The image's SHELL, which runs the line of a health check. Default: `/bin/sh -c`. */
+  /** The image's SHELL, which runs shell-form health checks. Default: `/bin/sh -c`. */
   readonly shell?: readonly string[];
 }
 
 export interface ImageHealthCheck extends HealthSettings {
-  /** `CMD` and the words of a command, `CMD-SHELL` and a line, or `NONE`. */
+  /** One of: `CMD` followed by arguments, `CMD-SHELL` followed by a command line, or `NONE`. */
   readonly test: readonly string[];
 }
 
 export interface ImageUsage {
-  /** A folder on the disk with the images. */
+  /** A folder on the disk that holds the images. */
   readonly path: string;
   readonly usedBytes: number;
   readonly inodesUsed: number;

@@ -1,7 +1,7 @@
 /**
- * The common part of the containers of the `oci` and the `process` runtime. A container's folder
- * contains its complete state. This object is the agent's view of it, and can be created again from
- * the folder.
+ * Base class for containers in the `oci` and `process` runtimes. A container's folder holds its
+ * complete state. This object is the agent's view of that state, and can be recreated from the
+ * folder.
  */
 import { readGroup } from "./cgroups/pod-cgroups.js";
 import { type ContainerRecord, phaseOf, saveRecord } from "./records/container-record.js";
@@ -44,7 +44,7 @@ export abstract class LocalContainer<R extends ContainerRecord = ContainerRecord
   }
 
   abstract get state(): ContainerState;
-  /** The process from which all others of the container descend. Undefined if none is running. */
+  /** The ancestor of all other processes in the container. Undefined if no process is running. */
   abstract get firstPid(): number | undefined;
   /** Throws `RuntimeError` if the container is not running. */
   abstract attach(): ContainerStreams;
@@ -69,7 +69,10 @@ export abstract class LocalContainer<R extends ContainerRecord = ContainerRecord
     this.save({ config: { ...config, ...(limits ? { limits } : {}), annotations: merged } });
   }
 
-  /** Checks whether the container has ended, and records this. Cheap if it has not. */
+  /**
+   * Checks whether the container has exited, and records the exit. Cheap while the container is
+   * running.
+   */
   async checkExit(): Promise<void> {
     if (this.phase !== "running" || this.isDetached) return;
     this.#checkingExit ??= this.checkExitOnce().finally(() => {
@@ -78,7 +81,7 @@ export abstract class LocalContainer<R extends ContainerRecord = ContainerRecord
     await this.#checkingExit;
   }
 
-  /** Waits for a start in progress. The caller of `start` gets its error. */
+  /** Waits for a start that is in progress. Errors go only to the caller of `start`. */
   protected async awaitStart(): Promise<void> {
     await this.starting?.catch(() => {});
   }

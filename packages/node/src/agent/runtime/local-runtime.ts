@@ -31,9 +31,9 @@ export interface LocalRuntimeOptions {
   /** Absolute path. */
   readonly rootDir: string;
   readonly network: PodNetwork;
-  /** The process runtime's folder, also for the other runtime of the same node. */
+  /** The process runtime's folder. The node's other runtime gets the same path. */
   readonly processDir: string;
-  /** Interval for detecting ended containers that are not reported otherwise. */
+  /** Interval at which to poll for container exits that are not reported in another way. */
   readonly relistMs: number;
 }
 
@@ -71,9 +71,12 @@ export abstract class LocalRuntime<C extends LocalContainer> {
 
   /** Refreshes the container's state. Never rejects: errors are logged. */
   protected abstract check(container: C): Promise<void>;
-  /** Finds a container of the previous agent by its folder. Undefined if it was never complete. */
+  /**
+   * Recovers a previous agent's container from its folder. Returns undefined if the container was
+   * never fully created.
+   */
   protected abstract recoverContainer(folder: string): Promise<C | undefined>;
-  /** Ends what may be left of a container whose sandbox no longer exists. */
+  /** Cleans up any remains of a container whose sandbox no longer exists. */
   protected abstract endAbandoned(id: string, container: C | undefined): Promise<void>;
 
   networkNotReadyReason(): string | undefined {
@@ -106,7 +109,7 @@ export abstract class LocalRuntime<C extends LocalContainer> {
     await this.sandboxes.remove(sandboxId);
   }
 
-  /** Called when the last container of a pod is removed, with the folder of its sandbox. */
+  /** Called with the sandbox's folder when a pod's last container is removed. */
   protected releasePod(_folder: string): void {}
 
   listPodSandboxes(): Promise<readonly PodSandbox[]> {

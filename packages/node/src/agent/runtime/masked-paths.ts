@@ -1,6 +1,6 @@
 /**
- * Paths below /proc and /sys that containers cannot read or change, because they reveal or change the
- * machine's state (the lists of containerd and the kubelet).
+ * Paths below /proc and /sys that containers may not read or write, because they expose the
+ * machine's state. The lists come from containerd and the kubelet.
  */
 export const MASKED_PATHS: readonly string[] = [
   "/proc/asound",

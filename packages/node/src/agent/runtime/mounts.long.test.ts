@@ -50,7 +50,7 @@ describe("NFS", () => {
     expect(nfsRequest({ server: "fd00::1", path: "/" }, place).source).toBe("[fd00::1]:/");
   });
 
-  it("reports what the node lacks to mount it", () => {
+  it("reports what is missing if the node cannot mount it", () => {
     const lacks = mayMount() ? "install nfs-common" : "runs as root";
     expect(nfsObstacle([dir])).toContain(lacks);
   });

@@ -1,6 +1,6 @@
 /**
- * Mounts inside the agent's folders. A folder is only removed after everything in it was unmounted,
- * because mounted files belong to others.
+ * Mounts inside the agent's folders. A folder is only removed after everything in it has been
+ * unmounted, because the agent does not own mounted files.
  */
 import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -39,7 +39,7 @@ export function isMounted(path: string): boolean {
 export async function unmountBelow(folder: string): Promise<void> {
   const place = placeOf(folder);
   const below = mountPoints().filter((path) => path === place || path.startsWith(`${place}/`));
-  // The latest mounts cover the earlier ones, so they are unmounted first.
+  // Later mounts cover earlier ones, so unmount in reverse order.
   for (const path of below.toReversed()) await runTool("umount", [path]);
 }
 

@@ -2,7 +2,7 @@
 import type { InterfaceStats } from "@sagong/client/agent";
 import { hasOwnNetwork, readProc } from "./proc-files.js";
 
-/** Counters of an interface, including those that are not in `/stats/summary`. */
+/** An interface's counters, including counters that `/stats/summary` omits. */
 export interface InterfaceCounters extends InterfaceStats {
   readonly rxPackets: number;
   readonly rxDropped: number;

@@ -22,8 +22,8 @@ export interface NodeRuntimeOptions extends RequestedRuntime {
   readonly podCidr?: string | undefined;
   readonly network?: PodNetworkOptions | undefined;
   /**
-   * Whether the folder was never used by an agent. If so, the search for remains of a previous
-   * agent is skipped.
+   * Whether no agent has used the folder before. If so, the search for a previous agent's leftovers
+   * is skipped.
    */
   readonly isNew?: boolean | undefined;
   /** See `OciRuntimeOptions`. */
@@ -32,7 +32,10 @@ export interface NodeRuntimeOptions extends RequestedRuntime {
   readonly imageDir: string;
   /** The user for host processes if the agent is in a user namespace. Default: the agent's user. */
   readonly hostUser?: ProcessUser | undefined;
-  /** Files that host processes must not use. Default: they have the agent's user and files. */
+  /**
+   * Files that host processes must not use. By default, host processes run as the agent's user and
+   * see its files.
+   */
   readonly secrets?: HostSecrets | undefined;
 }
 

@@ -47,7 +47,9 @@ export function findDescendants(of: number): readonly number[] {
   return found;
 }
 
-/** False if the process cannot be read: processes of other users are in the machine's network. */
+/**
+ * Returns false if the process cannot be read. Other users' processes are in the machine's network.
+ */
 export function hasOwnNetwork(pid: number): boolean {
   const namespace = readProcLink(`${pid}/ns/net`);
   return namespace !== undefined && namespace !== readProcLink("self/ns/net");

@@ -11,7 +11,7 @@ export type HostProcessPolicy = (typeof HOST_PROCESS_POLICIES)[number];
 
 export interface RequestedRuntime {
   readonly kind: RuntimeKind;
-  /** Whether pods may run as processes of the machine. Default: `allow`. */
+  /** Whether pods may run as host processes. Default: `allow`. */
   readonly hostProcesses?: HostProcessPolicy | undefined;
   /** Only for `cri`: the socket of containerd or CRI-O. */
   readonly endpoint?: string | undefined;

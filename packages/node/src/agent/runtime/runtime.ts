@@ -20,8 +20,8 @@ export interface ContainerRuntime extends RuntimeHandler {
   /** Handlers, keyed by name. Undefined if there is only one. */
   readonly handlers?: ReadonlyMap<string, RuntimeHandler>;
   /**
-   * Handler for pods whose images are not available but whose containers name programs of the
-   * machine. Undefined if such pods must wait for their images.
+   * Fallback handler for pods whose images are unavailable but whose containers name host programs.
+   * Undefined if such pods must wait for their images.
    */
   readonly fallbackHandler?: string | undefined;
   version(): Promise<{ readonly name: string; readonly version: string }>;
@@ -37,7 +37,10 @@ export interface ContainerRuntime extends RuntimeHandler {
   removePodSandbox(sandboxId: string): Promise<void>;
   listPodSandboxes(): Promise<readonly PodSandbox[]>;
 
-  /** `signal` aborts the copy into new volumes. The call then rejects with its reason. */
+  /**
+   * `signal` aborts copying image files into new volumes. The call then rejects with the signal's
+   * reason.
+   */
   createContainer(
     sandboxId: string,
     config: ContainerConfig,
@@ -59,7 +62,7 @@ export interface ContainerRuntime extends RuntimeHandler {
    * already uses more memory than the new limit.
    */
   updateContainer(containerId: string, change: ContainerChange): Promise<void>;
-  /** Changes the common limits of all containers of a pod. */
+  /** Changes the limits that all of a pod's containers share. */
   updatePodSandbox(sandboxId: string, limits: ResourceLimits): Promise<void>;
   listContainers(): Promise<readonly ContainerState[]>;
 
@@ -76,8 +79,9 @@ export interface ContainerRuntime extends RuntimeHandler {
   exec(containerId: string, request: ExecRequest): Promise<RemoteProcess>;
 
   /**
-   * Connects to the output of the container's main process from now on, and to its input if its
-   * configuration has one. Rejects with `RuntimeError` if the container is not running.
+   * Connects to the future output of the container's main process. Also connects to the input if
+   * the container is configured with one. Rejects with `RuntimeError` if the container is not
+   * running.
    */
   attach(containerId: string): Promise<ContainerStreams>;
 
@@ -85,9 +89,9 @@ export interface ContainerRuntime extends RuntimeHandler {
   portForward(sandboxId: string, port: number): Promise<Duplex>;
 
   /**
-   * Returns the processes that answer at each of `places`, in the same order. There are several if
-   * they share the port. Undefined if the runtime gives each pod its own network, because conflicts
-   * are impossible there.
+   * Returns the processes that answer at each of `places`, in the same order. Several processes may
+   * share a port. Undefined if the runtime gives each pod its own network, where conflicts are
+   * impossible.
    */
   findPortHolders?(places: readonly PortPlace[]): Promise<readonly (readonly PortHolder[])[]>;
 
@@ -98,8 +102,8 @@ export interface ContainerRuntime extends RuntimeHandler {
   findListeners?(sandboxId: string): Promise<readonly Listener[]>;
 
   /**
-   * Returns the reason why pods cannot have a network yet (the CRI's NetworkReady). Undefined if
-   * the network is always ready.
+   * Returns why the pod network is not ready yet (the CRI's NetworkReady). Undefined if the network
+   * is always ready.
    */
   networkNotReadyReason?(): string | undefined;
   /** Sets the node's address ranges for pods, if the cluster assigns them. */
@@ -114,7 +118,7 @@ export interface ContainerRuntime extends RuntimeHandler {
 
   /**
    * Registers a listener, which gets the sandbox id when a container's state has changed. Returns a
-   * function that removes it.
+   * function that removes the listener.
    */
   onChange(listener: (sandboxId: string) => void): () => void;
   /**
@@ -131,19 +135,22 @@ export interface RuntimeFeatures {
   readonly unpacksImages: boolean;
   /** Prefix of container ids in a pod's status, for example `containerd` in `containerd://…`. */
   readonly scheme: string;
-  /** Fields of a securityContext that are applied. A container is refused if this is not possible. */
+  /**
+   * The securityContext fields that the runtime applies. A container is refused if one of these
+   * fields cannot be applied to it.
+   */
   readonly securityFields: readonly string[];
   /** Whether pods have their own host name, /etc/hosts and /etc/resolv.conf. */
   readonly hasOwnNames?: boolean;
-  /** Reason why limits are not enforced. Undefined if they are. */
+  /** Explains why limits are not enforced. Undefined if they are enforced. */
   readonly unlimited?: string | undefined;
-  /** Whether containers that ask for no user run as another one than the agent. */
+  /** Whether containers that request no user run as a different user than the agent. */
   readonly hasPodUser?: boolean;
   /** Whether recursive read-only mounts are supported (runc's `rro`). */
   readonly hasRecursiveReadOnlyMounts?: boolean;
   /** Whether pods can have their own user namespace (`hostUsers: false`). */
   readonly hasUserNamespaces?: boolean;
-  /** Whether `Mount.copyFromImage` and `ContainerConfig.keepsImageVolumes` are carried out. */
+  /** Whether the runtime supports `Mount.copyFromImage` and `ContainerConfig.keepsImageVolumes`. */
   readonly fillsVolumes?: boolean;
 }
 
@@ -178,7 +185,7 @@ export interface PodSandboxConfig {
   readonly logDirectory: string;
   /** Guaranteed, Burstable or BestEffort. */
   readonly qosClass?: string;
-  /** Common limits of all containers of the pod. */
+  /** The limits that all of the pod's containers share. */
   readonly limits?: ResourceLimits;
   /** Whether the pod uses the machine's network even if other pods have their own. */
   readonly hostNetwork?: boolean;
@@ -186,9 +193,12 @@ export interface PodSandboxConfig {
   readonly portMappings?: readonly PortMapping[];
   /** The host name. Default: the machine's name. */
   readonly hostname?: string | undefined;
-  /** DNS settings of the pod. Undefined: those of the machine. */
+  /** The pod's DNS settings. If undefined, the machine's settings apply. */
   readonly dns?: DnsConfig | undefined;
-  /** Whether the first server of `dns` also answers at 127.0.0.11. Only in networks of our own runtimes. */
+  /**
+   * Whether the first server in `dns` also answers at 127.0.0.11. Only works in networks created by
+   * our own runtimes.
+   */
   readonly hasDockerDns?: boolean;
   /** Name under which other pods of the namespace may join this pod's network. */
   readonly offersNetwork?: string | undefined;
@@ -209,11 +219,14 @@ export interface PodSandboxConfig {
   readonly hostIpc?: boolean;
   /** Whether the containers see each other's processes. */
   readonly sharedPid?: boolean;
-  /** Range of the machine's user ids for the pod's own users. Undefined: the pod uses the machine's users. */
+  /**
+   * The range of host user ids that the pod's own users map to. If undefined, the pod uses the
+   * machine's users.
+   */
   readonly userNamespace?: IdRange | undefined;
 }
 
-/** Users and groups from 0 to `length` correspond to those from `hostId` on the machine. */
+/** Maps `length` user and group ids, starting at 0, to the host ids that start at `hostId`. */
 export interface IdRange {
   readonly hostId: number;
   readonly length: number;
@@ -241,13 +254,14 @@ export interface PodSandbox {
    */
   readonly isReady?: boolean;
   /**
-   * Group that contains only this pod's processes. Set if the runtime runs them as several users on
-   * the host's file system. Files of the pod are accessible to this group and to no other user.
+   * A group that contains only this pod's processes. Set if the runtime runs the processes as
+   * several users on the host's file system. This group can access the pod's files, and other users
+   * cannot.
    */
   readonly group?: number | undefined;
 }
 
-/** A port as a client would connect to it. */
+/** The address and port that a client would connect to. */
 export interface PortPlace {
   /** The sandbox of the pod that should answer. */
   readonly sandboxId: string;
@@ -273,7 +287,10 @@ export interface PortHolder {
   readonly pod: Pick<PodSandboxConfig, "namespace" | "name" | "uid"> | undefined;
   /** Set if the owner cannot be determined and the expected pod is assumed. */
   readonly isPresumed?: true;
-  /** Set for processes outside of this cluster's pods, if the system shows them. */
+  /**
+   * Set if the process does not belong to one of this cluster's pods, and the system exposes the
+   * process.
+   */
   readonly outsider?: Outsider | undefined;
 }
 
@@ -342,14 +359,17 @@ export interface ContainerUser {
   readonly groups?: readonly number[];
   /** Whether to ignore the groups in the image's /etc/group (`supplementalGroupsPolicy: Strict`). */
   readonly hasOnlyTheseGroups?: boolean;
-  /** Names in the image's /etc/passwd and /etc/group. A runtime that cannot read them refuses. */
+  /**
+   * Names to look up in the image's /etc/passwd and /etc/group. A runtime that cannot read these
+   * files refuses the container.
+   */
   readonly names?: UserNames;
 }
 
 export interface UserNames {
-  /** Only set without a `uid`. */
+  /** Only set if `uid` is not set. */
   readonly user: string | undefined;
-  /** Only set without a `gid`. */
+  /** Only set if `gid` is not set. */
   readonly group: string | undefined;
   /** Further supplementary groups. */
   readonly groups: readonly string[];
@@ -485,7 +505,7 @@ export interface TerminalSize {
   readonly rows: number;
 }
 
-/** Streams of a process for a remote client. The process must wait if the output is not read. */
+/** A process's streams for a remote client. The process blocks if its output is not read. */
 export interface ContainerStreams {
   readonly stdin: Writable | undefined;
   /** Ends when the process ends. */

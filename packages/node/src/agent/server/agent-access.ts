@@ -1,12 +1,13 @@
 /**
- * Decides who may use the agent's server: admins (the API server is one), and users that the API
- * server authorizes, for example metrics scrapers (k8s.io/kubernetes pkg/kubelet/server/auth.go).
+ * Decides who may use the agent's server. Admins may, and the API server counts as an admin. Users
+ * that the API server authorizes also may, for example metrics scrapers (k8s.io/kubernetes
+ * pkg/kubelet/server/auth.go).
  */
 import type { IncomingMessage } from "node:http";
 import { isAdmin } from "@sagong/api/access";
 import { DelegatedAccess, type DelegatedAccessDependencies } from "@sagong/client/controller";
 
-/** First part of a path → subresources of the node. Access to any one of them is enough. */
+/** Maps the first path segment to node subresources. Access to any one of them is enough. */
 const PARTS: Readonly<Record<string, readonly string[]>> = {
   configz: ["configz", "proxy"],
   csi: ["csi", "proxy"],

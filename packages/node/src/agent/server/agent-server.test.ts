@@ -62,7 +62,10 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** The client of an API server that knows one token, of a user in the group `scrapers`. */
+/**
+ * Returns a client whose API server knows one token. The token belongs to a user in the group
+ * `scrapers`.
+ */
 function withTokens(client: ObjectClient): ObjectClient {
   const create = async (resource: Resource, object: TokenReview): Promise<unknown> => {
     if (resource.kind !== TOKEN_REVIEW.kind) return client.create(resource, object);

@@ -57,7 +57,10 @@ export interface AgentServerDependencies {
   readonly findLog: (request: LogRequest) => Promise<ContainerLog | { readonly error: string }>;
 }
 
-/** All routes except streams, with the paths below them. Each needs a row in docs/operate/access.md. */
+/**
+ * All routes except streams. Each route includes the paths below it, and needs a row in
+ * docs/operate/access.md.
+ */
 export const AGENT_ROUTES: readonly string[] = [
   "/configz",
   "/containerLogs/NAMESPACE/POD/CONTAINER",

@@ -1,4 +1,4 @@
-/** Finds the log file of a container on this node, of the current or the previous attempt. */
+/** Finds the log file for a container's current or previous attempt on this node. */
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { findPod, type PodLookup, type PodRequest } from "../find-pod.js";
 import { isAttempt, isTerminating } from "../pod/pod-observation.js";

@@ -1,6 +1,6 @@
 /**
- * Removes what a killed agent has left on the machine: running pods with their networks, routes,
- * and packet filter rules. After a clean stop there is nothing to remove.
+ * Removes what a killed agent left on the machine: routes, packet filter rules, and running pods
+ * with their networks. After a clean stop there is nothing to remove.
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -1,7 +1,6 @@
 /**
- * Order in which containers are stopped when their node shuts down (KEP-2000): first ordinary pods,
- * and then the pods that the cluster itself needs, for example its DNS. The others can thus use
- * these until the end. Pure.
+ * Orders containers for a node shutdown (KEP-2000). Ordinary pods stop first. Pods that the cluster
+ * itself needs, such as DNS, stop last, so that ordinary pods can use them until the end. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { ownGraceMs } from "../pod/grace-period.js";

@@ -70,8 +70,8 @@ export class AgentMetrics {
   }
 
   /**
-   * Reports the remaining lifetime of the agent's certificate. The agent uses the same one for its
-   * server and for its requests to the API server.
+   * Reports the remaining lifetime of the agent's certificate. The agent uses the same certificate
+   * for its server and for its requests to the API server.
    */
   followCertificate(certificate: string): void {
     const endMs = Date.parse(new X509Certificate(certificate).validTo);
@@ -108,8 +108,8 @@ const RESTARTS = {
 };
 
 /**
- * Returns the number of restarts per container. The kubelet has no such metric: in Kubernetes, it
- * comes from kube-state-metrics. It disappears with the pod.
+ * Returns the number of restarts per container. The kubelet has no such metric; in Kubernetes it
+ * comes from kube-state-metrics. The metric disappears with the pod.
  */
 function restartMetrics({ containers, sandboxes }: Omit<ObservedPods, "pods">): string {
   const registry = new MetricsRegistry();
@@ -135,7 +135,7 @@ const CLAIM_METRICS: readonly (readonly [name: string, help: string, key: keyof 
   ["inodes_used", "Number of used inodes in the volume", "inodesUsed"],
 ];
 
-/** Returns the metrics of mounted claims. They disappear with the claim's last pod. */
+/** Returns the metrics for mounted claims. A claim's metrics disappear with its last pod. */
 function claimMetrics(pods: StatsSummary["pods"]): string {
   const registry = new MetricsRegistry();
   for (const { pvcRef, ...used } of pods.flatMap(({ volume = [] }) => volume)) {

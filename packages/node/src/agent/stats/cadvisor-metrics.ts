@@ -1,7 +1,7 @@
 /**
- * Text of `/metrics/cadvisor`: resource usage of containers, pods and the machine with cAdvisor's
- * metric names, which the dashboards and alerts of kube-prometheus use. Values that the runtime
- * does not measure are omitted. Pure.
+ * Builds the text of `/metrics/cadvisor`: the resource usage of containers, pods and the machine.
+ * Uses cAdvisor's metric names, which kube-prometheus dashboards and alerts rely on. Omits values
+ * that the runtime does not measure. Pure.
  */
 import { type Labels, MetricsRegistry } from "@sagong/base";
 import type { InterfaceCounters } from "../runtime/network-stats.js";

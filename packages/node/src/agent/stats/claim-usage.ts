@@ -1,4 +1,7 @@
-/** Disk usage of claims' volumes, from their storage driver or from the disk on which they are stored. */
+/**
+ * Reads the disk usage of claimed volumes, from their storage driver or from the disk that holds
+ * them.
+ */
 import { existsSync, realpathSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 

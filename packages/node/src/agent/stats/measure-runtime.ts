@@ -29,7 +29,7 @@ const OPERATIONS: MethodLabels<ContainerRuntime> = {
 /** The kubelet's histogram buckets: 5 ms to 4 minutes. */
 const SECONDS = Array.from({ length: 14 }, (_, i) => Number((0.005 * 2.5 ** i).toPrecision(12)));
 
-/** Returns the runtime with metrics of its operations. */
+/** Wraps the runtime so that its operations are recorded as metrics. */
 export function measureRuntime(
   runtime: ContainerRuntime,
   { clock, registry }: { readonly clock: Clock; readonly registry: MetricsRegistry },

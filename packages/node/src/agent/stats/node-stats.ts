@@ -84,7 +84,7 @@ export class NodeStats {
     };
   }
 
-  /** Returns the last measurement. If it is old, a new one starts in the background. */
+  /** Returns the last measurement. If it is stale, starts a new measurement in the background. */
   #latestDisks(): ReadonlyMap<string, PodDisk> {
     const { clock, logger, runtime, places, driverUsage } = this.#dependencies;
     if (clock.monotonicMs() - this.#disksAtMs >= DISK_PERIOD_MS) {

@@ -61,5 +61,5 @@ export async function podDisks(
   return found;
 }
 
-/** The kubelet's names of these limits, for its metric. */
+/** The names of these limits in the kubelet's metric. */
 export type LocalLimit = "emptydirfs.limit" | "ephemeralpodfs.limit" | "ephemeralcontainerfs.limit";

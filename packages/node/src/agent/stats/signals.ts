@@ -1,4 +1,4 @@
-/** The signals of eviction: a node's available memory, disk space and process ids. */
+/** Eviction signals: a node's available memory, disk space and process ids. */
 
 /** The kubelet's signal names (eviction/api/types.go). */
 export type Signal =

@@ -3,7 +3,7 @@ import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { UsageSampler } from "./usage-sampler.js";
 
-it("UsageSampler.read() reports recent CPU usage, since the start for new containers", async () => {
+it("UsageSampler.read() reports recent CPU usage, and measures new containers from their start", async () => {
   const clock = new VirtualClock();
   const began = clock.wallMs();
   const used = new Map([["a", 0]]);

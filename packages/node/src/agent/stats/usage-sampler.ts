@@ -1,6 +1,6 @@
 /**
- * Current processor usage of containers: the processor time since a sample some seconds ago.
- * Samples are taken periodically, so that requests need not wait.
+ * Computes each container's current CPU usage from the CPU time used since a sample taken a few
+ * seconds ago. Samples are taken periodically, so that requests need not wait.
  */
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { ContainerUsage } from "../runtime/runtime.js";
@@ -63,7 +63,7 @@ export class UsageSampler {
     return new Map(
       [...usage].map(([id, { id: _id, ...now }]) => {
         const old = before?.usage.get(id);
-        // For a new container, the start counts as the first sample with no usage.
+        // For a new container, its start time counts as a first sample with zero usage.
         const [sinceMs, seconds] =
           before && old ? [before.atMs, old.cpuSeconds] : [now.startedAtMs, 0];
         const elapsed = Math.max(atMs - sinceMs, 1) / 1_000;

@@ -63,7 +63,7 @@ export class ImageVolumes implements CollectedImages {
     }
   }
 
-  /** Lists the images by digest. None is in use, because pods have their own copies. */
+  /** Lists the images by digest. No image counts as in use, because pods have their own copies. */
   async listImages(): Promise<readonly RuntimeImage[]> {
     if (!existsSync(this.#dir)) return [];
     const store = await this.#open();

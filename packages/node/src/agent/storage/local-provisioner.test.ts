@@ -80,7 +80,7 @@ it("pods that start together with a new claim share one volume, without errors",
   expect(await cluster.log("reader", "main")).toBe("1\n1\n1\n");
 });
 
-it("creates the volume for which kube-scheduler waits before it binds the pod", async () => {
+it("creates the volume that kube-scheduler waits for before binding the pod", async () => {
   const metadata = (name: string, node: string) => ({
     namespace: "default",
     name,
@@ -125,7 +125,7 @@ it("deletes only folders that it created, whatever path a volume names", async (
     await cluster.client.patch(PERSISTENT_VOLUMES, { name }, { status }, options);
   };
   await release("precious");
-  // When this later volume is removed, the node has processed both.
+  // Once this later volume is removed, the node has processed both volumes.
   await runOn("later", "last", "true");
   await waitForSuccess("last");
   const { items } = await cluster.client.list(PERSISTENT_VOLUMES);

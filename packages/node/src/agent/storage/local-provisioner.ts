@@ -77,7 +77,7 @@ export class LocalProvisioner {
     this.#waiting = new WorkQueue((key) => this.#createAhead(key), dependencies);
   }
 
-  /** Starts to remove released volumes, and to create those for which a scheduler waits. */
+  /** Starts removing released volumes, and creating the volumes that a scheduler is waiting for. */
   start(): void {
     this.#claims.onChange((now) => {
       if (now && this.#isAwaited(now)) this.#waiting.add(keyText(keyOf(now)));

@@ -13,7 +13,7 @@ export async function makeVolumeFolder(path: string): Promise<void> {
   const folder = dirname(path);
   mkdirSync(path, { recursive: true });
   chmodSync(folder, 0o711);
-  // Containers may run as any user, as with an emptyDir. Others cannot list the folder around it.
+  // Containers may run as any user, as with an emptyDir. Other users cannot list the parent folder.
   chmodSync(path, 0o777);
   await syncFolder(folder);
 }

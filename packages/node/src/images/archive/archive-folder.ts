@@ -17,7 +17,7 @@ export interface ArchivedFolder {
 
 interface Walk {
   readonly root: string;
-  /** Files with several hard links: inode → the first name in the archive. */
+  /** Files with several hard links. Maps each inode to its first name in the archive. */
   readonly linked: Map<string, string>;
   readonly seen: ArchivedFolder;
 }

@@ -76,8 +76,8 @@ export async function buildImage(
 }
 
 /**
- * Stores a compressed layer. The manifest contains the digest of the compressed layer, and the
- * configuration (`diff_ids`) the digest of the uncompressed one.
+ * Stores a compressed layer. The manifest holds the digest of the compressed layer. The
+ * configuration (`diff_ids`) holds the digest of the uncompressed layer.
  */
 async function storeLayer(
   store: ImageStore,

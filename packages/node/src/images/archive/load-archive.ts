@@ -35,7 +35,7 @@ interface DockerEntry {
 }
 
 interface Contents {
-  /** Path in the archive → blob in the store. */
+  /** Maps each path in the archive to its blob in the store. */
   readonly files: ReadonlyMap<string, { readonly digest: Digest; readonly size: number }>;
   readonly documents: ReadonlyMap<string, Uint8Array>;
 }
@@ -76,7 +76,7 @@ async function readContents(
     const { type, linkName, size } = item.entry;
     const path = posix.normalize(item.entry.name);
     if (type === "symlink" || type === "link") {
-      // Docker's older archives contain a layer once and link to it from other places.
+      // Docker's older archives store a repeated layer once, and link to it from other paths.
       const target = type === "link" ? linkName : posix.join(posix.dirname(path), linkName);
       const found = files.get(posix.normalize(target));
       if (found) files.set(path, found);

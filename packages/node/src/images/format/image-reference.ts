@@ -80,7 +80,10 @@ export function familiarName(name: string): string {
   return name.replace(/^docker\.io\/(?:library\/)?/, "");
 }
 
-/** Splits off the registry. The first part is a registry only if it cannot be a folder on Docker Hub. */
+/**
+ * Splits off the registry. The first path component is a registry only if it cannot be a namespace
+ * on Docker Hub.
+ */
 function splitHost(text: string): { readonly registry: string; readonly path: string } {
   const slash = text.indexOf("/");
   const first = text.slice(0, Math.max(slash, 0));

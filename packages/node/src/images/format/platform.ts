@@ -13,8 +13,8 @@ export interface Platform {
 }
 
 /**
- * The platform for containers on this machine. The system is always Linux: on other systems,
- * containers run in a virtual machine with the same processor.
+ * The platform for containers on this machine. The OS is always Linux, because other systems run
+ * containers in a virtual machine with the same architecture.
  */
 export function hostPlatform(): Platform {
   const architecture = processorName();
@@ -44,7 +44,7 @@ export function platformText({ os, architecture, variant }: Platform): string {
   return [os, architecture, ...(variant ? [variant] : [])].join("/");
 }
 
-/** Whether both name the same platform, such as `linux/arm64` and `linux/arm64/v8`. */
+/** Whether the two values name the same platform, such as `linux/arm64` and `linux/arm64/v8`. */
 export function isSamePlatform(one: Platform, other: Platform): boolean {
   return rankOf(one, other) >= 0 && variantOf(one) === variantOf(other);
 }

@@ -16,7 +16,10 @@ export interface DownloadOptions extends RetryOptions {
   readonly onProgress: (receivedBytes: number) => void;
 }
 
-/** Path in the store → the running download. Pods that start together share the layers of their images. */
+/**
+ * Running downloads, keyed by their path in the store. Pods that start together share the downloads
+ * of common layers.
+ */
 const underWay = new Map<string, Promise<void>>();
 
 export async function downloadBlob(

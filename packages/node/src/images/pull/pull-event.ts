@@ -7,7 +7,9 @@ export type PullEvent =
       readonly kind: "resolved";
       readonly name: string;
       readonly digest: Digest;
-      /** All blobs of the image. Blobs that are already in the store have all their bytes. */
+      /**
+       * All of the image's blobs. Blobs that are already in the store count as fully downloaded.
+       */
       readonly blobs: readonly PullProgress[];
     }
   | ({ readonly kind: "progress" } & PullProgress)

@@ -1,4 +1,4 @@
-/** Pulls from test registries on loopback, both correct and faulty ones. */
+/** Tests pulls from correct and faulty registries on loopback. */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -134,13 +134,16 @@ describe("pullImage()", () => {
     it.each([
       ["a manifest", () => image()],
       ["an index", () => indexOf("arm64", "amd64")],
-    ])("requests only the digest of %s, which rate limits do not count", async (_what, make) => {
-      const host = await startTestRegistry(make());
-      const first = await pull(`${host}/web:1`);
-      asked = [];
-      expect(await pull(`${host}/web:1`)).toEqual(first);
-      expect(asked).toEqual(["HEAD /v2/web/manifests/1"]);
-    });
+    ])(
+      "requests only the digest of %s, a request that rate limits do not count",
+      async (_what, make) => {
+        const host = await startTestRegistry(make());
+        const first = await pull(`${host}/web:1`);
+        asked = [];
+        expect(await pull(`${host}/web:1`)).toEqual(first);
+        expect(asked).toEqual(["HEAD /v2/web/manifests/1"]);
+      },
+    );
 
     it("follows a tag that has moved", async () => {
       const tagged = image();

@@ -62,8 +62,8 @@ interface PullDependencies {
 const DOWNLOADS_AT_ONCE = 3;
 
 /**
- * Pulls an image. The registry itself is tried after its mirrors, and its `ImageError` is the one
- * that the caller gets.
+ * Pulls an image. Tries the mirrors first, then the registry itself. If all fail, rejects with the
+ * registry's `ImageError`.
  */
 export async function pullImage(
   store: ImageStore,

@@ -23,7 +23,10 @@ interface StartedServer {
   readonly asked: readonly string[];
 }
 
-/** An address of this test that refuses connections: the local end of an open connection. */
+/**
+ * Returns an address owned by this test that refuses connections: the local end of an open
+ * connection.
+ */
 async function closedAddress(): Promise<string> {
   const { host } = await startTestRegistry();
   const socket = connect(Number(host.split(":")[1]), "127.0.0.1");
@@ -102,7 +105,7 @@ describe("requireImage() distinguishes a denied pull from an unreachable registr
 it("requireImage() fails fast, and does not retry the same registry immediately", async () => {
   const virtual = new VirtualClock();
   let waits = 0;
-  // No connection is ready before the time is over.
+  // The timeout fires before any connection is ready.
   const clock: Clock = {
     wallMs: () => virtual.wallMs(),
     monotonicMs: () => virtual.monotonicMs(),

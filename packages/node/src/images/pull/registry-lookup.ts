@@ -1,6 +1,7 @@
 /**
- * Finds out whether an image can be pulled, without pulling it. Asks the same endpoints as a pull,
- * but gives up after some seconds if none can be reached: a pod waits for the answer.
+ * Checks whether an image can be pulled, without pulling it. Asks the same endpoints as a pull.
+ * Gives up after a few seconds if no endpoint is reachable, because a pod is waiting for the
+ * answer.
  */
 import type { Clock } from "@sagong/base";
 import { DOCKER_HUB, type ImageReference, parseImageReference } from "../format/image-reference.js";
@@ -28,7 +29,7 @@ export interface LookupOptions {
 
 export class RegistryLookup {
   readonly #clock: Clock;
-  /** Registry → its last failure and when it may be asked again. */
+  /** Maps each registry to its last failure and the time when it may be asked again. */
   readonly #unreachable = new Map<string, { readonly error: Error; readonly untilMs: number }>();
 
   constructor(clock: Clock) {
@@ -36,8 +37,8 @@ export class RegistryLookup {
   }
 
   /**
-   * Rejects with the `ImageError` that a pull would have. It is a `RegistryRefusalError` if the
-   * registry has answered.
+   * Rejects with the `ImageError` that a pull would fail with. The error is a
+   * `RegistryRefusalError` if the registry answered.
    */
   async requireImage(name: string, options: LookupOptions): Promise<void> {
     const { registry } = parseImageReference(name);
@@ -93,8 +94,8 @@ async function askEndpoints(
 }
 
 /**
- * Whether the name is a placeholder without an image, such as `none` in manifests of Sagong 0.1.
- * Docker Hub's official images are public, so "denied" means that the name does not exist.
+ * Whether the name is a placeholder that refers to no image, such as `none` in manifests for Sagong
+ * 0.1. Docker Hub's official images are public, so "denied" means that the name does not exist.
  */
 export function isInventedName(
   { registry, repository }: Pick<ImageReference, "registry" | "repository">,

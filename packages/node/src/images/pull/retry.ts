@@ -1,6 +1,6 @@
 /**
- * Retries actions that failed for a possibly temporary reason, a limited number of times and with
- * growing delays.
+ * Retries actions after failures that may be temporary. The delays grow, and the number of attempts
+ * is limited.
  */
 import { backoffMs, type Clock, delay, type Random, randomFraction } from "@sagong/base";
 import { ImageError, NoConnectionError } from "../image-error.js";
@@ -18,13 +18,15 @@ const TRIES = 5;
 /** Maximum attempts in total, even if each one makes some progress. */
 const TRIES_MAX = 50;
 const FIRST_WAIT_MS = 500;
-/** Maximum delay. A registry that requests a longer one gets it at the next pull. */
+/**
+ * Maximum delay, even if the registry requests a longer one. The longer wait is left to the next
+ * pull.
+ */
 const WAIT_MS_MAX = 30_000;
 
 /**
- * Runs `action` until it succeeds. Only `unreachable` errors are retried, except for hosts that
- * were never reached: the caller learns about those at once. The failure count starts again when
- * `progress` has grown.
+ * Runs `action` until it succeeds. Only `unreachable` errors are retried. Errors from hosts that
+ * were never reached go to the caller at once. The failure count resets when `progress` has grown.
  */
 export async function retry<T>(
   options: RetryOptions,

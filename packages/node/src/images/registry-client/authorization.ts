@@ -88,8 +88,8 @@ export async function authorizationFor(
       `${url.host} gave ${refused}: status ${statusCode}${refusalReason(body, credentials)}`,
     );
   }
-  // Some servers send the token under both names, others under one. A token contains no quotes (RFC
-  // 6750).
+  // Some servers send the token under both names, and others under only one name. A token contains
+  // no quotes (RFC 6750).
   const [, found] = /"(?:access_)?token"\s*:\s*"([^"\\]+)"/.exec(body.toString("utf8")) ?? [];
   if (found !== undefined) return `Bearer ${found}`;
   throw new ImageError("denied", `${url.host} answers without a token`);

@@ -63,7 +63,7 @@ export async function readDockerConfig(
   }
 }
 
-/** Returns the first credentials of the first config that has some. */
+/** Returns the first match from the first config that has matching credentials. */
 export async function findCredentials(
   configs: readonly DockerConfig[],
   image: Pick<ImageReference, "registry" | "repository">,
@@ -76,8 +76,8 @@ export async function findCredentials(
 }
 
 /**
- * Returns all credentials of a config that match the image: those of the credential helper first, as
- * in Docker, and then the entries with the longest path first, as in the kubelet.
+ * Returns all credentials in a config that match the image. The credential helper comes first, as
+ * in Docker. The entries follow, longest path first, as in the kubelet.
  */
 export async function allCredentials(
   { auths = {}, credHelpers = {}, credsStore }: DockerConfig,

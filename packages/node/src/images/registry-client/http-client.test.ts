@@ -1,4 +1,4 @@
-/** Requests through a proxy on loopback to servers with a certificate of a company's own authority. */
+/** Tests requests through a loopback proxy to servers whose certificate comes from a private CA. */
 import dns, { type LookupAddress } from "node:dns";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -20,7 +20,7 @@ export interface HttpRequest {
   readonly url: URL;
   readonly method?: "GET" | "HEAD" | "POST" | "PUT";
   readonly headers?: Readonly<Record<string, string>>;
-  /** A function creates a new stream for each redirect. */
+  /** Pass a function to create a new stream for each redirect. */
   readonly body?: string | Uint8Array | (() => Readable);
   /** Whether http:// and certificates from unknown authorities are accepted. */
   readonly isInsecure: boolean;
@@ -29,14 +29,14 @@ export interface HttpRequest {
 
 export interface ConnectLimit {
   readonly clock: Clock;
-  /** Time until a connection must exist, name lookup included. */
+  /** Timeout for establishing a connection, including the name lookup. */
   readonly msMax: number;
 }
 
 export interface HttpClientOptions {
   /** Without a limit, the system decides when a connection has failed, often after minutes. */
   readonly connectLimit?: ConnectLimit;
-  /** Authorities and proxies. Default: those of this machine. */
+  /** Certificate authorities and proxies. Default: this machine's settings. */
   readonly settings?: OutgoingSettings;
 }
 
@@ -70,8 +70,8 @@ export class HttpClient {
   }
 
   /**
-   * Returns the response with any status. Rejects with `unreachable` if there is none, as a
-   * `NoConnectionError` if the host was never reached.
+   * Returns the response, whatever its status. Rejects with `unreachable` if there is no response.
+   * The error is a `NoConnectionError` if the host was never reached.
    */
   async request(request: HttpRequest): Promise<IncomingMessage> {
     let { url, headers = {} } = request;

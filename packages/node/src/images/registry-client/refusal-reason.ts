@@ -4,8 +4,8 @@ const TEXT_MAX = 300;
 
 /**
  * Returns the reason that a registry or token server gives for a refusal, as a suffix for an error
- * message. Returns an empty string if there is none. The text appears in events, which more people
- * can read than secrets. Therefore a response that repeats a password is not shown.
+ * message. Returns an empty string if no reason is given. The text appears in events, and more
+ * people can read events than secrets. A response that repeats a password is therefore not shown.
  */
 export function refusalReason(body: Buffer, credentials: Credentials | undefined): string {
   // Error formats of the distribution project, Docker's token server, and OAuth 2.

@@ -33,7 +33,9 @@ export interface Ping {
 }
 
 const ERROR_BYTES_MAX = 64 * 1024;
-/** Most registries send this header with each response, also if they refuse a client's address. */
+/**
+ * Most registries send this header with every response, even when they refuse a client's address.
+ */
 const VERSION_HEADER = "docker-distribution-api-version";
 
 export class RegistryClient {
@@ -82,8 +84,8 @@ export class RegistryClient {
   }
 
   /**
-   * Asks for the digest of a manifest, which registries do not count as a pull. Undefined if the
-   * registry does not tell it: `manifest()` then gets the content or the reason.
+   * Requests a manifest's digest. Registries do not count this as a pull. Returns undefined if the
+   * registry gives no digest. `manifest()` then gets the content, or the reason for the failure.
    */
   async manifestDigest(repository: string, reference: string): Promise<string | undefined> {
     const answer = await this.#requestManifest(repository, reference, "HEAD");
@@ -94,9 +96,9 @@ export class RegistryClient {
   }
 
   /**
-   * Checks whether the previous response came from a registry, by sending another request. A
-   * registry accepts that request or asks for credentials. A proxy or firewall in its place refuses
-   * it.
+   * Sends another request to check whether the previous response came from a registry. A registry
+   * accepts the new request or asks for credentials. A proxy or firewall that answers in the
+   * registry's place refuses the request.
    */
   async isRegistry(): Promise<boolean> {
     const url = new URL(await this.#findOrigin());

@@ -1,12 +1,14 @@
 /**
- * Decides which endpoints are asked for a registry's images (mirrors first, then the registry) and
- * which of them may be used without TLS. Pure.
+ * Decides which endpoints to ask for a registry's images (mirrors first, then the registry), and
+ * which endpoints may be used without TLS. Pure.
  */
 import { DOCKER_HUB } from "../format/image-reference.js";
 import { ImageError } from "../image-error.js";
 
 export interface RegistrySettings {
-  /** Registry, or `*` for all → URLs or hosts of its mirrors. */
+  /**
+   * Maps each registry to the URLs or hosts of its mirrors. The key `*` applies to all registries.
+   */
   readonly mirrors?: Readonly<Record<string, readonly string[]>>;
   /**
    * Hosts (`HOST` or `HOST:PORT`) that may use plain HTTP or unknown certificates. Loopback is

@@ -1,6 +1,7 @@
 /**
- * Manifests and tags of a registry, kept in an image store. Each manifest has the name
- * `repository@digest`, and `repository:tag` for each tag. Blobs are shared by all repositories.
+ * A registry's manifests and tags, kept in an image store. Each manifest is stored as
+ * `repository@digest`, and also as `repository:tag` for each tag. Blobs are shared by all
+ * repositories.
  */
 import { type Digest, digestOf, isDigest } from "../format/digest.js";
 import { isTag } from "../format/image-reference.js";
@@ -99,7 +100,9 @@ function nameOf(repository: string, reference: string): string {
   throw new RegistryError(400, "MANIFEST_INVALID", message);
 }
 
-/** The part before the first `:` or `@`, which a repository cannot contain. */
+/**
+ * Returns the part before the first `:` or `@`. A repository name cannot contain these characters.
+ */
 function repositoryOf(name: string): string {
   return name.split(/[:@]/, 1)[0] ?? "";
 }

@@ -1,9 +1,9 @@
-/** Keywords of an address family in nftables, and functions that format values for rules. */
+/** The nftables keywords for each address family, and functions that format values for rules. */
 import { type IpFamily, isLoopback } from "@sagong/api/meta";
 import type { Endpoint, Protocol } from "../../service-rule.js";
 
 export interface Dialect {
-  /** Family of the tables, and name of the header that contains the addresses. */
+  /** The table family, which is also the name of the packet header that holds the addresses. */
   readonly ip: "ip" | "ip6";
   readonly addressType: string;
   readonly loopback: string;
@@ -17,8 +17,8 @@ export const DIALECTS: Readonly<Record<IpFamily, Dialect>> = {
 const ADDRESS = /^[\da-f.:]+$/;
 
 /**
- * Validates an address. Rules only contain addresses and numbers, and never text that users choose,
- * such as names.
+ * Validates an address. Rules contain only addresses and numbers, never user-supplied text such as
+ * names.
  */
 export function addressWord(text: string): string {
   if (ADDRESS.test(text)) return text;

@@ -82,7 +82,7 @@ export function frontsOf(rule: ServiceRule, options: FrontOptions): readonly Fro
   return fronts;
 }
 
-/** Treatment of the connections to a front. */
+/** Describes how connections to a front are routed. */
 interface Routing {
   readonly role: Role;
   readonly endpoints: readonly Endpoint[];
@@ -192,8 +192,8 @@ function localChain(
     name: `local-${target ?? "none"}-${near}`,
     sets: [],
     rules: [
-      // The destination may be an address of this machine. The source then has the same address and
-      // must be masqueraded.
+      // The destination may be an address of this machine. The source address then equals the
+      // destination and must be masqueraded.
       `fib saddr type local jump mark_masquerade`,
       `fib saddr type local goto ${near}`,
       `${ip} saddr @pods goto ${near}`,

@@ -11,8 +11,8 @@ import type { Chain } from "./script.js";
 export type Role = "inner" | "outer" | "near";
 
 /**
- * Maximum number of clients per endpoint. For further clients the kernel chooses a new endpoint at
- * each connection.
+ * Maximum number of clients per endpoint. Additional clients get a new endpoint for each
+ * connection.
  */
 const CLIENTS_MAX = 1_000_000;
 
@@ -53,7 +53,7 @@ export function stickyChains(
   ];
 }
 
-/** Formats an address for a name, which cannot contain colons. */
+/** Formats an address for use in a name. Names cannot contain colons. */
 function nameWord(address: string): string {
   return addressWord(address).replaceAll(":", "-");
 }

@@ -44,8 +44,8 @@ export class TableState {
   }
 
   /**
-   * Applies a change to the state. Returns the script, and the rules that did not get all their
-   * fronts, each with the owner of the missing one.
+   * Applies a change to the state. Returns the script and the rules that did not get all their
+   * fronts. Each such rule comes with the owner of the missing front.
    */
   change({ set, removed }: TableChange): {
     readonly script: string;
@@ -216,9 +216,9 @@ export class TableState {
 }
 
 /**
- * Assigns indexes to endpoints so that a change affects few entries of the table. Remaining
- * endpoints keep their index. New endpoints get the free indexes, and the last endpoints fill the
- * remaining gaps.
+ * Assigns indexes to endpoints so that a change affects few table entries. Existing endpoints keep
+ * their index. New endpoints get the free indexes, and the last endpoints move into any gaps that
+ * are left.
  */
 function keepPlaces(rule: ServiceRule, before: ServiceRule | undefined): ServiceRule {
   if (!before) return rule;

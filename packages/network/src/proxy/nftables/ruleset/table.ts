@@ -23,7 +23,8 @@ export interface TableOptions {
 }
 
 /**
- * Mark of connections that must get this machine's source address. The same value as in kube-proxy.
+ * Packet mark for connections that must get this machine's source address. kube-proxy uses the same
+ * value.
  */
 const MASQUERADE_MARK = "0x4000";
 const PROTOCOLS = ["tcp", "udp", "sctp"] as const;
@@ -112,9 +113,9 @@ function allowedRule(ip: string, protocol: string): string {
 }
 
 /**
- * Adds a condition to a rule, so that it only matches packets to the addresses for node ports.
- * Empty if there are no such addresses. Localhost is excluded, because the kernel cannot forward
- * from there; a process may serve it.
+ * Restricts a rule to packets sent to the node port addresses. The result is empty if there are no
+ * such addresses. Localhost is excluded because the kernel cannot forward from there. A process may
+ * serve localhost instead.
  */
 function restrictToNodePortAddresses(
   at: TableOptions["nodePortAddresses"],

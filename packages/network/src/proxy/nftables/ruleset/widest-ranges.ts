@@ -3,7 +3,10 @@
  */
 import { type IpFamily, parseRange, rangeHolds, rangeText } from "@sagong/api/meta";
 
-/** The ranges of one address family in their canonical form. Throws if a text is not a range. */
+/**
+ * Returns the ranges of one address family in canonical form. Throws if an entry is not a valid
+ * range.
+ */
 export function widestRanges(texts: readonly string[], family: IpFamily): readonly string[] {
   const ranges = texts
     .map((text) => {

@@ -4,7 +4,7 @@ import type { NetworkNamespace } from "@sagong/base/testing";
 import { proxyProcess } from "../../testing/proxy-process.js";
 import type { RemoteProxy } from "../../testing/remote-proxy.js";
 
-/** This folder in `src`, also when the compiled module runs. */
+/** Path of this folder under `src`, even when the compiled module runs. */
 const SOURCE_FOLDER = new URL("../../../../src/proxy/userspace/testing/", import.meta.url);
 
 /** `localhost`: only serves node ports at localhost, beside the kernel's proxy. */

@@ -24,7 +24,10 @@ export interface DeviceDriver {
   readonly calls: readonly string[];
   /** The node agent's response to the registration. */
   readonly status: () => RegistrationStatus | undefined;
-  /** Error that the driver returns for each claim. Empty: claims are prepared. */
+  /**
+   * The error that the driver returns for every claim. If empty, the driver prepares claims
+   * normally.
+   */
   error: string;
   stop(): Promise<void>;
 }

@@ -11,7 +11,7 @@ export interface DevicePluginOptions {
   readonly resource: string;
   /** Data folder of the node agent. */
   readonly dataDir: string;
-  /** Id of each device → its health. */
+  /** Maps each device id to its health. */
   readonly devices: Readonly<Record<string, string>>;
 }
 

@@ -22,8 +22,8 @@ export interface EnsureImageDependencies {
   readonly sources: Pick<PodSources, "secret" | "machineCredentials">;
   readonly event: PodEventSink;
   /**
-   * Ids of images that the pod has used. Its containers can then restart even if the API server,
-   * which has the pull secrets, is not available.
+   * Ids of images that the pod has already used. Its containers can restart from these images even
+   * if the API server, which holds the pull secrets, is down.
    */
   readonly granted: Set<string>;
 }
@@ -34,7 +34,7 @@ interface WantedImage {
   readonly findCredentials: () => Promise<PullCredentials>;
 }
 
-/** Returns the image. Rejects with `MissingImageError` while it is not available to the container. */
+/** Returns the image. Rejects with `MissingImageError` while the container cannot use the image. */
 export async function ensureImage(
   pod: Pod,
   container: Container,
@@ -59,8 +59,8 @@ export async function ensureImage(
     return present;
   }
   if (pullDecision(policy, false) === "refuse") {
-    // The message is the same if the image exists, so that a pod cannot detect other pods' images
-    // on the node.
+    // The message is the same whether or not the image exists, so that a pod cannot detect other
+    // pods' images on the node.
     const message = `Container image "${image}" is not present with pull policy of Never`;
     event({ container, type: "Warning", reason: "ErrImageNeverPull", message });
     throw new MissingImageError("ErrImageNeverPull", message);

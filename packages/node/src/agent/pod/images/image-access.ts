@@ -23,7 +23,7 @@ import { emptyRecord, isKnownSecret, type PullRight, withRight } from "./pull-re
 import { PullRecords } from "./pull-records.js";
 import { type ImageVerification, mustVerify, VERIFICATION_DEFAULT } from "./verification-policy.js";
 
-/** Folder with the pull records of an image service. */
+/** The folder that holds an image service's pull records. */
 export type PullsPlace = Pick<ImageService, "pullsDir">;
 export type PresentImage = Pick<RuntimeImage, "id" | "tags" | "digests">;
 
@@ -131,8 +131,8 @@ export class ImageAccess {
 }
 
 /**
- * Parses a reference. `name` has the same form as in lists of images: with the digest if there is
- * one. Throws `RuntimeError` with the kubelet's message.
+ * Parses an image reference. `name` has the same form as in image lists, and includes the digest if
+ * there is one. Throws `RuntimeError` with the kubelet's message.
  */
 function placeOf(reference: string): { readonly name: string; readonly repository: string } {
   try {

@@ -1,7 +1,7 @@
 /**
- * Finds out before a pod starts whether it can run from its images. If a registry answers that it
- * does not provide an image, the pod waits for the image as in Kubernetes. Otherwise a wrong tag
- * would replace a container by programs of the machine.
+ * Checks before a pod starts whether it can run from its images. If a registry refuses an image,
+ * the pod waits for the image, as in Kubernetes. Otherwise a wrong tag would run host programs
+ * instead of the container.
  */
 import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
@@ -18,8 +18,8 @@ interface ImageSources {
 }
 
 /**
- * Returns a message about the first image that is not available. Undefined if the pod must run from
- * its images: all of them are available, or a registry refuses one.
+ * Returns a message about the first unavailable image. Returns undefined if the pod must run from
+ * its images, either because all are available or because a registry refuses one.
  */
 export async function findImageObstacle(
   pod: Pod,

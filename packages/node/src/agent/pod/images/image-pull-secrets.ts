@@ -1,6 +1,6 @@
 /**
- * Credentials for pulling an image. They come from the pod's pull secrets, which its service
- * account may have added.
+ * Credentials for pulling an image. They come from the pod's pull secrets, including secrets added
+ * by its service account.
  */
 import type { Pod, Secret } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
@@ -82,7 +82,7 @@ async function credentialsFor(
   return credentials;
 }
 
-/** Reports an `ImageError` of the action with this reason. */
+/** Runs the action, and converts an `ImageError` to a `RuntimeError` with this reason. */
 async function orRuntimeError<T>(reason: string, action: () => T | Promise<T>): Promise<T> {
   try {
     return await action();
@@ -97,9 +97,9 @@ function placeOf({ metadata: { namespace = "", name = "", uid = "" } }: Secret):
 }
 
 /**
- * Reads a pull secret in the current format, or in Docker's format before 1.7, which only has the
- * entries. Credential helpers are ignored: they are programs on a user's machine, and a secret must
- * not start programs here.
+ * Reads a pull secret in the current format, or in Docker's pre-1.7 format, which has only the
+ * entries. Credential helpers are ignored, because they are programs on a user's machine and a
+ * secret must not start programs on the node.
  */
 function configOf({ data = {}, metadata }: Secret): DockerConfig | undefined {
   const [text, older] = [data[".dockerconfigjson"], data[".dockercfg"]];

@@ -36,8 +36,8 @@ export class ImagePuller {
   }
 
   /**
-   * Shares a running pull only between callers with equal credentials, so that nobody uses the
-   * access of others.
+   * Shares a running pull only between callers with equal credentials, so that no caller gains
+   * access through another caller's credentials.
    */
   #share(
     images: ImageService,

@@ -11,8 +11,8 @@ import type { RegistryCredentials } from "../../runtime/image-service.js";
 const ANONYMOUS: RegistryCredentials = { username: "", password: "" };
 
 /**
- * Returns the credentials for an image, and an anonymous pull as the last attempt: an expired login
- * must not make public images unavailable.
+ * Returns the credentials for an image, followed by anonymous access as the last attempt. An
+ * expired login must not make public images unavailable.
  */
 export async function machineCredentials(
   image: string,

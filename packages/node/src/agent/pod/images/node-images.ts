@@ -16,7 +16,7 @@ export interface NodeImagesDependencies {
   readonly volumeImages: CollectedImages;
 }
 
-/** Intervals of the kubelet for updating the list and for checking the disk. */
+/** The kubelet's intervals for updating the image list and for checking the disk. */
 const LOOK_MS = 30_000;
 const COLLECT_MS = 300_000;
 /** The kubelet's --node-status-max-images, and its maximum number of names per image. */

@@ -12,7 +12,7 @@ const plan = (images: readonly SeenImage[], freeBytes: number): readonly string[
   planImageGc(images, { nowMs: NOW, room: { freeBytes, totalBytes: 1000 } }).map(({ id }) => id);
 
 describe("planImageGc()", () => {
-  it("removes nothing before the disk is 85 % full, and then down to 80 %", () => {
+  it("starts removing images when the disk is 85 % full, and stops at 80 %", () => {
     const images = ["a", "b", "c"].map((id) => seenImage(id));
     expect(plan(images, 151)).toEqual([]);
     expect(plan(images, 150)).toEqual(["a", "b"]);

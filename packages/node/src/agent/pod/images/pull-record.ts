@@ -25,8 +25,8 @@ export interface PullRecord {
   readonly imageId: string;
   readonly changedAtMs: number;
   /**
-   * Keyed by repository: access to an image in one repository gives no access to the same image in
-   * another.
+   * Keyed by repository. Access to an image in one repository gives no access to the same image in
+   * another repository.
    */
   readonly rights: Readonly<Record<string, "node" | readonly KnownSecret[]>>;
 }
@@ -42,7 +42,7 @@ export function emptyRecord(imageId: string, nowMs: number): PullRecord {
   return { imageId, changedAtMs: nowMs, rights: {} };
 }
 
-/** Adds a right. New credentials of a secret replace its previous ones. */
+/** Adds a right. A secret's new credentials replace its previous credentials. */
 export function withRight(
   record: PullRecord,
   repository: string,
@@ -57,8 +57,8 @@ export function withRight(
 }
 
 /**
- * Whether the secret has access. Only its identity is compared: anybody who can change the secret
- * already had the access that it gave.
+ * Whether the secret has access. Only the secret's identity is compared, because anybody who can
+ * change the secret could already use its credentials.
  */
 export function isKnownSecret(known: readonly KnownSecret[], secret: SecretPlace): boolean {
   return known.some((one) => isSameSecret(one, secret));

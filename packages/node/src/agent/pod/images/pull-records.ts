@@ -1,7 +1,8 @@
 /**
- * Records of image pulls on disk: one per pulled image, and one per running pull. The latter exist
- * because an image whose agent died during the pull must not count as preloaded. All nodes that
- * share the images read and write the records at the same time. Each file is replaced as a whole.
+ * Records image pulls on disk: one record per pulled image, and one per running pull. Running pulls
+ * are recorded so that an image does not count as preloaded if the agent died while pulling it. All
+ * nodes that share the images read and write the records concurrently. Each file is replaced as a
+ * whole.
  *
  * Owns the folders `pulled/` and `pulling/`.
  */
@@ -54,8 +55,8 @@ export class PullRecords {
   }
 
   /**
-   * Records a running pull. Returns a function that ends it, to be called when the image's record
-   * is saved or the pull has failed.
+   * Records a running pull, and returns a function that removes this record. Call the function
+   * after the image's record is saved or the pull has failed.
    */
   begin(name: string): () => void {
     const path = join(this.#pulling, randomUUID());
@@ -67,7 +68,9 @@ export class PullRecords {
     return this.#readRunningPulls().some(([, { name }]) => names.includes(name));
   }
 
-  /** Removes the records of images that are not in `images`, a list from the time `listedAtMs`. */
+  /**
+   * Removes the records of images that are not in `images`. That list was taken at `listedAtMs`.
+   */
   keepOnly(images: readonly ListedImage[], listedAtMs: number): void {
     for (const [path, pull] of this.#readRunningPulls()) {
       if (pull.process && isSameProcess(pull.process)) continue;
@@ -114,8 +117,8 @@ function readJson<T>(path: string, damaged: T): T | undefined {
 }
 
 /**
- * Replaces a file so that it survives a power failure: an image without a record would be available
- * to everybody.
+ * Replaces a file in a way that survives a power failure. If a record were lost, its image would be
+ * available to everybody.
  */
 function writeWhole(path: string, content: unknown): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

@@ -1,5 +1,5 @@
 /**
- * Decides for which images on the node pods must prove their access: the kubelet's
+ * Decides which images on the node require pods to prove their access. Implements the kubelet's
  * `imagePullCredentialsVerificationPolicy` (pkg/kubelet/images/pullmanager/image_pull_policies.go).
  * Pure.
  */

@@ -25,7 +25,7 @@ it("lists the pod at each of its addresses, with the FQDN if it has a subdomain"
   ]);
 });
 
-it("appends hostAliases, also to the machine's own hosts file", () => {
+it("appends hostAliases, even when starting from the machine's own hosts file", () => {
   const hostAliases = [{ ip: "192.0.2.9", hostnames: ["db", "db.example"] }];
   expect(hostsFile(pod({ hostAliases }), place)).toMatch(/\n192\.0\.2\.9\tdb\tdb\.example\n$/);
   expect(hostsFile(pod({ hostAliases, hostNetwork: true }), place)).toBe(
@@ -33,7 +33,7 @@ it("appends hostAliases, also to the machine's own hosts file", () => {
   );
 });
 
-it("gives the node's address to the names of the host gateway", () => {
+it("resolves the host gateway's names to the node's address", () => {
   const metadata = { annotations: { "sagong.dev/host-gateway": "host.docker.internal,my_host" } };
   expect(names(hostsFile({ metadata }, place))).toContain(
     "192.0.2.1\thost.docker.internal\tmy_host",

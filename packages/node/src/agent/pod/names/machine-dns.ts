@@ -1,4 +1,4 @@
-/** The machine's DNS settings, as pods can use them. */
+/** Reads the machine's DNS settings in a form that pods can use. */
 import { existsSync, readFileSync } from "node:fs";
 import type { DnsConfig } from "../../runtime/runtime.js";
 import { parseResolvConf } from "../../runtime/sandboxes/resolv-conf.js";

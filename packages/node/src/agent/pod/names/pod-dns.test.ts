@@ -15,7 +15,7 @@ const OF_CLUSTER = {
 };
 
 describe("podDns", () => {
-  it("searches first among the peers of a pod with names", () => {
+  it("puts the peers' search domain first for a pod with the names annotation", () => {
     const metadata = {
       namespace: "shop",
       uid: "u-1",

@@ -1,6 +1,6 @@
 /**
- * Chooses the DNS servers and search domains of a pod (the kubelet's GetPodDNS): those of the
- * cluster, of the machine, or of the pod's spec. Pure.
+ * Chooses a pod's DNS servers and search domains (the kubelet's GetPodDNS). They come from the
+ * cluster, the machine, or the pod's spec. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { NAMES, PEERS_SUBDOMAIN } from "@sagong/api/types";
@@ -46,7 +46,8 @@ function baseOf({ metadata, spec }: Pod, cluster: ClusterNames, machine: DnsConf
     policy === "ClusterFirstWithHostNet" || (policy === "ClusterFirst" && !spec?.hostNetwork);
   if (!asksCluster || cluster.servers.length === 0) return machine;
   const services = `svc.${cluster.domain}`;
-  // This domain tells the cluster's DNS which pod asks, even if a proxy hides the pod's address.
+  // This domain tells the cluster's DNS which pod is asking, even if a proxy hides the pod's
+  // address.
   const hasPeers = metadata.annotations?.[NAMES] !== undefined;
   const peers = hasPeers ? [`${metadata.uid}.${PEERS_SUBDOMAIN}.${cluster.domain}`] : [];
   return {

@@ -40,7 +40,7 @@ describe("addressInUse()", () => {
     expect(addressInUse(output)?.address).toBe(address);
   });
 
-  it("finds nothing in other errors", () => {
+  it("finds no port in unrelated errors", () => {
     expect(addressInUse("Error: connect ECONNREFUSED 127.0.0.1:5432\n")).toBeUndefined();
   });
 });
@@ -55,7 +55,7 @@ describe("takenText() and judgePort()", () => {
     ["0.0.0.0", true],
     ["::", true],
     ["127.64.0.2", false],
-  ])("name a pod that listens on %s so that sagong why finds it", (address, isEverywhere) => {
+  ])("name a pod that listens on %s, in a form for sagong why", (address, isEverywhere) => {
     const holders = [holder(address)];
     const port = { port: 80, protocol: "TCP", container: "main", isHostPort: false } as const;
     const self = { uid: "self", ip: "127.64.0.3" };
@@ -80,7 +80,7 @@ describe("takenText() and judgePort()", () => {
       { address: "0.0.0.0", pod: undefined, outsider: { pid: 7, program: "nginx: main, x" } },
       { outsider: "process 7 (nginx: main, x)" },
     ],
-  ])("name a process outside the cluster so that sagong why finds it: %j", (one, told) => {
+  ])("name an outside process, in a form for sagong why: %j", (one, told) => {
     const message = takenText("main", { port: 80 }, { holders: [one], ip: "127.64.0.3" });
     expect(portHolder(message)).toEqual({ ...told, port: "80", isEverywhere: true });
   });

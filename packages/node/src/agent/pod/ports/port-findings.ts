@@ -1,7 +1,7 @@
 /**
- * Judges who answers on a pod's ports, and writes messages that explain the correction. Pods of the
- * process runtime share the machine's network: a process that listens on all addresses answers for
- * every pod. Pure.
+ * Determines which process answers on a pod's ports, and writes messages that explain the fix. Pods
+ * under the process runtime share the machine's network, so a process that listens on all addresses
+ * answers for every pod. Pure.
  */
 import { hostAndPort } from "@sagong/base";
 import type { PortHolder } from "../../runtime/runtime.js";
@@ -50,13 +50,19 @@ export function checkPort(
   };
 }
 
-/** The port on which a program could not listen, and the IPv4 address if its output names one. */
+/**
+ * The port on which a program failed to listen, and the IPv4 address if the program's output names
+ * one.
+ */
 export interface PortInUse {
   readonly port: number | undefined;
   readonly address?: string | undefined;
 }
 
-/** Explains why a container ended because its port was taken. `isInPod`: by another container of its pod. */
+/**
+ * Explains that a container exited because its port was taken. `isInPod` is true if another
+ * container in the same pod took the port.
+ */
 export function takenText(
   container: string,
   { port, address }: PortInUse,

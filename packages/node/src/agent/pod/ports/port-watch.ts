@@ -1,7 +1,7 @@
 /**
- * Detects pods that answer on the ports of other pods, which is possible if pods share the
- * machine's network. A pod whose port is answered by another process is not ready, and events tell
- * both sides how to correct this. Inactive if the runtime gives each pod its own network.
+ * Detects pods that answer on other pods' ports, which can happen if pods share the machine's
+ * network. A pod is not ready while another process answers on its port. Events tell both sides how
+ * to fix the conflict. Inactive if the runtime gives each pod its own network.
  *
  * Ports are checked when a container starts, a few more times while servers come up, and then
  * periodically. One check covers all pods. The latest result is cached.
@@ -42,8 +42,8 @@ export interface PortWatchDependencies {
 }
 
 /**
- * Delays of the checks after a start. Most servers listen within some tenths of a second, slow ones
- * within some seconds.
+ * Delays between checks after a start. Most servers listen within a fraction of a second, and slow
+ * servers within a few seconds.
  */
 const AFTER_START_MS = [250, 1_000, 3_000];
 const PERIOD_MS = 10_000;
@@ -53,13 +53,13 @@ const NONE: ReadonlySet<string> = new Set();
 
 export class PortWatch {
   readonly #dependencies: PortWatchDependencies;
-  /** Uid of a pod → port and protocol → finding. */
+  /** Findings by pod uid, then by port and protocol. */
   #findings = new Map<string, ReadonlyMap<string, PortFinding>>();
   /** Time of the latest event for each current finding, keyed by pod uid and message. */
   #reportedMs: ReadonlyMap<string, number> = new Map();
   /** Ids of the containers that were running at the last check. */
   #seen: ReadonlySet<string> = new Set();
-  /** Delays before the next checks. After them, `PERIOD_MS` applies. */
+  /** Delays before the next checks. Once the list is used up, `PERIOD_MS` applies. */
   #delaysMs: readonly number[] = [];
   #checking: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;
@@ -83,8 +83,8 @@ export class PortWatch {
   }
 
   /**
-   * Returns the names of the pod's containers whose ports are answered by somebody else. Waits
-   * until a check has covered all running containers.
+   * Returns the names of the pod's containers on whose ports a foreign process answers. Waits until
+   * a check has covered all running containers.
    */
   async withoutPort({ pod, containers }: ServingPod): Promise<ReadonlySet<string>> {
     if (!this.#dependencies.runtime.findPortHolders) return NONE;
@@ -99,8 +99,8 @@ export class PortWatch {
   }
 
   /**
-   * Called after a successful probe. Returns a message if another process than this pod has
-   * answered. If the probe names a host, only answers of other pods count.
+   * Called after a successful probe. Returns a message if a process outside this pod answered. If
+   * the probe names a host, only answers from other pods count.
    */
   async describeOtherListener(
     { pod, sandbox }: ServingPod,
@@ -206,8 +206,8 @@ export class PortWatch {
   }
 
   /**
-   * Sends an event for each new finding, and sometimes for lasting ones. Notifies the workers whose
-   * findings have changed.
+   * Sends an event for each new finding, and repeats events for lasting findings from time to time.
+   * Notifies the workers whose findings have changed.
    */
   #reportChanges(
     pods: readonly ServingPod[],

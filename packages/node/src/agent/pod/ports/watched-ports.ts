@@ -7,9 +7,14 @@ import { findPort } from "../port-number.js";
 export interface WatchedPort {
   readonly port: number;
   readonly protocol: "TCP" | "UDP";
-  /** The container that declares or probes the port. If only a service names it, the first container. */
+  /**
+   * The container that declares or probes the port. Defaults to the first container if only a
+   * service names the port.
+   */
   readonly container: string;
-  /** Whether the pod requests this port of the machine. If so, it may listen on all addresses. */
+  /**
+   * Whether the pod requests this port as a host port. If so, the pod may listen on all addresses.
+   */
   readonly isHostPort: boolean;
 }
 

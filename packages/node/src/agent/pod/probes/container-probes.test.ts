@@ -10,7 +10,7 @@ import { describe, expect, it, vi } from "vitest";
 import type { ContainerRuntime, ExecResult } from "../../runtime/runtime.js";
 import { type ProbeDependencies, ContainerProbes } from "./container-probes.js";
 
-/** A container whose commands can be made to fail. Records when they were run. */
+/** A fake container whose commands can be made to fail. Records when each command ran. */
 class Commands {
   readonly asked: string[] = [];
   readonly failing = new Set<string>();
@@ -82,14 +82,14 @@ describe("ContainerProbes", () => {
     expect(runner.results).toMatchObject({ started: true, ready: true });
   });
 
-  it("readiness: a probe that fails keeps a started container not ready", async () => {
+  it("readiness: a started container stays unready while its probe fails", async () => {
     const { clock, commands, runner } = open({ readinessProbe: exec("ready") }, 250);
     commands.failing.add("ready");
     await elapse(clock, 1_000);
     expect(runner.results).toMatchObject({ started: true, ready: false });
   });
 
-  it("exec: expands references to the values of env", async () => {
+  it("exec: expands variable references with the values from env", async () => {
     const env = [
       { name: "A", value: "yes" },
       { name: "B", valueFrom: {} },

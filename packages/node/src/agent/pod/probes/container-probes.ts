@@ -25,7 +25,7 @@ import {
 export interface ContainerProbesTarget extends ProbeTarget {
   /** Results of a previous agent for the same container. They are used until the probes have new results. */
   readonly former?: Pick<ProbeResults, "started" | "ready"> | undefined;
-  /** Time until the container counts as started if it has no startup probe. */
+  /** Delay before a container without a startup probe counts as started. */
   readonly startedInMs: number;
 }
 
@@ -33,8 +33,8 @@ export interface ProbeDependencies {
   readonly clock: Clock;
   readonly runtime: ContainerRuntime;
   /**
-   * Resolves with a failure message if a process outside this pod answers at this place. Without
-   * `isFresh`, a cached result is used, which may be some seconds old.
+   * Resolves with a failure message if a process outside this pod answers at this address. Without
+   * `isFresh`, uses a cached result that may be a few seconds old.
    */
   readonly otherAt: (
     place: ProbedPlace & { readonly isFresh: boolean },
@@ -52,7 +52,7 @@ interface ProbeState {
   readonly probe: Probe;
   successes: number;
   failures: number;
-  /** Whether the pod itself was found to answer since the last failure. */
+  /** Whether a check since the last failure has confirmed that the pod itself answers. */
   isOwn: boolean;
   timer: Timer | undefined;
 }
@@ -139,8 +139,8 @@ export class ContainerProbes {
   }
 
   /**
-   * Sends the probe and checks who owns the port. The owner is only read again if a success may
-   * change the state, that is at the start and after a failure.
+   * Sends the probe and checks who owns the port. The owner is only read again when a success could
+   * change the state: at the start, and after a failure.
    */
   async #runProbe(state: ProbeState): Promise<Outcome> {
     const { runtime, clock, otherAt } = this.#dependencies;

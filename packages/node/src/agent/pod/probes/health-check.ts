@@ -1,5 +1,5 @@
 /**
- * Health checks by Docker's rules, for pods with the annotation `sagong.dev/health-check`: which
+ * Docker-style health checks for pods with the annotation `sagong.dev/health-check`. Decides which
  * command runs when, and what its results mean. Pure.
  */
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
@@ -20,7 +20,10 @@ const CHECK_ANNOTATION = "sagong.dev/complete-health-check";
 const DEFAULT_SHELL = ["/bin/sh", "-c"];
 /** Maximum length of a check's output in the pod's condition. */
 const OUTPUT_LENGTH_MAX = 1_024;
-/** Minimum time between two checks. Each costs the node a process outside of the pod's limits. */
+/**
+ * Minimum time between two checks. Each check costs the node a process that runs outside the pod's
+ * limits.
+ */
 const DELAY_MS_MIN = 500;
 
 export interface HealthCheck extends Readonly<Record<keyof HealthSettings, number>> {
@@ -80,7 +83,8 @@ export function applyOutcome(
   }
   if (health.state === "starting" && ageMs < check.startPeriodMs) return progress;
   const failures = progress.failures + 1;
-  // The first output stays, so that a check that prints the time does not keep changing the pod.
+  // Keep the first output, so that a check that prints the time does not keep changing the pod's
+  // status.
   if (failures < check.retries || health.state === "unhealthy") return { ...progress, failures };
   const output = outcome.message.trim().slice(-OUTPUT_LENGTH_MAX);
   return { health: { state: "unhealthy", output }, failures, wasHealthy };
@@ -92,7 +96,10 @@ export function isHealthy({ state }: Health): boolean {
 
 const NO_CHECK: ImageHealthCheck = { test: [] };
 
-/** The probe as a test of Docker, so that a shell line runs in the image's SHELL. Empty without a command. */
+/**
+ * Converts the probe to a Docker health test, so that a shell command runs in the image's SHELL.
+ * Empty if the probe has no command.
+ */
 function testOfProbe(container: Container): readonly string[] {
   const words = probeCommand(container.readinessProbe?.exec ?? {}, container);
   const isLine = words.length === 3 && DEFAULT_SHELL.every((word, at) => words[at] === word);

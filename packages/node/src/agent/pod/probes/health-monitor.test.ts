@@ -101,18 +101,18 @@ describe("healthAnnotations()", () => {
     expect(checkOf("retries=1", { Healthcheck })).toEqual(expected);
   });
 
-  it("runs the line of the probe in the image's shell", () => {
+  it("runs the probe's command line in the image's shell", () => {
     const probe = { exec: { command: ["/bin/sh", "-c", "own"] } };
     const check = checkOf("default", { Healthcheck, Shell: ["bash", "-c"] }, probe);
     expect(check).toMatchObject({ command: ["bash", "-c", "own"], retries: 7 });
   });
 
-  it("gives no check for an image without one", () => {
+  it("returns no check if the image defines none", () => {
     expect(checkOf("default", {})).toBeUndefined();
     expect(checkOf("default", { Healthcheck: { Test: ["NONE"] } })).toBeUndefined();
   });
 
-  it("names an invalid setting", () => {
+  it("names an invalid setting in the error", () => {
     expect(() => checkOf("retries=x", {})).toThrow(
       `annotation ${HEALTH_CHECK}: "retries=x" is invalid`,
     );

@@ -1,9 +1,9 @@
 /**
- * Runs the health check of one container at Docker's times. Owns its timer.
+ * Runs one container's health check on Docker's schedule. Owns its timer.
  *
- * Docker waits for a whole interval before the first check. To notice a quick start sooner, a
- * starting container also gets extra checks, whose failures do not count. They are rare on purpose:
- * the images of databases first run a temporary server, which frequent checks would take for the
+ * Docker waits a whole interval before the first check. To notice a quick start sooner, a starting
+ * container also gets extra checks, whose failures do not count. The extra checks are deliberately
+ * rare: database images first run a temporary server, which frequent checks would mistake for the
  * real one.
  */
 import { type Health, HEALTH_DEFAULTS } from "@sagong/api/types";

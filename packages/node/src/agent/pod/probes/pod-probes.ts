@@ -23,7 +23,7 @@ export interface PodProbesDependencies extends Omit<
 export class PodProbes {
   readonly #dependencies: PodProbesDependencies;
   readonly #runners = new Map<string, ContainerProbes>();
-  /** Health checks by Docker's rules, keyed by container id. */
+  /** Docker-style health checks, keyed by container id. */
   readonly #monitors = new Map<string, HealthMonitor>();
   #isStopped = false;
 
@@ -46,8 +46,8 @@ export class PodProbes {
   }
 
   /**
-   * Starts probes for new running containers and stops those of ended ones. When the pod is being
-   * deleted, all probes stop, but the results of running containers stay.
+   * Starts probes for newly running containers, and stops the probes of ended containers. When the
+   * pod is being deleted, all probes stop, but running containers keep their results.
    */
   keep(pod: Pod, running: readonly ContainerState[], podIp: string): void {
     const isEnding = pod.metadata.deletionTimestamp !== undefined;
@@ -93,7 +93,7 @@ export class PodProbes {
     for (const monitor of this.#monitors.values()) monitor.stop();
   }
 
-  /** Returns whether the container has a health check by Docker's rules. */
+  /** Returns whether the container has a Docker-style health check. */
   #startMonitor(pod: Pod, container: Container, state: ContainerState): boolean {
     const check = healthCheckOf(state);
     if (!check) return false;
@@ -119,8 +119,9 @@ export class PodProbes {
   }
 
   /**
-   * Returns the results in the pod's status for the same container, if another agent started it. A
-   * restart of the node agent therefore makes no pod unready (as in the kubelet since 1.35).
+   * Returns the container's probe results from the pod's status, if another agent started the
+   * container. Restarting the node agent therefore does not make pods unready (as in the kubelet
+   * since 1.35).
    */
   #formerResults({ status }: Pod, id: string): Pick<ProbeResults, "started" | "ready"> | undefined {
     const statuses = [

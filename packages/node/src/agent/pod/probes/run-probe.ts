@@ -31,7 +31,7 @@ export interface ProbeMeans {
   readonly timeoutMs: number;
 }
 
-/** Returns undefined for a command. Throws if the container has no port with the given name. */
+/** Returns undefined for an exec probe. Throws if the container has no port with the given name. */
 export function probeTargetOf(
   { httpGet, tcpSocket, grpc }: Probe,
   container: Container,

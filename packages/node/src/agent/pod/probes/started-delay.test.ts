@@ -10,7 +10,7 @@ it("startedInMs() is longer on a machine that starts containers slowly, within l
   expect(delays).toEqual([250, 250, 400, 1_000]);
 });
 
-it("startedInMs() counts from the start, and allows for a clock that was set back", () => {
+it("startedInMs() counts from the container's start, and tolerates a clock that was set back", () => {
   expect(startedInMs(startTimes(0, 0), 100)).toBe(150);
   expect(startedInMs(startTimes(0, 0), 3_600_000)).toBeLessThan(0);
   expect(startedInMs(startTimes(3_600_000, 3_600_000), 0)).toBe(250);

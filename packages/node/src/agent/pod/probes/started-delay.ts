@@ -1,8 +1,8 @@
 /**
- * Time that a container must run before it counts as started (without a startup probe) and as ready
- * (without a readiness probe). The kubelet reads the containers' states once a second, so it rarely
- * sees one that fails at once. This agent sees every start immediately. Without a delay, a rolling
- * update would replace working pods by failing ones.
+ * Computes how long a container must run before it counts as started (without a startup probe) and
+ * as ready (without a readiness probe). The kubelet reads container states once a second, so it
+ * rarely sees a container running that fails immediately. This agent sees every start at once.
+ * Without a delay, a rolling update would replace working pods with failing ones.
  */
 import type { ContainerState } from "../../runtime/runtime.js";
 
@@ -11,12 +11,15 @@ const DELAY_MS_MIN = 250;
 /** Maximum delay: the kubelet's relist period. */
 const DELAY_MS_MAX = 1_000;
 /**
- * The delay is the duration of the container's start times this factor. On a machine that starts
- * containers slowly, programs also take longer to fail.
+ * The delay is this factor times the time that the container took to start. On a machine that
+ * starts containers slowly, programs also take longer to fail.
  */
 const DELAY_PER_START_TIME = 2;
 
-/** Time left until `state` counts as started; 0 or less if it does already. */
+/**
+ * Returns the time left until the container counts as started. The result is 0 or less if it has
+ * started already.
+ */
 export function startedInMs(
   { createdAtMs, startedAtMs = createdAtMs }: Pick<ContainerState, "createdAtMs" | "startedAtMs">,
   nowMs: number,

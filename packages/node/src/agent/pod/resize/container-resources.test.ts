@@ -30,7 +30,7 @@ it("a container without limits uses its pod's limits, also after a resize", () =
   expect(resize(bound)).toBeUndefined();
 });
 
-it("a container of an older agent, without recorded pod limits, is not changed", () => {
+it("a container that an older agent started without recording pod limits is not resized", () => {
   const pod = podWith({ limits: { cpu: "200m" } });
   expect(
     neededResize(pod, free, { annotations: { "sagong.dev/resources": "{}" } }),

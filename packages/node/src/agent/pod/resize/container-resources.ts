@@ -36,7 +36,10 @@ export function actualResources(
   return text === undefined ? resources : (JSON.parse(text) as ResourceRequirements);
 }
 
-/** The resources that the container should have. A limit of the pod replaces one that is missing. */
+/**
+ * Returns the resources that the container should have. A missing container limit defaults to the
+ * pod's limit.
+ */
 export function enforcedResources(pod: Pod, { resources = {} }: Container): ResourceRequirements {
   return withPodLimits(resources, podLimitsOf(pod));
 }

@@ -1,6 +1,6 @@
 /**
- * Decides which containers the kernel kills first when the machine is out of memory: those of pods
- * without requests, then those that use more than they request (the kubelet's
+ * Decides which containers the kernel kills first when the machine is out of memory. Containers in
+ * pods without requests come first, then containers that use more than they request (the kubelet's
  * GetContainerOOMScoreAdjust). Pure.
  */
 import { qosClass } from "@sagong/api";
@@ -20,15 +20,16 @@ export function oomScoreAdjust(pod: Pod, container: Container, nodeBytes: number
   if (quality === "BestEffort") return FIRST;
   const requested = memoryOf(container);
   const least = Math.min(...(pod.spec?.containers ?? []).map(memoryOf));
-  // A sidecar must not be killed before the containers that need it, so it counts with at least
-  // their smallest request.
+  // A sidecar must not be killed before the containers that need it. Its request therefore counts
+  // as at least the smallest of their requests.
   const own = isSidecar(pod, container) ? Math.max(requested, least) : requested;
   const part = (own + unassignedMemory(pod)) / Math.max(1, nodeBytes);
   return Math.min(FIRST - 1, Math.max(FIRST + LAST, FIRST - Math.floor(FIRST * part)));
 }
 
 /**
- * Each container's equal share of the pod-level memory request that no container requests itself.
+ * Subtracts the containers' memory requests from the pod-level request, and returns each
+ * container's equal share of the rest.
  */
 function unassignedMemory({ metadata, spec }: Pod): number {
   const ofPod = unitsOf(spec?.resources?.requests?.["memory"]);

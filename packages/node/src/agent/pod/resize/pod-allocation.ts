@@ -1,7 +1,8 @@
 /**
- * The resources that the node has allocated to one pod, compared with those in its spec (KEP-1287).
- * A resize is granted if the node has enough resources, and otherwise deferred or refused. Until
- * then the pod runs, and starts its containers, with the previous resources.
+ * Compares the resources that the node has allocated to a pod with the resources in its spec
+ * (KEP-1287). A resize is granted if the node has enough resources. Otherwise it is deferred or
+ * refused. Until a resize is granted, the pod runs and starts its containers with the previous
+ * resources.
  *
  * Granted resources are saved in the pod's record for the next agent.
  */

@@ -31,7 +31,7 @@ export function podLimits(pod: Pod): ResourceLimits {
   return { cpuShares: sharesOf(cpu), ...bounds(pod.spec?.resources ?? {}) };
 }
 
-/** Whether the pod as a whole has the limits of its allocated resources. */
+/** Whether the pod-level limits match the pod's allocated resources. */
 export function hasPodLimits(limits: ResourceLimits, pod: Pod): boolean {
   return equalTrees(limits, podLimits(pod));
 }

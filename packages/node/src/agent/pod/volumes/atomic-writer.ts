@@ -30,7 +30,7 @@ export type DataFiles = ReadonlyMap<string, { readonly data: Buffer; readonly mo
 
 const CURRENT = "..data";
 
-/** Makes the folder contain exactly `files`. If `fsGroup` is set, this group can read them. */
+/** Makes the folder contain exactly `files`. If `fsGroup` is set, that group can read the files. */
 export function writeDataFolder(
   dir: string,
   files: DataFiles,

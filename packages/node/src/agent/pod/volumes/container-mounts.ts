@@ -46,7 +46,10 @@ export async function containerMounts(
   return mounts;
 }
 
-/** Returns the mount paths whose new volumes get the image's files. Throws `RuntimeError`. */
+/**
+ * Returns the mount paths where a new volume is filled with the image's files. Throws
+ * `RuntimeError`.
+ */
 function filledPaths(container: Container, context: VolumeContext): ReadonlySet<string> {
   const parse = (text: string): readonly string[] => {
     const paths = parseCopyFromImage(text);
@@ -70,9 +73,9 @@ interface SubPathPlace {
 }
 
 /**
- * Returns the path to mount for a subPath. For an isolated container, it must not be possible to
- * redirect the path with a link. Files that the agent writes keep their content from the
- * container's start, as with every subPath mount.
+ * Returns the path to mount for a subPath. An isolated container must not be able to redirect the
+ * path with a symlink. Files that the agent writes keep the content they had when the container
+ * started, as with every subPath mount.
  */
 async function subPathSource(
   source: MountSource,
@@ -130,9 +133,9 @@ function isRecursive(
 }
 
 /**
- * Creates a copy of `source` (a file or folder) at `place` with hard links, and returns `place`.
- * The copy keeps content, owner and mode when the source is replaced. Both must be on the same file
- * system.
+ * Copies the file or folder `source` to `place` using hard links, and returns `place`. The copy
+ * keeps its content, owner and mode when the source is replaced. Source and copy must be on the
+ * same file system.
  */
 function linkFiles(source: string, place: string): string {
   rmSync(place, { recursive: true, force: true });

@@ -18,8 +18,8 @@ export async function prepareEmptyDir(
   // Without permission to mount, the volume is on disk, where the node checks its size.
   const isInMemory = source.medium === "Memory" && mayMount();
   if (existsSync(dir)) {
-    // After a restart of the machine, the memory must be mounted again. Files that an older agent
-    // stored on disk must not be hidden by the mount.
+    // After a reboot, the tmpfs must be mounted again. The mount must not hide files that an older
+    // agent stored on disk.
     if (!isInMemory || isMounted(dir) || readdirSync(dir).length > 0) return;
   } else mkdirSync(dir, { recursive: true });
   if (isInMemory) {

@@ -42,7 +42,8 @@ function chownToGroup(path: string, access: GroupAccess): void {
   lchownSync(path, stats.uid, access.group);
   if (stats.isSymbolicLink()) return; // Symbolic links have no mode.
   if (!stats.isDirectory()) return chmodSync(path, groupMode(stats.mode & 0o7777, access));
-  // The folder itself is changed last. If it belongs to the group, its content is therefore done.
+  // Change the folder itself last. If the folder belongs to the group, its content is then known to
+  // be done.
   for (const name of readdirSync(path)) chownToGroup(join(path, name), access);
   chmodSync(path, folderMode(stats.mode, access) & 0o7777);
 }

@@ -33,7 +33,7 @@ export function nfsRequest(
   return { type: "nfs", source: `${host}:${path}`, target, options: all };
 }
 
-/** Returns the reason why this machine cannot mount NFS. Undefined if it can. */
+/** Returns why this machine cannot mount NFS, or undefined if it can. */
 export function nfsObstacle(folders: readonly string[] = HELPER_FOLDERS): string | undefined {
   if (!mayMount()) return "NFS volumes can be mounted by an agent that runs as root on Linux only";
   if (folders.some((folder) => existsSync(join(folder, "mount.nfs")))) return undefined;

@@ -1,6 +1,6 @@
 /**
- * The volumes of one pod: creates them before its containers start, and later updates config maps,
- * secrets and similar ones. If a volume fails, the others are still updated.
+ * Manages one pod's volumes. Creates them before the containers start, and later updates config
+ * maps, secrets and similar volumes. If one volume fails, the others are still updated.
  */
 import type { Clock } from "@sagong/base";
 import type { PodEventSink } from "../pod-event.js";
@@ -39,7 +39,7 @@ export class PodVolumes {
 
   /**
    * Creates or updates all volumes. Resolves with the failures, which are also reported as events.
-   * A call during another one gets the same result.
+   * Concurrent calls share one result.
    */
   prepare(): Promise<readonly VolumeError[]> {
     this.#preparing ??= this.#prepare().finally(() => {
@@ -48,7 +48,7 @@ export class PodVolumes {
     return this.#preparing;
   }
 
-  /** Whether `removeSecrets()` has yet to succeed. */
+  /** True until `removeSecrets()` has succeeded. */
   get hasSecrets(): boolean {
     return this.#hasSecrets;
   }

@@ -36,7 +36,7 @@ export async function prepareVolumes(context: VolumeContext): Promise<readonly V
   return failures;
 }
 
-/** Returns a `VolumeError` of the task. Rejects with all other errors. */
+/** Runs the task and returns its `VolumeError`, if any. Rejects with any other error. */
 async function failureOf(task: () => Promise<void>): Promise<VolumeError | undefined> {
   try {
     await task();
@@ -102,9 +102,9 @@ function checkWithin(root: string, path: string): void {
 }
 
 /**
- * Creates the pod's folder. Other users may pass through the folder of all pods, but not enter the
- * folder of a pod. Existing folders are not changed, because processes that an older agent started
- * are not in the pod's group.
+ * Creates the pod's folder. Other users may traverse the parent folder, but may not enter the pod's
+ * own folder. Existing folders are not changed, because processes that an older agent started are
+ * not in the pod's group.
  */
 function preparePodDir({ podDir, podGroup }: VolumeContext): void {
   const volumes = join(podDir, "volumes");

@@ -1,6 +1,6 @@
 /**
- * Keeps volumes with secrets or tokens in memory (tmpfs), if the agent may mount. A mount survives
- * the agent. After a restart of the machine it is missing, and is mounted and filled again.
+ * Keeps volumes with secrets or tokens in memory (tmpfs), if the agent has permission to mount. A
+ * mount outlives the agent. After a reboot, the volume is mounted and filled again.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { release } from "node:os";
@@ -15,10 +15,13 @@ export function hasSecrets({ secret, projected }: Volume): boolean {
   return secret !== undefined || sources.some((one) => one.secret ?? one.serviceAccountToken);
 }
 
-/** Mounts memory at `dir`, unless it is there or the machine does not allow it. Rejects with `VolumeError`. */
+/**
+ * Mounts a tmpfs at `dir`, unless one is already mounted or the machine does not allow it. Rejects
+ * with `VolumeError`.
+ */
 export async function keepInMemory(context: VolumeContext, dir: string): Promise<void> {
   if (isInMemory(dir) || !mayMount() || !canMapMemory(context)) return;
-  // An older agent has put the files on disk. Running containers would lose them.
+  // An older agent has put the files on disk. A mount would hide them from running containers.
   if (context.isRunning && existsSync(dir) && readdirSync(dir).length > 0) return;
   rmSync(dir, { recursive: true, force: true });
   mkdirSync(dir, { recursive: true });
@@ -29,12 +32,15 @@ export async function keepInMemory(context: VolumeContext, dir: string): Promise
   }
 }
 
-/** Whether the folder of such a volume is a mount. This is cheaper than reading all mounts. */
+/** Whether the volume's folder is a mount point. This check is cheaper than reading all mounts. */
 export function isInMemory(dir: string): boolean {
   return existsSync(dir) && statSync(dir).dev !== statSync(dirname(dir)).dev;
 }
 
-/** Removes the secrets of a pod that will not run again. Its object may stay for a long time. */
+/**
+ * Removes the secrets of a pod that will not run again. The pod's API object may stay for a long
+ * time.
+ */
 export async function removeSecretVolumes({ spec }: Pod, podDir: string): Promise<void> {
   for (const { name } of (spec?.volumes ?? []).filter(hasSecrets)) {
     for (const parent of ["volume-subpaths", "volumes"]) {
@@ -44,7 +50,9 @@ export async function removeSecretVolumes({ spec }: Pod, podDir: string): Promis
   }
 }
 
-/** Pods with users of their own need mounts with mapped ids, which tmpfs has since Linux 6.3. */
+/**
+ * Pods with their own user namespace need id-mapped mounts, which tmpfs supports since Linux 6.3.
+ */
 function canMapMemory({ pod, isIsolated }: VolumeContext): boolean {
   if (pod.spec?.hostUsers !== false || !isIsolated) return true;
   const [major = 0, minor = 0] = release()

@@ -30,11 +30,14 @@ afterAll(async () => {
 });
 
 describe.skipIf(!mayMount())("bindSubPath()", () => {
-  it.each(["deep/er", "within"])("mounts %s, and again for the next container", async (path) => {
-    const place = join(dir, "place", path);
-    for (const _ of [1, 2]) await bindSubPath({ root, path: join(root, path) }, place);
-    expect(readFileSync(join(place, "file"), "utf8")).toBe("inside");
-  });
+  it.each(["deep/er", "within"])(
+    "mounts %s, and mounts it again for the next container",
+    async (path) => {
+      const place = join(dir, "place", path);
+      for (const _ of [1, 2]) await bindSubPath({ root, path: join(root, path) }, place);
+      expect(readFileSync(join(place, "file"), "utf8")).toBe("inside");
+    },
+  );
 
   it("mounts a single file", async () => {
     const place = join(dir, "place/file");

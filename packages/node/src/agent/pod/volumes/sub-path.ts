@@ -1,7 +1,7 @@
 /**
- * Mounts a subPath of a volume. A process with write access to the volume could replace a part of
- * the path with a link at any time. Therefore each part is opened without following links, and the
- * opened file or folder is mounted, independently of later changes to the path.
+ * Mounts a subPath of a volume. A process with write access to the volume could replace a path
+ * component with a symlink at any time. Each component is therefore opened without following
+ * symlinks. The opened file or folder is then mounted, so later changes to the path have no effect.
  */
 import {
   closeSync,

@@ -17,7 +17,10 @@ export interface VolumeContext {
   readonly podGroup: number | undefined;
   /** Whether the containers only see their volumes and not the machine's files. */
   readonly isIsolated?: boolean;
-  /** Whether containers run as another user than the agent, and read its files through their group. */
+  /**
+   * Whether containers run as a different user than the agent, and rely on their group to read the
+   * agent's files.
+   */
   readonly hasPodUser?: boolean | undefined;
   /** Whether a container of the pod is running. */
   readonly isRunning?: boolean | undefined;

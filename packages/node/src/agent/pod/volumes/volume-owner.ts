@@ -1,16 +1,17 @@
-/** Finds the owner that a pod's annotation gives to the files of a config map or secret. */
+/** Reads from a pod's annotation who should own the files of a config map or secret. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type FileOwner, parseVolumeOwners, VOLUME_OWNERS } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { hasId, readIdMaps } from "@sagong/base/real";
 import { VolumeError } from "./volume-context.js";
 
-/** Each version of a pod is parsed once, and not for each of its volumes. */
+/** Caches the result, so that each version of a pod is parsed once rather than once per volume. */
 const PARSED = new WeakMap<Pod, ReadonlyMap<string, FileOwner> | undefined>();
 
 /**
- * Returns undefined if the files stay the agent's. An id that the agent cannot give to a file is
- * replaced by its own, because no container can run with that id either. Throws `VolumeError`.
+ * Returns undefined if the agent remains the owner. If the agent cannot assign an id to a file, it
+ * uses its own id instead, because no container can run with the requested id either. Throws
+ * `VolumeError`.
  */
 export function volumeOwner(pod: Pod, volume: string): FileOwner | undefined {
   if (!PARSED.has(pod)) PARSED.set(pod, readOwners(pod));

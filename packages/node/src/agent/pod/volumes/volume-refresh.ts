@@ -1,6 +1,6 @@
 /**
- * Schedules updates of a running pod's volumes, which bring changed config maps and secrets into them.
- * Pure.
+ * Schedules volume updates for a running pod. The updates pick up changes to config maps and
+ * secrets. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";

@@ -1,7 +1,7 @@
 /**
- * File names and formats of Linux' two versions of control groups. Version 1 has a folder per
- * controller (Documentation/admin-guide/cgroup-v1), version 2 one folder for all (cgroup-v2.rst).
- * Pure.
+ * File names and formats for both versions of Linux control groups. Version 1 has one folder per
+ * controller (Documentation/admin-guide/cgroup-v1). Version 2 has one folder for all controllers
+ * (cgroup-v2.rst). Pure.
  */
 import type { ResourceLimits } from "../runtime.js";
 import {
@@ -12,7 +12,7 @@ import {
 } from "./cgroup-limits.js";
 
 export interface CgroupVersion {
-  /** Returns the files of a group and the values to write, in this order. */
+  /** Returns a group's files and their values, in the order in which to write them. */
   limits(limits: ResourceLimits): readonly GroupFile[];
   /** Values that a new group already has. */
   readonly initial: Readonly<Record<string, string>>;
@@ -41,7 +41,7 @@ export interface CgroupVersion {
   readonly cpuFile: string;
   /** Parses the content of `cpuFile` and returns seconds of processor time. */
   cpuSeconds(text: string): number;
-  /** Line of `cpu.stat` with the time that processes waited because of a limit, and its unit. */
+  /** Name and unit of the `cpu.stat` line that reports how long processes were throttled. */
   readonly throttledTime: { readonly name: string; readonly perSecond: number };
 }
 

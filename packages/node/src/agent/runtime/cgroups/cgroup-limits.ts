@@ -9,7 +9,7 @@ export const PERIOD_MICROS = 100_000;
 /** Range of cpu.shares. */
 const [SHARES_MIN, SHARES_MAX] = [2, 262_144];
 
-/** The files of a group in control groups of version 1, in the order in which they must be written. */
+/** The files and values for cgroup v1, in the order in which they must be written. */
 export const limitsOfVersion1 = ({
   cpuShares = SHARES_MIN,
   cpuMilli,
@@ -18,7 +18,8 @@ export const limitsOfVersion1 = ({
   ["cpu.shares", String(clampShares(cpuShares))],
   ["cpu.cfs_period_us", String(PERIOD_MICROS)],
   ["cpu.cfs_quota_us", String(cpuMilli === undefined ? -1 : quotaMicros(cpuMilli))],
-  // The limit with swap must never be below the limit without swap, so it is removed first.
+  // The limit with swap must never be below the limit without swap. Remove the limit with swap
+  // first.
   ["memory.memsw.limit_in_bytes", "-1"],
   ["memory.limit_in_bytes", String(memoryBytes)],
   ["memory.memsw.limit_in_bytes", String(memoryBytes)],

@@ -1,7 +1,7 @@
 /**
- * A control group of Linux: processes that share limits and are measured together. Its folders are
- * in a file system of the kernel, which creates and removes their files. The folders are therefore
- * the only state, and their paths are enough to use the group.
+ * A Linux control group: processes that share limits and are measured together. The group's folders
+ * are in a kernel file system, and the kernel creates and removes their files. The folders are
+ * therefore the only state, and their paths are enough to use the group.
  */
 import {
   existsSync,
@@ -30,7 +30,10 @@ export const CONTROLLERS: readonly string[] = ["cpu", "memory", "cpuacct"];
 const END_LIMIT_MS = 2_000;
 const POLL_MS = 5;
 
-/** Maximum attempts. Processes that are not moved yet may start new ones. */
+/**
+ * Maximum attempts to move all processes. Processes that have not been moved yet may start new
+ * ones.
+ */
 const MOVES_MAX = 10;
 
 const NOBODY: ReadonlySet<string> = new Set();
@@ -97,9 +100,9 @@ export class ControlGroup {
   }
 
   /**
-   * Chooses whether an out-of-memory kill ends all processes of the group and its subgroups, or
-   * only the largest process. Only for groups of containers (the kubelet's singleProcessOOMKill):
-   * in groups above them it would end whole pods.
+   * Chooses whether an out-of-memory kill ends all processes in the group and its subgroups, or
+   * only the largest process. Use this only on container groups (the kubelet's
+   * singleProcessOOMKill). On a parent group it would kill whole pods.
    */
   setOomGroup(isWhole: boolean): void {
     const { oomGroup } = this.#version;
@@ -117,9 +120,9 @@ export class ControlGroup {
   }
 
   /**
-   * Moves the group's processes into a subgroup. Needed for the topmost group that a container sees
-   * in version 2: it contains the container's own processes, and therefore could have no subgroups
-   * with limits.
+   * Moves the group's processes into a subgroup. This is needed for the root group that a container
+   * sees in version 2. That group contains the container's own processes, so it could not otherwise
+   * have subgroups with limits.
    */
   moveProcesses(name: string): void {
     // The machine's real topmost group has no type file. It can contain both processes and
@@ -174,8 +177,8 @@ export class ControlGroup {
   }
 
   /**
-   * Lets the kernel kill all processes, which no AppArmor profile can prevent. Returns false if
-   * this is not supported: it requires version 2 and Linux 5.14.
+   * Asks the kernel to kill all processes. No AppArmor profile can prevent this. Returns false if
+   * the kernel lacks support, which requires version 2 and Linux 5.14.
    */
   kill(): boolean {
     const files = this.folders.map((folder) => join(folder, "cgroup.kill"));

@@ -59,7 +59,7 @@ describe("makeTopGroup()", () => {
     ]);
   });
 
-  it("moves processes out of a container's root cgroup, but not out of the machine's", () => {
+  it("moves processes out of a container's root cgroup, but leaves the machine's root cgroup alone", () => {
     const found = (folder: string) =>
       makeTopGroup({ mounts: mountLine(folder, "cgroup2 cgroup2 rw"), own: "0::/\n" }, "pods");
     const files = { "cgroup.controllers": "cpu memory\n", "cgroup.procs": "0\n4194999\n" };

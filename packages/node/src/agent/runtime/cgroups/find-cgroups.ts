@@ -1,6 +1,7 @@
 /**
- * Finds the place where the agent may create control groups. This is its own group, so that limits
- * of the agent also apply to its pods. Reads the kernel's list of mounts (proc(5), cgroups(7)).
+ * Finds where the agent may create control groups. Groups are created inside the agent's own group,
+ * so that the agent's limits also apply to its pods. Reads the kernel's list of mounts (proc(5),
+ * cgroups(7)).
  */
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -9,8 +10,8 @@ import { type MountEntry, parseMountTable } from "../mount-table.js";
 import { CONTROLLERS, ControlGroup } from "./control-group.js";
 
 /**
- * Subgroup to which the processes of a surrounding container are moved, so that groups can be
- * created there. Docker in Docker does the same (moby's hack/dind).
+ * Subgroup that receives the enclosing container's processes, so that groups can be created inside
+ * that container. Docker in Docker does the same (moby's hack/dind).
  */
 const INIT_GROUP = "init";
 
@@ -52,7 +53,7 @@ export function canMakeGroups(): boolean {
   return groupsObstacle() === undefined;
 }
 
-/** The reason why this user may not limit pods. Undefined if it may. */
+/** Returns why this user may not limit pods, or undefined if the user may. */
 export function groupsObstacle(): string | undefined {
   const found = makeTopGroup(readCgroupFacts(), `sagong-trial-${process.pid}`);
   if ("error" in found) return found.error;
@@ -60,8 +61,8 @@ export function groupsObstacle(): string | undefined {
 }
 
 /**
- * Returns the agent's own group in every hierarchy, including those without limits for pods: runc
- * creates groups in all of them.
+ * Returns the agent's own group in every hierarchy. This includes hierarchies that do not limit
+ * pods, because runc creates groups in all hierarchies.
  */
 export function ownFolders(facts: CgroupFacts | undefined): readonly string[] {
   if (!facts) return [];
@@ -77,8 +78,8 @@ export function ownFolders(facts: CgroupFacts | undefined): readonly string[] {
 }
 
 /**
- * Whether containers see control groups of version 2, in which each has its own view. In version 1
- * they see their place among the machine's groups. Container runtimes check the same path.
+ * Whether containers see cgroup v2, where each container has its own view. In version 1, containers
+ * see their position among the machine's groups. Container runtimes check the same path.
  */
 export function hasUnifiedGroups(): boolean {
   return existsSync("/sys/fs/cgroup/cgroup.controllers");
@@ -92,8 +93,8 @@ export function listCgroupMounts({ mounts }: Pick<CgroupFacts, "mounts">): reado
 }
 
 /**
- * Whether the hierarchy has both controllers. Next to version 1, there may be a hierarchy of
- * version 2 without them.
+ * Whether the hierarchy has the cpu and memory controllers. A machine on version 1 may also have a
+ * version 2 hierarchy without these controllers.
  */
 function hasCpuAndMemory(folder: string): boolean {
   const path = join(folder, "cgroup.controllers");
@@ -101,7 +102,7 @@ function hasCpuAndMemory(folder: string): boolean {
   return controllers.includes("cpu") && controllers.includes("memory");
 }
 
-/** Parses `4:memory:/path`, and for version 2 `0::/path`. */
+/** Parses `4:memory:/path` (version 1) or `0::/path` (version 2). */
 function ownPath({ own }: CgroupFacts, controller: string): string {
   const lines = own.split("\n").map((line) => /^\d+:([^:]*):(.*)$/.exec(line));
   return lines.find((line) => line?.[1]?.split(",").includes(controller))?.[2] ?? "/";
@@ -118,8 +119,8 @@ function ownFolder({ root, folder }: MountEntry, path: string): string {
 }
 
 /**
- * Creates the group in version 2, in which a group with processes cannot have subgroups with
- * limits, except for the topmost one. The nearest parent group that allows it is used.
+ * Creates the group under cgroup v2. In version 2, only the root group may have both processes and
+ * subgroups with limits. Uses the nearest parent group that allows subgroups.
  */
 function makeInUnified(
   mount: MountEntry,

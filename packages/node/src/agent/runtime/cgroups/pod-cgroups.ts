@@ -18,7 +18,7 @@ import type { PodSandboxConfig, ResourceLimits } from "../runtime.js";
 import { ControlGroup } from "./control-group.js";
 import { type CgroupFacts, makeTopGroup, ownFolders } from "./find-cgroups.js";
 
-/** File with the paths of a group, one per line. The containers' wrapper reads it too. */
+/** File that lists a group's paths, one per line. The container wrapper also reads this file. */
 const GROUPS_FILE = "groups";
 
 /** All pods together have 16 times the CPU weight of a default group. */
@@ -59,7 +59,10 @@ export class PodCgroups {
     return new PodCgroups(found.group);
   }
 
-  /** Creates the group of a pod whose record is in `folder`. An agent that closed may have removed it. */
+  /**
+   * Creates the group for the pod whose record is in `folder`. A previous agent may have removed
+   * the group when it closed.
+   */
   addPod(folder: string, { uid, qosClass = "", limits = {} }: PodSandboxConfig): void {
     if (readGroup(folder)?.folders.every((one) => existsSync(one))) return;
     const group = this.#classGroup(qosClass).child(`pod${uid}`);
@@ -69,8 +72,8 @@ export class PodCgroups {
   }
 
   /**
-   * Sets the CPU weight of the class Burstable to the sum of its pods' weights. BestEffort keeps
-   * the minimum.
+   * Sets the Burstable class's CPU weight to the sum of its pods' weights. BestEffort keeps the
+   * minimum weight.
    */
   weigh(pods: readonly PodSandboxConfig[]): void {
     const own = pods.filter(({ qosClass }) => qosClass === "Burstable");
@@ -100,7 +103,8 @@ export class PodCgroups {
 
   /**
    * Removes all groups without processes, because this folder may never be used again. `running`
-   * contains started containers: the process of the latest one may be about to enter its group.
+   * lists the started containers, because a new container's process may not have entered its group
+   * yet.
    */
   close(running?: ReadonlySet<string>): void {
     this.#top.prune(running);
@@ -127,7 +131,10 @@ export function addContainerGroup(
   writeGroup(folder, group);
 }
 
-/** Returns the groups between the top group and those of containers: the groups of QoS classes and pods. */
+/**
+ * Returns the QoS class groups and pod groups, which lie between the top group and the container
+ * groups.
+ */
 function groupsAbove(top: ControlGroup): readonly ControlGroup[] {
   const below = top.children();
   const classes = below.filter(({ name }) => !name.startsWith("pod"));

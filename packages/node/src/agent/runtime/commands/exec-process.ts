@@ -1,7 +1,7 @@
 /**
- * Runs a command beside a container for a connected client (`kubectl exec`), in its own process
- * group or in a session on a terminal. The command ends when the client disconnects or the
- * container ends.
+ * Runs a command alongside a container for a connected client (`kubectl exec`). The command gets
+ * its own process group, or its own session on a terminal. It ends when the client disconnects or
+ * the container ends.
  */
 import { spawn } from "node:child_process";
 import { closeSync } from "node:fs";
@@ -87,7 +87,7 @@ export async function startExec(
       if (child.exitCode !== null || child.signalCode !== null) return;
       signal("SIGHUP");
       const timer = clock.schedule(HANG_UP_GRACE_MS, () => signal("SIGKILL"));
-      // Remaining processes of the group are useless. The group's number is still valid here.
+      // The group's remaining processes are no longer needed. The group id is still valid here.
       child.once("exit", () => {
         timer.cancel();
         signal("SIGKILL");

@@ -20,8 +20,8 @@ export interface ProcessPipe {
 export type PipeName = "stdin" | "stdout" | "stderr";
 
 /**
- * Opens a pipe for each name, in this order. The caller must close the descriptors after the
- * process has got them. No files remain in `folder`.
+ * Opens one pipe per name, in order. The caller must close the descriptors after passing them to
+ * the process. No files remain in `folder`.
  */
 export async function openPipes(
   names: readonly PipeName[],
@@ -42,14 +42,15 @@ export async function openPipes(
   }
 }
 
-/** Maximum wait of a program that opens an input which has already ended. */
+/** Maximum time that a program waits when it opens stdin after the input has ended. */
 const LATE_READER_MS = 100;
 
 /**
- * Lets a program that opens /dev/stdin after the end of the input read this end. Opening a named
- * pipe waits for a writer, and there is none any more. Therefore a writer opens and closes the pipe
- * periodically until the process has exited. The process's end of the pipe must be open, and is
- * closed afterwards. Linux only: elsewhere /dev/fd does not open a second end.
+ * Delivers EOF to a program that opens /dev/stdin after the input has ended. Opening a named pipe
+ * blocks until there is a writer, and no writer is left. This function therefore opens and closes
+ * the pipe for writing periodically until the process has exited. The process's side of the pipe
+ * must be open, and is closed afterwards. Linux only: on other systems, /dev/fd does not reopen the
+ * pipe.
  */
 export function admitLateReaders(
   { fd, stream }: ProcessPipe,

@@ -1,7 +1,7 @@
 /**
- * A terminal for a process, without a native module. `script` of util-linux, which is part of every
- * Debian-based system, runs a command on a terminal and forwards its data. The size is set from
- * outside, on the device.
+ * Gives a process a terminal without a native module. Uses `script` from util-linux, which every
+ * Debian-based system has. `script` runs a command on a terminal and forwards its data. The size is
+ * set from outside, on the terminal device.
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -23,14 +23,14 @@ export const NO_TERMINAL: string = `there is no terminal: this node has no ${SCR
 
 /** Returns a command that runs `command` on a terminal and ends with its exit code. */
 export function onTerminal(command: readonly string[], shell: string | undefined): string[] {
-  // `script` uses $SHELL to run the command, and this could be any program. The command gets the
-  // original value back.
+  // `script` runs the command with $SHELL, which could be any program. The original value is
+  // restored for the command itself.
   const restore = shell === undefined ? "unset SHELL" : `SHELL=${shellQuoted(shell)}; export SHELL`;
   const text = `${restore}; exec ${command.map((word) => shellQuoted(word)).join(" ")}`;
   return [SCRIPT, "--quiet", "--flush", "--return", "--command", text, "/dev/null"];
 }
 
-/** Variables for the command of `onTerminal`, and the default terminal type. */
+/** Returns the variables for the `onTerminal` command, including the default terminal type. */
 export function terminalEnvironment(
   env: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {

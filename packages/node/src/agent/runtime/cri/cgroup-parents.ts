@@ -1,7 +1,7 @@
 /**
- * The control group that contains all processes of a pod in a runtime, so that its containers have
- * common limits and a common weight. With the systemd driver, systemd creates and removes these
- * groups. Otherwise the agent does. They are at the top of the hierarchy, as with the kubelet,
+ * The control group that holds all of a pod's processes in a runtime, so that its containers share
+ * limits and a CPU weight. With the systemd driver, systemd creates and removes these groups.
+ * Otherwise the agent does. The groups are at the top of the hierarchy, as with the kubelet,
  * because the runtime's paths start there.
  */
 import { mkdirSync, rmSync } from "node:fs";
@@ -59,7 +59,7 @@ export class CgroupParents {
     this.#groups?.weigh(pods);
   }
 
-  /** Removes an empty group. Runtimes leave it behind, in each hierarchy of version 1. */
+  /** Removes an empty group. Runtimes leave such groups behind in each version 1 hierarchy. */
   remove(config: PodSandboxConfig): void {
     if (this.#isSystemd) return;
     this.#prune(this.pathOf(config));

@@ -1,6 +1,6 @@
 /**
- * Chooses the user of a container if its pod sets none: the image's user, passed to the runtime as
- * the kubelet does.
+ * Chooses a container's user if the pod sets none. Uses the image's user, and passes it to the
+ * runtime the same way as the kubelet.
  */
 import type { ImageService, RuntimeImage } from "../image-service.js";
 import {
@@ -12,7 +12,7 @@ import {
 
 export interface ChosenUser {
   readonly user: ContainerUser | undefined;
-  /** Name of the user if only the image knows the number. */
+  /** The user name. Set if only the image knows the numeric id. */
   readonly userName: string | undefined;
 }
 
@@ -31,7 +31,7 @@ export async function chooseUser(
     : { user, userName: own.name };
 }
 
-/** Returns the user's name. The CRI takes no names of groups, and does not tell a name's id. */
+/** Returns the user's name. The CRI accepts no group names, and cannot resolve a name to an id. */
 function checkNames({ user, group, groups }: UserNames, nonRoot: boolean): string | undefined {
   const named = group ?? groups[0];
   if (named === undefined && !nonRoot) return user;

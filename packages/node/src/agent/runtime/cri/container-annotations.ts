@@ -1,6 +1,6 @@
 /**
- * Annotations that were added to containers after their creation. A runtime only stores the
- * original ones. Each container has its own file.
+ * Stores annotations that were added to containers after their creation, because a runtime only
+ * stores the original annotations. Each container has its own file.
  */
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -34,8 +34,8 @@ export interface ContainerContext {
 }
 
 /**
- * Fields of the configuration that are needed later but that no runtime returns. They are stored
- * with the container.
+ * Configuration fields that are needed later, but that no runtime returns. They are stored with the
+ * container.
  */
 export interface ContainerFacts {
   /** Image name from the pod's spec. */

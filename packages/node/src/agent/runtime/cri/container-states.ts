@@ -1,6 +1,7 @@
 /**
- * The containers that this agent has created, as the runtime reports them. A list contains few
- * details. The others are requested once per phase, because they do not change within a phase.
+ * The containers that this agent has created, as the runtime reports them. The runtime's list has
+ * few details. The remaining details are requested once per phase, because they do not change
+ * within a phase.
  */
 import {
   type Container,
@@ -21,7 +22,7 @@ export interface KnownContainer {
   readonly phase: number;
 }
 
-/** Result of a container whose exit code the runtime has lost. */
+/** The result reported for a container if the runtime has lost its exit code. */
 const LOST = { exitCode: 137, reason: "ContainerStatusUnknown" } as const;
 
 /** CRI-O reports this value until the container's monitor has written the real exit code. */

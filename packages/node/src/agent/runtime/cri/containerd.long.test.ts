@@ -32,7 +32,7 @@ const open = (rootDir: string): Promise<ContainerRuntime> =>
 
 runtimeSuite("CriRuntime", {
   lacks,
-  // Separate networks would take half of the time. They are tested below.
+  // Setting up separate networks would take half of the test time. They are tested below.
   sandbox: { hostNetwork: true },
   image: async (runtime) => {
     const image = await runtime.images?.imageStatus(TEST_IMAGE);
@@ -139,7 +139,7 @@ describe.skipIf(lacks !== undefined)(
       expect(await waitForExit(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
     });
 
-    it("updates limits and annotations while it runs, but not below the memory in use", async () => {
+    it("updates limits and annotations while it runs, but refuses a limit below the memory in use", async () => {
       const id = await start("exec sleep 1000", { sandbox: { hostNetwork: true } });
       const limits = (memoryBytes: number) => ({
         limits: { memoryBytes },
@@ -188,7 +188,7 @@ describe.skipIf(lacks !== undefined)(
           image: { tags: expect.arrayContaining([registry.image]) },
           acceptedAt: 1,
         });
-        // The registry must decide about pods whose secrets the agent does not know.
+        // If the agent does not know a pod's secrets, the registry must decide about access.
         await expect(pull()).rejects.toMatchObject({ reason: "ErrImagePull" });
         expect(await images?.usage()).toMatchObject({ path: expect.stringMatching(/^\//) });
         await images?.removeImage(registry.image);

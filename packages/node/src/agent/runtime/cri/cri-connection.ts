@@ -7,7 +7,7 @@ import { pluginChannel } from "../plugin-channel.js";
 import { RuntimeError } from "../runtime.js";
 
 export interface CallOptions {
-  /** Reason of the error if the runtime refuses, for example `RunContainerError`. */
+  /** The error reason to use if the runtime refuses the call, for example `RunContainerError`. */
   readonly reason?: string;
   readonly timeoutMs?: number;
 }
@@ -15,7 +15,7 @@ export interface CallOptions {
 /** Timeout of a call: the kubelet's default for --runtime-request-timeout. */
 const CALL_MS = 120_000;
 
-/** Reason of the error if the runtime does not respond. It may be available again soon. */
+/** The error reason to use if the runtime does not respond. The runtime may be back soon. */
 export const UNREACHABLE = "RuntimeUnavailable";
 
 export class CriConnection {

@@ -1,4 +1,4 @@
-/** The images of a container runtime, which pulls them itself and reports no progress. */
+/** Image service for a CRI runtime. The runtime pulls images itself and reports no progress. */
 import { type Image, ImageService as CriImages, ImageSpec } from "@sagong/api/gen/grpc/cri";
 import type {
   ImageService,
@@ -85,7 +85,7 @@ function specOf(image: string): { readonly image: ImageSpec } {
   return { image: ImageSpec.create({ image }) };
 }
 
-/** Prefixes of CRI-O's errors → the kubelet's texts (pkg/kubelet/images/image_manager.go). */
+/** Maps CRI-O's error prefixes to the kubelet's texts (pkg/kubelet/images/image_manager.go). */
 const PULL_FAILURES: Readonly<Record<string, string>> = {
   RegistryUnavailable: "the registry is unavailable",
   SignatureValidationFailed: "the signature validation failed",

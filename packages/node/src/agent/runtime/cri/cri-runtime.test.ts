@@ -39,7 +39,7 @@ async function open(endpoint = `unix://${folder}/cri.sock`): Promise<ContainerRu
   return runtime;
 }
 
-/** A runtime with one container that listens on the test's socket. */
+/** A fake runtime that listens on the test's socket and has one container. */
 class SmallRuntime {
   state: number = ContainerPhase.CONTAINER_RUNNING;
   readonly logPath: string = join(folder, "0.log");
@@ -170,7 +170,7 @@ describe("CriRuntime", () => {
     expect(await runtime.listContainers()).toMatchObject([{ phase: "exited", exitCode: 5 }]);
   });
 
-  it("rotates the full log of a running container, and has the runtime reopen it", async () => {
+  it("rotates a running container's full log, and tells the runtime to reopen it", async () => {
     const { logPath } = await startSmallRuntime();
     writeFileSync(logPath, "");
     truncateSync(logPath, LOG_BYTES_MAX);

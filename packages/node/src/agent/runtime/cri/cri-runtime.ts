@@ -64,9 +64,9 @@ export interface CriRuntimeOptions {
    */
   readonly dialStreams?: StreamDialler | undefined;
   /**
-   * Returns the network configuration for the node's pod address ranges. It is written to the
-   * runtime's network folder if this contains no other one. If undefined, the network is configured
-   * outside of Sagong.
+   * Returns the network configuration for the node's pod address ranges. The configuration is
+   * written to the runtime's network folder, unless that folder already has one. If undefined, the
+   * network is configured outside of Sagong.
    */
   readonly nodeNetwork?: ((podCidrs: readonly string[]) => NetworkList) | undefined;
   /** Control groups that the runtime sees. Default: those of the agent. */
@@ -109,8 +109,8 @@ const SECURITY_FIELDS: readonly string[] = [
 ];
 
 /**
- * Connects to a runtime. Rejects with `RuntimeError` if it does not respond or speaks another
- * version, and with `TypeError` if the endpoint is not valid.
+ * Connects to a runtime. Rejects with `RuntimeError` if the runtime does not respond or speaks a
+ * different CRI version. Rejects with `TypeError` if the endpoint is invalid.
  */
 export async function openCriRuntime(
   options: CriRuntimeOptions,
@@ -227,7 +227,7 @@ class CriRuntime implements ContainerRuntime {
     const { clock, logger, status } = this.#opened;
     if (!writeCniConfig(status.networkDir, nodeNetwork(podCidrs))) return;
     logger.info("configured the pod network of the container runtime", { in: status.networkDir });
-    // The runtime reads the folder with a delay. Pods that start before that would be refused.
+    // The runtime reads the folder after a delay, and would refuse pods that start earlier.
     const untilMs = clock.monotonicMs() + NETWORK_MS;
     while (clock.monotonicMs() < untilMs && !this.#closing.signal.aborted) {
       this.#obstacle = obstacleOf(await this.#connection.call(methods.status, {}));
@@ -377,7 +377,7 @@ class CriRuntime implements ContainerRuntime {
 
   /**
    * Throws `RuntimeError` with the kubelet's message if the container uses more memory than the new
-   * limit. With version 2 of control groups, the kernel would end it.
+   * limit. Under cgroup v2, the kernel would kill the container.
    */
   async #checkMemory(
     containerId: string,
@@ -389,7 +389,7 @@ class CriRuntime implements ContainerRuntime {
     throw new RuntimeError("ResizeError", message);
   }
 
-  /** Notifies listeners of each pod whose containers or their phases have changed. */
+  /** Notifies the listeners about each pod whose containers or container phases have changed. */
   async #relist(): Promise<void> {
     this.#obstacle = obstacleOf(await this.#connection.call(methods.status, {}));
     const now = new Map((await this.#containers.list()).map((one) => [one.state.id, one]));

@@ -1,7 +1,7 @@
 /**
- * Sandboxes of pods. If a sandbox has lost its network, the runtime never makes it ready again. The
- * pod then gets another sandbox, while its ended containers stay in the old one. The agent sees
- * them as one sandbox, whose id is the pod's uid.
+ * Manages pod sandboxes. If a sandbox has lost its network, the runtime never makes it ready again.
+ * The pod then gets a new sandbox, while its ended containers stay in the old one. The agent sees
+ * all of a pod's sandboxes as a single sandbox, whose id is the pod's uid.
  */
 import {
   type PodSandbox as CriSandbox,
@@ -54,7 +54,7 @@ export class CriSandboxes {
   /** Starts a sandbox. Returns the existing one if it is ready. */
   async run(config: PodSandboxConfig): Promise<string> {
     const { uid, runtimeHandler: asked = "" } = config;
-    // This handler name stands for the runtime as a whole, which then uses its default handler.
+    // This handler name selects the runtime itself. The runtime then uses its default handler.
     const runtimeHandler = asked === OWN_HANDLER ? "" : asked;
     const all = await this.#all();
     const newest = all.find(({ metadata }) => metadata?.uid === uid);

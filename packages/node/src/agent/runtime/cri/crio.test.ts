@@ -61,7 +61,7 @@ describe("a pod on CRI-O", () => {
     expect([...(runtime.handlers?.keys() ?? [])]).toEqual(["runc", "crun"]);
   });
 
-  it("reports an exit code that is written with a delay", async () => {
+  it("reports an exit code that CRI-O writes late", async () => {
     const id = await create();
     crio.setPhase(id, ContainerPhase.CONTAINER_EXITED);
     expect(await runtime.listContainers()).toMatchObject([

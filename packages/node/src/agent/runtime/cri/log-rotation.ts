@@ -1,4 +1,7 @@
-/** Rotates full logs of running containers, because a runtime with the CRI only writes them. */
+/**
+ * Rotates the logs of running containers when they are full. A CRI runtime writes logs, but does
+ * not rotate them.
+ */
 import { RuntimeService } from "@sagong/api/gen/grpc/cri";
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import { rotateLog } from "../records/rotate-log.js";

@@ -1,6 +1,6 @@
 /**
- * Labels of sandboxes and containers in the runtime. They are the kubelet's, so that crictl shows
- * the pod.
+ * Labels for sandboxes and containers in the runtime. They match the kubelet's labels, so that
+ * crictl shows the pod.
  */
 import type { KeyValue } from "@sagong/api/gen/grpc/cri";
 import { keyValues } from "./key-values.js";

@@ -3,7 +3,7 @@ import { CgroupDriver, type StatusResponse } from "@sagong/api/gen/grpc/cri";
 import { valueOf } from "./key-values.js";
 
 export interface RuntimeStatus {
-  /** Reason why pods cannot have a network yet. */
+  /** Explains why the pod network is not ready yet. */
   readonly obstacle: string | undefined;
   /** Names of the handlers. The unnamed default handler is omitted. */
   readonly handlers: readonly string[];
@@ -49,7 +49,7 @@ export function readRuntimeStatus(
 /** Default folder of containerd and CRI-O. CRI-O does not report its folder. */
 const NETWORK_DIR = "/etc/cni/net.d";
 
-/** Returns the first condition that is not met, of those that the kubelet requires. */
+/** Returns the first unmet condition among the conditions that the kubelet requires. */
 export function obstacleOf({ status }: StatusResponse): string | undefined {
   for (const needed of ["RuntimeReady", "NetworkReady"]) {
     const condition = status?.conditions.find(({ type }) => type === needed);

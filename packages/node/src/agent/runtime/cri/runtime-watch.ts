@@ -1,6 +1,6 @@
 /**
- * Detects changes in a runtime: by its events if it supports them, and otherwise by polling every
- * second, as in the kubelet (pkg/kubelet/pleg). Continues after the runtime was not available.
+ * Detects changes in a runtime. Uses the runtime's events if it supports them, and otherwise polls
+ * every second, as the kubelet does (pkg/kubelet/pleg). Resumes after a runtime outage.
  */
 import { RuntimeService } from "@sagong/api/gen/grpc/cri";
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
@@ -19,7 +19,7 @@ export interface RuntimeWatchDependencies {
 
 /** Polling interval without events, as in the kubelet. */
 const RELIST_MS = 1_000;
-/** Polling interval with events, which may be lost. */
+/** Polling interval if the runtime sends events. Polling continues because events may be lost. */
 const RELIST_WITH_EVENTS_MS = 30_000;
 
 export class RuntimeWatch {
@@ -57,7 +57,7 @@ export class RuntimeWatch {
     }
   }
 
-  /** Runs one check at a time. Changes during a check cause one more. */
+  /** Runs one check at a time. A change during a check triggers another check. */
   async #relist(): Promise<void> {
     this.#isDue = true;
     if (this.#isRelisting) return;

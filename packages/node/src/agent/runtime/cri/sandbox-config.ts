@@ -23,8 +23,8 @@ export interface SandboxContext {
 }
 
 /**
- * The agent's own format of the configuration. The runtime stores it with the sandbox, where the
- * next agent can read it.
+ * Annotation that holds the configuration in the agent's own format. The runtime stores it with the
+ * sandbox, where the next agent can read it.
  */
 const CONFIG_ANNOTATION = "sagong.dev/sandbox";
 
@@ -74,8 +74,8 @@ export function criSandboxConfig(
 }
 
 /**
- * Returns the namespace options. Containers must have the same ones as their sandbox. Otherwise
- * they would share its processes.
+ * Returns the namespace options. A container must have the same options as its sandbox. Otherwise
+ * it would share the sandbox's processes.
  */
 export function namespacesOf(config: PodSandboxConfig): NamespaceOption {
   const { hostNetwork, hostPid, hostIpc, sharedPid, userNamespace } = config;

@@ -35,8 +35,8 @@ export interface StreamedCommand {
 const REFUSAL_CHARACTERS = 1_000;
 
 /**
- * Opens the streams of a command or of a container's main process. `exited` rejects with
- * `RuntimeError` if no process could be started: the runtime reports this as the end.
+ * Opens the streams of a command or of a container's main process. If the process could not be
+ * started, the runtime reports that as an exit, and `exited` rejects with `RuntimeError`.
  */
 export async function openCommand(command: StreamedCommand): Promise<RemoteProcess> {
   const { url, stdin, tty, dial } = command;
@@ -114,8 +114,8 @@ function sendSize(to: Writable, { columns, rows }: TerminalSize): void {
 }
 
 /**
- * Returns the exit code in a status message. Throws `RuntimeError` if it contains none
- * (k8s.io/kubelet, pkg/cri/streaming/remotecommand).
+ * Returns the exit code from a status message. Throws `RuntimeError` if the message has no exit
+ * code (k8s.io/kubelet, pkg/cri/streaming/remotecommand).
  */
 function exitCodeOf(text: string): number {
   if (text === "")

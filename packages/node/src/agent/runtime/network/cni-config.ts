@@ -1,6 +1,6 @@
 /**
- * Selects the plug-ins for the pods' network: the first file of a folder, like the kubelet's
- * runtimes (CNI specification 1.0, section 1), or the agent's own list.
+ * Selects the plug-ins for the pod network. Uses the first file in a folder, like the kubelet's
+ * runtimes (CNI specification 1.0, section 1), or else the agent's own list.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { extname, join } from "node:path";
@@ -32,12 +32,15 @@ export function canCheck({ cniVersion, disableCheck }: NetworkList): boolean {
 const VERSIONS: readonly string[] = ["0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0"];
 const EXTENSIONS: readonly string[] = [".conf", ".conflist", ".json"];
 
-/** File with our configuration for other runtimes in their network folder. The agent itself ignores it. */
+/**
+ * File name of the configuration that we write to a CRI runtime's network folder. The agent itself
+ * ignores this file.
+ */
 const CRI_LIST_FILE = "10-sagong-node.conflist";
 
 /**
- * Returns undefined if the folder has no configuration. Throws an error that describes a problem
- * with the first file.
+ * Returns undefined if the folder has no configuration. Throws a descriptive error if the first
+ * file is invalid.
  */
 export function readNetworkList(folder: string): NetworkList | undefined {
   const names = existsSync(folder) ? readdirSync(folder) : [];

@@ -48,7 +48,9 @@ export interface CniNetworkOptions {
    */
   readonly confDir: string;
   readonly binDirs: readonly string[];
-  /** Folder for the files that keep the pods' namespaces. Default: that of `ip netns`. */
+  /**
+   * Folder for the files that keep pod namespaces alive. Default: the folder that `ip netns` uses.
+   */
   readonly namespaceDir?: string | undefined;
 }
 
@@ -65,7 +67,10 @@ interface Attachment {
   readonly result?: CniResult | undefined;
 }
 
-/** Installation folders of the plug-ins' releases, of Debian, and of Fedora and Alpine. */
+/**
+ * Folders where the plug-ins are installed by upstream releases, by Debian, and by Fedora and
+ * Alpine.
+ */
 export const CNI_BIN_DIRS: readonly string[] = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"];
 
 const RECORD = "network.json";
@@ -76,8 +81,7 @@ const NOT_READY = "Network plugin returns error: cni plugin not initialized";
 const CLOSING_AT_ONCE = 8;
 
 /**
- * Returns the default network of a node's pods, for all runtimes: a single bridge with a single
- * list of addresses.
+ * Returns the default pod network for all of a node's runtimes: one bridge with one address pool.
  */
 export function nodeNetworkList(dataDir: string, podCidrs: readonly string[]): NetworkList {
   const bridge = bridgeOf(agentIdOf(dataDir));
@@ -144,7 +148,7 @@ export class CniNetwork implements PodNetwork {
       if (ips.length > 0) return ips;
       throw new Error(`network "${list.name}" gave the pod no address`);
     } catch (error) {
-      // The plug-ins' error is reported first. A plug-in that has failed may have nothing to
+      // Report the plug-ins' original error first. A plug-in that has failed may have nothing to
       // release.
       await this.#detach(pod, (left) => this.#warn(left));
       const message = `failed to setup network for sandbox "${pod.id}": ${errorText(error)}`;

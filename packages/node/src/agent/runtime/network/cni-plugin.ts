@@ -30,8 +30,8 @@ const TIMEOUT_MS = 120_000;
 const OUTPUT_BYTES_MAX = 1024 * 1024;
 
 /**
- * Returns the result of ADD. The output of other commands has no meaning unless they fail. Rejects
- * with the plug-in's error in containerd's format.
+ * Returns the result of ADD. The output of other commands is ignored unless they fail. Rejects with
+ * the plug-in's error in containerd's format.
  */
 export async function callPlugin(
   config: PluginConfig,
@@ -44,7 +44,7 @@ export async function callPlugin(
   const what = `plugin type="${config.type}" failed (${call.command.toLowerCase()})`;
   const result = output.trim() === "" ? undefined : parse(output);
   if (code === 0 && (result || output.trim() === "")) return result;
-  // The output is at fault here, and a warning on standard error would hide it.
+  // The problem is the output itself. Showing a warning from standard error would hide it.
   if (code === 0) throw new Error(`${what}: ${output.trim()}`);
   const { msg, details } = result ?? {};
   const said = [msg, details].filter((text) => typeof text === "string" && text !== "").join("; ");
@@ -52,7 +52,7 @@ export async function callPlugin(
 }
 
 export function findPlugin(type: string, binDirs: readonly string[]): string {
-  // A name with a slash could leave the folders.
+  // A name with a slash could point outside the plug-in folders.
   const path = type.includes("/") ? undefined : findExecutable(type, binDirs);
   if (path !== undefined) return path;
   throw new Error(`failed to find plugin "${type}" in path [${binDirs.join(" ")}]`);

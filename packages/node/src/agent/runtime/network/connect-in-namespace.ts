@@ -18,7 +18,10 @@ export interface PodPort {
   readonly within: (command: readonly string[]) => readonly string[];
 }
 
-/** Script that connects and forwards the data. A separate stream reports the success or the error code. */
+/**
+ * Script that connects and forwards the data. It reports success or an error code on a separate
+ * stream.
+ */
 const RELAY = `
 const [port] = process.argv.slice(1);
 const socket = require("node:net").connect({ host: "localhost", port, allowHalfOpen: true });

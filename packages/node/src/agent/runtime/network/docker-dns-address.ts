@@ -1,6 +1,7 @@
 /**
- * Makes the pod's DNS server answer at 127.0.0.11, where Docker's does. Configurations of nginx and
- * HAProxy name this address. The rules are in the pod's own network namespace, and end with it.
+ * Makes the pod's DNS server answer at 127.0.0.11, like Docker's DNS server. Some nginx and HAProxy
+ * configurations hard-code this address. The rules live in the pod's own network namespace and
+ * disappear with it.
  */
 import { isIPv4 } from "node:net";
 import { runTool } from "@sagong/network/nftables";
@@ -25,6 +26,6 @@ export async function redirectDockerDns(namespace: string, server: string): Prom
       iifname != "lo" ip saddr 127.0.0.0/8 drop;
     }
   }`;
-  // The guard keeps the setting from opening the pod's loopback ports to its neighbours.
+  // The guard rule prevents this setting from exposing the pod's loopback ports to its neighbours.
   await runTool("nsenter", [`--net=${namespace}`, "/bin/sh", "-c", APPLY, "sh", rules]);
 }

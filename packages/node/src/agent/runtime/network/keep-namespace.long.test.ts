@@ -36,7 +36,7 @@ describe.skipIf(!isRoot)(`namespaces in files${isRoot ? "" : " (skipped: needs r
     expect(mountsOf(path)).toBe(0);
   });
 
-  it("shareFolder() ignores a mount of the folder that another mount hides", async () => {
+  it("shareFolder() ignores a mount of the folder if another mount hides it", async () => {
     const below = join(folder, "below");
     mkdirSync(below);
     execFileSync("mount", ["--bind", below, below]);

@@ -1,4 +1,4 @@
-/** Namespaces without a process. They are bound to a file, which keeps them (namespaces(7)). */
+/** Keeps namespaces alive without a process, by binding each one to a file (namespaces(7)). */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, rmSync, statfsSync, writeFileSync } from "node:fs";
@@ -13,7 +13,9 @@ export interface NewNamespace {
   readonly type: "net" | "user";
   /** Path of the user namespace that owns the new one. Default: the machine's. */
   readonly owner?: string | undefined;
-  /** Called with a process in the namespace before the file is bound to it. */
+  /**
+   * Called with the id of a process in the namespace, before the namespace is bound to the file.
+   */
   readonly prepare?: (pid: number) => void;
 }
 
@@ -69,9 +71,10 @@ export async function removeNamespace(path: string): Promise<void> {
 }
 
 /**
- * Shell script that removes a namespace file whose mount is hidden, because `ip netns add` later
- * mounted the folder over itself. The file can be removed in a mount namespace where it is not
- * mounted. The kernel then removes its mounts in all namespaces (mount_namespaces(7)).
+ * Shell script that removes a namespace file whose mount is hidden. This happens when
+ * `ip netns add` later mounts the folder over itself. The script removes the file in a mount
+ * namespace where the file is not mounted. The kernel then removes the file's mounts in all
+ * namespaces (mount_namespaces(7)).
  */
 const REMOVE_COVERED =
   'while umount --lazy "$1" 2>/dev/null; do :; done; umount --lazy "$0"; rm -f "$0"';

@@ -23,15 +23,15 @@ const LOCALHOST = "127.0.0.1";
 /** Prefix lengths of the largest and the smallest range: 65,536 and 4 addresses. */
 const PREFIXES = { least: 16, most: 30 } as const;
 /**
- * Maximum number of pod addresses: the first quarter of the largest range. A node runs a hundred
- * times fewer pods. The other addresses are for services, which a local cluster also has on
- * loopback.
+ * Maximum number of pod addresses: the first quarter of the largest range. This is about a hundred
+ * times more than a node has pods. The other addresses are for services, which also use loopback in
+ * a local cluster.
  */
 const MAX_PODS = 2 ** 14 - 2;
 
 export class LoopbackAddresses {
   readonly #range: string;
-  /** First address of the range. Neither it nor the last one is used for a pod. */
+  /** First address of the range. Pods never get the first or the last address. */
   readonly #base: number;
   readonly #hosts: number;
   readonly #used = new Set<string>();
@@ -79,8 +79,8 @@ export class LoopbackAddresses {
   }
 
   /**
-   * Returns the next free address. Addresses are used in turn, so that a released one is not reused
-   * at once.
+   * Returns the next free address. Addresses are assigned round-robin, so that a released address
+   * is not reused at once.
    */
   allocate(): string {
     if (this.#haveLocalhostOnly) return LOCALHOST;

@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { runTool } from "@sagong/network/nftables";
 import { keepNamespace, shareFolder } from "./keep-namespace.js";
 
-/** The folder of an agent that is root of the machine. */
+/** The folder used when the agent is root on the machine. */
 export const NAMESPACE_FOLDER = "/run/netns";
 
 /**
- * Starts the loopback interface, and allows every user to listen on any port, as under containerd:
- * no other pod is affected.
+ * Brings up the loopback interface, and allows every user to listen on any port, as containerd
+ * does. This affects no other pod.
  */
 const PREPARE = "ip link set lo up && echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start";
 

@@ -11,7 +11,7 @@ import type { PodNetwork } from "./pod-network.js";
 export type PodNetworkOptions = Pick<CniNetworkOptions, "confDir" | "binDirs">;
 
 export interface OpenNetworkOptions {
-  /** Folder of the runtime. If there are several, that of the first one. */
+  /** The runtime's folder. With several runtimes, this is the first runtime's folder. */
   readonly rootDir: string;
   /** A /16 range that no other agent on this machine uses. See loopback-addresses.ts. */
   readonly podCidr?: string | undefined;

@@ -16,9 +16,12 @@ export interface SandboxNetworkRequest {
 }
 
 export interface PodNetwork {
-  /** Whether a pod has its network only while a container runs, and may get another address later. */
+  /**
+   * Whether a pod has a network only while one of its containers runs. If so, the pod may get a
+   * different address later.
+   */
   readonly isForRunning: boolean;
-  /** Reason why pods cannot have a network yet. Undefined if they can. */
+  /** Explains why the pod network is not ready yet. Undefined if it is ready. */
   readonly obstacle: string | undefined;
   /**
    * Must be called first. Rejects if the machine does not meet the requirements. The message
@@ -48,6 +51,6 @@ export interface PodNetwork {
     ips: readonly string[],
     port: number,
   ) => Promise<Duplex>;
-  /** Called when the agent closes. No container of the pods in `left` is running. */
+  /** Called when the agent closes. The pods in `left` have no running containers. */
   close(left: readonly SandboxNetworkRequest[]): Promise<void>;
 }

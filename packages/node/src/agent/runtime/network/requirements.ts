@@ -5,7 +5,10 @@ import { findPlugin } from "./cni-plugin.js";
 import { readNetworkList } from "./cni-config.js";
 
 export interface PodNetworkNeeds {
-  /** Configuration folder. A configuration in it may need other plug-ins than the default one. */
+  /**
+   * Configuration folder. A configuration in this folder may need different plug-ins than the
+   * default configuration.
+   */
   readonly confDir?: string;
   readonly binDirs: readonly string[];
 }

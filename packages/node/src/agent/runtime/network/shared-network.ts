@@ -1,6 +1,6 @@
 /**
- * Shares one network between several runtimes, so that no runtime removes networks of another one's
- * pods, and no address is used twice.
+ * Shares one network between several runtimes. Ensures that no runtime removes another runtime's
+ * pod networks, and that no address is used twice.
  */
 import type { Duplex } from "node:stream";
 import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.js";
@@ -11,7 +11,7 @@ export function shareNetwork(network: PodNetwork, count: number): readonly PodNe
   let closing: Promise<void> = Promise.resolve();
   const endOthers = async (ids: ReadonlySet<string>): Promise<void> => {
     known.push(ids);
-    // Only all runtimes together know which networks are unused.
+    // A network is only known to be unused once every runtime has reported its pods.
     if (known.length === count) await network.endOthers(new Set(known.flatMap((one) => [...one])));
   };
   const close = (left: readonly SandboxNetworkRequest[]): Promise<void> => {

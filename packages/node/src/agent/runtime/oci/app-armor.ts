@@ -1,4 +1,4 @@
-/** The kernel's AppArmor: whether it is available, which profiles it has, and loading our default profile. */
+/** Detects AppArmor in the kernel, lists its profiles, and loads our default profile. */
 import { readFileSync } from "node:fs";
 import { errorText, type Logger } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
@@ -22,8 +22,8 @@ export function readAppArmor(): AppArmor | undefined {
 }
 
 /**
- * Loads the default profile. Done at each start of the agent, because a new version may have
- * another text.
+ * Loads the default profile. Runs at each agent start, because the profile may have changed in a
+ * new version.
  */
 export async function loadDefaultProfile(logger: Logger): Promise<void> {
   if (readAppArmor() === undefined) return;

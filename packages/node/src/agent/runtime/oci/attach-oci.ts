@@ -1,6 +1,6 @@
 /**
- * The streams of a running container for one client of `kubectl attach`. Output is read from the
- * container's log, to which its monitor writes at once.
+ * The streams of a running container for one `kubectl attach` client. Output is read from the
+ * container's log, which the monitor writes without delay.
  */
 import { statSync } from "node:fs";
 import { PassThrough, type Writable } from "node:stream";

@@ -1,6 +1,6 @@
 /**
  * Runs commands in a container through runc, which starts them and forwards signals. If runc itself
- * is killed, the command keeps running. Therefore the command is ended by its own process id, which
+ * is killed, the command keeps running. A command is therefore killed by its own process id, which
  * runc writes to a file.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,12 +1,13 @@
 /**
- * Maps file owners for pods with their own user namespace. Files of user 0 on disk belong to the
- * pod's user 0 in its containers. Files that containers write to volumes are stored with the
- * corresponding users of the machine, so the next pod can read them with any user range.
+ * Maps file owners for pods with their own user namespace. Inside the containers, files that user 0
+ * owns on disk belong to the pod's user 0. Files that containers write to volumes are mapped back
+ * to the machine's users, so the next pod can read them with any user range.
  *
  * The kernel maps the owners of a mount on request (mount_setattr(2), MOUNT_ATTR_IDMAP). runc
- * supports this since 1.2, and mount(8) since 2.39. To work with older versions, Perl makes the
- * calls, which is part of every Debian. It runs in a mount namespace that ends with `runc create`,
- * so that no other mount of the machine changes. The container has taken over its mounts by then.
+ * supports this since 1.2, and mount(8) since 2.39. To work with older versions, the calls are made
+ * from Perl, which every Debian system has. The Perl script runs in a mount namespace that ends
+ * with `runc create`, so that no other mount on the machine changes. By then, the container has
+ * taken over its mounts.
  */
 import { join } from "node:path";
 import { USERS_MOUNTS, USERS_ROOT } from "../sandboxes/user-namespace.js";

@@ -1,4 +1,7 @@
-/** Reads text files of an image without mounting it. The file in the topmost layer counts. */
+/**
+ * Reads text files from an image without mounting the image. The topmost layer that has the file
+ * wins.
+ */
 import { lstatSync, readFileSync } from "node:fs";
 import { RootFolder } from "../../../images/unpack/root-folder.js";
 import { ImageError } from "../../../images/image-error.js";

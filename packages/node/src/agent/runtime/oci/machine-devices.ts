@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type Device, RuntimeError } from "../runtime.js";
 import type { DeviceSpec } from "./spec/runtime-spec.js";
 
-/** Entries in /dev that every container has for itself. */
+/** Entries in /dev of which each container has its own copy. */
 const OWN: ReadonlySet<string> = new Set(["console", "fd", "mqueue", "ptmx", "pts", "shm"]);
 
 /** Throws `RuntimeError` if the path is not a device. */

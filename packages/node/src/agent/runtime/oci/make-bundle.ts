@@ -95,9 +95,9 @@ export function makeBundle(config: ContainerConfig, place: BundleContext): Bundl
 }
 
 /**
- * Returns the path of the container's group for runc, valid in all hierarchies. In version 1 the
- * path is relative to the agent's own group, which differs per hierarchy. In version 2 it starts at
- * the top.
+ * Returns the container's cgroup path for runc, valid in all hierarchies. In version 1, the path is
+ * relative to the agent's own group, which differs per hierarchy. In version 2, the path starts at
+ * the root.
  */
 function cgroupsPathOf(podFolder: string, id: string): string | undefined {
   const [folder] = readGroup(podFolder)?.folders ?? [];

@@ -1,6 +1,6 @@
 /**
- * Mounts a container's root folder before its OCI runtime runs. crun cannot mount it, and runc
- * refuses to since 1.2.8 and 1.3.3. Pure.
+ * Mounts a container's root folder before its OCI runtime runs. crun cannot mount this folder, and
+ * runc has refused to since 1.2.8 and 1.3.3. Pure.
  */
 import { join } from "node:path";
 import type { Bundle } from "./oci-container.js";
@@ -14,7 +14,7 @@ export function mountRootFirst(bundle: Bundle, folder: string): Bundle {
   const root = spec.mounts.find(({ destination }) => destination === "/");
   if (!root) return bundle;
   const mounts = spec.mounts.filter((mount) => mount !== root);
-  // The mount is visible to this command only, and to the container.
+  // Only this command and the container see the mount.
   const isShared = spec.linux.rootfsPropagation === "rshared";
   const view = ["/usr/bin/unshare", "--mount", "--propagation", isShared ? "unchanged" : "slave"];
   const steps = ['cd "$0"', ...(isShared ? [STOP_PROPAGATION] : []), MOUNT, "shift", 'exec "$@"'];
@@ -34,7 +34,8 @@ export function mountRootFirst(bundle: Bundle, folder: string): Bundle {
  */
 const STOP_PROPAGATION = 'mount --make-slave "$(findmnt -fno TARGET -T .)"';
 /**
- * The options contain paths that start at the root folder. The variable selects mount(2): the newer
- * calls that mount(8) uses since 2.39 take only 256 bytes per option, which is 20 layers.
+ * Paths in the options are relative to the root folder. The variable forces mount(2). Since 2.39,
+ * mount(8) uses newer calls that accept only 256 bytes per option, which is enough for only 20
+ * layers.
  */
 const MOUNT = 'LIBMOUNT_FORCE_MOUNT2=always mount -t overlay -o "$1" overlay .';

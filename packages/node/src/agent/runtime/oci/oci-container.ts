@@ -81,7 +81,9 @@ export interface OciContainerDependencies {
 }
 
 const POLL_MS = 20;
-/** Exit status if the monitor could not observe the end of the container's first process. */
+/**
+ * The exit status used if the monitor could not observe how the container's first process exited.
+ */
 const UNKNOWN_EXIT = "unknown";
 
 export class OciContainer extends LocalContainer<OciRecord> {
@@ -219,8 +221,8 @@ export class OciContainer extends LocalContainer<OciRecord> {
 
   /**
    * Releases the container without stopping it. A start in progress is completed first, because the
-   * caller must know whether the container runs. If the container has just ended, this is recorded
-   * now: there may never be a next agent.
+   * caller must know whether the container runs. If the container has just exited, the exit is
+   * recorded now, because there may never be a next agent.
    */
   async detach(): Promise<void> {
     await this.awaitStart();
@@ -255,7 +257,8 @@ export class OciContainer extends LocalContainer<OciRecord> {
     }
     // The monitor may have written the exit code between the two checks.
     if (existsSync(this.#exitPath)) return this.#finishWith(this.#exitPath);
-    // Without its monitor, nobody would notice the container's end, so it must not keep running.
+    // Without a monitor, nobody would notice when the container exits. The container must not keep
+    // running.
     await this.#finish({ exitCode: 137, reason: "Error", message: "its monitor was ended" });
   }
 
@@ -289,7 +292,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
     await readGroup(this.folder)?.end(clock);
   }
 
-  /** Handles a container whose start was interrupted by the end of the previous agent. */
+  /** Handles a container that was still starting when the previous agent stopped. */
   async #resume(): Promise<void> {
     if (this.phase === "created") {
       await this.#monitor.awaitStart(this.#startedContainer);

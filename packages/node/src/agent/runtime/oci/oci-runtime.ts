@@ -65,9 +65,12 @@ export interface OciRuntimeOptions {
   readonly network: PodNetwork;
   /** Absolute path of runc or crun. Default: the one that is installed. */
   readonly program?: string | undefined;
-  /** Default: conmon only if the machine does not support our own monitor. */
+  /**
+   * Whether to use conmon. By default, conmon is only used if the machine does not support our own
+   * monitor.
+   */
   readonly usesConmon?: boolean | undefined;
-  /** Whether to leave /run and the kernel's AppArmor profiles as they are. */
+  /** Whether to leave /run and the kernel's AppArmor profiles unchanged. */
   readonly isTrial?: boolean | undefined;
 }
 
@@ -88,7 +91,10 @@ const SECURITY_FIELDS: readonly string[] = [
   "procMount",
   "sysctls",
 ];
-/** Interval for detecting ended containers whose monitor was killed, and for rotating full logs. */
+/**
+ * Interval at which to rotate full logs, and to poll for exited containers whose monitor was
+ * killed.
+ */
 const RELIST_MS = 1_000;
 
 export async function openOciRuntime(
@@ -110,7 +116,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   readonly #newVolumes: NewVolumes;
   readonly #conmon: ContainerMonitor;
   readonly #monitor: ContainerMonitor;
-  /** Serializes starting and ending the first process of pods that share a process id namespace. */
+  /** Serializes starting and stopping the init process of pods with a shared PID namespace. */
   readonly #sharedPidMutex = new Mutex();
   #exits: FSWatcher | undefined;
 

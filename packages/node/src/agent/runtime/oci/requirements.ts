@@ -19,17 +19,22 @@ export function ociObstacle(): string | undefined {
 
 const NO_OVERLAY = "it needs overlayfs, which this kernel does not have (modprobe overlay)";
 
-/** Mounts an overlay. Run it in a mount namespace of its own, with which the mount disappears. */
+/**
+ * Mounts a trial overlay. Run the command in its own mount namespace, so that the mount disappears
+ * afterwards.
+ */
 export function overlayTrial(...options: readonly string[]): readonly string[] {
-  // The layers are new folders: in a user namespace, the kernel refuses one with mounts below it.
+  // Use new folders as layers. In a user namespace, the kernel refuses a folder that has mounts
+  // below it.
   const layers = "mount -t tmpfs trial /tmp && mkdir /tmp/a /tmp/b";
   const all = [...options, "lowerdir=/tmp/a:/tmp/b"].join(",");
   return ["/bin/sh", "-c", `${layers} && mount -t overlay overlay -o ${all} /tmp`];
 }
 
 /**
- * Whether root can mount overlays. The kernel loads the module at the first mount, so `fileSystems`,
- * its list of types, lacks it on a machine that has just booted.
+ * Whether root can mount overlays. `fileSystems` is the kernel's list of file system types. The
+ * kernel loads the overlay module at the first mount, so the list lacks overlay on a freshly booted
+ * machine.
  */
 export function hasOverlay(
   fileSystems: string = readFileSync("/proc/filesystems", "utf8"),
@@ -64,8 +69,8 @@ export function supportsRecursiveReadOnly(program: string = findRunc() ?? "runc"
 }
 
 /**
- * Whether pods may have their own user namespace (`hostUsers: false`). Kernels older than 5.19 fail
- * only when a container starts, because they do not support overlayfs with mapped owners.
+ * Whether pods may have their own user namespace (`hostUsers: false`). Kernels before 5.19 do not
+ * support overlayfs with mapped owners, but this only shows when a container starts.
  */
 export function supportsUserNamespaces(): boolean {
   if (readIdMaps()) return false; // An agent without root has too few user ids.

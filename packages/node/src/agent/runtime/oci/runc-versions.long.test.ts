@@ -1,4 +1,4 @@
-/** Pods run with the machine's runc and with a recent one, which refuses more configurations. */
+/** Runs pods with the machine's runc and with a recent runc, which refuses more configurations. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -90,7 +90,7 @@ describe.skipIf(missingForImages(process.env) !== undefined).each([
     expect(readFileSync("/proc/self/mountinfo", "utf8")).not.toContain(dir);
   });
 
-  it("runs a pod with a user namespace without a warning", async () => {
+  it("runs a pod in a user namespace, and logs no warning", async () => {
     const userNamespace = { hostId: 0x1235_0000, length: 65_536 };
     const lines = await runPod("echo $(cat /proc/self/uid_map)", { userNamespace });
     expect(lines).toEqual([`0 ${userNamespace.hostId} 65536`]);

@@ -1,6 +1,7 @@
 /**
- * The OCI runtime of this machine: the program that creates containers and starts commands in them.
- * This is `runc`, of Docker and containerd, or `crun`, of Podman, which takes the same commands.
+ * This machine's OCI runtime: the program that creates containers and starts commands in them. It
+ * is either `runc` (used by Docker and containerd) or `crun` (used by Podman). Both take the same
+ * commands.
  */
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -11,7 +12,10 @@ import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { RuntimeError } from "../runtime.js";
 import type { RuntimeSpec } from "./spec/runtime-spec.js";
 
-/** Environment of the tools themselves. The environment of a container's processes is in its configuration. */
+/**
+ * Environment for the tools themselves. A container's processes get their environment from the
+ * container's configuration.
+ */
 export const TOOL_ENVIRONMENT: Readonly<Record<string, string>> = { PATH: toolFolders().join(":") };
 
 /** Returns the absolute path of a program. Undefined if it is not installed. */
@@ -52,8 +56,9 @@ export class Runc {
   }
 
   /**
-   * Returns a command that creates and starts a container, and then ends. It writes the container's
-   * process id to `pid` in the folder, and sends the terminal to the socket `console` there.
+   * Returns a command that creates and starts a container, and then exits. The command writes the
+   * container's process id to the file `pid` in the folder. It sends the terminal to the socket
+   * `console` in the same folder.
    */
   runCommand({ id, folder, tty, entrance }: NewContainer): readonly string[] {
     const terminal = tty ? ["--console-socket", "console"] : [];
@@ -67,7 +72,7 @@ export class Runc {
     return [this.#program, `--root=${this.#stateDir}`];
   }
 
-  /** The program's name and version, for example of `runc://1.1.5`. */
+  /** Returns the program's name and version, as in `runc://1.1.5`. */
   async version(): Promise<RuncVersion> {
     const name = basename(this.#program);
     return { name, version: versionIn(await runTool(this.#program, ["--version"])) };
@@ -123,8 +128,9 @@ export function versionIn(output: string): string {
 }
 
 /**
- * Whether the program reads the id mappings from a user namespace that the container joins. Such a
- * runc writes a warning into the container's log if the configuration has them too. Older ones need them.
+ * Whether the program reads the id mappings from the user namespace that the container joins. Such
+ * a runc writes a warning to the container's log if the configuration also lists the mappings.
+ * Older versions need the mappings in the configuration.
  */
 export function readsIdMappings({ name, version }: RuncVersion): boolean {
   const [major = 0, minor = 0] = version.split(".").map((part) => Number.parseInt(part, 10));
@@ -137,8 +143,8 @@ export function startError(said: string): RuntimeError {
 }
 
 /**
- * Extracts runc's message from a log line, without the prefixes of its layers. A missing program has
- * runc's text under crun, too, because people search for it.
+ * Extracts runc's message from a log line, without the nested error prefixes. If the program is
+ * missing, returns runc's text even under crun, because people search for that text.
  */
 export function plainText(said: string): string {
   // Warnings may come before the error.

@@ -1,7 +1,7 @@
 /**
- * Process ids and shared memory that a pod's containers have in common (`shareProcessNamespace`). A
- * process id namespace exists as long as its first process. Here this is a shell, which adopts
- * orphaned processes, as every first process must, and survives the agent.
+ * The PID namespace and shared memory that a pod's containers share (`shareProcessNamespace`). A
+ * PID namespace exists as long as its first process does. Here, the first process is a shell that
+ * outlives the agent. Like every first process, it must adopt orphaned processes.
  */
 import { spawn } from "node:child_process";
 import { join } from "node:path";

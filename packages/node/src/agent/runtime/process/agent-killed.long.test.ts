@@ -70,7 +70,7 @@ describe("the process runtime after its agent was killed", () => {
     },
   );
 
-  it("continues the log, and finds the exit code of a container that exited meanwhile", async () => {
+  it("continues the log, and finds the exit code if the agent missed the exit", async () => {
     const rootDir = mkdtempSync(join(dir, "root-"));
     const script = `echo one; while [ ! -e ${rootDir}/go ]; do sleep 0.02; done; echo two; exit 6`;
     // Output that an agent has read but not written yet is lost when it is killed.

@@ -48,7 +48,8 @@ function openInput({ folder, config, wrapper }: AttachedContainer): Socket | und
   }
   const input = new Socket({ fd, readable: false, writable: true });
   input.once("close", () => {
-    // The wrapper keeps the input open for the next client. With `once`, it is told to close it.
+    // The wrapper keeps the input open for the next client. With `once`, tell the wrapper to close
+    // the input.
     if (config.stdin === "once" && isSameProcess(wrapper)) signalProcess(wrapper.pid, "SIGUSR1");
   });
   return input;

@@ -1,8 +1,8 @@
 /**
- * Connects to a port of a pod as if from inside the pod. Pods of this runtime share the machine's
- * network, so a process that listens on all addresses would answer for every pod. Therefore the
- * owner of the port is checked before the connection. If it is not the pod, the connection is
- * refused, as it would be in the pod's own network.
+ * Connects to a pod's port as if from inside the pod. Pods in this runtime share the machine's
+ * network, so a process that listens on all addresses would answer for every pod. The port's owner
+ * is therefore checked first. If the pod does not own the port, the connection is refused, as it
+ * would be in the pod's own network.
  */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
@@ -41,7 +41,7 @@ async function isOnlyListener(
   const places = [{ sandboxId: sandbox.id, address, port, protocol: "TCP" }] as const;
   const [holders] = (await findPortHolders?.(places)) ?? [];
   const isPods = ({ pod, isPresumed }: PortHolder): boolean =>
-    // A presumed owner only counts on the pod's own address, which no other process knows.
+    // Trust a presumed owner only on the pod's own address, which no other process knows.
     pod?.uid === sandbox.config.uid && !(isPresumed && address !== sandbox.ip);
   return holders && holders.length > 0 && holders.every(isPods);
 }

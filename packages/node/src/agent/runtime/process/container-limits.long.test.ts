@@ -69,7 +69,10 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     });
   const foldersOf = (id: string): readonly string[] =>
     readGroup(join(rootDir, "containers", id))?.folders ?? [];
-  /** Returns the contents of a container's group files. Files of the other version are ignored. */
+  /**
+   * Returns the contents of a container's cgroup files. Ignores files that belong to the other
+   * cgroup version.
+   */
   const read = (id: string, ...names: readonly string[]): readonly string[] =>
     foldersOf(id)
       .flatMap((folder) => names.map((name) => join(folder, name)))
@@ -155,7 +158,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     }
   });
 
-  it("is resized while it runs, but not below its memory usage", async () => {
+  it("is resized while it runs, but not to less than its memory usage", async () => {
     const id = await run("exec sleep 1000", { memoryBytes: 64 * MIB, cpuMilli: 500 });
     const text = (): string => read(id, "memory.limit_in_bytes", "memory.max").join();
     expect(text()).toBe(String(64 * MIB));

@@ -1,10 +1,11 @@
 /**
- * Finds the container to which a process of this machine belongs, using Linux' /proc. Includes the
- * containers of other Sagong agents on this machine.
+ * Finds the container that a host process belongs to, using Linux's /proc. Includes containers of
+ * other Sagong agents on this machine.
  *
- * A container's processes are in the session of its wrapper, or are its descendants. A process that
- * has left both (a daemon: setsid, and then its parent ends) is identified by `$SAGONG_ROOT` in its
- * environment. The environment is only read for processes that have one of the searched sockets.
+ * A container's processes are in its wrapper's session, or are descendants of the wrapper. A daemon
+ * is neither: it calls setsid, and then its parent exits. Such a process is identified by
+ * `$SAGONG_ROOT` in its environment. The environment is only read for processes that hold one of
+ * the sockets being searched for.
  */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
@@ -34,7 +35,7 @@ export function findInDescendants(wrapper: number, inodes: ReadonlySet<string>):
   return [...new Set(sockets.filter((inode) => inodes.has(inode)))];
 }
 
-/** Returns all running wrappers of this machine: process id → the container's folder. */
+/** Returns all running wrappers on this machine, as a map from process id to container folder. */
 export function findWrappers(
   processes: ReadonlyMap<number, Process> = readProcesses(),
 ): ReadonlyMap<number, string> {
@@ -46,7 +47,10 @@ export function findWrappers(
   return wrappers;
 }
 
-/** Searches the sockets of all processes that this user may see. Returns inode → process. */
+/**
+ * Searches the sockets of all processes that this user may see. Returns a map from inode to
+ * process.
+ */
 export function findAnywhere(inodes: ReadonlySet<string>): ReadonlyMap<string, SocketProcess> {
   const homes = new Map<string, SocketProcess>();
   const processes = readProcesses();

@@ -1,7 +1,7 @@
 /**
- * Root folder of a container in the process runtime. It is the default working folder, and contains
- * each mount as a link at the path from the spec (`$SAGONG_ROOT/<mountPath>`). This module owns the
- * links. Their targets belong to the pod's volumes and are never removed here.
+ * A container's root folder in the process runtime. It is the default working folder. Each mount is
+ * a link at its path from the spec (`$SAGONG_ROOT/<mountPath>`). This module owns the links. The
+ * link targets belong to the pod's volumes and are never removed here.
  */
 import { existsSync, lstatSync, readlinkSync, realpathSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -17,8 +17,8 @@ export function linkMounts(root: string, mounts: readonly Mount[]): void {
 }
 
 /**
- * Returns the working folder of the spec if it exists in the container's root or on the host.
- * Without one in the spec, returns the root.
+ * Returns the spec's working folder if it exists in the container's root or on the host. Returns
+ * the root if the spec sets no working folder.
  */
 export function workingDirOf(root: string, { workingDir }: ContainerConfig): string {
   if (workingDir === undefined) return root;
@@ -32,8 +32,8 @@ export function workingDirOf(root: string, { workingDir }: ContainerConfig): str
 }
 
 /**
- * Creates a relative link. A process in the root folder can follow it even if it may not enter one
- * of the agent's parent folders.
+ * Creates a relative link. A process in the root folder can follow the link even without access to
+ * one of the agent's parent folders.
  */
 function placeLink(link: string, { containerPath, hostPath }: Mount): void {
   makeOpenFolder(dirname(link));

@@ -11,8 +11,8 @@ const PROCESSES = 30;
 const AT_ONCE = 10;
 
 /**
- * A signal and the end of the process often occur together, because the signal to the wrapper makes
- * the process end.
+ * A signal and the process's exit often coincide, because the signal to the wrapper makes the
+ * process exit.
  */
 describe("CONTAINER_WRAPPER", () => {
   it.each([
@@ -55,8 +55,8 @@ describe("CONTAINER_WRAPPER", () => {
 });
 
 /**
- * Runs a container and sends it a signal. `to: "child"` sends it to the process as soon as its id
- * is known. Default: to the wrapper, or for SIGTERM to both.
+ * Runs a container and sends it a signal. With `to: "child"`, the signal goes to the process as
+ * soon as its id is known. By default it goes to the wrapper. SIGTERM goes to both by default.
  */
 async function run(script: string, signal: "SIGUSR1" | "SIGTERM", to?: "child"): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "sagong-wrapper-"));

@@ -1,4 +1,4 @@
-/** The wrapper's name in its arguments, by which its process can be found. */
+/** The name in the wrapper's arguments. It is used to find the wrapper's process. */
 export const CONTAINER_NAME = "sagong-container";
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Writes a container's output as CRI log lines, `<RFC3339Nano> stdout F <line>`, into a file that
- * is rotated by size. Longer lines are split, and all pieces except the last one are marked P
- * (partial). Owns the file. Independent of the source of the data.
+ * Writes a container's output as CRI log lines, `<RFC3339Nano> stdout F <line>`, to a file that is
+ * rotated by size. Long lines are split, and all pieces except the last are marked P (partial).
+ * Owns the file. Works with any data source.
  */
 import {
   createWriteStream,
@@ -31,7 +31,10 @@ export interface CriLogWriterOptions {
 /** Maximum length of a record's text: 16 KiB as in containerd. */
 const MAX_LINE_BYTES = 16 * 1024;
 const NEWLINE = 0x0a;
-/** Time after a failed write during which lines are dropped. Then the file is tried again. */
+/**
+ * Defines how long to drop lines after a failed write. After this time, the writer tries the file
+ * again.
+ */
 const RETRY_AFTER_MS = 5_000;
 
 export class CriLogWriter {

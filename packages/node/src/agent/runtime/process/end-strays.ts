@@ -9,7 +9,7 @@ const STRAY_GRACE_MS = 2_000;
 const STRAY_POLL_MS = 20;
 
 export interface KnownContainers {
-  /** Folder with a folder for each container. */
+  /** The folder that holds one subfolder per container. */
   readonly containersDir: string;
   readonly isKnown: (containerId: string) => boolean;
 }

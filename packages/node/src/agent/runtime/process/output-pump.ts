@@ -27,14 +27,14 @@ export interface OutputPumpOptions {
 }
 
 /**
- * Maximum time for which the pipes may stay open after the process has ended. A process that has
- * left the group may hold them.
+ * Maximum time that the pipes may stay open after the main process has exited. A process that has
+ * left the group may hold them open.
  */
 const DRAIN_LIMIT_MS = 2_000;
 /** Maximum buffered bytes per stream of a client. After that the container must wait, as under containerd. */
 const CLIENT_BYTES = 256 * 1024;
 
-/** Output for a client, starting at the time of its connection. */
+/** Output for one client, starting from the moment it connected. */
 export type OutputTap = Readonly<Record<LogStreamName, PassThrough>>;
 
 const STREAMS = ["stdout", "stderr"] as const;
@@ -74,8 +74,8 @@ export class OutputPump {
     try {
       writeFileSync(this.#agentFile, `${process.pid}\n`);
     } catch (error) {
-      // On a full disk, the wrapper does not know about this process. It then saves what it finds in
-      // the pipes, and `recoverOutput` adds it.
+      // On a full disk, the wrapper does not learn about this process. The wrapper then saves what
+      // it finds in the pipes, and `recoverOutput` adds that to the log.
       if (!hasCode(error, "ENOSPC")) throw error;
     }
     this.#finishing = new Promise((resolve) => {
@@ -90,8 +90,8 @@ export class OutputPump {
   }
 
   /**
-   * Called when the wrapper has opened the pipes. Until then, our own write end keeps the pipes
-   * from looking ended. After that, their end means that the container has ended.
+   * Called when the wrapper has opened the pipes. Until then, our own write end prevents EOF on the
+   * pipes. After that, EOF means that the container has exited.
    */
   release(): void {
     for (const fd of this.#writeEnds) closeSync(fd);
@@ -125,7 +125,7 @@ export class OutputPump {
 
   /** Stops reading and closes the log. The container continues, and blocks when its pipe is full. */
   async detach(): Promise<void> {
-    // This comes first: from now on, the wrapper saves what is not read.
+    // Remove this file first. From then on, the wrapper saves any unread output.
     rmSync(this.#agentFile, { force: true });
     this.release();
     for (const socket of this.#sockets) socket.destroy();

@@ -1,4 +1,4 @@
-/** Containers of an agent that runs as root, in a home folder that only root can enter. */
+/** Tests the containers of a root agent whose home folder only root can enter. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -81,7 +81,7 @@ describe.skipIf(!isAble)(title, { timeout: PROCESS_TEST_TIMEOUT_MS }, () => {
     expect(await outputOf("cat data/old && echo new >>data/old", { mounts })).toBe("kept");
   });
 
-  it("run as root if they request it, or need it for a folder that they name", async () => {
+  it("run as root if they request it, or need root to access a folder that they name", async () => {
     const root = { uid: 0, gid: undefined, nonRoot: false };
     expect(await outputOf("id -u", { user: root })).toBe("0");
     const project = join(home, "project");
@@ -90,7 +90,7 @@ describe.skipIf(!isAble)(title, { timeout: PROCESS_TEST_TIMEOUT_MS }, () => {
     expect(await outputOf(`id -u; ls ${home}`, { command })).toBe(`${POD_USER}\nnode-1\nproject`);
   });
 
-  it("are never root with runAsNonRoot, also if they name a folder of root", async () => {
+  it("never run as root with runAsNonRoot, even if they name a folder that root owns", async () => {
     const user = { uid: undefined, gid: undefined, nonRoot: true };
     const workingDir = join(home, "project");
     const look = "id -u; touch new 2>/dev/null || echo refused";

@@ -1,6 +1,7 @@
 /**
- * Isolates host processes from the user who started the cluster. If the agent is root, they run as
- * a separate user. If the agent may mount, that user's files are hidden from them.
+ * Isolates host processes from the user who started the cluster. If the agent is root, host
+ * processes run as a separate user. If the agent may mount, the starting user's files are hidden
+ * from them.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -33,8 +34,9 @@ export class PodGuard {
   }
 
   /**
-   * Returns the user for a container that starts, and lets this user write to its volumes. Undefined
-   * if the container asks for a user, or needs root and may have it.
+   * Returns the user for a starting container, and lets this user write to the container's volumes.
+   * Returns undefined if the container requests a user, or if it needs root and is allowed to run
+   * as root.
    */
   admit(config: ContainerConfig, podGroup: number | undefined): ProcessUser | undefined {
     const { agentDir, canChangeUser } = this.#options;

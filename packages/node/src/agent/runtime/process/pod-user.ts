@@ -1,9 +1,9 @@
 /**
- * The user for host processes whose pods ask for none, if the agent runs as root. It belongs to no
- * person and no service. All pods share it, so that a claim's files keep their owner.
+ * The user for host processes whose pods request no user, if the agent runs as root. No person or
+ * service has this user id. All pods share it, so that a claim's files keep their owner.
  *
  * Manifests that relied on root's rights still work: a container runs as root if it is privileged,
- * or if other users may not use the folders of the machine that it names.
+ * or if it names host folders that other users may not use.
  */
 import { lchownSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,14 +11,14 @@ import type { ContainerConfig, Mount, ProcessUser } from "../runtime.js";
 
 /**
  * Id of the shared user. No system assigns ids from 0x70000000 on. The ids just below this one are
- * the groups of pods.
+ * used for pod groups.
  */
 export const POD_USER = 0x72_00_00_00;
 
 export interface PodUserContext {
   /** Folder of the agent, which contains the volumes. */
   readonly agentDir: string;
-  /** A folder that every container can enter, whatever its mode on the machine is. */
+  /** A folder that every container can enter, regardless of its mode on the machine. */
   readonly home: string | undefined;
 }
 
@@ -39,8 +39,8 @@ export function needsRoot(
 }
 
 /**
- * Gives files in the pod's volumes to the user, if root's containers have left them there. The
- * volume itself is changed last, so that this happens once.
+ * Gives the user ownership of files that root containers left in the pod's volumes. The volume's
+ * top folder is changed last, so that this happens only once.
  */
 export function takeOverVolumes(mounts: readonly Mount[], { agentDir }: PodUserContext): void {
   const { dev } = statSync(agentDir);
@@ -57,7 +57,10 @@ function takeOver(path: string): void {
   lchownSync(path, POD_USER, stats.gid === 0 ? POD_USER : stats.gid);
 }
 
-/** Writes the machine's user list with this user, because many programs fail without an entry. */
+/**
+ * Writes a copy of the machine's user list with this user added, because many programs fail without
+ * an entry.
+ */
 export function writePasswd(path: string): string {
   const entry = `pod:x:${POD_USER}:${POD_USER}:Pods of Sagong:/:/bin/sh\n`;
   writeFileSync(path, `${readFileSync("/etc/passwd", "utf8").trimEnd()}\n${entry}`, {

@@ -45,7 +45,7 @@ interface NewProcessContainer extends Pick<
 
 export interface StartOptions {
   readonly workingDir: string;
-  /** The user to which `command` changes. Undefined: it runs as the agent's user. */
+  /** The user that `command` switches to. If undefined, the command runs as the agent's user. */
   readonly user: ProcessUser | undefined;
   /**
    * The user shown in the container's status, if its id differs inside the agent's user namespace.
@@ -61,7 +61,7 @@ export interface ProcessContainerDependencies {
   readonly onChange: (sandboxId: string) => void;
 }
 
-/** Interval between checks whether a stopped process has ended. */
+/** Interval at which to check whether a stopped process has exited. */
 const STOP_POLL_MS = 20;
 const makeFifo = promisify(execFile);
 
@@ -293,7 +293,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
     onChange(this.record.sandboxId);
   }
 
-  /** Ends the remaining processes. Returns false if the container was out of memory at some time. */
+  /** Kills the remaining processes. Returns false if the container ever ran out of memory. */
   async #endGroup(): Promise<boolean> {
     const group = readGroup(this.folder);
     if (!group) return true;

@@ -79,26 +79,26 @@ export interface ProcessRuntimeOptions {
    */
   readonly network?: PodNetworkOptions;
   /**
-   * Whether the folder was never used by an agent. If so, the search for remains of a previous
-   * agent is skipped.
+   * Whether no agent has used the folder before. If so, the search for a previous agent's leftovers
+   * is skipped.
    */
   readonly isNew?: boolean;
   /** The user for containers if the agent is in a user namespace. Default: the agent's user. */
   readonly hostUser?: ProcessUser | undefined;
   /**
-   * Files that containers must not use by accident. If set, containers also have their own user
-   * instead of root. Default: they have the agent's user and files.
+   * Files that containers must not use by accident. If set, containers also run as their own user
+   * instead of root. By default, containers run as the agent's user and see its files.
    */
   readonly secrets?: HostSecrets | undefined;
 }
 
-/** Interval for detecting the end of processes that are not children of this agent. */
+/** Interval at which to poll for the exit of processes that are not this agent's children. */
 const RELIST_MS = 500;
 
 const USER_FIELDS: readonly string[] = ["runAsUser", "runAsGroup", "runAsNonRoot"];
 /**
- * Fields that need root: only root can add processes to groups, and give files to groups that it is
- * not in.
+ * Fields that need root. Only root can add processes to groups, or give files to a group that the
+ * caller is not in.
  */
 const GROUP_FIELDS: readonly string[] = [
   "fsGroup",
@@ -158,7 +158,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     await this.sandboxes.recover();
     mkdirSync(this.containersDir, { recursive: true });
     if (this.#canChangeUser) {
-      // Containers of other users must be able to reach their root folders.
+      // Containers that run as other users must be able to reach their root folders.
       for (const folder of [".", "containers"]) letOthersPass(join(this.#options.rootDir, folder));
     }
     await this.recoverContainers();
@@ -204,8 +204,8 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
   async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
     const sandbox = this.sandboxOf(sandboxId);
     const [program] = [...config.command, ...config.args];
-    // Arguments alone can be a complete command for images without an entry point, for example of a
-    // shell.
+    // Arguments alone can be a complete command for images without an entry point, such as shell
+    // images.
     const hasCommand =
       config.command.length > 0 ||
       (program !== undefined && isProgram(program, { config, workingDir: "/" }));

@@ -7,8 +7,8 @@ import { findDescendants, readProc, readProcBytes } from "../proc-files.js";
 
 export interface ProcessUsage {
   /**
-   * Total since the first process started. The time of an ended process counts after its parent has
-   * collected it.
+   * Total CPU time since the first process started. An exited process is counted once its parent
+   * has reaped it.
    */
   readonly cpuSeconds: number;
   readonly memoryBytes: number;

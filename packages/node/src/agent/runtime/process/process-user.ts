@@ -1,7 +1,7 @@
 /**
- * Determines the user of a host process: the user and group of a container's configuration, if this
- * agent may change to them. Otherwise the container is refused: it must never run as another user
- * than the spec says.
+ * Determines the user of a host process. Uses the user and group from the container's configuration
+ * if this agent may switch to them. Otherwise the container is refused, because it must never run
+ * as a different user than the spec says.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { asHostUser } from "../host-user.js";
@@ -50,7 +50,7 @@ export function processUser(
   return { uid, gid, groups: podGroup === undefined ? groups : [podGroup, ...groups] };
 }
 
-/** Throws `RuntimeError` if the user or a group is a name of an image. */
+/** Throws `RuntimeError` if the user or a group is given as a name from an image. */
 export function refuseUserNames({ names }: Pick<ContainerUser, "names"> = {}): void {
   const name = names?.user ?? names?.group ?? names?.groups[0];
   if (name === undefined) return;
@@ -101,9 +101,10 @@ export function commandAs(
 }
 
 /**
- * Returns a command that cannot gain rights by setuid programs or file capabilities (no_new_privs),
- * if the container asks for this, or if root starts it as another user. Other containers keep
- * `sudo`: they have the rights of the person who started the node anyway.
+ * Returns a command that cannot gain rights through setuid programs or file capabilities
+ * (no_new_privs). Applies if the container asks for it, or if root starts the container as another
+ * user. Other containers can still use `sudo`, because they already have the rights of the person
+ * who started the node.
  */
 export function withoutNewPrivileges(
   command: readonly string[],

@@ -1,12 +1,15 @@
 import { basename } from "node:path";
 
-/** Node 24 and later rename their main thread, whose name the kernel shows for the process. */
+/**
+ * Node 24 and later rename their main thread, and the kernel shows that name as the process name.
+ */
 const THREAD_NAME = /^(?:node-)?MainThread$/;
 const SAGONG = /^sagong(?:\.mjs)?$/;
 
 /**
- * The name of a process for messages, from the kernel's name and the command line. Sagong's own
- * processes are named with their command, as in `sagong proxy`. Other arguments may be secret.
+ * Returns a process's name for messages, based on the kernel's name and the command line. Sagong's
+ * own processes include their subcommand, as in `sagong proxy`. Other arguments are omitted because
+ * they may be secret.
  */
 export function programName(name: string, [program = "", ...args]: readonly string[]): string {
   const own = THREAD_NAME.test(name) ? basename(program) || name : name;

@@ -1,9 +1,9 @@
 /**
  * Passes environment variables through the shells between the agent and a container's program.
  * Shells drop variables whose names are not identifiers, such as `discovery.type`. The scripts' own
- * lower-case variables would also overwrite one such as `dir`. Such a variable is therefore passed
- * as the value of another one, and `env` sets it just before the program starts. Values never stay
- * in a command line, where other users of the machine could read them.
+ * lower-case variables would also overwrite a container variable such as `dir`. Affected variables
+ * are therefore passed inside a helper variable, and `env` sets them just before the program
+ * starts. Values never stay in a command line, where other users of the machine could read them.
  */
 const PASSED = /^(?![a-z]+$)[A-Za-z_]\w*$/;
 const CARRIER = "SAGONG_VARIABLE_";

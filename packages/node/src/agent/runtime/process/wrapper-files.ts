@@ -1,6 +1,6 @@
 /**
- * The files in a container's folder by which the agent and the container's wrapper agree on its
- * start and its end. container-wrapper.ts explains each of them.
+ * The files that the agent and a container's wrapper use to coordinate the container's start and
+ * exit. They are in the container's folder. container-wrapper.ts explains each file.
  */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,8 +15,8 @@ export interface WrapperProcesses {
 }
 
 /**
- * Maximum time from the start of a wrapper until it writes its pid file. This is the start time of
- * a shell, with some reserve.
+ * Maximum time for a new wrapper to write its pid file. Covers a shell's startup time, with some
+ * margin.
  */
 const START_LIMIT_MS = 5_000;
 const POLL_MS = 5;
@@ -36,7 +36,10 @@ export class WrapperFiles {
     return text === undefined ? undefined : Number.parseInt(text, 10);
   }
 
-  /** Claims the start. Returns true if it was not claimed before: the wrapper then exits by itself. */
+  /**
+   * Claims the start. Returns true if nobody had claimed it before. In that case, the wrapper exits
+   * by itself.
+   */
   claim(): boolean {
     try {
       mkdirSync(join(this.#folder, "claim"));
@@ -48,9 +51,9 @@ export class WrapperFiles {
   }
 
   /**
-   * Waits for a new wrapper to start. If it is late, the agent tries to claim the start, which
-   * stops the wrapper. If the wrapper claimed first, the wait continues. Resolves with undefined if
-   * the container did not start.
+   * Waits for a new wrapper to start. If the wrapper is late, the agent tries to claim the start,
+   * which stops the wrapper. If the wrapper claimed first, the wait continues. Resolves with
+   * undefined if the container did not start.
    */
   async awaitStart(): Promise<WrapperProcesses | undefined> {
     return (await this.#awaitProcesses()) ?? this.recoverStart();

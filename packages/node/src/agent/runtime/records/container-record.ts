@@ -1,4 +1,7 @@
-/** Record of a container on disk (`container.json`), with which the next agent can recover it. */
+/**
+ * A container's record on disk (`container.json`). The next agent uses the record to recover the
+ * container.
+ */
 import { join } from "node:path";
 import { readRecordFile, writeRecordFile } from "../../record-file.js";
 import type { ContainerConfig, ContainerState, ProcessUser } from "../runtime.js";

@@ -9,8 +9,8 @@ export const LOG_BYTES_MAX: number = 10 * 1024 * 1024;
 export const LOG_FILES_MAX: number = 5;
 
 /**
- * Renames the file if it is full. `reopen` then tells the program that writes the log to open the
- * file again. If it rejects, the program still writes to the old file, which gets its name back.
+ * Renames the file if it is full. `reopen` then tells the writing program to reopen the log. If
+ * `reopen` rejects, the program still writes to the old file, so that file gets its name back.
  */
 export async function rotateLog(path: string, reopen: () => Promise<unknown>): Promise<void> {
   if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) < LOG_BYTES_MAX) return;
@@ -24,8 +24,8 @@ export async function rotateLog(path: string, reopen: () => Promise<unknown>): P
 }
 
 /**
- * Renames path → path.1 → path.2 …, up to the first free name. If there is none, the oldest file is
- * overwritten. `filesMax` includes the current file.
+ * Renames path → path.1 → path.2 …, up to the first free name. If no name is free, the oldest file
+ * is overwritten. `filesMax` includes the current file.
  */
 export function renameLogs(path: string, filesMax: number): void {
   let free = 1;

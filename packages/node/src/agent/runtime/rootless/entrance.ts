@@ -1,10 +1,11 @@
 /**
- * Lets a node agent without root run images: it becomes root of a user namespace
- * (user_namespaces(7)). Tools of util-linux are put before the agent's command and then execute it.
+ * Lets a node agent run images without root, by making it root in a user namespace
+ * (user_namespaces(7)). The agent's command is prefixed with util-linux tools, which then execute
+ * it.
  *
- * Containers survive their agent, and only processes in the same namespace can enter or end them
- * all. Therefore the next agent joins the namespace of the previous one if a process is still
- * running there, and otherwise creates a new one.
+ * Containers outlive their agent, and only processes in the same namespace can enter or stop all of
+ * them. The next agent therefore joins the previous agent's namespace if a process is still running
+ * there. Otherwise it creates a new namespace.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -29,7 +30,7 @@ const NO_NAMESPACES =
 
 const NO_USER_OVERLAY = `${NO_NAMESPACES}, and overlayfs (modprobe overlay)`;
 
-/** Returns the reason why this user cannot run images in a user namespace. Undefined if it can. */
+/** Returns why this user cannot run images in a user namespace, or undefined if the user can. */
 export function userNamespaceObstacle(): string | undefined {
   if (process.platform !== "linux") return "it needs Linux";
   const missing = [UNSHARE, NSENTER].find((path) => !existsSync(path));
@@ -39,13 +40,17 @@ export function userNamespaceObstacle(): string | undefined {
   return commandSucceeds([...NEW, "true"]) ? NO_USER_OVERLAY : NO_NAMESPACES;
 }
 
-/** Whether containers in the user namespace can have other users than root. */
+/** Whether containers in the user namespace can run as users other than root. */
 export function hasManyIds(): boolean {
-  // If the kernel refuses the namespace, the helper process of unshare for these ids waits forever.
+  // If the kernel refuses the namespace, unshare's helper process for mapping these ids waits
+  // forever.
   return commandSucceeds([...NEW, "true"]) && commandSucceeds([...NEW, ALL_IDS, "true"]);
 }
 
-/** Whether limits can be enforced in the user namespace: systemd delegates groups of version 2 to users. */
+/**
+ * Whether limits can be enforced in the user namespace. This works if systemd delegates cgroup v2
+ * groups to users.
+ */
 export function hasGroupsWithoutRoot(): boolean {
   return hasUnifiedGroups() && canMakeGroups();
 }
@@ -100,7 +105,10 @@ export function hasComponentsLeft(dataDir: string): boolean {
   return findInOtherNamespace(`\0--kubeconfig=${dataDir}/pki/`).length > 0;
 }
 
-/** Returns all processes in the user namespaces in which containers of a node's folder have survived their agent. */
+/**
+ * Returns all processes in the user namespaces that hold this node's containers after their agent
+ * has exited.
+ */
 export function findLeftContainers(nodeDir: string): readonly number[] {
   const monitors = findInOtherNamespace(join(nodeDir, "runtime/oci")).filter((pid) =>
     /container-monitor\.pl\0|conmon\0/.test(commandOf(pid)),

@@ -25,7 +25,10 @@ export interface RootlessMachine {
   readonly has: (program: string) => boolean;
   /** Value of a kernel setting, such as `user.max_user_namespaces`. Undefined if it does not exist. */
   readonly setting: (name: string) => string | undefined;
-  /** The first kind of object that the user cannot create. Undefined if all work. */
+  /**
+   * The first kind of object that the user cannot create. Undefined if the user can create every
+   * kind.
+   */
   readonly refuses: "namespace" | "bridge" | undefined;
   /**
    * Whether pasta is denied access to the namespaces of other processes. Only called if pasta is
@@ -38,7 +41,7 @@ export interface RootlessMachine {
   readonly install: (packages: string) => string;
 }
 
-/** Program or CNI plug-in → Debian package. */
+/** Maps each program or CNI plug-in to its Debian package. */
 const PACKAGES: Readonly<Record<string, string>> = {
   unshare: "util-linux",
   nsenter: "util-linux",
@@ -50,7 +53,10 @@ const PACKAGES: Readonly<Record<string, string>> = {
 };
 const PLUGINS = ["bridge", "host-local", "portmap"];
 
-/** Settings that forbid user namespaces: the name, the forbidding value, a permitting one, and the cause. */
+/**
+ * Settings that forbid user namespaces. Each entry has the setting's name, the value that forbids
+ * them, a value that allows them, and the cause.
+ */
 const SETTINGS = [
   ["kernel.apparmor_restrict_unprivileged_userns", "1", "0", "AppArmor forbids user namespaces"],
   ["kernel.unprivileged_userns_clone", "0", "1", "the kernel forbids user namespaces"],
@@ -75,7 +81,7 @@ export function rootlessObstacles(
   return found.flatMap(([blocks, obstacle]) => (obstacle ? [{ blocks, ...obstacle }] : []));
 }
 
-/** Joins obstacles to one line, with one command for all of them. */
+/** Joins the obstacles into one line, with a single command that fixes all of them. */
 export function obstaclesText(obstacles: readonly RootlessObstacle[]): string {
   const causes = obstacles.map(({ cause }) => cause).join(", and ");
   return `${causes}. To fix it: ${obstacles.map(({ fix }) => fix).join(" && ")}`;
@@ -159,8 +165,8 @@ function examineMachine(): RootlessMachine {
 }
 
 /**
- * Runs pasta on the namespaces of this process. This always fails, because pasta is already in
- * them. Debian 12's AppArmor profile makes it fail earlier, when it opens them.
+ * Runs pasta on this process's namespaces. This always fails, because pasta is already in them.
+ * Debian 12's AppArmor profile makes pasta fail earlier, when it opens the namespaces.
  */
 function tryPasta(): boolean {
   const words = `--foreground --quiet -t none -u none -T none -U none ${process.pid}`.split(" ");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 const HOSTNAME = "hostname.txt";
 
-/** A pod without a host name has that of the machine. */
+/** A pod without its own host name gets the machine's host name. */
 export function writeHostnameFile(folder: string, hostname: string | undefined): void {
   writeFileSync(join(folder, HOSTNAME), `${hostname ?? machineName()}\n`, { mode: 0o644 });
 }

@@ -1,10 +1,11 @@
-/** Finds the sandbox in whose network the containers of a pod run. Pure. */
+/** Finds the sandbox whose network a pod's containers use. Pure. */
 import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/types";
 import { type PodSandbox, RuntimeError } from "../runtime.js";
 
 /**
- * A pod joins only a network that a pod of its namespace offers, and never that of the machine.
- * Throws `RuntimeError` if there is none: a container that expects a VPN must not run without it.
+ * A pod can only join a network that another pod in its namespace offers, never the machine's
+ * network. Throws `RuntimeError` if no such network exists, because a container that expects a VPN
+ * must not run without it.
  */
 export function networkOwner(sandbox: PodSandbox, all: Iterable<PodSandbox>): PodSandbox {
   const { joinsNetwork, namespace, hostNetwork } = sandbox.config;

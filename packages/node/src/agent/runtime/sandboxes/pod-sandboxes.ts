@@ -1,6 +1,6 @@
 /**
- * Sandboxes of pods: the resources that a pod's containers share, mainly the network. Each sandbox
- * has a folder with `sandbox.json`, with which the next agent can recover it.
+ * Pod sandboxes: the resources that a pod's containers share, mainly the network. Each sandbox has
+ * a folder with `sandbox.json`. The next agent uses this file to recover the sandbox.
  */
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import type { Duplex } from "node:stream";
@@ -175,8 +175,8 @@ export class PodSandboxes {
       return;
     }
     const isReady = await network.resume(this.#place(sandbox), addressesOf(sandbox));
-    // The group is not taken from the file: an older agent did not store it, and another one may
-    // have run as another user.
+    // Do not take the group from the file. An older agent did not store it, and the previous agent
+    // may have run as a different user.
     this.#all.set(id, { ...sandbox, ...this.#state(isReady), group: this.#groupOf(sandbox) });
   }
 
@@ -191,7 +191,7 @@ export class PodSandboxes {
     return { id, folder: this.folder(id), config };
   }
 
-  /** The pod in whose network the containers run. */
+  /** Returns the pod whose network the containers use. */
   #networkPlace(sandbox: PodSandbox): SandboxNetworkRequest {
     return this.#place(networkOwner(sandbox, this.#all.values()));
   }
@@ -201,11 +201,11 @@ export class PodSandboxes {
   }
 
   /**
-   * Returns the group id for a pod. If the pod keeps its address, the id is derived from it,
-   * because no two pods of this machine have the same address at a time. The last 28 bits
-   * distinguish all ranges of pod addresses. No system assigns group ids from 0x70000000 on
-   * (systemd's "Users, Groups, UIDs and GIDs"). Otherwise the id is derived from the sandbox's id,
-   * in a range that no address maps to.
+   * Returns the group id for a pod. If the pod keeps its address, the id is derived from the
+   * address, because no two pods on this machine have the same address at the same time. The last
+   * 28 bits distinguish all pod address ranges. No system assigns group ids from 0x70000000 on
+   * (systemd's "Users, Groups, UIDs and GIDs"). If the address can change, the id is derived from
+   * the sandbox's id, in a range that no address maps to.
    */
   #groupOf({ id, ip }: PodSandbox): number | undefined {
     // These groups do not exist in a user namespace.

@@ -1,7 +1,6 @@
 /**
- * User namespaces of pods (user_namespaces(7)). The pod's user 0 is another user on the machine,
- * without any special permissions. The pod's other resources, mainly its network, belong to this
- * namespace.
+ * User namespaces for pods (user_namespaces(7)). The pod's user 0 maps to an unprivileged user on
+ * the machine. This namespace owns the pod's other resources, mainly its network.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,8 +10,8 @@ import type { IdRange } from "../runtime.js";
 /** Accessible to everybody, because a pod's own users must pass through it to reach their mounts. */
 const FOLDER = "/run/sagong-users";
 /**
- * An empty folder. A container's mapped mounts are placed here, visible only in the mount namespace
- * in which it is created.
+ * An empty folder for a container's id-mapped mounts. The mounts are visible only in the mount
+ * namespace where the container is created.
  */
 export const USERS_MOUNTS: string = join(FOLDER, "mounts");
 /**

@@ -1,6 +1,7 @@
 /**
- * Test program that runs a container like an agent and prints each step, so that a test can kill it
- * there: `node doomed-agent.js OPTIONS`, with `KilledAgentOptions` as JSON.
+ * Test program that runs a container the way an agent does. It prints each step, so that a test can
+ * kill the program at that step. Usage: `node doomed-agent.js OPTIONS`, with `KilledAgentOptions`
+ * as JSON.
  */
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";

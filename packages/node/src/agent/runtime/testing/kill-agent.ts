@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { realClock } from "@sagong/base/real";
 import { emitProgram } from "@sagong/network/testing";
 
-/** This folder in `src`, also when the compiled module runs. */
+/** Path of this folder under `src`, even when the compiled module runs. */
 const SOURCE_FOLDER = new URL("../../../../src/agent/runtime/testing/", import.meta.url);
 
 export interface KilledAgentOptions {

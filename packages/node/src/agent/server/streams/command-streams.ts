@@ -16,20 +16,20 @@ export interface CommandStreams {
   readonly resize: Readable | undefined;
   /** Receives the status. */
   readonly error: Duplex;
-  /** Format of the status. Before protocol v4 it was the text of an error. */
+  /** Format of the status. Before protocol v4, the status was a plain error text. */
   readonly statusForm: "json" | "text";
   /** Aborted when the client has disconnected. */
   readonly gone: AbortSignal;
 }
 
 /**
- * Time without output after the process has ended. Later output comes from a background process and
- * is ignored.
+ * Output ends after this much silence once the process has exited. Later output comes from a
+ * background process and is ignored.
  */
 const QUIET_MS = 500;
 /**
- * Time for a command to use its input after its client has disconnected. Some clients leave as soon
- * as they have sent everything, such as Ansible's `k8s_cp`.
+ * Defines how long a command may keep reading its input after its client has disconnected. Some
+ * clients, such as Ansible's `k8s_cp`, leave as soon as they have sent everything.
  */
 const LAST_INPUT_MS = 10_000;
 /** Maximum length of unread size messages. One message has about thirty characters. */
@@ -106,7 +106,7 @@ function passInput(from: Readable, to: Writable): void {
   });
 }
 
-/** Ends the process's input when it has got everything that the client has sent. */
+/** Closes the process's input once the process has received everything that the client sent. */
 function endWhenSourceCloses(from: Readable, to: Writable): void {
   if (from.destroyed) to.end();
   else from.once("close", () => to.end());

@@ -111,7 +111,7 @@ function parsePort(text = ""): number | undefined {
 }
 
 /**
- * Returns an id that both streams of a connection share. Clients from before 2015 send none. They
+ * Returns the id that both streams of a connection share. Clients from before 2015 send no id. They
  * open the error stream first and the data stream next.
  */
 function requestId({ headers, id }: SpdyStream): string {
@@ -187,12 +187,12 @@ async function forward(
     return;
   }
   socket.on("error", (cause) => {
-    // Some runtimes detect late that nothing answers on the port. A connection that the pod has
-    // reset is treated as closed.
+    // Some runtimes only detect after connecting that nothing answers on the port. A connection
+    // that the pod has reset is treated as closed.
     if (cause instanceof RuntimeError) sendError(cause);
     socket.destroy();
   });
-  // Clients interpret the end of both streams as the end of the connection, and then close theirs.
+  // When both streams end, clients treat the connection as ended and close their own side.
   socket.once("end", () => error.end());
   socket.once("close", () => {
     error.end();
@@ -206,7 +206,10 @@ async function forward(
   await Promise.all([waitUntilClosed(socket), sent]);
 }
 
-/** Resolves when everything is written and the stream's writable side has ended, or if it is closed. */
+/**
+ * Resolves when everything is written and the stream's writable side has ended, or when the stream
+ * is closed.
+ */
 function waitUntilWritten(stream: Duplex): Promise<void> {
   return new Promise((resolve) => {
     if (stream.writableFinished || stream.closed) return resolve();

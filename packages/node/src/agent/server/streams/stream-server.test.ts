@@ -91,8 +91,8 @@ async function ask(path: string, protocol = "portforward.k8s.io"): Promise<Duple
 }
 
 /**
- * Sends `text` to port 80 over the channels of a WebSocket, and returns the messages that arrive
- * after those with the port's number, until the server closes.
+ * Sends `text` to port 80 over WebSocket channels. Returns the messages that arrive until the
+ * server closes, except the initial messages with the port number.
  */
 async function exchange(text: string): Promise<readonly string[]> {
   const url = `ws://127.0.0.1:${port}/portForward/a/p?port=80`;

@@ -29,8 +29,8 @@ export interface StreamServerDependencies extends PodLookup {
 }
 
 /**
- * Maximum number of sessions. Each connection uses up to some hundred kilobytes, and each command a
- * process.
+ * Maximum number of sessions. Each connection uses up to a few hundred kilobytes, and each command
+ * needs a process.
  */
 const SESSIONS_MAX = 1_000;
 const SESSIONS_OF_POD_MAX = 200;
@@ -179,8 +179,8 @@ export class StreamServer {
 }
 
 /**
- * The exit code is always 0: the end of the container is a success for an attached client. The real
- * exit code is in the pod's status.
+ * The exit code is always 0, because an attached client treats any container exit as a success. The
+ * real exit code is in the pod's status.
  */
 async function attachAsProcess(
   runtime: ContainerRuntime,

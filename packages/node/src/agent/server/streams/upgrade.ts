@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 import { completeHandshake, STREAM_MESSAGE_BYTES_MAX } from "@sagong/client/streaming";
 import type { WebSocket } from "ws";
 
-/** A request for another protocol, and its connection. */
+/** An HTTP upgrade request and its connection. */
 export interface UpgradeRequest {
   readonly request: IncomingMessage;
   readonly socket: Duplex;
@@ -12,7 +12,7 @@ export interface UpgradeRequest {
   readonly head: Buffer;
 }
 
-/** An error response instead of streams. */
+/** An error that is sent as the HTTP response instead of opening streams. */
 export class UpgradeRefusal extends Error {
   override readonly name: string = "UpgradeRefusal";
   readonly code: number;

@@ -38,7 +38,7 @@ export class CsiDrivers {
     throw new VolumeError(`driver name ${name} not found in the list of registered CSI drivers`);
   }
 
-  /** Registers a driver. Rejects with the error that the driver receives. */
+  /** Registers a driver. If this rejects, the error is sent to the driver. */
   async add({ name, endpoint, supportedVersions }: PluginInfo): Promise<void> {
     if (!supportedVersions.some((version) => /^v?1\./.test(version))) {
       const versions = supportedVersions.join(", ");

@@ -1,7 +1,7 @@
 /**
- * File with all volumes that storage drivers have mounted for pods of this node. After a restart,
- * the next agent can unmount those that are no longer used. Entries are written before a driver is
- * called, so that none is missing.
+ * A file that lists all volumes that storage drivers have mounted for this node's pods. After a
+ * restart, the agent can unmount volumes that are no longer used. Each entry is written before the
+ * driver is called, so that no volume is missed.
  */
 import { readRecordFile, writeRecordFile } from "../../record-file.js";
 
@@ -10,7 +10,7 @@ export interface CsiRecord {
   readonly handle: string;
   /** Undefined if the driver has no staging. */
   readonly stagingPath: string | undefined;
-  /** Uid of a pod → paths where the volume is mounted for it. */
+  /** Maps each pod's uid to the paths where the volume is mounted for that pod. */
   readonly targets: Readonly<Record<string, readonly string[]>>;
 }
 

@@ -50,8 +50,8 @@ export class CsiVolumes {
   readonly #records: CsiRecords;
   readonly #mutex = new KeyMutex();
   /**
-   * Mount paths that this agent has published. After a restart, drivers are called again, which
-   * changes nothing.
+   * Mount paths that this agent has published. After a restart, drivers are called again, which is
+   * harmless.
    */
   readonly #published = new Set<string>();
 
@@ -82,7 +82,9 @@ export class CsiVolumes {
     return this.#records.list().some(([, { targets }]) => uid in targets);
   }
 
-  /** Releases the volumes of a pod that has ended. Rejects if a driver must be called again. */
+  /**
+   * Releases the volumes of a pod that has ended. Rejects if the call to a driver must be retried.
+   */
   async release(podUid: string): Promise<void> {
     for (const [key, { targets }] of this.#records.list()) {
       if (podUid in targets) await this.#mutex.run(key, () => this.#release(key, podUid));
@@ -127,8 +129,8 @@ export class CsiVolumes {
   }
 
   /**
-   * Expands a persistent volume on the node. Resolves with false if the driver has nothing to do on
-   * nodes.
+   * Expands a persistent volume on the node. Resolves with false if the driver needs no node-side
+   * expansion.
    */
   async expand(volume: CsiVolume, target: string, requiredBytes: number): Promise<boolean> {
     const driver = this.#dependencies.drivers.get(volume.driver);
@@ -226,8 +228,8 @@ export class CsiVolumes {
       const found = await client
         .get(VOLUME_ATTACHMENTS, { name }, { signal })
         .catch((error: unknown) => {
-          // A missing attachment gives Forbidden, because the API server cannot tell yet that it
-          // belongs to this node.
+          // A missing attachment results in Forbidden, because the API server cannot tell yet that
+          // the attachment belongs to this node.
           if (isApiError(error, "NotFound", "Forbidden")) return undefined;
           throw error;
         });

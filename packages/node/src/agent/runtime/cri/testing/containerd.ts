@@ -1,6 +1,7 @@
 /**
- * A separate containerd for a test. It has its own network, mounts, control groups and processes,
- * which disappear with it, however the test ends. Only its socket is in the test's folder.
+ * A separate containerd for a test. It has its own network, mounts, control groups and processes.
+ * All of these disappear with it, no matter how the test ends. Only its socket is in the test's
+ * folder.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -20,7 +21,10 @@ export interface TestContainerd {
   readonly within: (command: readonly string[]) => readonly string[];
   readonly dialStreams: StreamDialler;
   readonly cgroups: CgroupFacts;
-  /** Runs a line of shell among containerd's processes. Rejects with its output if there is any. */
+  /**
+   * Runs a shell command among containerd's processes. If the command prints anything, rejects with
+   * that output.
+   */
   run(line: string): Promise<void>;
   /** Kills only the daemon. Containers keep running. */
   stopDaemon(): Promise<void>;
@@ -102,7 +106,8 @@ export async function startContainerd(): Promise<TestContainerd> {
   let pid = 0;
   let groups: readonly string[] = [];
   try {
-    // The id of the process with containerd's namespaces, and the folders of its control groups.
+    // The answer names the process that holds containerd's namespaces, and its control group
+    // folders.
     const [first] = (await Promise.race([once(answers, "data"), ended])) as [unknown];
     [, ...groups] = String(first).trim().split(" ");
     pid = Number.parseInt(String(first), 10);

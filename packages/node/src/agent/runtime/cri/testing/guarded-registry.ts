@@ -1,4 +1,4 @@
-/** A registry in a test's own network that gives its single image only to one user. */
+/** A registry in a test's own network. It has one image, which only one user may pull. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import http from "node:http";

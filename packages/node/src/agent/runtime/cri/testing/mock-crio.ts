@@ -1,6 +1,6 @@
 /**
- * A mock container runtime that behaves like CRI-O 1.30 and later where it differs from containerd.
- * It runs no containers: the test sets its state.
+ * A mock container runtime that imitates how CRI-O 1.30 and later differs from containerd. It runs
+ * no containers: the test sets its state.
  */
 import {
   CgroupDriver,

@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { PreparedImage } from "./oci-images.js";
 
-/** The image's id. No pod can name it, because the ids of all other images are digests. */
+/** The image's id. No pod can refer to this image, because all other image ids are digests. */
 export const EMPTY_IMAGE = "empty";
 
 /** Creates the image's only layer below the runtime's folder. */

@@ -57,8 +57,9 @@ export class LayerFolders {
 }
 
 /**
- * Names of the layers, the lowest first. Each is the layer's chain id (OCI image specification): it
- * also depends on the layers below, because a folder can have its owner and mode from there.
+ * Returns the layer names, lowest layer first. Each name is the layer's chain id (OCI image
+ * specification). The chain id also depends on the layers below, because a folder can inherit its
+ * owner and mode from them.
  */
 function namesOf({ config }: OpenedImage): readonly string[] {
   let chain = "";

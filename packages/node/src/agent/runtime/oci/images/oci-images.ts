@@ -41,7 +41,7 @@ export interface OciImagesDependencies {
   readonly random: Random;
 }
 
-/** An image and everything that a container needs of it. */
+/** An image, with everything that a container needs from it. */
 export interface PreparedImage extends OpenedImage {
   /** Folders of the layers, the topmost first. */
   readonly layers: readonly string[];
@@ -74,7 +74,7 @@ export class OciImages implements ImageService {
     this.#lookup = new RegistryLookup(dependencies.clock);
   }
 
-  /** Stops running pulls and unpacking. The next pull continues them. */
+  /** Stops all running pulls and unpacking. The next pull resumes the work. */
   close(): void {
     // Not a `RuntimeError`, because the pod must not report a problem with its image.
     this.#closing.abort(new Error("closed"));
@@ -189,7 +189,7 @@ export class OciImages implements ImageService {
   }
 
   /**
-   * Returns the images, keyed by id. Images for other platforms are omitted, and damaged ones too,
+   * Returns the images, keyed by id. Omits images for other platforms. Also omits damaged images,
    * so that they are pulled again.
    */
   async #readImagesById(): Promise<Map<string, KnownImage>> {

@@ -17,7 +17,7 @@ it("tries the next credentials after any error response from the registry", asyn
     }
     const [user = ""] = Buffer.from(authorization.slice(6), "base64").toString().split(":");
     asked.push(user);
-    // Some registries hide from a user what the user may not read.
+    // Some registries pretend that an image does not exist if the user may not read it.
     return response.writeHead(user === "ann" ? 404 : 400).end();
   });
   await once(registry.listen(0, "127.0.0.1"), "listening");
@@ -30,7 +30,7 @@ it("tries the next credentials after any error response from the registry", asyn
   const clock = new VirtualClock();
   const store = await ImageStore.open(dir, clock);
   const { port } = registry.address() as AddressInfo;
-  // Without a name, the last attempt is anonymous.
+  // The last attempt has no user name, so it is anonymous.
   const credentials = ["ann", "bob", ""].map((username) => ({ username, password: "x" }));
   await expect(
     pullWithCredentials(

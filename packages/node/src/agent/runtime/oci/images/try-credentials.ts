@@ -34,7 +34,7 @@ export async function pullWithCredentials(
   return { pulled, acceptedAt };
 }
 
-/** Runs `action` with one of the credentials at a time, until the registry does not deny it. */
+/** Runs `action` with each set of credentials in turn, until the registry accepts one. */
 export async function tryCredentials<T>(
   reference: string,
   credentials: readonly RegistryCredentials[],

@@ -23,7 +23,7 @@ export interface ConmonDependencies {
 const PID_FILE = "conmon.pid";
 const POLL_MS = 20;
 const CREATION_MS_MAX = 10_000;
-/** Command to open the log file again. */
+/** The command that tells conmon to reopen the log file. */
 const REOPEN_LOG = "2 0 0\n";
 
 /** Whether conmon has started the container in this folder. */

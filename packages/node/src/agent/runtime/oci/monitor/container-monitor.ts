@@ -31,8 +31,8 @@ export interface ContainerMonitor {
    */
   awaitStart(container: Pick<StartedContainer, "id" | "folder">): Promise<void>;
   /**
-   * Makes sure that the end of a running container will be noticed. Returns the process that
-   * monitors it. Undefined if there is none, because the container's own monitor has ended.
+   * Makes sure that a running container's exit will be noticed. Returns the process that monitors
+   * the container, or undefined if the container's own monitor has exited.
    */
   watch(container: StartedContainer): Promise<ProcessIdentity | undefined>;
   openInput(container: StartedContainer): Writable;

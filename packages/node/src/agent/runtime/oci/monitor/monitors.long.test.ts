@@ -1,4 +1,4 @@
-/** Containers whose agent or monitor is killed, or was of another release. */
+/** Tests containers whose agent or monitor is killed, or comes from a different release. */
 import { execFileSync } from "node:child_process";
 import {
   existsSync,
@@ -174,7 +174,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)("container monitors
     },
   );
 
-  it("give a container a terminal, whose size and input come from a client", async () => {
+  it("give a container a terminal that a client can resize and type into", async () => {
     await open();
     const script =
       'stty -echo; until [ "$(stty size)" = "20 70" ]; do sleep 0.02; done; read -r line; echo "got $line"; exit 4';

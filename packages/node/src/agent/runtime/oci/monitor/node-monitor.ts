@@ -1,7 +1,8 @@
 /**
- * The agent's connection to the monitor process of its node (programs/container-monitor.pl), which
- * all containers share. The process is started when the first container needs it, and ends after the
- * last container and the agent. If it is killed, containers run on: the next one takes them over.
+ * The agent's connection to its node's monitor process (programs/container-monitor.pl), which all
+ * containers share. The monitor starts when the first container needs it, and exits once the last
+ * container and the agent are gone. If the monitor is killed, containers keep running and the next
+ * monitor takes them over.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -34,7 +35,8 @@ export class NodeMonitor implements ContainerMonitor {
 
   /**
    * `folder` is the runtime's folder, which contains `containers` and `exits`. `onKilled` should
-   * quickly watch all containers again, because a container that ends before that loses its output.
+   * quickly watch all containers again, because a container that exits while unwatched loses its
+   * output.
    */
   constructor(folder: string, runc: Runc, onKilled: () => void) {
     this.#folder = folder;
@@ -42,7 +44,7 @@ export class NodeMonitor implements ContainerMonitor {
     this.#onKilled = onKilled;
   }
 
-  /** Whether this machine has what the program needs. */
+  /** Whether this machine can run the monitor program. */
   static get isSupported(): boolean {
     return findTool("perl") !== undefined && SYSTEM_CALLS[process.arch] !== undefined;
   }

@@ -1,7 +1,7 @@
 /**
- * Numbers of the system calls that `container-monitor.pl` makes, by Node's name of the processor
- * (Linux' syscall.tbl and asm-generic/unistd.h). Other constants of Linux, which the program
- * contains, are the same on all of these processors.
+ * System call numbers for `container-monitor.pl`, keyed by Node's architecture name (Linux's
+ * syscall.tbl and asm-generic/unistd.h). The other Linux constants in that program are the same on
+ * all these architectures.
  */
 type SystemCall = "clock_gettime" | "mknodat" | "prctl" | "recvmsg";
 

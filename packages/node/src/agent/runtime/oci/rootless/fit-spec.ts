@@ -1,6 +1,6 @@
 /**
- * Adapts a container's configuration to a user namespace, in which the kernel refuses mounts that
- * show more than the namespace owns. Pure.
+ * Adapts a container's configuration to a user namespace. In a user namespace, the kernel refuses
+ * mounts that expose more than the namespace owns. Pure.
  */
 import { hasId, type IdMaps } from "@sagong/base/real";
 import { RuntimeError } from "../../runtime.js";
@@ -50,7 +50,7 @@ function fitMount(
   { ids, lockedOptions, own }: UserNamespace & { readonly own: ReadonlySet<NamespaceSpec["type"]> },
 ): MountSpec {
   const { destination, type, options } = mount;
-  // Whiteouts in layers use `user.` attributes, because only root may set the others
+  // Whiteouts in layers use `user.` attributes, because only root may set other attributes
   // (overlayfs.rst, "User xattr").
   if (type === "overlay") return { ...mount, options: [...options, "userxattr"] };
   if (type === "devpts") {

@@ -1,13 +1,13 @@
 /**
- * Restrictions of a mount are locked for root of a user namespace (mount_namespaces(7)): a folder
- * from this mount can only be mounted elsewhere with the same restrictions.
+ * The root user of a user namespace cannot lift a mount's restrictions (mount_namespaces(7)). A
+ * folder from such a mount can only be mounted elsewhere with the same restrictions.
  */
 import { parseMountTable } from "../../mount-table.js";
 
 const LOCKED: readonly string[] = ["nosuid", "nodev", "noexec", "ro"];
 
 /**
- * Returns the restrictions of the mount that contains `path`, which must not contain links.
+ * Returns the restrictions of the mount that contains `path`. The path must not contain symlinks.
  * `mountInfo` is the content of /proc/self/mountinfo.
  */
 export function lockedOptions(path: string, mountInfo: string): readonly string[] {

@@ -1,6 +1,6 @@
 /**
- * Chooses the AppArmor profile of a container, and contains the text of the default profile. Like
- * containerd's, it forbids mounts and changes to the machine's configuration. Pure.
+ * Chooses a container's AppArmor profile, and defines the default profile. Like containerd's
+ * default, this profile forbids mounts and changes to the machine's configuration. Pure.
  */
 import { type ContainerSecurity, RuntimeError } from "../../runtime.js";
 
@@ -72,8 +72,7 @@ export function defaultProfileText(): string {
 }
 
 /**
- * Returns patterns for all folders beside `name`. This is necessary because AppArmor cannot make an
- * exception to a deny rule.
+ * Returns patterns for all folders except `name`. AppArmor cannot make an exception to a deny rule.
  */
 function patternsExcept(parent: string, name: string): string[] {
   return Array.from(name, (char, at) => `${parent}/${name.slice(0, at)}[^${char}/]*/**`);

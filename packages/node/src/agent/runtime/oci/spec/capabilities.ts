@@ -31,8 +31,8 @@ const ALL: readonly string[] = (
 
 /**
  * Returns the names in the kernel's format. `own` is the mask of the agent's own capabilities
- * (CapBnd of its status). ALL never includes more than these. The kernel refuses a missing
- * capability that is requested by name.
+ * (CapBnd in its status). ALL is limited to this mask. If a capability outside the mask is
+ * requested by name, the kernel refuses it.
  */
 export function containerCapabilities(
   { privileged, capabilities }: ContainerSecurity,
@@ -44,14 +44,14 @@ export function containerCapabilities(
   const [added, dropped] = [add, drop].map((names) => names.map(shortName));
   const begin = dropped?.includes("ALL") ? [] : added?.includes("ALL") ? known : DEFAULT;
   const kept = begin.filter((name) => !dropped?.includes(name));
-  // A capability that is added by name overrides a dropped ALL and a drop of the same name.
+  // Adding a capability by name overrides both dropping ALL and dropping that capability.
   const wanted = added?.includes("ALL") && dropped?.includes("ALL") ? known : (added ?? []);
   return [...new Set([...kept, ...wanted.filter((name) => name !== "ALL")])].map(fullName);
 }
 
 /**
- * Returns the sets for runc. A process that does not run as root only keeps the capabilities of its
- * program's file, as under containerd.
+ * Returns the capability sets for runc. A non-root process keeps only the file capabilities of its
+ * program, as under containerd.
  */
 export function capabilitySets(
   names: readonly string[],

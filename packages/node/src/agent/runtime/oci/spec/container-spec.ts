@@ -34,7 +34,10 @@ export interface SpecContext {
   /** Number of layers in `layers/`. The topmost is `0`. */
   readonly layerCount: number;
   readonly sandbox: PodSandboxConfig;
-  /** Paths of the namespaces that the container shares. It gets new ones of all other types. */
+  /**
+   * Paths of the namespaces that the container shares. For all other namespace types, the container
+   * gets a new namespace.
+   */
   readonly namespaces: Readonly<Partial<Record<NamespaceSpec["type"], string>>>;
   readonly cgroupsPath: string | undefined;
   readonly user: ProcessUser;
@@ -121,8 +124,8 @@ function idMappings({
 }
 
 /**
- * Returns the program and its arguments by Docker's rule: a command of the pod replaces the image's
- * entry point and arguments.
+ * Returns the program and its arguments by Docker's rule: a command in the pod's spec replaces the
+ * image's entry point and arguments.
  */
 function commandOf(
   { command, args }: ContainerConfig,
@@ -138,7 +141,7 @@ function commandOf(
   );
 }
 
-/** Merges variables. Those of the pod override those of the image. */
+/** Merges variables. The pod's variables override the image's. */
 function environment(
   { env, tty }: ContainerConfig,
   { image, home }: SpecContext,
@@ -198,8 +201,8 @@ function mountsOf(config: ContainerConfig, place: SpecContext): readonly MountSp
     system("/sys/fs/cgroup", "cgroup", `nosuid,noexec,nodev,relatime,${access}`),
     ...(readOnlyRootFilesystem ? imageVolumes(place.image, own) : []),
     ...files,
-    // Parent folders are mounted first, independently of the order in the spec, because a mount
-    // hides everything below it.
+    // Mount parent folders first, regardless of their order in the spec, because a mount hides
+    // everything below it.
     ...config.mounts
       .toSorted((one, other) => depthOf(one) - depthOf(other))
       .map((mount) => bind(mount)),
@@ -237,8 +240,8 @@ function bind(mount: Mount): MountSpec {
 }
 
 /**
- * Returns the propagation of the root mount. Without it, later mounts are not propagated between
- * the machine and the container.
+ * Returns the root mount's propagation mode. Without this mode, later mounts do not propagate
+ * between the machine and the container.
  */
 function propagationOf(mounts: readonly Mount[]): { readonly rootfsPropagation?: string } {
   const all = new Set(mounts.map(({ propagation }) => propagation));

@@ -1,6 +1,6 @@
 /**
- * Determines the user of an image's process. Names are resolved in the image's own /etc/passwd and
- * /etc/group (passwd(5), group(5)), as in containerd. Pure.
+ * Determines the user that an image's process runs as. Names are resolved in the image's own
+ * /etc/passwd and /etc/group (passwd(5), group(5)), as in containerd. Pure.
  */
 import { type ContainerUser, type ProcessUser, RuntimeError } from "../../runtime.js";
 
@@ -53,7 +53,7 @@ export function homeOf(uid: number, passwd: string): string {
   return linesOf(passwd).find((fields) => fields[2] === String(uid))?.[5] || "/";
 }
 
-/** The first line with a name counts. */
+/** If a name occurs on several lines, the first line wins. */
 function idsByName(lines: readonly (readonly string[])[]): ReadonlyMap<string, string | undefined> {
   const ids = new Map<string, string | undefined>();
   for (const [name = "", , id] of lines) if (!ids.has(name)) ids.set(name, id);
@@ -69,7 +69,7 @@ function groupOf(text: string, ids: ReadonlyMap<string, string | undefined>): nu
   );
 }
 
-/** The kernel reads this id as "unchanged", which would leave the process with root. */
+/** The kernel interprets this id as "unchanged", so the process would keep running as root. */
 const NO_ID = 2 ** 32 - 1;
 
 function idOf(text: string): number | undefined {

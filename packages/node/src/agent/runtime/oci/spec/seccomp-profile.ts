@@ -47,7 +47,10 @@ const ALLOWED: Readonly<Record<string, string>> = {
     timerfd_gettime64 timerfd_settime timerfd_settime64`,
 };
 
-/** System calls that are allowed with a capability. Without it, the kernel refuses most of them anyway. */
+/**
+ * System calls that are allowed only if the container has a given capability. Without the
+ * capability, the kernel refuses most of these calls anyway.
+ */
 const WITH_CAPABILITY: Readonly<Record<string, string>> = {
   CAP_DAC_READ_SEARCH: "open_by_handle_at",
   CAP_SYS_ADMIN: `bpf clone clone3 fanotify_init fsconfig fsmount fsopen fspick lookup_dcookie mount mount_setattr
@@ -76,10 +79,16 @@ const ENOSYS = 38;
  * for the current value.
  */
 const PERSONALITIES = [0x0, 0x8, 0x2_0000, 0x2_0008, 0xffff_ffff];
-/** Address families that bypass the pod's network (bits/socket.h). 39 is between them. */
+/**
+ * Address families that bypass the pod's network (bits/socket.h). Only family 39 lies between the
+ * two.
+ */
 const [AF_ALG, AF_VSOCK] = [38, 40];
 
-/** Node's name of the processor → architectures of the programs that it can run, including 32-bit ones. */
+/**
+ * Maps Node's architecture name to the architectures that the machine can run, including 32-bit
+ * ones.
+ */
 const ARCHITECTURES: Readonly<Record<string, readonly string[]>> = {
   x64: ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"],
   arm64: ["SCMP_ARCH_ARM", "SCMP_ARCH_AARCH64"],

@@ -32,13 +32,16 @@ export interface CopyOptions {
 }
 
 const SETUID_AND_SETGID = 0o6000;
-/** Larger files are copied in parts, so that the copy can be aborted and shares the thread pool. */
+/**
+ * Larger files are copied in chunks, so that the copy can be aborted and does not monopolize the
+ * thread pool.
+ */
 const PART_BYTES = 1024 * 1024;
 
 interface Copy extends CopyOptions {
   /** The opened folder that gets the copy. */
   readonly top: number;
-  /** Paths below `top` of the copied files that have several names, by device and inode. */
+  /** Copied files that have several hard links. Maps device and inode to the path below `top`. */
   readonly linked: Map<string, readonly string[]>;
 }
 
@@ -75,7 +78,10 @@ async function copyFolder(
   }
 }
 
-/** Returns the path of an earlier copy of the file. If there is none, remembers `path` as that. */
+/**
+ * Returns the path of an earlier copy of the file. If there is no earlier copy, records `path` as
+ * the first one.
+ */
 async function findFirstName(
   from: string,
   path: readonly string[],
@@ -88,7 +94,9 @@ async function findFirstName(
   return first;
 }
 
-/** Makes a hard link to the file at `path` below the opened folder. Follows no link on the way. */
+/**
+ * Makes a hard link to the file at `path` below the opened folder. Follows no symlinks in the path.
+ */
 async function linkFile(
   folder: number,
   [name = "", ...rest]: readonly string[],

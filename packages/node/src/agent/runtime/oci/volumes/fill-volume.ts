@@ -35,7 +35,9 @@ export interface FillOptions extends CopyOptions {
   readonly nodeMark: string;
   /** Whether the files must survive a power failure. */
   readonly isDurable: boolean;
-  /** Whether to fill the volume even if a container has written to it. Its entries stay. */
+  /**
+   * Whether to fill the volume even if a container has written to it. Existing entries are kept.
+   */
   readonly isNew: boolean;
 }
 
@@ -45,7 +47,7 @@ const COPIED = ".sagong-copied";
 const LOST_AND_FOUND = "lost+found";
 const TOOL_TIMEOUT_MS = 600_000;
 
-/** `interrupted`: an earlier attempt has left files. */
+/** The state `interrupted` means that an earlier attempt left files behind. */
 export function readVolumeState(path: string, nodeMark: string): "empty" | "interrupted" | "used" {
   const has = (name: string): boolean =>
     lstatSync(`${path}/${name}`, { throwIfNoEntry: false }) !== undefined;
@@ -55,7 +57,7 @@ export function readVolumeState(path: string, nodeMark: string): "empty" | "inte
 
 /**
  * Fills the opened volume if it is empty. `source` is undefined if the image has no such folder.
- * Resolves with whether the volume has got files.
+ * Resolves with whether the volume received files.
  */
 export async function fillVolume(
   volume: number,
@@ -69,7 +71,8 @@ export async function fillVolume(
   if (source !== undefined && needsCopy()) {
     const stats = statSync(diskPath(source));
     if (listNames(source).length === 0) {
-      // A plain folder of root must not take back what a container has permitted with chmod.
+      // A plain root-owned folder in the image must not undo permissions that a container has
+      // granted with chmod.
       if (!options.isDurable || !isPlainFolder(stats)) copyTopAccess(stats, volume);
       return false;
     }
@@ -95,7 +98,7 @@ async function moveCopyUp(volume: number): Promise<void> {
     const stats = fstatSync(copy);
     for (const name of listNames(pathOf(copy))) {
       await setImmediate(); // The folder may have any number of entries.
-      // A file that a container has written in the meantime stays.
+      // Keep any file that a container has written in the meantime.
       if (!hasEntry(volume, name)) renameSync(pathIn(copy, name), pathIn(volume, name));
       else await removeEntry(copy, name);
     }
@@ -115,7 +118,7 @@ function isPlainFolder({ uid, gid, mode }: Stats): boolean {
   return uid === 0 && gid === 0 && (mode & 0o7777) === 0o755;
 }
 
-/** Stops at the first entry with data: a volume may have millions. */
+/** Stops at the first entry with data, because a volume may have millions of entries. */
 function hasData(path: string): boolean {
   const folder = opendirSync(path);
   try {
@@ -135,7 +138,10 @@ function hasEntry(folder: number, name: string): boolean {
   return lstatSync(pathIn(folder, name), { throwIfNoEntry: false }) !== undefined;
 }
 
-/** Uses rm(1), which does not follow a link that replaces a folder while it runs. Node's does. */
+/**
+ * Uses rm(1), which does not follow a symlink that replaces a folder during the removal. Node's own
+ * function would follow the symlink.
+ */
 async function removeEntry(folder: number, name: string): Promise<void> {
   if (!hasEntry(folder, name)) return;
   await runTool("rm", ["-rf", "--", `${pathOf(folder)}/${name}`], "", TOOL_TIMEOUT_MS);

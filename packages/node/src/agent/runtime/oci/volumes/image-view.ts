@@ -13,11 +13,14 @@ import { RootFolder } from "../../../../images/unpack/root-folder.js";
 /** Returns the path of a folder of the image, or undefined. Links cannot leave the image. */
 export type FindImageFolder = (path: string) => string | undefined;
 
-/** See mount-root.ts for the variable. */
+/** mount-root.ts explains the environment variable. */
 const MOUNT =
   'LIBMOUNT_FORCE_MOUNT2=always mount -t overlay -o "$0" overlay root && cd root && echo && read _';
 
-/** `layers` has the topmost first. `scratch` is a folder that nothing else uses during the call. */
+/**
+ * `layers` lists the topmost layer first. `scratch` is a folder that nothing else uses during the
+ * call.
+ */
 export async function withImageView(
   layers: readonly string[],
   scratch: string,

@@ -94,7 +94,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     expect(access).toEqual(["101:102 750", "101:102 750", "0:0 4755"]);
   });
 
-  it("fills a volume only once, and never one with older data", async () => {
+  it("fills a volume only once, and never fills a volume that has older data", async () => {
     const [emptied, used] = [newVolume(), newVolume()];
     await fill(emptied);
     for (const name of FILES) rmSync(join(emptied, name), { recursive: true });
@@ -114,7 +114,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     expect(readFileSync(join(volume, "index"), "utf8")).toBe("mine");
   });
 
-  it("gives the owner of an empty folder, unless a container has chosen one", async () => {
+  it("copies an empty folder's owner to the volume, unless a container has set an owner", async () => {
     const [fresh, owned, opened] = [newVolume(), newVolume(), newVolume()];
     chownSync(owned, 7, 7);
     chmodSync(opened, 0o777);
@@ -130,7 +130,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     expect(list(volume)).toEqual(["left", "moved"]);
   });
 
-  it("follows links only within the image, and none in the volume", async () => {
+  it("follows symlinks only within the image, and never in the volume", async () => {
     const [aliased, linked, planted] = [newVolume(), newVolume(), newVolume()];
     await fill(aliased, "/alias");
     await fill(linked, "/out");
@@ -184,7 +184,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     }
   });
 
-  it("aborts the copy with its pod, and leaves the volume new", async () => {
+  it("aborts the copy when its pod is deleted, and still treats the volume as new", async () => {
     const [hostPath, pod] = [newVolume(), new AbortController()];
     const watcher = watch(hostPath, () => pod.abort(new Error("deleted")));
     const mount = { hostPath, containerPath: "/many", readOnly: false };

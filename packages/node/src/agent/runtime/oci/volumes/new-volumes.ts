@@ -18,9 +18,9 @@ import { type EmptyVolume, VolumeRecords } from "./volume-records.js";
 
 type Image = Pick<PreparedImage, "config" | "layers">;
 
-/** Maximum time from the first use of a volume to the creation of a pod of the same deployment. */
+/** Pods created up to this long after a volume's first use count as part of the same deployment. */
 const DEPLOYMENT_MS = 10_000;
-/** Maximum number of an image's own volumes. Each may need a copy. */
+/** Maximum number of volumes that an image may declare. Each one may need a copy. */
 const IMAGE_VOLUMES_MAX = 64;
 
 export class NewVolumes {
@@ -46,9 +46,9 @@ export class NewVolumes {
   }
 
   /**
-   * Fills the container's new volumes. Resolves with its mounts and those for the image's own
-   * volumes, which are kept in `podFolder`. Rejects with `RuntimeError`, or with the reason of
-   * `podSignal`, which aborts the copy.
+   * Fills the container's new volumes. Resolves with the container's mounts, plus mounts for the
+   * image's own volumes, which are kept in `podFolder`. `podSignal` aborts the copy. Rejects with
+   * `RuntimeError`, or with the signal's reason.
    */
   async prepare(
     config: ContainerConfig,
@@ -65,7 +65,7 @@ export class NewVolumes {
       await this.#withView(image, async (findFolder) => {
         for (const path of hidden) {
           const source = findFolder(path);
-          // An empty folder is meant for data, which is safer in the mount around it.
+          // An empty folder is meant for data, and data is safer in the enclosing mount.
           if (source !== undefined && listNames(source).length > 0)
             mounts.push(makePodVolume(podFolder, path));
         }
@@ -96,7 +96,7 @@ export class NewVolumes {
     }
   }
 
-  /** Runs `work` when no other work uses the volume. `signal` ends the wait for that. */
+  /** Runs `work` once no other work is using the volume. `signal` aborts the wait. */
   #withLock(volume: string, signal: AbortSignal, work: () => Promise<void>): Promise<void> {
     signal.throwIfAborted();
     const { dev, ino } = statSync(volume, { bigint: true });
@@ -147,15 +147,16 @@ export class NewVolumes {
 }
 
 /**
- * Docker fills the volumes of all containers before it starts the first one. A volume is therefore
- * new for all pods of the same deployment, even if one of them has already written to it.
+ * Docker fills the volumes of all containers before it starts the first container. A volume
+ * therefore counts as new for all pods in the same deployment, even if one pod has already written
+ * to it.
  */
 function isNewFor(record: EmptyVolume | undefined, { podCreatedAtMs }: ContainerConfig): boolean {
   if (record === undefined || podCreatedAtMs === undefined) return false;
   return podCreatedAtMs <= record.emptyAtMs + DEPLOYMENT_MS;
 }
 
-/** Returns the image's volumes that lie below a mount without the image's files. */
+/** Returns the image's volumes that are hidden below a mount that lacks the image's files. */
 function hiddenVolumes({ config }: Image, mounts: readonly Mount[]): readonly string[] {
   const withSlash = (path: string): string => posix.join("/", path, "/");
   const paths = Object.keys(config.config?.Volumes ?? {});

@@ -1,6 +1,6 @@
 /**
- * Remembers which volumes were new, and which have got an image's files. The records are outside
- * of the volumes, because programs such as initdb refuse a folder with unknown files.
+ * Remembers which volumes were new, and which have received an image's files. The records are kept
+ * outside the volumes, because programs such as initdb refuse a folder with unknown files.
  */
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,11 +1,11 @@
 /**
- * Finds the owners of the sockets that answer on pods' addresses. Pods of this runtime share the
- * machine's network: a server that listens on all addresses answers for every pod. Linux only.
- * Other systems do not provide the information, and no conflicts are detected there.
+ * Finds the owners of the sockets that answer on pod addresses. Pods in this runtime share the
+ * machine's network, so a server that listens on all addresses answers for every pod. Linux only.
+ * Other systems do not provide the information, so no conflicts are detected there.
  *
- * Each check reads the machine's table of sockets (some milliseconds in another thread). The owner
- * of a socket is cached while the socket exists, because finding it requires a search through
- * processes.
+ * Each check reads the machine's socket table, which takes a few milliseconds in another thread. A
+ * socket's owner is cached while the socket exists, because finding the owner requires a search
+ * through processes.
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -28,13 +28,13 @@ type Protocol = PortPlace["protocol"];
 
 export interface SandboxProcesses {
   readonly pod: PodSandboxConfig;
-  /** Process ids of the wrappers of its running containers. */
+  /** The wrapper process id of each running container in the pod. */
   readonly wrappers: readonly number[];
 }
 
 /**
- * The runtime's functions for ports, as far as the machine and the pods' network support them.
- * `rootDir` is the process runtime's folder.
+ * Returns the runtime's port functions that the machine and the pod network support. `rootDir` is
+ * the process runtime's folder.
  */
 export function portFinders(
   rootDir: string,
@@ -80,7 +80,10 @@ class PortHolders {
     );
   }
 
-  /** Returns everything on which the pod's processes listen, in their own network or the machine's. */
+  /**
+   * Returns all sockets on which the pod's processes listen, in the pod's own network or the
+   * machine's.
+   */
   async listeners(sandboxId: string): Promise<readonly Listener[]> {
     const sandbox = this.#sandbox(sandboxId);
     const inside = (sandbox?.wrappers ?? []).flatMap(findDescendants).find(hasOwnNetwork);
@@ -153,8 +156,8 @@ class PortHolders {
 type SocketOwner = Pick<PortHolder, "pod" | "outsider">;
 
 /**
- * Returns the cluster's folder. A runtime is in the folder of its node, and the nodes of a cluster
- * are in the same folder.
+ * Returns the cluster's folder. A runtime's folder is inside its node's folder, and all node
+ * folders of a cluster have the same parent.
  */
 function clusterFolder(rootDir: string): string {
   return dirname(dirname(rootDir));
@@ -162,7 +165,7 @@ function clusterFolder(rootDir: string): string {
 
 const PROTOCOLS: readonly Protocol[] = ["TCP", "UDP"];
 
-/** Reads the pod from the records of a process runtime, this one or another. */
+/** Reads the pod from the records of this or another process runtime. */
 function podOfContainer(folder: string): PodSandboxConfig | undefined {
   try {
     const container = readRecord(folder);

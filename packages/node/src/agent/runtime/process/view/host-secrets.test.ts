@@ -26,7 +26,7 @@ describe("visibleInHome()", () => {
     expect(visibleInHome(HOME, config, "/srv/node-1")).toEqual(["app", "data/a"]);
   });
 
-  it("hides nothing from a container that works in the home folder itself", () => {
+  it("hides nothing from a container whose working folder is the home folder", () => {
     expect(visibleInHome(HOME, { ...CONFIG, workingDir: HOME }, AGENT)).toBeUndefined();
   });
 });

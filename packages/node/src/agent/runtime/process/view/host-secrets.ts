@@ -1,6 +1,6 @@
 /**
- * The files of the person who started the cluster, which host processes must not use by accident:
- * the home folder, kubeconfig files and the SSH agent. Pure.
+ * Lists the private files of the person who started the cluster: the home folder, kubeconfig files
+ * and the SSH agent. Host processes must not use these by accident. Pure.
  */
 import { basename, dirname, join, relative } from "node:path";
 import type { ContainerConfig } from "../../runtime.js";
@@ -21,9 +21,9 @@ export function hostSecrets(env: Readonly<Record<string, string | undefined>>): 
 }
 
 /**
- * Returns the paths below the home folder that a container needs, relative to it: the agent's own
- * folder, volumes, folders of PATH, and projects that the command names. Undefined if the container
- * works in the home folder itself.
+ * Returns the paths that a container needs, relative to the home folder: the agent's own folder,
+ * volumes, PATH folders, and projects that the command names. Returns undefined if the container's
+ * working folder is the home folder itself.
  */
 export function visibleInHome(
   home: string,
@@ -55,8 +55,8 @@ function installationOf(folder: string, home: string): string {
 }
 
 /**
- * Returns the folders directly below the home folder that a command or script names. Hidden ones
- * contain settings and credentials, and are omitted.
+ * Returns the folders directly below the home folder that a command or script names. Hidden folders
+ * are omitted, because they contain settings and credentials.
  */
 function projectsIn(text: string, home: string): readonly string[] {
   return text

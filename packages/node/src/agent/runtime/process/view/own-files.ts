@@ -1,7 +1,8 @@
 /**
  * Gives a pod's processes their own host name, /etc/hosts, /etc/resolv.conf and service account
- * folder, and hides some of the machine's files. They see its other files. The own files are mounted over the machine's in a
- * mount namespace, so no other process sees them. Needs Linux and the permission to mount.
+ * folder. Also hides some of the machine's files; the rest stay visible. The pod's files are
+ * mounted over the machine's in a mount namespace, so no other process sees them. Needs Linux and
+ * permission to mount.
  */
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -20,9 +21,9 @@ export interface OwnNames {
 }
 
 export interface HiddenFiles {
-  /** Files and sockets that are empty for the pod. */
+  /** Files and sockets that appear empty to the pod. */
   readonly files: readonly string[];
-  /** A folder of which the pod sees only these paths, relative to it. */
+  /** A folder in which the pod sees only the listed paths. The paths are relative to the folder. */
   readonly home?: { readonly path: string; readonly visible: readonly string[] } | undefined;
   /** Replaces /etc/passwd. */
   readonly passwd?: string | undefined;
@@ -31,12 +32,12 @@ export interface HiddenFiles {
 const UNSHARE = "/usr/bin/unshare";
 
 /**
- * Script with these arguments: a host name, a folder with its visible paths, pairs of files, and the
- * command. The kernel's file sets the name in this namespace only. Root of a user namespace may not
- * write to it, and uses hostname(1) instead.
+ * The script's arguments are a host name, a folder with its visible paths, pairs of files, and the
+ * command. Writing the kernel's hostname file sets the name in this namespace only. The root user
+ * of a user namespace may not write that file, and uses hostname(1) instead.
  *
- * An empty folder is mounted over the hidden one, and the visible paths are mounted into it. Their
- * originals are reached through a descriptor, which is closed again.
+ * An empty folder is mounted over the hidden folder, and the visible paths are mounted into it. The
+ * original paths are reached through a descriptor, which is closed afterwards.
  */
 const ENTER = `
 [ -z "$1" ] || { echo "$1" >/proc/sys/kernel/hostname; } 2>/dev/null || hostname "$1" || exit 125
@@ -95,9 +96,9 @@ export function withOwnFiles(
 }
 
 /**
- * Returns the machine's folder over which the account is mounted. It is created if it is missing,
- * and is empty outside of pods. Returns undefined if it cannot be created: programs then only find
- * the account through $KUBECONFIG.
+ * Returns the host folder over which the service account is mounted. The folder is created if it is
+ * missing, and is empty outside of pods. Returns undefined if the folder cannot be created.
+ * Programs then find the account only through $KUBECONFIG.
  */
 function accountPlace(): string | undefined {
   try {

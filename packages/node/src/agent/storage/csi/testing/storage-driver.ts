@@ -40,7 +40,9 @@ export interface StorageDriver {
   folderOf(handle: string): string;
   /** The node agent's response to the registration. */
   readonly status: () => RegistrationStatus | undefined;
-  /** Error that the driver returns for publishing and snapshots. Empty: calls succeed. */
+  /**
+   * The error that the driver returns for publish and snapshot calls. If empty, the calls succeed.
+   */
   error: string;
   /** Whether new snapshots are ready at once. */
   isQuick: boolean;
