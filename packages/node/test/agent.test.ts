@@ -215,7 +215,7 @@ describe("the node agent", () => {
     });
   });
 
-  it("reports a container without probes as running and ready at once, also after a restart", async () => {
+  it("reports a container without probes as running and ready at once, even after a restart", async () => {
     const script = `[ -e again ] || { touch again; exit 1; }; ${FOREVER}`;
     const volumeMounts = [{ name: "data", mountPath: "/data" }];
     const main = sh("main", script, { volumeMounts, workingDir: "/data" });

@@ -73,7 +73,7 @@ describe("the node agent, as a kubelet", () => {
     const ports = [{ name: "web", port: 80 }];
     await cluster.client.create(SERVICES, { metadata: key, spec: { ports } });
     const script = "env | grep -E '^FOO_SVC_(SERVICE|PORT=)' | sed 's/10[0-9.]*/IP/' | sort";
-    // The node sees a new service after a short delay. Until then, pods must be created again.
+    // The node sees a new service only after a short delay, so retry with new pods until it does.
     let tries = 0;
     const text = await eventually(async () => {
       const found = await runForOutput(`linked-${tries++}`, sh("main", script));

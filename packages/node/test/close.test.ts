@@ -33,7 +33,7 @@ it.skipIf(process.platform !== "linux")(
     const [before] = processesIn(cluster.dataDir);
     const closed = cluster.restart(async () => expect(processesIn(cluster.dataDir)).toEqual([]));
     await eventually(() => expect(processesIn(cluster.dataDir)).not.toContain(before));
-    // Leave the event loop some turns, in which a wrong restart of the container would happen.
+    // Let the event loop run a few times, so that a wrong container restart would show up.
     await new Promise((resolve) => setImmediate(resolve));
     release();
     look = undefined;

@@ -92,7 +92,7 @@ async function run(pod: string, script: string, volume: object): Promise<void> {
 const waitForSuccess = (pod: string) =>
   cluster.until(pod, ({ status }) => expect(status?.phase).toBe("Succeeded"));
 
-it("publishes a registered driver to the cluster, and tells a rejected driver why", async () => {
+it("publishes a registered driver to the cluster, and tells a rejected driver the reason", async () => {
   await eventually(() => expect(driver.status()?.pluginRegistered).toBe(true));
   const { spec } = await cluster.client.get(CSI_NODES, NODE);
   expect(spec.drivers).toEqual([

@@ -36,7 +36,7 @@ const waitForRegistration = (driver: DeviceDriver): Promise<void> =>
 const logOf = (pod: string, text: string): Promise<void> =>
   eventually(async () => expect(await cluster.log(pod, "main")).toBe(text));
 
-/** Runs a pod whose claim has a device of the driver, as the scheduler would allocate it. */
+/** Runs a pod whose claim is allocated one of the driver's devices, as the scheduler would do. */
 async function runWithClaim(name: string, command: readonly string[]): Promise<Pod> {
   const key = { namespace: "default", name: `${name}-gpu` };
   const requests = [{ name: "gpu", exactly: { deviceClassName: "gpu" } }];
@@ -76,7 +76,7 @@ describe("devices of a node", () => {
     await driver.stop();
   });
 
-  it("a pod waits for its driver, and is unprepared even after an agent restart", async () => {
+  it("a pod waits for its driver, and its claim is unprepared even after an agent restart", async () => {
     await runWithClaim("long", ["sleep", "1000"]);
     await eventually(async () =>
       expect(await cluster.events("long")).toContain(

@@ -56,7 +56,7 @@ const waitForEventMessage = (name: string, reason: string): Promise<string> =>
   });
 
 describe.skipIf(process.platform !== "linux")("pods that share the machine's network", () => {
-  it("a server on all addresses makes no other pod ready, and both pods get a hint", async () => {
+  it("a server on all addresses does not make another pod ready, and both pods get a hint", async () => {
     const port = await freePort();
     await cluster.run("greedy", [server(port, '"0.0.0.0"', readiness(port))]);
     await cluster.until("greedy", expectReady);
@@ -92,7 +92,7 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
     }
   });
 
-  it("a pod that exits because its port is taken gets a hint that names the holder", async () => {
+  it("a pod that exits because its port is taken gets a hint that says who uses the port", async () => {
     const port = await freePort();
     await cluster.run("first", [server(port, "process.env.POD_IP", readiness(port))]);
     await cluster.until("first", expectReady);

@@ -30,8 +30,8 @@ afterAll(() => cluster.close());
 const expectReady = (pod: Pod): void => expect(conditionOf(pod, "Ready")).toBe("True");
 
 /**
- * Resolves with the last word of the first log line of container `main`. Scripts print it after
- * setting their trap, so a later SIGTERM cannot end them too early.
+ * Resolves with the last word in the first log line of the container `main`. Scripts print this
+ * line after setting their trap, so a later SIGTERM cannot end them too early.
  */
 const firstWord = (pod: Pod): Promise<string> =>
   eventually(() => {
@@ -41,7 +41,7 @@ const firstWord = (pod: Pod): Promise<string> =>
   });
 
 describe("the node agent's shutdown", () => {
-  it("stops running containers and those that are still starting", async () => {
+  it("stops both running containers and containers that are still starting", async () => {
     const own = await openAgentCluster({ podCidr: "127.103.0.0/16", shutdownGraceMs: 1_000 });
     const names = Array.from({ length: 8 }, (_, i) => `pod-${i}`);
     await Promise.all(names.map((name) => own.run(name, [sh("main", FOREVER)])));
@@ -183,7 +183,7 @@ describe("the node agent's restarts", () => {
     expect(statusOf(again, "main").lastState?.terminated?.exitCode).toBe(5);
   });
 
-  it("do not repeat a restart of all containers that a rule triggered", async () => {
+  it("do not restart all containers again after a restart rule has already done so", async () => {
     const folder = mkdtempSync(join(tmpdir(), "sagong-restart-all-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const [first, other] = [join(folder, "first"), join(folder, "other")];
@@ -224,7 +224,7 @@ describe("the node agent's restarts", () => {
     );
   });
 
-  it("stop pods that were deleted meanwhile gracefully: preStop, then SIGTERM", async () => {
+  it("gracefully stop pods that were deleted meanwhile, with preStop and then SIGTERM", async () => {
     const note = `${cluster.dataDir}/graceful`;
     const main = sh(
       "main",
@@ -249,7 +249,7 @@ describe("the node agent's restarts", () => {
     expect((await cluster.get("probed")).status?.conditions).toEqual(before.status?.conditions);
   });
 
-  it("resume deletions that were in progress, without blocking on them", async () => {
+  it("resume deletions that were in progress, without waiting for them to finish", async () => {
     const script = "trap 'sleep 0.3; exit 0' TERM; echo ready; while :; do sleep 0.02; done";
     await cluster.run("slow", [sh("main", script)]);
     await firstWord(await cluster.until("slow", expectReady));

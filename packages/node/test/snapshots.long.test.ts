@@ -94,7 +94,7 @@ const waitUntilBound = (name: string) =>
 
 const OF_SNAPSHOT = { apiGroup: VOLUME_SNAPSHOTS.group, kind: "VolumeSnapshot", name: "snap" };
 
-it("a claim from a snapshot waits until it is ready, and gets its data", async () => {
+it("a claim from a snapshot waits until the snapshot is ready, and gets its data", async () => {
   await claim("data");
   await run("writer", "data", "echo first > data/file");
   driver.isQuick = false;

@@ -181,7 +181,7 @@ describe("volumes of a pod on the process runtime", () => {
     );
   });
 
-  it("updates each volume even if another fails, and a subPath only on a restart", async () => {
+  it("updates each volume even if another volume fails, and updates a subPath only on restart", async () => {
     const keys = ["partial", "colors"].map((name) => ({ namespace: "default", name }));
     // The line above has created both keys.
     const [partial, colors] = keys as [(typeof keys)[0], (typeof keys)[0]];

@@ -7,7 +7,7 @@ import { awaitListener } from "./await-listener.js";
 
 const { signal } = new AbortController();
 
-/** Waits until a connection was refused, and the next one is 50 ms away. */
+/** Waits until a connection has been refused and the next attempt is due in 50 ms. */
 async function waitForRefusal(clock: VirtualClock): Promise<void> {
   await vi.waitFor(() => expect((clock.nextAtMs() ?? 0) - clock.monotonicMs()).toBe(50));
 }

@@ -1,6 +1,6 @@
 /**
  * Waits until a program accepts connections. A pod without a readiness probe counts as ready while
- * its program still starts.
+ * its program is still starting.
  */
 import { connect } from "node:net";
 import { type Clock, delay, hasCode } from "@sagong/base";
@@ -11,9 +11,8 @@ const RETRY_MS = 50;
 const ANSWER_MS = 500;
 
 /**
- * Resolves with false if every connection to `host:port` was refused until `timeoutMs` have passed.
- * Resolves with true otherwise, also if this machine cannot find out, for example without a route
- * to the pod.
+ * Resolves with false if `host:port` refuses every connection for `timeoutMs`. Otherwise resolves
+ * with true, even if this machine cannot check, for example because it has no route to the pod.
  */
 export async function awaitListener(
   address: string,

@@ -21,17 +21,20 @@ import { openGuardedFolder } from "./testing/guarded-folder.js";
 export interface ClusterSettings {
   /** Folder for the cluster's data. Default: data is not kept, and the system chooses the ports. */
   readonly dataDir?: string;
-  /** Number of store members: 1, 3 or 5. Default: as in the existing folder, else 1. */
+  /**
+   * Number of store members: 1, 3 or 5. Default: the existing folder's number, or 1 for a new
+   * folder.
+   */
   readonly members?: number;
-  /** Number of nodes. Default: as at the folder's last start, else 1. */
+  /** Number of nodes. Default: the number at the folder's last start, or 1 for a new folder. */
   readonly nodes?: number;
   /** Added to every port. Only for a cluster with a `dataDir`. */
   readonly portOffset?: number;
   /** Whether store members that have lost their folder get their data back from the other members. */
   readonly refillMembers?: boolean;
   /**
-   * Whether services work: at their own addresses, as node ports on localhost, and as load
-   * balancers. Default: only pods are reachable, at their own addresses.
+   * Whether to make services reachable at their own addresses, as node ports on localhost, and as
+   * load balancers. By default, only pod addresses are reachable.
    */
   readonly services?: boolean;
   /**
@@ -40,12 +43,12 @@ export interface ClusterSettings {
    */
   readonly runtimeConfig?: string;
   /**
-   * `images`: pods run from their images, which needs Linux, root and runc. Default: `processes`, so
-   * that containers run their commands as processes of this machine.
+   * `images` runs pods from their images, and needs Linux, root and runc. `processes` runs each
+   * container's command as a process on this machine. Default: `processes`.
    */
   readonly containers?: "images" | "processes";
   /**
-   * `never`: no pod runs as processes of this machine, not even with the image `host`. Needs
+   * `never` forbids running pods as host processes, even with the image `host`. This value requires
    * `containers: "images"`. Default: `allow`.
    */
   readonly hostProcesses?: "allow" | "never";

@@ -1,6 +1,6 @@
 /**
- * Operations on a cluster's objects for programs and tests, with the results of kubectl: they use
- * the API server's own protocol, with its defaults, validation and errors.
+ * Operations on a cluster's objects, for programs and tests. The results match kubectl's, because
+ * the operations go through the API server, with its defaults, validation and errors.
  */
 import { ENDPOINTS, type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
@@ -47,8 +47,8 @@ import {
 } from "./object-options.js";
 
 /**
- * Deprecation warning to suppress. `url()` and `ready()` read a service's Endpoints on purpose: one
- * object instead of several slices.
+ * Deprecation warning to suppress. `url()` and `ready()` deliberately read a service's Endpoints,
+ * because that is one object instead of several slices.
  */
 const OF_OUR_OWN_READS = /^v1 Endpoints is deprecated/;
 
@@ -153,7 +153,7 @@ export class ClusterObjects {
     return object;
   }
 
-  /** The path prefix under which the server answers with the state at `when`. */
+  /** Returns the path prefix under which the server serves the cluster's state at `when`. */
   async rootAt(when: string): Promise<string> {
     return `/sagong/at/${(await momentOf(this.#calls, when)).revision}`;
   }
@@ -196,7 +196,7 @@ export class ClusterObjects {
     this.#closing.abort(new ObjectError("The connection to the cluster is closed"));
   }
 
-  /** `host:port` of a pod, or of one of the pods that an object selects. */
+  /** Returns `host:port` for a pod, or for one pod that an object selects. */
   async #address(target: string, options: UrlOptions): Promise<string> {
     const [session, { resource, namespace, name }] = await this.#find(target, options);
     const object = await this.ready(target, options);
@@ -237,8 +237,8 @@ export class ClusterObjects {
   }
 
   /**
-   * Runs `find` with the known API resources. If a resource is unknown, discovery is repeated once,
-   * because the server may have learned it since.
+   * Runs `find` with the known API resources. If a resource is unknown, repeats discovery once,
+   * because the resource may have been added since.
    */
   async #resolve<T>(
     find: (session: ObjectSession) => T,

@@ -60,9 +60,12 @@ export interface Cluster {
    * missing, with the states, events and logs of its pods.
    */
   ready(target: string, options?: ReadyOptions): Promise<KubeObject>;
-  /** Log of a pod, or of the first pod of `deployment/web`. */
+  /** Returns a pod's log. For a target such as `deployment/web`, uses the first pod. */
   logs(target: string, options?: LogOptions): Promise<string>;
-  /** URL of a pod, a service, or a pod of `deployment/web`, for example `http://127.…`. Waits until it is ready. */
+  /**
+   * Returns a URL (`http://127.…`) for a pod, a service, or one pod of a workload such as
+   * `deployment/web`. Waits until the target is ready.
+   */
   url(target: string, options?: UrlOptions): Promise<string>;
   /**
    * Waits until the controllers of `startCluster({ controllers })` have processed every change, and the objects that they
@@ -70,21 +73,21 @@ export interface Cluster {
    */
   settled(options?: { readonly timeoutMs?: number }): Promise<void>;
   /**
-   * Starts the web console of this cluster, prints its address and resolves with it. The address
-   * signs in one browser within ten minutes. The console ends with the cluster.
+   * Starts this cluster's web console, prints its URL and resolves with the URL. The URL can sign
+   * in one browser, and expires after ten minutes. The console stops with the cluster.
    */
   console(): Promise<string>;
-  /** Stops everything. A second call waits for the first. */
+  /** Stops everything. A second call waits for the first call to finish. */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** Timeout for finding out what is missing. A busy machine answers slowly. */
+/** Timeout for diagnosing why a target is not ready. A busy machine answers slowly. */
 const DIAGNOSIS_MS = 1_200;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Resolves when pods can run. Rejects with `ClusterError` after it has cleaned up everything. */
+/** Resolves when pods can run. On failure, cleans up everything and rejects with `ClusterError`. */
 export async function openCluster(settings: ClusterSettings, env: Environment): Promise<Cluster> {
   const clock = realClock();
   const sinceMs = clock.monotonicMs();
@@ -120,11 +123,11 @@ class OpenCluster implements Cluster {
   readonly etcdEndpoints: readonly string[];
   readonly #location: ClusterLocation;
   readonly #running: InProcessRun;
-  /** Only for test clusters: stops the cluster if the process that started ours ends. */
+  /** Only for test clusters: stops the cluster when the parent process exits. */
   readonly #parent: ParentWatch | undefined;
   readonly #start: Omit<WarningSchedule, "timeoutMs" | "look" | "say">;
   #reminder: StopReminder | undefined;
-  /** Both clients are created on first use, because many tests need only one or none. */
+  /** Both clients are created on first use, because many tests need at most one of them. */
   #store: StoreClient | undefined;
   #client: ClusterClient | undefined;
   #controllers: InstalledControllers | undefined;

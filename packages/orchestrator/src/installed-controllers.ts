@@ -1,6 +1,6 @@
 /**
- * Controllers in a test: their kinds and rights are installed as in production, and they run in this process with these
- * rights.
+ * Runs controllers in a test. Their kinds and permissions are installed as in production. The
+ * controllers run in this process with those permissions.
  */
 import { readFileSync } from "node:fs";
 import { NAMESPACES } from "@sagong/api";
@@ -21,7 +21,7 @@ import {
 import type { Cluster } from "./cluster.js";
 import { ClusterError } from "./layout/options.js";
 
-/** Pods of images need some time to start. */
+/** Pods that run from images need some time to start. */
 const SETTLE_LIMIT_MS = 30_000;
 /** Delay before an early warning. Test runners end a test after 5 s, before our error appears. */
 const WARN_AFTER_MS = 4_500;
@@ -135,7 +135,9 @@ interface LocalWebhooks {
   close(): Promise<void>;
 }
 
-/** Serves the webhooks on a port of this machine, where the API server of the cluster runs, too. */
+/**
+ * Serves the webhooks on a local port, because the cluster's API server also runs on this machine.
+ */
 async function startWebhooks(
   controllers: readonly Controller[],
   clock: Clock,

@@ -4,7 +4,10 @@ import { startCluster, startStore } from "./index.js";
 import { checkOptions, unknownOption } from "./known-options.js";
 import { startCluster as startTestCluster } from "./testing/index.js";
 
-/** Hides an object's fields from the compiler, to pass options as a JavaScript caller can. */
+/**
+ * Hides an object's fields from the compiler, so that a test can pass options like an untyped
+ * JavaScript caller.
+ */
 const asUntyped = (options: object): object => options;
 
 it.each([

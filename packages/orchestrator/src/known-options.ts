@@ -1,11 +1,11 @@
 /**
- * Finds misspelt options, such as `node` instead of `nodes`. TypeScript reports them, but in
- * JavaScript they would be ignored. Other fields are ignored, because programs also pass objects
- * that contain more than the options. Pure.
+ * Finds misspelt options, such as `node` instead of `nodes`. TypeScript reports them, but
+ * JavaScript would silently ignore them. Unrelated fields are allowed, because programs also pass
+ * objects that contain more than the options. Pure.
  */
 import { didYouMean } from "@sagong/base";
 
-/** All options of a function. The compiler reports a missing one. */
+/** All option names of a function. The compiler reports any name that is missing. */
 export type OptionNames<T> = { readonly [Name in keyof Required<T>]: true };
 
 /** The error text; undefined if no option is misspelt. */

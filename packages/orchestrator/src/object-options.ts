@@ -12,7 +12,10 @@ export interface PlaceOptions {
 
 /** Options of `apply()`. */
 export interface ApplyOptions extends PlaceOptions {
-  /** Whether all objects are written in one transaction, or none. Works only with Sagong's API server. */
+  /**
+   * Whether to write all objects in one all-or-nothing transaction. Works only with Sagong's API
+   * server.
+   */
   readonly atomic?: boolean | undefined;
 }
 
@@ -23,21 +26,21 @@ export interface HistoryOptions extends PlaceOptions {
 }
 
 /**
- * Options of `undo()`. Default without `to` and `at`: the state before the last change, not
- * counting changes of the status.
+ * Options of `undo()`. Without `to` or `at`, it restores the state before the last change. Status
+ * changes do not count.
  */
 export interface UndoOptions extends PlaceOptions {
   /** The revision whose state to restore. */
   readonly to?: number | undefined;
-  /** The moment whose state to restore: `10m` ago, a time or a revision. */
+  /** The point in time to restore: an age such as `10m`, a timestamp, or a revision. */
   readonly at?: string | undefined;
   /** Only checks the change, without writing it. */
   readonly dryRun?: boolean | undefined;
 }
 
 /**
- * Default timeout of `ready()`. Below the 5 s limit of test runners, so that the user sees our
- * error and not theirs.
+ * Default timeout for `ready()`. Shorter than the 5 s limit in test runners, so that the user sees
+ * our error instead of the runner's timeout.
  */
 export const READY_TIMEOUT_MS = 4_000;
 

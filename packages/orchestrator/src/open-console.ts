@@ -9,7 +9,7 @@ import type { ClusterLayout } from "./layout/layout.js";
 import { storeAdministrator } from "./layout/store-administrator.js";
 
 export interface OpenConsole {
-  /** Returns a new address, which signs in one browser within ten minutes. */
+  /** Returns a new URL. The URL can sign in one browser, and expires after ten minutes. */
   newAddress(): string;
   close(): Promise<void>;
 }
@@ -19,7 +19,7 @@ interface Dependencies {
   readonly warn: (message: string) => void;
 }
 
-/** `clientUrls` are those of the store. Resolves when the console answers. */
+/** `clientUrls` are the store's client URLs. Resolves when the console answers. */
 export async function openConsole(
   layout: ClusterLayout,
   clientUrls: readonly string[],
@@ -52,7 +52,9 @@ export async function openConsole(
   }
 }
 
-/** The store of a temporary cluster has no certificates. It shows only the keys of the test. */
+/**
+ * A temporary cluster's store has no certificates, so the console shows only the test's own keys.
+ */
 function storeOf(
   { isKept, members, storePkiDir }: ClusterLayout,
   clientUrls: readonly string[],

@@ -2,9 +2,9 @@ import type { Cluster } from "./cluster.js";
 import type { ClusterSettings } from "./cluster-location.js";
 
 /**
- * Starts a whole cluster in this process that keeps its data. Default folder: `./.sagong`. Default
- * ports: those of `sagong start`. Both this function and `sagong start` can continue a cluster that
- * the other one created.
+ * Starts a whole cluster in this process, with persistent data. The default folder is `./.sagong`,
+ * and the default ports are the same as for `sagong start`. This function and `sagong start` can
+ * each resume a cluster that the other created.
  */
 export async function startCluster(settings: ClusterSettings = {}): Promise<Cluster> {
   const { openCluster } = await import("./cluster.js"); // Not needed for a store alone.

@@ -3,7 +3,7 @@ import type { Clock } from "@sagong/base";
 /** Dependencies of a function that waits. */
 export interface WaitDependencies {
   readonly clock: Clock;
-  /** Ends the wait with its reason. */
+  /** Aborting this signal ends the wait with the signal's reason. */
   readonly signal: AbortSignal;
 }
 

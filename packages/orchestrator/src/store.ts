@@ -24,7 +24,10 @@ export interface StoreSettings {
   readonly dataDir?: string | undefined;
   /** Client port on 127.0.0.1. Default: a free port. */
   readonly clientPort?: number | undefined;
-  /** Other settings by their `sagong store` flags, which are etcd's: `{ "quota-backend-bytes": 8 * 1024 ** 3 }`. */
+  /**
+   * Other settings, keyed by their `sagong store` flag names, which are the same as etcd's: `{
+   * "quota-backend-bytes": 8 * 1024 ** 3 }`.
+   */
   readonly flags?: Readonly<Partial<Record<FlagName, string | number | boolean>>> | undefined;
   /** Receives the store's log records of level `info` and above. */
   readonly onLog?: ((record: LogRecord) => void) | undefined;
@@ -43,7 +46,10 @@ export interface Store extends AsyncDisposable {
   readonly endpoints: readonly string[];
   /** Aborted when the store has stopped. The reason is `stop()` or a disk error. */
   readonly stopped: AbortSignal;
-  /** A client that calls the store without a network. The store closes it when it stops. */
+  /**
+   * Returns a client that calls the store without a network. The client is closed when the store
+   * stops.
+   */
   client(): StoreClient;
   /** Closes clients, listeners and the store, in this order. */
   stop(): Promise<void>;
@@ -55,9 +61,9 @@ export class StoreSettingsError extends Error {
 }
 
 /**
- * Starts a store with one member, and resolves when it accepts writes. With the flag
- * `initial-cluster` it is one member of several, and resolves when it listens. Rejects with
- * `StoreSettingsError`, or with the error that `sagong store` would print.
+ * Starts a single-member store, and resolves when it accepts writes. With the flag
+ * `initial-cluster`, starts one member of a larger store instead, and resolves when the member
+ * listens. Rejects with `StoreSettingsError`, or with the error that `sagong store` would print.
  */
 export async function startStore(settings: StoreSettings = {}): Promise<Store> {
   const unknown = unknownOption(settings, SETTINGS);

@@ -1,4 +1,4 @@
-/** `connectCluster()` of `sagong/client`, used on a cluster like in a program. */
+/** Tests `connectCluster()` from `sagong/client` against a cluster, as a program would use it. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import {
   ApiError,

@@ -59,7 +59,10 @@ it("a cluster with services enabled serves their cluster IPs", async () => {
   }
 });
 
-/** Looks up one name immediately after its start, then requests a service by its short name, as programs do. */
+/**
+ * A program that looks up one name right after it starts, then calls a service by its short name,
+ * as real programs do.
+ */
 const ASKING = `
   require("dns").lookup("kubernetes.default", (error, address) => console.log("found", error ?? address));
   const ask = () => fetch("http://web:8099").then((answer) => answer.text());
@@ -69,9 +72,9 @@ const ASKING = `
   setInterval(() => {}, 1e6);
 `;
 
-// Pods have file systems of their own only on Linux, for root.
+// Pods have their own file systems only on Linux, and only when running as root.
 it.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)(
-  "pods resolve the services of their own cluster by name, and no others",
+  "pods resolve their own cluster's services by name, but not another cluster's",
   async () => {
     const clusters = await Promise.all([1, 2].map(() => startCluster({ services: true })));
     try {
@@ -109,7 +112,7 @@ describe("a cluster for a test", () => {
     expect(await cluster.logs("deployment/web")).toBe("up\n");
   });
 
-  it("url() rejects kinds without an address, and lists those that have one", async () => {
+  it("url() rejects kinds without an address, and lists the kinds that have an address", async () => {
     await cluster.apply({
       apiVersion: "networking.k8s.io/v1",
       kind: "Ingress",

@@ -1,4 +1,7 @@
-/** Operators in a test: installed, run with their own rights, and awaited. */
+/**
+ * Tests installing operators in a test cluster, running them with their own permissions, and
+ * waiting for them.
+ */
 import { controller, kind } from "@sagong/operator";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../src/testing/index.js";

@@ -1,5 +1,5 @@
 /**
- * Runs the scenarios for the rules of the Raft paper and thesis on the pure core. A scenario's file
+ * Runs scenarios on the pure core to test the rules in the Raft paper and thesis. A scenario's file
  * has the expected output below each step. `npm test -- packages/raft --update` rewrites that
  * output. Always review the difference.
  */

@@ -44,15 +44,15 @@ export interface Read {
 /** Functions that `reconcile` and `cleanup` get besides the object. */
 export interface Tools {
   /**
-   * Creates the object, or updates it if it differs. Its name, namespace and owner are set
+   * Creates the object, or updates it if it differs. Sets the name, namespace and owner
    * automatically. The object is deleted when a later run no longer passes it to `own()`.
    */
   readonly own: Own;
   /** Reads an object of a kind in `reads` or `owns`. Resolves with undefined if it does not exist. */
   readonly read: Read;
   /**
-   * Sets a condition in the status, such as `condition("Ready", false, "0 of 2 pods")`. Default of the reason: `Ready`
-   * or `NotReady`.
+   * Sets a condition in the status, such as `condition("Ready", false, "0 of 2 pods")`. The reason
+   * defaults to `Ready` or `NotReady`.
    */
   readonly condition: (
     type: string,
@@ -62,7 +62,9 @@ export interface Tools {
   ) => void;
   /** Records an event, which `kubectl describe` shows. Default type: `Normal`. */
   readonly event: (reason: string, message: string, type?: "Normal" | "Warning") => void;
-  /** The current time in milliseconds, as `Date.now()` returns it. A simulation has a time of its own. */
+  /**
+   * The current time in milliseconds, like `Date.now()`. In a simulation, returns the virtual time.
+   */
   readonly now: () => number;
   /** Aborted when the controller stops or another replica becomes the leader. */
   readonly signal: AbortSignal;
@@ -73,17 +75,17 @@ export interface Outcome<Status> {
   /** Runs again after this time, even if nothing changes. */
   readonly againAfter?: Duration | undefined;
   /**
-   * Whether this run passed all desired objects to `own()`. If so, the owner's other objects are
-   * deleted. Default: true, but false with `againAfter`.
+   * Whether this run passed all desired objects to `own()`. If true, the owner's other objects are
+   * deleted. Default: true, or false if `againAfter` is set.
    */
   readonly complete?: boolean | undefined;
-  /** Fields of the status. They replace the previous ones. Conditions are kept. */
+  /** Status fields that replace the previous ones. Conditions are kept. */
   readonly status?: Omit<Status, "conditions" | "observedGeneration"> | undefined;
 }
 
 type StatusOf<T> = T extends { readonly status?: infer Status } ? NonNullable<Status> : object;
 
-/** A change that `validate` judges. */
+/** A change that `validate` checks. */
 export interface ValidatedChange<T extends KubeObject> {
   /** The object as it is stored. Undefined for a new one. */
   readonly before: T | undefined;
@@ -93,9 +95,12 @@ export interface ValidatedChange<T extends KubeObject> {
 
 /** Options of `controller()`. */
 export interface ControllerOptions<T extends KubeObject> {
-  /** Kinds of the objects that `own()` gets. A change of such an object runs `reconcile` of its owner. */
+  /**
+   * Kinds that may be passed to `own()`. When an owned object changes, `reconcile` runs for its
+   * owner.
+   */
   readonly owns?: readonly (KnownKind | OtherKind)[] | undefined;
-  /** Kinds of the objects that `read()` reads. */
+  /** Kinds that may be passed to `read()`. */
   readonly reads?: readonly (KnownKind | OtherKind)[] | undefined;
   /** Brings the cluster to the state that the object describes. Must be idempotent. */
   reconcile(object: T, tools: Tools): Promise<Outcome<StatusOf<T>> | void>;
@@ -118,7 +123,10 @@ export interface ControllerOptions<T extends KubeObject> {
   readonly resync?: Duration | undefined;
   /** Maximum number of objects that are processed at the same time. Default: 5. */
   readonly workers?: number | undefined;
-  /** Name in leases, labels and metrics. Default: that of the kind's definition, such as `sites.example.com`. */
+  /**
+   * Name used in leases, labels and metrics. Default: the name of the kind's CRD, such as
+   * `sites.example.com`.
+   */
   readonly name?: string | undefined;
 }
 
@@ -143,9 +151,15 @@ export interface RunOptions {
   readonly namespace?: string | undefined;
   /** Whether only one of several replicas works at a time. Default: true in a pod, else false. */
   readonly leaderElection?: boolean | undefined;
-  /** Port for `/healthz`, `/readyz` and `/metrics`. Default: 8080 in a pod, else none. */
+  /**
+   * Port for `/healthz`, `/readyz` and `/metrics`. Default: 8080 in a pod. Elsewhere, no port is
+   * opened.
+   */
   readonly port?: number | undefined;
-  /** Address of the port. Default in a pod: `$POD_IP`, or all addresses without it. Default elsewhere: `127.0.0.1`. */
+  /**
+   * Address on which `port` listens. Default in a pod: `$POD_IP`, or all addresses if that is
+   * unset. Default elsewhere: `127.0.0.1`.
+   */
   readonly host?: string | undefined;
   /** Minimum level of log messages. Default: `info`. */
   readonly logLevel?: LogLevel | undefined;

@@ -16,9 +16,9 @@ export interface ObjectStatus {
 export interface RunReport {
   readonly generation: number | undefined;
   readonly conditions: readonly ReportedCondition[];
-  /** All other fields of the status. Default: they stay as they are. */
+  /** All other status fields. By default, they stay unchanged. */
   readonly fields?: object | undefined;
-  /** Error with which the run ended. It is retried. */
+  /** The error that ended the run. The run will be retried. */
   readonly error?: string | undefined;
   readonly nowText: string;
 }

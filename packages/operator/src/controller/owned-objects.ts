@@ -29,7 +29,7 @@ import {
 import type { Informer } from "@sagong/client/informer";
 import { readinessOf } from "@sagong/client/objects";
 
-/** Label of owned objects. Its value is the name of their controller. */
+/** Label on owned objects. The value is the controller's name. */
 const CONTROLLER_LABEL = "sagong.dev/controller";
 
 /** The desired state of an owned object. Its name and namespace default to those of its owner. */
@@ -40,12 +40,12 @@ interface OwnedResource {
   readonly resource: Resource;
   readonly informer: Informer<KubeObject>;
   readonly cache: MutationCache<KubeObject>;
-  /** Hash of the last applied configuration by object, to notice removed fields. */
+  /** Hash of each object's last applied configuration. Used to detect removed fields. */
   readonly applied: Map<string, number>;
 }
 
 export interface OwnedObjectsOptions {
-  /** Name of the controller, also as the field manager. */
+  /** The controller's name, which is also used as the field manager. */
   readonly name: string;
   readonly owner: Resource;
   readonly resources: readonly Resource[];
@@ -57,7 +57,9 @@ export class OwnedObjects {
   readonly #options: OwnedObjectsOptions;
   readonly #context: ControllerContext;
   readonly #resources: readonly OwnedResource[];
-  /** UIDs of the objects that `prune` has deleted, until the watch reports their end. */
+  /**
+   * UIDs of objects that `prune` has deleted. Each stays here until the watch reports the deletion.
+   */
   readonly #pruned = new Set<string>();
 
   constructor(options: OwnedObjectsOptions, context: ControllerContext) {
@@ -71,7 +73,9 @@ export class OwnedObjects {
     });
   }
 
-  /** Calls `changed` with the key of the owner when others have changed or deleted one of its objects. */
+  /**
+   * Calls `changed` with the owner's key when another client changes or deletes an owned object.
+   */
   start(changed: (ownerKey: string, object: KubeObject) => void): void {
     const { owner } = this.#options;
     for (const { informer, cache, applied } of this.#resources) {
@@ -107,7 +111,7 @@ export class OwnedObjects {
     );
   }
 
-  /** Creates or changes an object. Resolves with the object as the server has it. */
+  /** Creates or updates an object. Resolves with the object as stored on the server. */
   async apply(
     wanted: Wanted<KubeObject>,
     owner: Stored,
@@ -133,7 +137,7 @@ export class OwnedObjects {
     return { resource, object };
   }
 
-  /** Deletes the objects of an owner that are not in `kept`, by their UIDs. */
+  /** Deletes an owner's objects, except for objects whose UID is in `kept`. */
   async prune({ metadata }: Stored, kept: ReadonlyMap<string, unknown>): Promise<void> {
     const { client } = this.#context;
     for (const { resource, cache } of this.#resources) {
@@ -201,7 +205,7 @@ export class OwnedObjects {
 /** Maximum length of a label's value in Kubernetes. */
 const MAX_LABEL_CHARACTERS = 63;
 
-/** The name, or for a long name its beginning and a hash. */
+/** Returns the name as a label value. A long name is shortened and gets a hash. */
 function labelValue(name: string): string {
   if (name.length <= MAX_LABEL_CHARACTERS) return name;
   const hash = hashText(name).toString(16).padStart(8, "0");

@@ -56,7 +56,7 @@ export class ReconcileLoop implements ControlLoop {
    * are the run's own writes.
    */
   readonly #duringRun = new Map<string, KubeObject[]>();
-  /** Error of the last run by object. */
+  /** Each object's error from its last run. */
   readonly #errors = new Map<string, string>();
   #resync: Timer | undefined;
 
@@ -162,7 +162,10 @@ export class ReconcileLoop implements ControlLoop {
     });
   }
 
-  /** Runs one of the author's functions, and writes the status that it reports, also if it fails. */
+  /**
+   * Runs one of the operator author's functions. Writes the reported status even if the function
+   * fails.
+   */
   async #run(
     object: Stored<WithStatus>,
     work: (tools: RunTools) => Promise<Outcome<object> | undefined>,
@@ -245,7 +248,10 @@ export class ReconcileLoop implements ControlLoop {
   }
 }
 
-/** Whether a change of an object needs another run: not if only its status or its bookkeeping differs. */
+/**
+ * Whether a change to an object needs another run. False if only the status or bookkeeping metadata
+ * changed.
+ */
 function needsReconcile(now: KubeObject, before: KubeObject): boolean {
   const [one, other] = [now, before].map(({ metadata }) => {
     const { generation, deletionTimestamp, labels, annotations } = metadata;

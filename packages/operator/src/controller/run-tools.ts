@@ -1,4 +1,4 @@
-/** The functions that `reconcile` and `cleanup` get, for one run with one object. */
+/** The functions that are passed to `reconcile` and `cleanup` during one run for one object. */
 import { ifFound, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import type { ObjectReference } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
@@ -37,7 +37,7 @@ export class RunTools implements Tools {
     return [...this.#conditions.values()];
   }
 
-  /** UIDs of the objects that this run owns, with the version that it has seen. */
+  /** Maps the UID of each object that this run owns to the version that the run saw. */
   get owned(): ReadonlyMap<string, number> {
     return this.#owned;
   }

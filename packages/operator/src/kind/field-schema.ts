@@ -2,7 +2,10 @@
 import type { JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
 import type { Field, FieldSchema, Rule, Shape } from "./shape.js";
 
-/** An object with these fields. Fields without a default are required, unless they are optional. */
+/**
+ * Returns the schema of an object with these fields. A field is required unless it has a default or
+ * is marked optional.
+ */
 export function objectSchema(shape: Shape): JSONSchemaProps {
   const fields = Object.entries(shape).map(
     ([name, field]) => [name, expandShorthand(field)] as const,
@@ -17,7 +20,7 @@ export function objectSchema(shape: Shape): JSONSchemaProps {
   };
 }
 
-/** The schema with more rules. */
+/** Returns the schema with these rules added. */
 export function withRules(schema: JSONSchemaProps, rules: readonly Rule[]): JSONSchemaProps {
   if (rules.length === 0) return schema;
   const validations = [...(schema["x-kubernetes-validations"] ?? []), ...rules];

@@ -4,11 +4,11 @@ import type { StandardSchema } from "./standard-schema.js";
 
 const names = { group: "example.com", version: "v1", kind: "Site" } as const;
 
-/** The spec's schema of a kind. */
+/** Returns the schema of a kind's spec. */
 const specOf = ({ definition }: ReturnType<typeof kind>): unknown =>
   definition.spec.versions[0]?.schema?.openAPIV3Schema?.properties?.["spec"];
 
-/** A schema as a library would give it. */
+/** Imitates a schema from a schema library. */
 const library = <Output>(schema: Record<string, unknown>): StandardSchema<Output> => ({
   "~standard": { jsonSchema: { input: () => schema, output: () => schema } },
 });

@@ -20,11 +20,14 @@ import {
 import type { ObjectOf, Rule, Shape } from "./shape.js";
 import { isStandardSchema, type StandardSchema, structuralSchema } from "./standard-schema.js";
 
-/** The type of a schema's values: of fields, or of a schema of zod, valibot or ArkType. */
+/**
+ * The type of the values that a schema describes. The schema is a set of fields, or comes from zod,
+ * valibot or ArkType.
+ */
 export type SchemaValue<S> =
   S extends StandardSchema<infer Output> ? Output : S extends Shape ? ObjectOf<S> : never;
 
-/** Status of an object: the fields of its kind, and Kubernetes' conditions. */
+/** An object's status: the status fields that its kind declares, plus Kubernetes' conditions. */
 export type StatusOf<S> = Partial<SchemaValue<S>> & {
   readonly conditions?: readonly Condition[] | undefined;
   readonly observedGeneration?: number | undefined;
@@ -45,7 +48,7 @@ export interface KindOptions<Spec, Status, Older = unknown> {
   readonly version: string;
   /** For example `Site`. */
   readonly kind: string;
-  /** Fields of the spec, or a schema of zod, valibot or ArkType. */
+  /** The spec's fields, or a zod, valibot or ArkType schema. */
   readonly spec: Spec;
   /** Older versions by name, such as `v1beta1`, which clients may still use. */
   readonly versions?:
@@ -55,7 +58,10 @@ export interface KindOptions<Spec, Status, Older = unknown> {
   readonly status?: Status | undefined;
   /** Rules that concern several fields of the spec. */
   readonly rules?: readonly Rule[] | undefined;
-  /** Columns of `kubectl get` by their title: `{ Title: ".spec.title" }`. Ready and Age follow them. */
+  /**
+   * Columns for `kubectl get`, keyed by title: `{ Title: ".spec.title" }`. The columns Ready and
+   * Age are added after them.
+   */
   readonly columns?: Readonly<Record<string, string>> | undefined;
   /** Name in URLs and for kubectl. Default: the English plural, such as `sites`. */
   readonly plural?: string | undefined;
@@ -212,7 +218,10 @@ function schemaOf(schema: Shape | StandardSchema, field: string): JSONSchemaProp
   return isStandardSchema(schema) ? structuralSchema(schema, field) : objectSchema(schema);
 }
 
-/** Kubernetes' conditions. Each type exists once, so that several controllers can write theirs. */
+/**
+ * Kubernetes' conditions. The list is keyed by type, so that several controllers can each write
+ * their own conditions.
+ */
 const STATUS_FIELDS: Readonly<Record<string, JSONSchemaProps>> = {
   observedGeneration: { type: "integer", format: "int64" },
   conditions: {

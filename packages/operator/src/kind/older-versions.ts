@@ -1,24 +1,27 @@
-/** Older versions of a kind, which clients may still use. Objects are stored in the latest one. Pure. */
+/**
+ * Older versions of a kind, which clients may still use. Objects are stored in the latest version.
+ * Pure.
+ */
 import type { KubeObject } from "@sagong/api";
 import type { CustomResourceDefinitionVersion } from "@sagong/api/gen/apiextensions-v1";
 import type { SchemaValue } from "./kind.js";
 import type { Shape } from "./shape.js";
 import type { StandardSchema } from "./standard-schema.js";
 
-/** An older version of a kind. No field may get lost between `up` and `down`. */
+/** An older version of a kind. Converting with `up` and `down` must not lose any field. */
 export interface OlderVersion<Old, Spec> {
   /** Fields of the spec in this version. */
   readonly spec: Old;
-  /** Converts a spec of this version to the latest one. */
+  /** Converts a spec from this version to the latest version. */
   readonly up: (spec: SchemaValue<Old>) => SchemaValue<Spec>;
-  /** Converts a spec of the latest version to this one. */
+  /** Converts a spec from the latest version to this version. */
   readonly down: (spec: SchemaValue<Spec>) => SchemaValue<Old>;
 }
 
 /** The older versions of a kind, and their conversion. */
 export interface Conversion {
   readonly versions: readonly CustomResourceDefinitionVersion[];
-  /** Converts an object of any version to another one, such as `example.com/v1`. */
+  /** Converts an object from any version to the given version, such as `example.com/v1`. */
   readonly convert: (object: KubeObject, apiVersion: string) => KubeObject;
 }
 

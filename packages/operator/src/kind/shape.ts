@@ -1,4 +1,6 @@
-/** Fields of a kind as its author writes them, and the TypeScript types that follow from them. */
+/**
+ * The syntax in which authors declare a kind's fields, and the TypeScript types derived from it.
+ */
 
 /** Types without further rules. `object` accepts any fields. */
 interface SimpleTypes {
@@ -21,7 +23,10 @@ export interface Rule {
 }
 
 interface EveryField<T> {
-  /** The field may be missing. Fields with a default may be missing as well, but a controller always sees them. */
+  /**
+   * Whether the field may be omitted. A field with a default may be omitted too, but a controller
+   * always sees a value for it.
+   */
   readonly optional?: boolean | undefined;
   readonly default?: T | undefined;
   readonly description?: string | undefined;
@@ -67,7 +72,7 @@ interface ObjectField extends EveryField<object> {
 
 interface MapField extends EveryField<object> {
   readonly type: "object";
-  /** The field of each value. The keys are strings. */
+  /** Describes each value in the map. The keys are strings. */
   readonly additionalProperties: Field;
   readonly minProperties?: number | undefined;
   readonly maxProperties?: number | undefined;
@@ -76,7 +81,10 @@ interface MapField extends EveryField<object> {
 /** The JSON schema of a field, with the rules of its type. */
 export type FieldSchema = TextField | NumberField | ListField | ObjectField | MapField | OtherField;
 
-/** A field: the name of its type, with `?` if it is optional, or a JSON schema. */
+/**
+ * A field declaration: either a JSON schema, or a type name with `?` appended if the field is
+ * optional.
+ */
 export type Field = TypeName | `${TypeName}?` | FieldSchema;
 
 /** Fields of an object by name: `{ title: "string", replicas: { type: "integer", default: 1 } }`. */

@@ -1,12 +1,16 @@
 /**
- * Accepts schemas of other libraries, by the interface "Standard JSON Schema" (standardschema.dev), and converts their
- * JSON schema (draft 2020-12) to the structural form that Kubernetes requires. Pure.
+ * Accepts schemas from other libraries through the "Standard JSON Schema" interface
+ * (standardschema.dev). Converts their JSON schema (draft 2020-12) to the structural form that
+ * Kubernetes requires. Pure.
  */
 import type { Tree } from "@sagong/api/codec";
 import type { JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
 import { isRecord } from "@sagong/base";
 
-/** A schema of zod 4.2, ArkType 2.1.28, valibot with `toStandardJsonSchema()`, or later versions. */
+/**
+ * A schema from zod 4.2 or later, ArkType 2.1.28 or later, or valibot with
+ * `toStandardJsonSchema()`.
+ */
 export interface StandardSchema<Output = unknown> {
   readonly "~standard": {
     readonly types?: { readonly output: Output } | undefined;
@@ -21,7 +25,7 @@ export function isStandardSchema(schema: object): schema is StandardSchema {
   return "~standard" in schema;
 }
 
-/** Throws `TypeError`, which names the field, if Kubernetes cannot express the schema. */
+/** Throws a `TypeError` that names the field if Kubernetes cannot express the schema. */
 export function structuralSchema(schema: StandardSchema, field: string): JSONSchemaProps {
   const { jsonSchema } = schema["~standard"];
   if (!jsonSchema) {
@@ -42,7 +46,7 @@ interface SchemaContext {
   readonly open: readonly string[];
 }
 
-/** Keywords that mean the same in both forms. */
+/** Keywords that mean the same in JSON Schema and in Kubernetes' structural schemas. */
 const KEPT = [
   "type",
   "description",

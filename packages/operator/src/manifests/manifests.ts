@@ -15,15 +15,18 @@ import { certificateRules, controllerRules, electionRules } from "./roles.js";
 
 /** Options of `manifests()`. */
 export interface ManifestOptions {
-  /** Name of the deployment, service account and roles. Default: that of the first kind, such as `site-operator`. */
+  /**
+   * Name of the deployment, service account and roles. By default, it is derived from the first
+   * kind, such as `site-operator`.
+   */
   readonly name?: string | undefined;
-  /** Default: the name. */
+  /** Default: the value of `name`. */
   readonly namespace?: string | undefined;
-  /** Container image of the operator. Without one, only the definitions and rights are written. */
+  /** The operator's container image. If omitted, only the CRDs and RBAC objects are written. */
   readonly image?: string | undefined;
-  /** Command in the container. Default: that of the image. */
+  /** Command to run in the container. Default: the image's command. */
   readonly command?: readonly string[] | undefined;
-  /** Address of each path of the webhooks. Default: a service in front of the deployment. */
+  /** Returns the address for a webhook path. Default: a service in front of the deployment. */
   readonly webhooks?: ((path: string) => WebhookClientConfig) | undefined;
 }
 
@@ -32,7 +35,7 @@ export const HEALTH_PORT = 8080;
 export const WEBHOOK_PORT = 8443;
 
 /**
- * Returns the definitions of the kinds, a service account with the least rights, and a deployment with two replicas.
+ * Returns the CRDs, a service account with minimal permissions, and a deployment with two replicas.
  */
 export function manifests(
   controllers: readonly Controller[],
@@ -62,7 +65,7 @@ export function manifests(
   ];
 }
 
-/** The service account of the controllers and its roles. */
+/** Returns the controllers' service account and its roles. */
 function rbacManifests(
   controllers: readonly Controller[],
   { name, namespace }: { readonly name: string; readonly namespace: string },
@@ -96,7 +99,10 @@ function rbacManifests(
   return [{ apiVersion: "v1", kind: "ServiceAccount", metadata: place }, ...roles];
 }
 
-/** The API server reaches the webhooks by this service. The operator adds its certificate authority. */
+/**
+ * The service through which the API server reaches the webhooks. The operator publishes its CA
+ * certificate itself.
+ */
 function serviceOf(metadata: ObjectMeta, name: string): Service {
   return {
     apiVersion: "v1",

@@ -1,4 +1,4 @@
-/** The least rights that controllers need, from the kinds that they declare. Pure. */
+/** Derives the minimal permissions that controllers need from the kinds that they declare. Pure. */
 import { EVENTS, LEASES, type Resource, SECRETS } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
@@ -6,18 +6,20 @@ import type { Controller } from "../controller/controller.js";
 import { resourceOf } from "../controller/owned-kinds.js";
 import { MUTATING, VALIDATING, webhooksOf } from "../webhooks/webhook-configurations.js";
 
-/** Rights for the objects of the controllers, in all namespaces. */
+/** Permissions on the objects that the controllers use, in all namespaces. */
 export function controllerRules(controllers: readonly Controller[]): readonly PolicyRule[] {
   const rights = new Rights();
   for (const { kind, options } of controllers) {
-    // The finalizer is part of the object itself. It is also removed if `cleanup` no longer exists.
+    // The finalizer is part of the object itself. The controller removes it even if `cleanup` no
+    // longer exists.
     rights.add(kind, ["get", "list", "watch", "patch"]);
     rights.add({ ...kind, resource: `${kind.resource}/status` }, ["patch"]);
     const { owns = [], reads = [] } = options;
     for (const one of owns.map(resourceOf)) {
       rights.add(one, ["get", "list", "watch", "create", "patch", "delete"]);
     }
-    // Some clusters only let an object block the deletion of its owner if the author may change the owner's finalizers.
+    // In some clusters, setting `blockOwnerDeletion` requires permission to change the owner's
+    // finalizers.
     if (owns.length > 0) {
       rights.add({ ...kind, resource: `${kind.resource}/finalizers` }, ["update"]);
     }
@@ -27,7 +29,7 @@ export function controllerRules(controllers: readonly Controller[]): readonly Po
   return [...rights.rules, ...webhookRules(controllers)];
 }
 
-/** Rights to tell the API server which certificate the webhooks have. */
+/** Permissions to publish the webhooks' CA certificate to the API server. */
 function webhookRules(controllers: readonly Controller[]): readonly PolicyRule[] {
   const names = controllers.filter((one) => webhooksOf(one).length > 0).map(({ name }) => name);
   const converted = controllers.filter(({ kind }) => kind.conversion);
@@ -49,7 +51,7 @@ function webhookRules(controllers: readonly Controller[]): readonly PolicyRule[]
   return rules.filter(({ resourceNames }) => resourceNames.length > 0);
 }
 
-/** Rights to keep the certificate of the webhooks in a secret, in the namespace of the controllers. */
+/** Permissions to store the webhook certificate in a secret in the controllers' namespace. */
 export function certificateRules(secret: string): readonly PolicyRule[] {
   const place = { apiGroups: [SECRETS.group], resources: [SECRETS.resource] };
   return [
@@ -58,7 +60,7 @@ export function certificateRules(secret: string): readonly PolicyRule[] {
   ];
 }
 
-/** Rights for the election of a leader, in the namespace of the controllers. */
+/** Permissions for leader election in the controllers' namespace. */
 export function electionRules(lease: string): readonly PolicyRule[] {
   const place = { apiGroups: [LEASES.group], resources: [LEASES.resource] };
   return [
@@ -67,7 +69,7 @@ export function electionRules(lease: string): readonly PolicyRule[] {
   ];
 }
 
-/** Verbs by resource, as rules with one group each. */
+/** Collects verbs per resource, and turns them into RBAC rules with one API group each. */
 class Rights {
   readonly #verbs = new Map<string, { readonly resource: Resource; readonly verbs: Set<string> }>();
 

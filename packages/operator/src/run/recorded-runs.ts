@@ -13,7 +13,7 @@ export function recordedRuns(): Controller[] | undefined {
   return place[KEY];
 }
 
-/** Calls `load`, and resolves with the controllers that it would have run, and its result. */
+/** Calls `load`. Resolves with its result and with the controllers that `load` would have run. */
 export async function recordRuns<T>(
   load: () => Promise<T>,
 ): Promise<{ readonly controllers: readonly Controller[]; readonly loaded: T }> {

@@ -64,7 +64,10 @@ export async function runControllers(
   }
 }
 
-/** Resolves when the signal is aborted. Without a signal: when the process is asked to end. */
+/**
+ * Resolves when the signal is aborted. If there is no signal, resolves when the process is asked to
+ * exit.
+ */
 function waitForStop(signal: AbortSignal | undefined): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted) return resolve();

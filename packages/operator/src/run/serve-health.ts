@@ -1,4 +1,4 @@
-/** Serves the health and metrics of a process with controllers over HTTP, for probes and Prometheus. */
+/** Serves an operator's health and metrics over HTTP, for probes and Prometheus. */
 import { createServer } from "node:http";
 import { type MetricsRegistry, PROMETHEUS_TEXT } from "@sagong/base";
 import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";

@@ -1,4 +1,4 @@
-/** Starts controllers with given dependencies: for programs, tests and simulations. */
+/** Starts controllers with injected dependencies. Used by programs, tests and simulations. */
 import type { KubeObject } from "@sagong/api";
 import {
   type ComponentDependencies,

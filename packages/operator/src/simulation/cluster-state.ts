@@ -46,7 +46,7 @@ export function findStateDifferences(
     .map((path) => `${path}: ${state.get(path) ?? "missing"}, expected ${one.get(path) ?? "none"}`);
 }
 
-/** Whether two equal runs have different values at this path. */
+/** Whether two identical runs produced different values at this path. */
 export function isGenerated(
   path: string,
   [one, other]: readonly [ClusterState, ClusterState],

@@ -1,4 +1,4 @@
-/** The faults of one simulated run, chosen by its seed, and the record of what happened. */
+/** Chooses the faults for one simulated run from its seed, and records what happened. */
 import { type Clock, type Random, randomBelow } from "@sagong/base";
 
 export interface FaultOptions {
@@ -9,8 +9,8 @@ export interface FaultOptions {
 export type Fault = "conflict" | "loss" | "crash";
 
 /**
- * Fault probabilities in percent. Each run picks one per fault. Runs with few faults find bugs that
- * other runs hide, because every restart repairs something.
+ * Fault probabilities in percent. Each run picks one rate per fault. Low rates matter too: every
+ * restart repairs something, so runs with many faults can hide bugs.
  */
 const RATES: readonly number[] = [0, 5, 30];
 
@@ -34,7 +34,7 @@ export class Faults {
     return this.isActive && randomBelow(this.#options.random, 100) < this.#rates[fault];
   }
 
-  /** A random time. 0 without faults. */
+  /** Returns a random delay, or 0 if faults are turned off. */
   delayMs(limitMs: number): number {
     return this.isActive ? randomBelow(this.#options.random, limitMs) : 0;
   }

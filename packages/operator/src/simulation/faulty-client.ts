@@ -51,7 +51,7 @@ export interface FaultyClientOptions {
 }
 
 const ANSWER_MS = 300;
-/** Maximum delay of the events of a watch. The operator sees an old state for this time. */
+/** Maximum delay for watch events. The operator sees stale state during this time. */
 const STALE_MS = 4_000;
 
 export class FaultyClient implements ObjectClient {

@@ -35,7 +35,7 @@ export class OperatorProcess {
     this.running = startControllers(controllers, { identity: "simulation" }, dependencies);
   }
 
-  /** Ends the process without any notice: no call returns, and no timer fires any more. */
+  /** Ends the process without warning. Afterwards no call returns and no timer fires. */
   crash(): void {
     this.#crashed.abort(new Error("crashed"));
     for (const timer of this.#timers) timer.cancel();

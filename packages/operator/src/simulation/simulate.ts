@@ -20,22 +20,27 @@ import { SimulatedWorld } from "./simulated-world.js";
 
 /** Options of `simulate()`. */
 export interface SimulateOptions {
-  /** Objects that a user creates: those of your kinds, and others that the operator reads. */
+  /** Objects that a user creates: objects of your kinds, and any others that the operator reads. */
   readonly objects: readonly object[];
-  /** Later versions of the objects. The user applies them in this order while things fail. */
+  /**
+   * Later versions of the objects. The user applies them in this order while faults are injected.
+   */
   readonly changes?: readonly object[] | undefined;
   /** Seed of the first run. The same seed repeats the same faults. Default: 1. */
   readonly seed?: number | undefined;
-  /** Number of runs. Each one has the next seed. Default: 20. */
+  /** Number of runs. The seed increases by one for each run. Default: 20. */
   readonly runs?: number | undefined;
   /**
-   * Checks things outside of the cluster when the operator is at rest. Gets the objects of your kinds and those that they
-   * own. Called again when all objects are deleted.
+   * Checks state outside the cluster once the operator is idle. Receives the objects of your kinds
+   * and their owned objects. Called again after all objects are deleted.
    */
   readonly check?: ((objects: readonly KubeObject[]) => void | Promise<void>) | undefined;
 }
 
-/** A mistake that a simulation has found. `seed` repeats it, and is 0 if no fault was needed. */
+/**
+ * A bug that a simulation has found. Use `seed` to reproduce it. `seed` is 0 if the bug appears
+ * without faults.
+ */
 export class SimulationError extends Error {
   override readonly name: string = "SimulationError";
   readonly seed: number;
@@ -51,15 +56,16 @@ export class SimulationError extends Error {
 type Controllers = Controller | readonly Controller[];
 
 const DEFAULT_RUNS = 20;
-/** Time during which things fail. */
+/** Duration of the phase in which faults are injected. */
 const STORM_MS = 60_000;
 /** Slightly more than the longest retry delay of a failed run. */
 const MAX_RETRY_MS = 1_100_000;
 const MAX_CRASHES = 5;
 
 /**
- * Runs controllers under faults. Give a function that creates them if they keep anything in memory, because a crash then
- * loses it. Rejects with `SimulationError`, which says what went wrong and what happened before.
+ * Runs controllers while injecting faults. If the controllers keep state in memory, pass a function
+ * that creates them, so that a crash loses this state. Rejects with `SimulationError`, which says
+ * what went wrong and what happened before.
  */
 export async function simulate(
   controllers: Controllers | (() => Controllers),
@@ -81,7 +87,10 @@ export async function simulate(
 }
 
 interface Run extends Pick<SimulateOptions, "check"> {
-  /** calm: all objects exist before the operator starts. changing: the user changes them. stormy: things fail meanwhile. */
+  /**
+   * `calm`: all objects exist before the operator starts. `changing`: the user changes the objects.
+   * `stormy`: faults are also injected during the changes.
+   */
   readonly weather: "calm" | "changing" | "stormy";
   readonly seed: number;
   readonly objects: readonly KubeObject[];
@@ -188,7 +197,8 @@ async function runUntilStable(world: SimulatedWorld, fail: Fail): Promise<void> 
 }
 
 /**
- * Checks that no object or generated value was replaced. That would lose data or break its users.
+ * Checks that no object or generated value was replaced. A replacement would lose data or break
+ * clients that rely on the old value.
  */
 function checkWrites(writes: readonly Write[], { weather, expected }: Run, fail: Fail): void {
   const deleted = new Set<string>();

@@ -115,7 +115,7 @@ export class SimulatedWorld {
     return this.#process?.running.failures() ?? [];
   }
 
-  /** The objects of the controllers, and those that they own. */
+  /** Returns the objects that the controllers reconcile, and their owned objects. */
   async objects(): Promise<readonly KubeObject[]> {
     const controllers = this.#makeControllers();
     const owned = controllers.flatMap(({ options }) => (options.owns ?? []).map(resourceOf));
@@ -142,7 +142,7 @@ export class SimulatedWorld {
     );
   }
 
-  /** Deletes the objects of the controllers. */
+  /** Deletes the objects that the controllers reconcile. */
   async deleteAll(): Promise<void> {
     const { client } = this.fork;
     for (const { kind } of this.#makeControllers()) {

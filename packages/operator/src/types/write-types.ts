@@ -1,9 +1,12 @@
-/** Writes the TypeScript types of kinds that others have defined. Pure. */
+/** Generates TypeScript types for third-party kinds. Pure. */
 import { writeJson } from "@sagong/api/codec";
 import type { CustomResourceDefinition, JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
 import { isRecord } from "@sagong/base";
 
-/** Returns a module with an interface for the objects of each kind, and a constant that names the kind. */
+/**
+ * Returns a module that has, for each kind, an interface for its objects and a constant that names
+ * the kind.
+ */
 export function writeTypes(definitions: readonly CustomResourceDefinition[]): string {
   const imports =
     'import type { KubeObject } from "sagong/client";\nimport type { OtherKind } from "sagong/operator";\n';
@@ -93,7 +96,7 @@ function bareTypeText(schema: JSONSchemaProps, indent: string): string {
 /** Maximum length of a comment's line. */
 const LINE_CHARACTERS = 110;
 
-/** The description, in lines of a readable length. */
+/** Wraps the description into lines of a readable length. */
 function commentText(description: string | undefined, indent: string): string {
   if (!description) return "";
   const words = description.replaceAll("*/", "* /").split(/\s+/).filter(Boolean);

@@ -1,6 +1,6 @@
 /**
- * Serves webhooks in a pod. All replicas have the same certificate, from a secret that the first one creates. The
- * webhook configurations trust its authority.
+ * Serves webhooks in a pod. All replicas share one certificate, which the first replica stores in a
+ * secret. The webhook configurations trust the certificate's CA.
  */
 import { ifFound, isApiError, SECRETS } from "@sagong/api";
 import type { Secret } from "@sagong/api/gen/core-v1";
@@ -24,7 +24,7 @@ export interface WebhookDependencies {
   readonly logger: Logger;
 }
 
-/** Name of the service in front of the webhooks, and of the secret with their certificate. */
+/** Returns the name that the webhook service and the certificate's secret share. */
 export function webhookService(controllers: readonly Controller[]): string {
   return `${controllers[0]?.kind.plural}-webhooks`;
 }
@@ -75,7 +75,7 @@ export async function runWebhooks(
   };
 }
 
-/** The certificates in the secret. Creates or renews them if needed. */
+/** Returns the certificates from the secret. Creates or renews them if needed. */
 async function sharedCertificates(
   key: { readonly namespace: string; readonly name: string },
   { client, clock }: WebhookDependencies,

@@ -12,7 +12,7 @@ import {
 import type { Clock } from "@sagong/base";
 import { encodeName, type Issuer, keyIdentifier, writeCertificate } from "@sagong/rpc/x509";
 
-/** Keys and certificates in PEM, by the names that they have in the secret. */
+/** Keys and certificates in PEM format. The field names are the keys in the secret. */
 export interface WebhookCertificates {
   readonly "ca.crt": string;
   readonly "ca.key": string;
@@ -34,7 +34,7 @@ const SERVER_DAYS = 365;
 const RENEW_AUTHORITY_DAYS = 2 * SERVER_DAYS;
 const RENEW_SERVER_DAYS = 60;
 
-/** Equal to `known` if nothing needs a renewal. */
+/** Returns certificates equal to `known` if none of them needs renewal. */
 export function currentCertificates(
   known: WebhookCertificates | undefined,
   { clock, names = [], addresses = [] }: CertificateOptions,

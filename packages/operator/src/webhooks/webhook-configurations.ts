@@ -1,4 +1,4 @@
-/** The manifests that make an API server ask the webhooks of controllers. Pure. */
+/** The manifests that make an API server call the controllers' webhooks. Pure. */
 import type { Resource } from "@sagong/api";
 import type {
   MutatingWebhookConfiguration,
@@ -22,7 +22,9 @@ export const MUTATING: Resource<MutatingWebhookConfiguration> = configurations(
   "MutatingWebhookConfiguration",
 );
 
-/** Verbs of the webhooks that a controller has, which are also the first part of their paths. */
+/**
+ * Returns the verbs for which a controller has webhooks. Each webhook's path starts with its verb.
+ */
 export function webhooksOf({ options }: Controller): readonly ("mutate" | "validate")[] {
   return (["mutate", "validate"] as const).filter((verb) => options[verb] !== undefined);
 }

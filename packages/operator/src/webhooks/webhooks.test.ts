@@ -1,4 +1,4 @@
-/** Webhooks in a pod: their certificates, and answers as an API server gets them. */
+/** Tests webhooks in a pod: their certificates, and the responses that an API server receives. */
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";

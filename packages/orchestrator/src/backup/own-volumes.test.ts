@@ -30,7 +30,10 @@ const nodeFolder = (cluster: string, node = "node-1"): string => join(dir, clust
 const open = (cluster: string): OwnVolumes =>
   new OwnVolumes((node) => (node.startsWith("node-") ? nodeFolder(cluster, node) : undefined));
 
-/** A volume that a node of the cluster in the folder `first` has created for the claim `default/<claim>`. */
+/**
+ * Builds the volume for the claim `default/<claim>`, as created by a node whose cluster is in the
+ * folder `first`.
+ */
 function volumeOf(claim: string, node = "node-1"): PersistentVolume {
   const name = `pvc-${claim}`;
   const onNode = { key: "metadata.name", operator: "In", values: [node] };
@@ -77,7 +80,7 @@ function contentsOf(writes: readonly Write[]): StoreContents {
   };
 }
 
-/** The last volumes in the restored store, by name. */
+/** Returns the latest version of each volume in the restored store, by name. */
 function restoreVolumes(
   volumes: OwnVolumes,
   writes: readonly Write[],
@@ -91,7 +94,7 @@ function restoreVolumes(
   return found;
 }
 
-it("a copy of a cluster gets its own empty folders, and says where the files are", async () => {
+it("a copy of a cluster gets its own empty folders, and is told where the original files are", async () => {
   const [data, logs] = [volumeOf("data"), volumeOf("logs", "node-2")];
   fill(data, "original");
   const volumes = open("second");
@@ -110,7 +113,7 @@ it("a copy of a cluster gets its own empty folders, and says where the files are
   expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("original");
 });
 
-it("a cluster that is restored into the folder with its volumes keeps their files", async () => {
+it("a cluster keeps its volumes' files when it is restored into the folder that holds them", async () => {
   const data = volumeOf("data");
   fill(data, "kept");
   const volumes = open("first");
@@ -139,7 +142,7 @@ it("a lost folder is recreated empty, and no copy source is suggested", async ()
   expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
 });
 
-it("volumes of users and of other machines stay as they are", async () => {
+it("leaves user-created volumes and volumes on other machines unchanged", async () => {
   const data = volumeOf("data");
   const others: PersistentVolume[] = [
     { ...data, metadata: { name: "pvc-mine" } },

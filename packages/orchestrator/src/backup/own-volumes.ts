@@ -17,7 +17,7 @@ import type { FoundVersion, StoreContents } from "@sagong/kv/backup";
 import { makeVolumeFolder, volumeFolder } from "@sagong/node";
 
 const VOLUMES = `${STORE_ROOT}/persistentvolumes/`;
-/** Maximum number of names in a sentence. */
+/** Maximum number of names that one message lists. */
 const NAMES_MAX = 10;
 
 interface OwnVolume {
@@ -30,17 +30,20 @@ interface OwnVolume {
 export class OwnVolumes {
   readonly #folderOfNode: (nodeName: string) => string | undefined;
   readonly #codec = new ObjectCodec({ schema: loadSchema() });
-  /** By the key of the PersistentVolume. */
+  /** The volumes, indexed by the PersistentVolume's store key. */
   readonly #volumes = new Map<string, OwnVolume>();
-  /** Reasons by the name of the volume. */
+  /** Maps the name of each unreadable volume to the reason. */
   readonly #unreadable = new Map<string, string>();
 
-  /** `folderOfNode` returns the data folder of a node; undefined if the cluster's folder does not contain it. */
+  /**
+   * `folderOfNode` returns a node's data folder, or undefined if that folder is not inside the
+   * cluster's folder.
+   */
   constructor(folderOfNode: (nodeName: string) => string | undefined) {
     this.#folderOfNode = folderOfNode;
   }
 
-  /** The contents of a backup, with the paths in the restored cluster. */
+  /** Returns a backup's contents, with volume paths rewritten for the restored cluster. */
   of(contents: StoreContents): StoreContents {
     return {
       compactRevision: contents.compactRevision,
@@ -53,8 +56,8 @@ export class OwnVolumes {
   }
 
   /**
-   * Creates the folders that do not exist, after all versions have been read. Resolves with
-   * sentences for the user about the volumes that begin empty.
+   * Creates the missing folders. Call it after all versions have been read. Resolves with messages
+   * for the user about volumes that start empty.
    */
   async makeMissing(): Promise<readonly string[]> {
     const empty = [...this.#volumes.values()].filter(({ to }) => !existsSync(to));
@@ -115,7 +118,7 @@ export class OwnVolumes {
     return this.#codec.encode(path, wanted);
   }
 
-  /** Undefined if no node of this cluster has created the volume. */
+  /** Returns undefined if the volume was not created by one of this cluster's nodes. */
   #ownVolume(volume: PersistentVolume): OwnVolume | undefined {
     const { metadata, spec } = volume;
     const { name = "", annotations } = metadata;
@@ -131,7 +134,9 @@ export class OwnVolumes {
   }
 }
 
-/** The cluster's folder of a volume's path: `<folder>/<node>/volumes/<name>`. */
+/**
+ * Extracts the cluster's folder from a volume path of the form `<folder>/<node>/volumes/<name>`.
+ */
 function clusterFolder(path: string): string {
   return dirname(dirname(dirname(path)));
 }

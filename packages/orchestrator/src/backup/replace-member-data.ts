@@ -26,9 +26,9 @@ export interface MovedFolder {
 }
 
 /**
- * Writes the new data of all members, with the volumes in this cluster's folder. Each member is
- * given as its `sagong store` flags. Resolves with the network of the cluster that the data comes
- * from, if it is known.
+ * Writes the new data for all members, with volume paths that point into this cluster's folder.
+ * Each member is described by its `sagong store` flags. Resolves with the source cluster's network,
+ * if known.
  */
 type WriteMemberData = (
   members: readonly (readonly string[])[],
@@ -36,13 +36,13 @@ type WriteMemberData = (
 ) => Promise<NetworkRecord | undefined>;
 
 export interface ReplacedData {
-  /** The new places of the old data. */
+  /** The locations to which the old data was moved. */
   readonly moved: readonly MovedFolder[];
-  /** Sentences for the user about volumes that begin empty. */
+  /** Messages for the user about volumes that start empty. */
   readonly volumes: readonly string[];
 }
 
-/** Rejects with `ClusterError` if the cluster is running, without any change. */
+/** If the cluster is running, changes nothing and rejects with `ClusterError`. */
 export async function replaceMemberData(
   folder: string,
   fill: WriteMemberData,
@@ -107,7 +107,9 @@ function restoredFolder(folder: string): string {
   return `${folder}.restored`;
 }
 
-/** Backup names for the old folders. All get the same suffix, which none of them uses yet. */
+/**
+ * Chooses backup names for the old folders. All names get the same suffix, which is not in use yet.
+ */
 function planMoves(folders: readonly string[]): readonly MovedFolder[] {
   for (let count = 1; ; count++) {
     const ending = count === 1 ? ".before-restore" : `.before-restore-${count}`;

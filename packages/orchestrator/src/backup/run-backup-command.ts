@@ -1,4 +1,4 @@
-/** Passes a backup to a shell command of the user, such as an upload. */
+/** Passes a backup to a user-defined shell command, such as an upload. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { open } from "node:fs/promises";
@@ -12,7 +12,7 @@ interface CommandDependencies {
 }
 
 const LIMIT_MS = 3_600_000;
-/** Length of the end of the error output that an error repeats. */
+/** Number of trailing stderr characters to include in an error. */
 const OUTPUT_CHARACTERS = 500;
 
 /** Rejects with the command's error output if it fails. */
@@ -33,8 +33,8 @@ export async function runBackupCommand(
       output = `${output}${text.toString()}`.slice(-OUTPUT_CHARACTERS);
     });
     let reason: string | undefined;
-    // All programs of a pipeline must end at once. Otherwise an upload would take the end of its
-    // input for the end of the backup.
+    // Kill all programs in a pipeline at once. Otherwise an upload would see its input end and
+    // treat the partial backup as complete.
     const kill = (why: string): void => {
       reason = why;
       if (child.pid !== undefined) signalProcess(-child.pid, "SIGKILL");

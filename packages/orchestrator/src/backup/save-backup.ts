@@ -17,8 +17,9 @@ const PATIENCE = { connectMs: 30_000, silenceMs: 30_000, answerMs: 30_000 };
  * Resolves with the size in bytes when the backup is on disk. Needs only one store member, so it
  * also works while the store has no majority. Rejects with `ClusterError`.
  *
- * The backup of a machine is an archive with the cluster's keys. That of a cluster of `sagong start`
- * is only the store's snapshot, because a restored cluster gets new keys.
+ * A machine's backup is an archive that includes the cluster's keys. For a cluster created by
+ * `sagong start`, the backup is only the store's snapshot, because a restored cluster gets new
+ * keys.
  */
 export async function saveBackup(
   { dataDir, path }: { readonly dataDir: string; readonly path: string },

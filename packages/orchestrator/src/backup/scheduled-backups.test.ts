@@ -46,7 +46,7 @@ function start(command?: string): void {
 const listKeptBackups = (): string[] =>
   existsSync(join(dir, "kept")) ? readdirSync(join(dir, "kept")) : [];
 const metrics = (): string => readFileSync(join(dir, "metrics.prom"), "utf8");
-/** Files are written outside of the virtual time. */
+/** Waits for a condition in real time, because file writes do not follow the virtual clock. */
 async function until(condition: () => void): Promise<void> {
   const check = async (): Promise<void> => {
     await elapse(clock, 0);
@@ -71,7 +71,7 @@ it("startBackups() backs up immediately and at each interval, and keeps the newe
   expect(attempts).toBe(3);
 });
 
-it("startBackups() reports failures in the log and the metrics, and retries them five times", async () => {
+it("startBackups() reports failures in the log and the metrics, and retries five times", async () => {
   fault = "no space left on device";
   start();
   await until(() => expect(metrics()).toContain("\nsagong_backup_failures 1\n"));

@@ -14,7 +14,7 @@ import { backupName, type BackupSchedule, backupsOf } from "../layout/backup-sch
 import { runBackupCommand } from "./run-backup-command.js";
 
 export interface ScheduledBackupsOptions {
-  /** Name of this machine. The names of the backup files begin with it. */
+  /** This machine's name, which is the prefix of the backup file names. */
   readonly machine: string;
   /** Absolute path of the folder for backups. */
   readonly dir: string;
@@ -37,9 +37,9 @@ export interface ScheduledBackupsDependencies {
  * interval.
  */
 const RETRIES_MAX = 5;
-/** Pause before a retry, if the interval is not shorter. */
+/** Delay before a retry. If the backup interval is shorter, the interval is used instead. */
 const RETRY_MS = 300_000;
-/** Maximum duration of one timer. Node.js limits them to 24 days. */
+/** Maximum duration of one timer. Node.js limits timers to 24 days. */
 const TIMER_MS = 86_400_000;
 
 /** Starts the schedule. Returns the function that ends it. */
@@ -65,7 +65,7 @@ async function follow(options: ScheduledBackupsOptions, around: BackupContext): 
   const names = await readdir(dir).catch(() => []);
   let lastMs = backupsOf(machine, names)[0]?.atMs ?? 0;
   let failures = 0;
-  // A time in the future comes from a clock that was wrong. It must not stop the backups.
+  // A future timestamp means that the clock was wrong. Such a timestamp must not stop the backups.
   let dueMs = Math.min(lastMs, clock.wallMs()) + everyMs;
   for (;;) {
     await showMetrics(metricsFile, { lastMs, failures }).catch((error: unknown) =>

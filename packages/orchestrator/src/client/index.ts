@@ -1,4 +1,4 @@
-/** `sagong/client`: clients of any etcd v3 store and of any Kubernetes API server. */
+/** `sagong/client`: clients for any etcd v3 store and any Kubernetes API server. */
 export { connectStore, type ConnectStoreOptions } from "./store/connect-store.js";
 export type { CallOptions } from "./store/call-options.js";
 export type {

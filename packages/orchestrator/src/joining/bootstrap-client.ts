@@ -1,4 +1,4 @@
-/** Requests of a machine with a bootstrap token, before it is part of the cluster. */
+/** Requests that a machine makes with a bootstrap token before it has joined the cluster. */
 import { CONFIG_MAPS, ifFound, NODES } from "@sagong/api";
 import { removeNodeCommand } from "@sagong/api/meta";
 import type { ObjectClient } from "@sagong/client";
@@ -26,7 +26,10 @@ export interface BootstrapOptions {
   readonly token?: string | undefined;
   readonly hashes?: readonly string[] | undefined;
   readonly nodeName: string;
-  /** Address at which other machines reach this one. Default: the address with which it reaches the API server. */
+  /**
+   * Address at which other machines reach this machine. Default: the local address used to reach
+   * the API server.
+   */
   readonly address?: string | undefined;
 }
 
@@ -63,9 +66,8 @@ export async function withBootstrapToken<T>(
 }
 
 /**
- * The URL of the API server: the given endpoint if the server's certificate is valid for it, else
- * the address that the cluster publishes. The published address may belong to a machine that is
- * lost.
+ * Returns the API server's URL. Uses the given endpoint if the server's certificate is valid for
+ * it. Otherwise uses the address that the cluster publishes, which may belong to a lost machine.
  */
 async function serverAt(
   endpoint: string,
@@ -99,7 +101,9 @@ interface RequestContext {
   readonly signal: AbortSignal;
 }
 
-/** Rejects if the cluster's pods and those of this machine could not reach each other. */
+/**
+ * Rejects if this machine's pods and the cluster's other pods would be unable to reach each other.
+ */
 async function fetchSettings(
   endpoint: string,
   { client, signal }: RequestContext,
@@ -119,8 +123,8 @@ async function fetchSettings(
 }
 
 /**
- * Rejects if another machine has this node name. A machine that has lost its folder may use its
- * name again; it is recognized by its address.
+ * Rejects if another machine has this node name. A machine that has lost its folder is recognized
+ * by its address, and may reuse its name.
  */
 async function checkName(
   { nodeName, address, endpoint }: Record<"nodeName" | "address" | "endpoint", string>,

@@ -1,6 +1,6 @@
 /**
- * The config map `cluster-info` in kube-public, with the address and the CA of the cluster, for
- * machines that only have a bootstrap token (kubeadm). Pure.
+ * The config map `cluster-info` in kube-public. As in kubeadm, it tells machines that have only a
+ * bootstrap token the cluster's address and CA. Pure.
  */
 import { createHash, timingSafeEqual, X509Certificate } from "node:crypto";
 import { parseKubernetesYaml } from "@sagong/api/codec";
@@ -18,7 +18,10 @@ export interface ClusterInfo {
   readonly ca: string;
 }
 
-/** `host:port` of the cluster. `URL.host` would omit port 443, and `sagong join` has another default. */
+/**
+ * Returns the cluster's `host:port`. `URL.host` would omit port 443, but `sagong join` defaults to
+ * a different port.
+ */
 export function endpointOf({ server }: Pick<ClusterInfo, "server">): string {
   const { hostname, port } = new URL(server);
   return `${hostname}:${port || 443}`;
@@ -57,7 +60,7 @@ function field(value: unknown, name: string): unknown {
   return isRecord(value) ? value[name] : undefined;
 }
 
-/** Verifies the signature. `unsigned` if there is none for the id of this token. */
+/** Verifies the signature. Returns `unsigned` if there is no signature for this token's id. */
 export function checkSignature(
   { data = {} }: ConfigMap,
   token: BootstrapToken,
@@ -70,8 +73,8 @@ export function checkSignature(
 }
 
 /**
- * The value for kubeadm's --discovery-token-ca-cert-hash. It is the hash of the CA's public key,
- * which remains when the certificate is renewed.
+ * The value for kubeadm's --discovery-token-ca-cert-hash: the hash of the CA's public key. The key
+ * stays the same when the certificate is renewed.
  */
 export function authorityHash(ca: string): string {
   const key = new X509Certificate(ca).publicKey.export({ type: "spki", format: "der" });

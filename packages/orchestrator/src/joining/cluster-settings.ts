@@ -8,7 +8,10 @@ import { isRecord, KUBERNETES_VERSION } from "@sagong/base";
 import { stringify } from "yaml";
 
 export interface ClusterSettings {
-  /** Comma-separated ranges. Undefined if pods use the network of their only machine. */
+  /**
+   * Comma-separated ranges. Undefined if the cluster has one machine and its pods use the host
+   * network.
+   */
   readonly podIps: string | undefined;
   readonly serviceIps: string;
   readonly dnsDomain: string;
@@ -68,7 +71,7 @@ export function writeSettings(
   ];
 }
 
-/** Throws if the config maps have another format. */
+/** Throws if the config maps have an unexpected format. */
 export function readSettings(kubeadm: ConfigMap, kubelet: ConfigMap): ClusterSettings {
   const cluster = fieldsOf(parseKubernetesYaml(kubeadm.data?.["ClusterConfiguration"] ?? ""));
   const networking = fieldsOf(cluster["networking"]);

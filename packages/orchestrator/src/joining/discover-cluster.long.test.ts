@@ -52,7 +52,7 @@ function discover(
 }
 
 describe("discoverCluster()", () => {
-  it("trusts cluster-info that the token has signed and whose CA hash matches", async () => {
+  it("trusts cluster-info if it is signed with the token and the CA hash matches", async () => {
     expect(await discover({ hashes: [authorityHash(info.ca)] })).toEqual(info);
     expect(await discover()).toEqual(info);
   });

@@ -1,6 +1,6 @@
 /**
- * Finds the cluster's CA by the cluster's address, a bootstrap token and the hash of the CA's key.
- * The data is only accepted if it is signed with the token and has this hash (kubeadm's discovery).
+ * Discovers the cluster's CA as kubeadm does, given the cluster's address, a bootstrap token and
+ * the CA key's hash. Accepts the response only if it is signed with the token and matches the hash.
  */
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
@@ -24,7 +24,7 @@ import { JoinError, UnreachableError } from "./join-error.js";
 export interface DiscoveryOptions {
   /** Address of the API server: `host:port`. */
   readonly endpoint: string;
-  /** Undefined: the hashes are sufficient. A node knows them after it has joined once. */
+  /** If undefined, the hashes alone are trusted. A node knows the hashes once it has joined. */
   readonly token?: BootstrapToken | undefined;
   /** Allowed hashes of the CA's key: `sha256:…`. Undefined: every CA that is signed with the token is accepted. */
   readonly hashes?: readonly string[] | undefined;
@@ -35,7 +35,7 @@ const MAX_ANSWER_BYTES = 1024 * 1024;
 /** Maximum wait for the signature of a new token. */
 const SIGNING_MS = 3_000;
 const POLL_MS = 200;
-/** Tolerated clock skew. The validity of certificates begins this long before their creation. */
+/** Tolerated clock skew. Certificates are backdated by this much. */
 const MAX_SKEW_MS = 300_000;
 const NEW_TOKEN =
   "`sagong token create --print-join-command` on a machine of the cluster creates one";

@@ -30,10 +30,13 @@ export interface JoinOptions {
   readonly token?: string | undefined;
   /** Allowed hashes of the CA's key. Undefined: any CA. */
   readonly hashes?: readonly string[] | undefined;
-  /** Default: the name in the data folder, else `hostname`. */
+  /** Default: the name recorded in the data folder, or `hostname` if there is none. */
   readonly nodeName?: string | undefined;
   readonly hostname: string;
-  /** Address at which other machines reach the node. Default: the address with which it reaches the API server. */
+  /**
+   * Address at which other machines reach the node. Default: the local address used to reach the
+   * API server.
+   */
   readonly address?: string | undefined;
   readonly dataDir: string;
 }
@@ -73,8 +76,8 @@ export async function joinCluster(
 }
 
 /**
- * Continues an existing membership. It does not wait for the cluster, so that the node's pods can
- * run while that is unavailable.
+ * Resumes an existing membership. Does not wait for the cluster, so that the node's pods can run
+ * while the cluster is unavailable.
  */
 async function resume(
   { dataDir, address: wanted }: JoinOptions,
@@ -99,8 +102,8 @@ async function resume(
 }
 
 /**
- * Asks the cluster for its address and its CA, whose certificate may have been renewed. The key of the
- * CA must be the same. Rejects like `discoverCluster()`.
+ * Asks the cluster for its address and its CA certificate, which may have been renewed. The CA's
+ * key must be unchanged. Rejects like `discoverCluster()`.
  */
 export async function findRenewedCa(
   { endpoint, ca }: { readonly endpoint: string; readonly ca: string },
@@ -133,7 +136,7 @@ async function joinWithToken(
   });
 }
 
-/** The folder must have joined a cluster. */
+/** The folder must belong to a machine that has joined a cluster. */
 export function readConfig(dataDir: string): Kubeconfig {
   const readFile = (path: string): string => readFileSync(path, "utf8");
   return loadKubeconfig({ path: kubeconfigOf(dataDir), readFile });

@@ -1,7 +1,7 @@
 /**
- * The data of a machine about the cluster that it has joined, in its data folder: `kubeconfig` with
- * the node's certificate, `serving.crt` and `serving.key` of its server, and `membership.json` with
- * the cluster's settings.
+ * Files that a machine keeps in its data folder after joining a cluster. `kubeconfig` holds the
+ * node's certificate. `serving.crt` and `serving.key` belong to the node's server.
+ * `membership.json` holds the cluster's settings.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +34,10 @@ export function serversFileOf(dataDir: string): string {
   return join(dataDir, "servers.json");
 }
 
-/** Undefined if the folder has not joined a cluster. Throws `JoinError` if the record is invalid. */
+/**
+ * Returns undefined if this folder's machine has not joined a cluster. Throws `JoinError` if the
+ * record is invalid.
+ */
 export function readJoinedCluster(dataDir: string): JoinedCluster | undefined {
   const path = join(dataDir, RECORD);
   if (!existsSync(path)) return undefined;
@@ -49,12 +52,15 @@ export function readJoinedCluster(dataDir: string): JoinedCluster | undefined {
   }
 }
 
-/** Written last: if this file exists, all others exist, too. */
+/** This file is written last, so if it exists, all the other files exist too. */
 export function writeJoinedCluster(dataDir: string, membership: JoinedCluster): void {
   write(join(dataDir, RECORD), `${JSON.stringify(membership)}\n`);
 }
 
-/** Creates the folder. It contains keys, so other users have no access, and Git ignores it. */
+/**
+ * Creates the folder. Because it holds keys, the folder is closed to other users and ignored by
+ * Git.
+ */
 export function prepareFolder(dataDir: string): void {
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
   if (!existsSync(join(dataDir, ".gitignore"))) writeFileSync(join(dataDir, ".gitignore"), "*\n");

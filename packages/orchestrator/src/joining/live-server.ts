@@ -12,8 +12,8 @@ import { KUBEADM_CONFIG, KUBELET_CONFIG, readSettings } from "./cluster-settings
 import { publishCluster } from "./publish-cluster.js";
 
 /**
- * Returns the published server. If that is a machine that is not in `live`, returns a server from
- * `live`.
+ * Returns the published server. If the published server is a machine missing from `live`, returns a
+ * server from `live` instead.
  */
 export function chooseLiveServer(
   {
@@ -27,7 +27,10 @@ export function chooseLiveServer(
   return live[0] ?? server;
 }
 
-/** Publishes another server if the published one is gone. `removed`: address of a machine that leaves. */
+/**
+ * Publishes another server if the published one is gone. `removed` is the address of a machine that
+ * is leaving.
+ */
 export async function publishLiveServer(
   client: ObjectClient,
   { removed }: { readonly removed?: string | undefined } = {},

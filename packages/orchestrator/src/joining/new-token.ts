@@ -1,6 +1,6 @@
 /**
- * Creates bootstrap tokens, and the command with which another machine uses one. Pure except for
- * random numbers.
+ * Creates bootstrap tokens, and the command that another machine runs to join with a token. Pure
+ * except for random numbers.
  */
 import { randomInt } from "node:crypto";
 import type { Secret } from "@sagong/api/gen/core-v1";
@@ -9,7 +9,9 @@ import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapSecretName } from "
 import { authorityHash, type ClusterInfo, endpointOf } from "./cluster-info.js";
 
 export interface TokenOptions {
-  /** Whether the token gives access to the cluster's keys, which machines of the control plane need. */
+  /**
+   * Whether the token gives access to the cluster's keys. Control plane machines need these keys.
+   */
   readonly isForControlPlane: boolean;
   /** 0: the token does not expire. Default: `TOKEN_TTL_MS`. */
   readonly ttlMs?: number | undefined;

@@ -1,6 +1,6 @@
 /**
- * The certificates of a node that has joined. They are requested, stored in its folder, and renewed
- * while it runs.
+ * Requests a joined node's certificates, stores them in the node's folder, and renews them while
+ * the node runs.
  */
 import { X509Certificate } from "node:crypto";
 import { ifFound, NODES } from "@sagong/api";
@@ -36,7 +36,9 @@ export function readServingCertificate(
   return isOurs && Date.parse(certificate.validTo) > clock.wallMs() ? pair : undefined;
 }
 
-/** Returns the node's certificate and the cluster's CA for new connections, from its folder. */
+/**
+ * Reads the node's certificate and the cluster's CA from the node's folder, for new connections.
+ */
 export function nodeAccess(dataDir: string, { config }: JoinedNode): () => ServingKeyPair {
   const { caData: ca, certData: cert = "", keyData: key = "" } = config;
   return currentCertificate(kubeconfigOf(dataDir), { ca, cert, key }, () => readConfig(dataDir));

@@ -1,6 +1,6 @@
 /**
- * Finds the local address from which this machine reaches a server. The server's machine can reach
- * this machine at that address.
+ * Finds the local address that this machine uses to reach a server. The server can connect back to
+ * that address.
  */
 import { once } from "node:events";
 import { connect } from "node:net";

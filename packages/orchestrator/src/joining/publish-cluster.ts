@@ -13,7 +13,7 @@ import {
 } from "./cluster-info.js";
 import { type ClusterSettings, writeSettings } from "./cluster-settings.js";
 
-/** Keeps data that others have added to the config maps, such as signatures. */
+/** Keeps data that other components have added to the config maps, such as signatures. */
 export async function publishCluster(
   info: ClusterInfo,
   settings: ClusterSettings,
@@ -23,7 +23,10 @@ export async function publishCluster(
   await Promise.all(maps.map((map) => mergeConfigMap(map, client)));
 }
 
-/** Replaces the published CA certificate by a later one of the same CA. Nodes look for it here. */
+/**
+ * Replaces the published CA certificate with a renewed certificate for the same CA. Nodes fetch the
+ * renewed certificate from there.
+ */
 export async function publishAuthority(ca: string, client: ObjectClient): Promise<void> {
   const map = await ifFound(client.get(CONFIG_MAPS, CLUSTER_INFO));
   const info = map && readClusterInfo(map);

@@ -7,7 +7,7 @@ export interface KeptCertificate {
   readonly name: string;
   /** PEM; undefined if there is no certificate yet. */
   readonly cert: string | undefined;
-  /** Requests the next certificate, applies it, and resolves with it. */
+  /** Requests and installs the next certificate, and resolves with it. */
   readonly renew: () => Promise<string>;
 }
 

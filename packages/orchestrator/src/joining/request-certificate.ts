@@ -10,7 +10,7 @@ import { JoinError } from "./join-error.js";
 
 export interface RequestedCertificate {
   readonly nodeName: string;
-  /** Addresses for a serving certificate. Undefined: requests a client certificate. */
+  /** Addresses for a serving certificate. If undefined, a client certificate is requested. */
   readonly addresses?: readonly string[];
 }
 

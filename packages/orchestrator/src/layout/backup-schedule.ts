@@ -12,7 +12,7 @@ export interface BackupSchedule {
   readonly keep: number;
 }
 
-/** Parses the schedule in a record. Returns undefined if the value has another format. */
+/** Parses the schedule in a record. Returns undefined if the value has an unexpected format. */
 export function readSchedule(value: unknown): BackupSchedule | undefined {
   if (!isRecord(value)) return undefined;
   const { dir, command } = value;
@@ -26,7 +26,7 @@ export function readSchedule(value: unknown): BackupSchedule | undefined {
   };
 }
 
-/** File name of a backup. The names of one machine are in the order of time. */
+/** Returns a backup's file name. One machine's backup names sort by time. */
 export function backupName(machine: string, atMs: number): string {
   const time = new Date(atMs).toISOString().replaceAll(/[-:]|\.\d+/g, "");
   return `${machine}-${time}.tar`;
@@ -37,7 +37,7 @@ export interface FoundBackup {
   readonly atMs: number;
 }
 
-/** The backups of a machine among the files in a folder, the newest first. */
+/** Picks one machine's backups from a folder's file names, newest first. */
 export function backupsOf(machine: string, names: readonly string[]): readonly FoundBackup[] {
   return names
     .flatMap((name) => {

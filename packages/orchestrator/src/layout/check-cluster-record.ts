@@ -1,6 +1,6 @@
 /**
- * Refuses to start a cluster on a folder whose record has other properties: another number of store
- * members, another network, or another kind of control plane. A member that lost its data needs
+ * Refuses to start a cluster that does not match the folder's record in its number of store
+ * members, its network, or its kind of control plane. A member that lost its data needs
  * `--refill-members`.
  */
 import { formatCount } from "@sagong/base";
@@ -16,7 +16,7 @@ export type DataDirClaim = Pick<ClusterOptions, "dataDir" | "members" | "refillM
   readonly portOffset?: number;
   /** Default: the folder's existing network kind, or `host` for a new cluster. */
   readonly networkKind?: NetworkKind | undefined;
-  /** Only if the control plane spans several machines. */
+  /** Set only if the control plane spans several machines. */
   readonly machine?: MachineRecord | undefined;
 };
 
@@ -43,7 +43,10 @@ export function checkClusterRecord(record: ClusterRecord, options: DataDirClaim)
   throw new ClusterError(`Cannot start the cluster: ${describeLoss(options, lost)}`);
 }
 
-/** Refuses to turn a cluster on one machine into a part of a control plane on several, or the reverse. */
+/**
+ * Refuses to turn a single-machine cluster into part of a multi-machine control plane, or the
+ * reverse.
+ */
 function checkMachine({ machine: known }: ClusterRecord, { dataDir, machine }: DataDirClaim): void {
   if ((known === undefined) === (machine === undefined)) return;
   const other = "choose another folder with --data-dir";

@@ -13,7 +13,7 @@ it("checkPorts() detects a port that is in use only for UDP", async () => {
     const layout = { ...temporaryLayout("/d", { podCidrs: [] }), dnsPort: port };
     await expect(checkPorts(layout)).rejects.toThrow(`port ${port} (for DNS) is in use`);
     await expect(checkPorts(layout)).rejects.toThrow("or move all ports with --port-offset");
-    // The ports of a control plane's machines are fixed.
+    // Control plane machines have fixed ports.
     await expect(checkPorts({ ...layout, machine: "a" })).rejects.toThrow(
       /; stop the programs that use them$/,
     );

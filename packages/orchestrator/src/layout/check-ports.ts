@@ -19,7 +19,7 @@ export async function checkPorts(layout: ClusterLayout): Promise<void> {
   );
 }
 
-/** The ports that the cluster needs and another program uses. */
+/** Returns the ports that the cluster needs but another program is using. */
 export async function findTakenPorts(layout: ClusterLayout): Promise<readonly PortUse[]> {
   const ports = portsOf(layout).filter(({ port }) => port !== 0); // Port 0: the system chooses a free one.
   // A component listens at one of these addresses or at both.
@@ -36,11 +36,13 @@ export async function findTakenPorts(layout: ClusterLayout): Promise<readonly Po
   return ports.filter((_, i) => !free[i]);
 }
 
-/** Clusters whose offsets are different multiples of this never share a port. */
+/** Two clusters never share a port if their offsets are different multiples of this step. */
 const OFFSET_STEP = 1_000;
 const MAX_TRIES = 30;
 
-/** The smallest `--port-offset` with which a new cluster with one member and one node can start. */
+/**
+ * Returns the smallest `--port-offset` that has free ports for a new one-member, one-node cluster.
+ */
 export async function freePortOffset(dataDir: string): Promise<number> {
   const options = { dataDir, members: 1, nodes: 1 };
   for (let tries = 0; ; tries++) {

@@ -1,8 +1,7 @@
 /**
- * Claims the addresses of a cluster's services for a process. Two running clusters with the same
- * addresses would answer each other's clients. A process owns a range while it listens on a socket
- * address that is derived from the range. The kernel therefore frees the range when the process
- * ends.
+ * Claims a cluster's service addresses for one process. Two running clusters with the same
+ * addresses would answer each other's clients. To own a range, a process listens on a socket
+ * address derived from the range. The kernel therefore frees the range when the process ends.
  */
 import { once } from "node:events";
 import { createServer } from "node:net";
@@ -17,11 +16,11 @@ const SUBNETS = { host: "127.0.2", pods: "127.0.3" } as const;
 
 /**
  * Returns the function that releases the addresses. If the addresses are taken, a new cluster gets
- * different ones, and an existing cluster rejects with `ClusterError`.
+ * different ones. For an existing cluster, the call rejects with `ClusterError`.
  */
 export async function claimAddresses(dataDir: string, portOffset: number): Promise<() => void> {
   const record = readRecord(dataDir);
-  // Folders of version 0.1.0 share one range, which has no route on this machine.
+  // Folders created by version 0.1.0 share one range, which has no route on this machine.
   if (!record?.network?.isSpread) return () => {};
   const { kind, serviceIps } = record.network;
   const own = await claim(record.network);
@@ -48,7 +47,7 @@ async function claim({ kind, serviceIps }: NetworkRecord): Promise<(() => void) 
     await once(server, "listening");
   } catch (error) {
     if (hasCode(error, "EADDRINUSE")) return undefined;
-    // macOS has only one loopback address, and so no addresses for services.
+    // macOS has only one loopback address, so services get no addresses there.
     if (!hasCode(error, "EADDRNOTAVAIL")) throw error;
   }
   return () => void server.close();

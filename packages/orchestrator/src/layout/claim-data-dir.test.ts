@@ -93,7 +93,7 @@ describe("claimDataDir()", () => {
       await expect(claimDataDir(refilled)).rejects.toThrow(sentence);
     });
 
-    it("refuses to start one of three members, unless it is to be refilled", async () => {
+    it("refuses to start if one of three members lost its data, unless refilling is requested", async () => {
       await begin(3);
       recordRun(dataDir, 1);
       rmSync(`${dataDir}/store-2/member`, { recursive: true });
@@ -104,7 +104,7 @@ describe("claimDataDir()", () => {
       expect(JSON.parse(identity)).toEqual(JSON.parse(identityOf(2)));
     });
 
-    it("detects from its logs that a cluster of version 0.1.0 has run", async () => {
+    it("detects from the members' logs that a version 0.1.0 cluster has already run", async () => {
       await begin(1);
       writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1}\n');
       rmSync(`${dataDir}/store-1`, { recursive: true });

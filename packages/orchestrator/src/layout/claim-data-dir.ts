@@ -68,8 +68,8 @@ function newNetwork(
 }
 
 /**
- * Lets pods that do not run as root reach their own volumes, whose path leads through the folder.
- * The other content stays closed to them.
+ * Lets non-root pods traverse the folder to reach their own volumes. The rest of the folder stays
+ * closed to these pods.
  */
 function openToPods(dataDir: string): void {
   mkdirSync(`${dataDir}/log`, { recursive: true });

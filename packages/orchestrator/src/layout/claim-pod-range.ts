@@ -1,7 +1,8 @@
 /**
- * Claims pod addresses for a node whose port the system chooses: a range that no other node on this
- * machine has. Each range belongs to one TCP port, and a process owns the range while it listens on
- * that port. Thus the kernel prevents two owners, and frees the range when its owner dies.
+ * Claims a pod address range for a node whose port is chosen by the system. No other node on this
+ * machine gets the same range. Each range maps to one TCP port, and a process owns the range while
+ * it listens on that port. The kernel thus prevents two owners, and frees the range when its owner
+ * dies.
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
@@ -22,9 +23,9 @@ const RANGE_ADDRESSES = 2 ** (32 - PREFIX);
  */
 const FIRST_ADDRESS = 127 * 2 ** 24 + 2 ** 16;
 const RANGES = (63 * 2 ** 16) / RANGE_ADDRESSES;
-/** Ports from this one up to the highest have a range. Systems choose free ports from 32768 or 49152 on. */
+/** The lowest port that maps to a range. Systems choose free ports starting at 32768 or 49152. */
 const FIRST_PORT = 2 ** 16 - RANGES;
-/** Maximum attempts to get a port that has a range. On Linux one port in fifty has none. */
+/** Maximum attempts to get a port that maps to a range. On Linux, one port in fifty does not. */
 const MAX_TRIES = 50;
 
 export async function claimPodRange(): Promise<PodRange> {

@@ -6,7 +6,7 @@ import { type MachineRecord, readMachine } from "./machine-record.js";
 import { type NetworkRecord, readNetwork } from "./network.js";
 import { ClusterError, isNodeCount } from "./options.js";
 
-/** The content of `cluster.json`: properties that later starts must keep or continue with. */
+/** The content of `cluster.json`: properties that later starts must keep or use as defaults. */
 export interface ClusterRecord {
   readonly format: 1;
   readonly members: number;
@@ -28,7 +28,8 @@ export function recordPath(dataDir: string): string {
 
 export function writeRecord(dataDir: string, record: ClusterRecord): void {
   const path = recordPath(dataDir);
-  // The name begins like the lock's temporary files, which a folder for a new cluster is allowed to contain.
+  // The name has the same prefix as the lock's temporary files, because a new cluster's folder may
+  // contain such files.
   const temporary = join(dataDir, "lock.record");
   writeFileSync(temporary, `${JSON.stringify(record)}\n`);
   renameSync(temporary, path);
@@ -45,7 +46,7 @@ export function readRecord(dataDir: string): ClusterRecord | undefined {
   );
 }
 
-/** Undefined if the text is not a record of this version. */
+/** Returns undefined if the text does not have this version's record format. */
 export function parseRecord(text: string): ClusterRecord | undefined {
   let value: unknown;
   try {
@@ -87,8 +88,8 @@ export function recordedMembers(dataDir: string): number | undefined {
 }
 
 /**
- * The machine's entry in the folder's record. Undefined if the folder has no cluster, or one on a
- * single machine.
+ * Returns the machine's entry in the folder's record. Returns undefined if the folder holds no
+ * cluster or a single-machine cluster.
  */
 export function readMachineRecord(dataDir: string): MachineRecord | undefined {
   return readRecord(dataDir)?.machine;

@@ -1,6 +1,6 @@
 /**
- * Command lines of the components of a local cluster, in start order. Pure: the supervisor runs
- * them as processes, and the single process reads the same flags.
+ * Command lines for a local cluster's components, in start order. Pure. The supervisor runs them as
+ * processes, and single-process mode reads the same flags.
  */
 import { join } from "node:path";
 import { STORE_ROOT } from "@sagong/apiserver/storage";
@@ -17,13 +17,16 @@ export interface Part {
   readonly logFile: string;
   readonly env?: Readonly<Record<string, string>>;
   /**
-   * Components that run in the same process, each with its own log. They stop after this component.
-   * Each process that is avoided saves about 15 MB.
+   * Other components that run in the same process, each with its own log. They stop after this
+   * component. Sharing a process saves about 15 MB per component.
    */
   readonly beside?: readonly Part[];
 }
 
-/** Grace period for pods when the whole cluster stops. It must be shorter than the time that a component gets. */
+/**
+ * Grace period for pods when the whole cluster stops. Must be shorter than a component's stop
+ * timeout.
+ */
 export const POD_SHUTDOWN_MS = 8_000;
 
 /**
@@ -41,9 +44,9 @@ export const OBJECT_HOLDER_FLAGS: readonly string[] = [
 ];
 
 /**
- * Processes of the cluster. Components share one if they may restart together: an upgrade stops
- * controllers, scheduler, DNS and ingress in order, but kills node agents and the service proxy, so
- * that pods and kernel rules remain (machine/restart-parts.ts).
+ * Returns the cluster's processes. Components share a process only if they may restart together. An
+ * upgrade stops controllers, scheduler, DNS and ingress gracefully. It kills node agents and the
+ * service proxy instead, so that pods and kernel rules remain (machine/restart-parts.ts).
  */
 export function processesOf(
   layout: ClusterLayout,
@@ -157,10 +160,11 @@ export function componentFlags(
 }
 
 /**
- * Stop order, in groups. Pods stop while the API server can still store their status; the store stops last.
+ * Stop order, in groups. Pods stop while the API server can still store their status; the store
+ * stops last.
  *
- * If other machines go on, the controllers stop after the node, because they take its pods out of
- * the services.
+ * If other machines keep running, the controllers stop after the node, because they must remove the
+ * node's pods from services.
  */
 export function stopOrder(layout: ClusterLayout): readonly (readonly string[])[] {
   const nodes = layout.nodes.map(({ name }) => name);
@@ -174,9 +178,9 @@ export function stopOrder(layout: ClusterLayout): readonly (readonly string[])[]
 }
 
 /**
- * Election times of k3s, five times those of etcd. Machines that also run pods are sometimes slow,
- * and an unnecessary election stops all writes. Leader leases last 15 s, which is longer than an
- * election takes.
+ * The election timeouts that k3s uses, five times etcd's defaults. Machines that also run pods are
+ * sometimes slow, and an unnecessary election stops all writes. Leader leases last 15 s, which is
+ * longer than an election takes.
  */
 const ELECTION_ARGS = ["--heartbeat-interval=500", "--election-timeout=5000"] as const;
 
@@ -208,8 +212,8 @@ export function storeArgs(layout: ClusterLayout, member: MemberLayout): readonly
 }
 
 /**
- * On several machines, each has a load balancer at its loopback address (machine/run-machine.ts),
- * so the server listens at the outer address.
+ * In a multi-machine control plane, each machine runs a load balancer on its loopback address
+ * (machine/run-machine.ts). The API server therefore listens on the machine's external address.
  */
 function serverAddressArgs({ machine, podIps, address }: ClusterLayout): readonly string[] {
   if (machine !== undefined) return [`--bind-address=${address}`, `--object-address=${HOST}`];
@@ -254,14 +258,14 @@ export function proxyNode({ nodes }: ClusterLayout): string {
   return nodes[0]?.name ?? "node-1";
 }
 
-/** The nodes that share the machine with the first one. */
+/** Returns the other nodes on the first node's machine. */
 export function otherNodes({ nodes }: ClusterLayout): readonly string[] {
   return nodes.slice(1).map(({ name }) => name);
 }
 
 /**
- * Addresses on which node ports are open. If pods use this machine's network, only loopback: other
- * machines have no access.
+ * Addresses on which node ports are open. If pods use the host network, node ports open only on
+ * loopback, so other machines have no access.
  */
 export function nodePortAddresses({ podIps }: ClusterLayout): string {
   return podIps === undefined ? "127.0.0.0/8,::1/128" : "0.0.0.0/0,::/0";
@@ -318,8 +322,8 @@ function certificateArgs(
 }
 
 /**
- * Folder with the cluster's own CNI configuration. The machine's other configurations do not know
- * the cluster's address ranges.
+ * Folder with the cluster's own CNI configuration. Other CNI configurations on the machine do not
+ * contain the cluster's address ranges.
  */
 export function cniConfDir({ dataDir }: NodeLayout): string {
   return join(dataDir, "cni");

@@ -1,6 +1,6 @@
 /**
- * The lock of a data directory: a file that names the process that holds it, and whether its
- * cluster is ready or stopping. A lock whose process no longer exists is taken over.
+ * A data directory's lock file. The file names the holding process, and says whether the cluster is
+ * ready or stopping. If that process no longer exists, the lock is taken over.
  */
 import { linkSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
@@ -9,19 +9,22 @@ import { identifyProcess, isSameProcess } from "@sagong/base/real";
 import type { WaitDependencies } from "../step-dependencies.js";
 import { ClusterError } from "./options.js";
 
-/** Name of the lock file. The names of its temporary files begin with it, too. */
+/** Name of the lock file, and prefix of its temporary files. */
 export const LOCK = "lock";
 const POLL_MS = 100;
 /** Maximum wait for another process to release the lock. An orderly stop is always shorter. */
 const LEAVE_LIMIT_MS = 60_000;
 
-/** The process that runs the cluster of a folder, or is starting or stopping it. */
+/** The process that is starting, running or stopping the cluster in a folder. */
 export interface ClusterProcess {
   readonly pid: number;
   /** Whether the start is complete: the API server and all nodes answer. */
   readonly isReady: boolean;
   readonly isStopping: boolean;
-  /** Flags with which it was started, by name. Only if it is ready, and not of version 0.1.0. */
+  /**
+   * The flags that the process was started with, by name. Set only once the cluster is ready.
+   * Version 0.1.0 does not record them.
+   */
   readonly flags?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -29,9 +32,8 @@ export interface ClusterProcess {
  * Locks the folder and returns the function that unlocks it. Throws `ClusterError` if another
  * process holds the lock.
  *
- * The complete file appears in one step, by a hard link, so that nobody reads half of it. It also
- * contains the start time of the process, because another process may get the same pid after a
- * restart of the machine.
+ * The lock file is created atomically with a hard link, so nobody reads a partial file. The file
+ * includes the process's start time, because another process may get the same pid after a reboot.
  */
 export function lockDataDir(dataDir: string): () => void {
   const path = `${dataDir}/${LOCK}`;
@@ -70,12 +72,12 @@ export function lockDataDir(dataDir: string): () => void {
   );
 }
 
-/** Marks the cluster of this process as ready, for processes that wait for it. */
+/** Marks this process's cluster as ready, so that waiting processes can continue. */
 export function markReady(dataDir: string, flags?: ClusterProcess["flags"]): void {
   updateLock(dataDir, { isReady: true, flags });
 }
 
-/** Marks the lock as "stopping", so that another start knows that this process will soon release it. */
+/** Marks the lock as "stopping". This tells another start that the lock will soon be released. */
 export function markStopping(dataDir: string): void {
   updateLock(dataDir, { isStopping: true });
 }
@@ -88,7 +90,7 @@ function updateLock(dataDir: string, state: Partial<Omit<ClusterProcess, "pid">>
   renameSync(own, path);
 }
 
-/** Whether a process runs a cluster on the folder, or is starting or stopping one. */
+/** Whether a process is starting, running or stopping a cluster in the folder. */
 export function isInUse(dataDir: string): boolean {
   return clusterProcess(dataDir) !== undefined;
 }
@@ -102,7 +104,10 @@ export function findStoppingProcess(dataDir: string): number | undefined {
   return holder?.isStopping ? holder.pid : undefined;
 }
 
-/** Waits until no process is about to release the folder, at most one minute. Rejects with the signal's reason. */
+/**
+ * Waits up to one minute for a stopping process to release the folder. If the signal is aborted,
+ * rejects with its reason.
+ */
 export async function waitForRelease(
   dataDir: string,
   { clock, signal }: WaitDependencies,
@@ -122,7 +127,7 @@ export function clusterProcess(dataDir: string): ClusterProcess | undefined {
 }
 
 /**
- * The folder from which this folder was copied, if the process that used the original still runs.
+ * Returns the folder that this folder was copied from, if the original's process is still running.
  */
 function copiedFrom(dataDir: string): string | undefined {
   const lock = readLock(dataDir);
@@ -131,7 +136,10 @@ function copiedFrom(dataDir: string): string | undefined {
 
 interface Lock {
   readonly process: ClusterProcess;
-  /** Path of the locked folder, and its identity, which a copy does not have. Version 0.1.0 writes neither. */
+  /**
+   * The locked folder's path and identity. A copy of the folder has a different identity. Version
+   * 0.1.0 writes neither field.
+   */
   readonly folder?: string | undefined;
   readonly inode?: string | undefined;
 }

@@ -9,7 +9,10 @@ import { type ClusterLayout } from "./layout.js";
 import { CLIENT_PORT } from "./ports.js";
 
 const FILE = "env";
-/** Variable with the path of the scheduler's configuration, for commands that explain why a pod is not placed. */
+/**
+ * Variable that holds the path to the scheduler's configuration. Commands read it to explain why a
+ * pod is not scheduled.
+ */
 export const SCHEDULER_CONFIG = "SAGONG_SCHEDULER_CONFIG";
 
 export type Environment = Readonly<Record<string, string>>;

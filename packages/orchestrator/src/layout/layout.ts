@@ -24,13 +24,13 @@ export interface MemberLayout {
   readonly clientPort: number;
   readonly peerPort: number;
   /**
-   * Plain HTTP, for all clients. It shares its port with `secureClientUrl`, which alone gives
-   * access to guarded keys.
+   * Plain HTTP URL for all clients. Shares its port with `secureClientUrl`. Guarded keys are
+   * accessible only through `secureClientUrl`.
    */
   readonly clientUrl: string;
   readonly secureClientUrl: string;
   readonly peerUrl: string;
-  /** Only if the store spans several machines. */
+  /** Set only if the store spans several machines. */
   readonly outer?: ExternalMember | undefined;
 }
 
@@ -57,7 +57,10 @@ export interface ClusterLayout {
   readonly machine?: string | undefined;
   /** Whether the cluster can be started again. If not, the store is in memory and the system chooses the ports. */
   readonly isKept: boolean;
-  /** Whether all members have had data here. The other members recognize one that comes back without data. */
+  /**
+   * Whether every member has had data here. If a member returns without data, the other members
+   * detect that.
+   */
   readonly hasRun: boolean;
   readonly pkiDir: string;
   /** Folder of the store's certificates. */
@@ -68,13 +71,16 @@ export interface ClusterLayout {
   /** `name=peerUrl,…`, the format of etcd's --initial-cluster. */
   readonly initialCluster: string;
   readonly apiPort: number;
-  /** 6443 plus the offset, if that is not `apiPort`. The API server also listens there if it is free. */
+  /**
+   * 6443 plus the offset, if that differs from `apiPort`. The API server also listens on this port
+   * if the port is free.
+   */
   readonly extraApiPort?: number | undefined;
   readonly objectPort: number;
   /** HTTPS ports for health and metrics of the controller manager and the scheduler. */
   readonly controllerManagerPort: number;
   readonly schedulerPort: number;
-  /** Resolves the names of services and pods, over UDP and TCP. */
+  /** DNS port (UDP and TCP) that resolves service and pod names. */
   readonly dnsPort: number;
   /** Address on which components serve their metrics. DNS uses `address`. */
   readonly metricsHost: string;
@@ -82,7 +88,7 @@ export interface ClusterLayout {
   readonly dnsMetricsPort: number;
   /** Service address of the DNS server, on port 53. Undefined if there is no service proxy. */
   readonly dnsServiceIp: string | undefined;
-  /** DNS server that pods use. Undefined: the one that this machine uses. */
+  /** DNS server that pods use. If undefined, pods use this machine's DNS server. */
   readonly podDns: string | undefined;
   /** HTTP and HTTPS for ingresses and gateways. The cluster also starts if one of these ports is in use. */
   readonly ingressPorts: { readonly http: number; readonly https: number };
@@ -102,7 +108,7 @@ export interface ClusterLayout {
   /** Address pool for services of type LoadBalancer. */
   readonly loadBalancerIps: string;
   readonly proxyMode: ProxyMode;
-  /** Whether the service proxy replaces the address of every client with the node's. */
+  /** Whether the service proxy replaces every client's address with the node's address. */
   readonly masqueradesAll?: boolean | undefined;
   readonly transport: Transport;
   readonly runtimeConfig: string | undefined;
@@ -111,7 +117,10 @@ export interface ClusterLayout {
   readonly certSans: readonly string[];
   /** `host:port` of a load balancer in front of the API servers. Undefined: machines join at `address`. */
   readonly controlPlaneEndpoint?: string | undefined;
-  /** File with metrics of automatic backups, which the API server shows. Undefined: no backups. */
+  /**
+   * File with metrics about automatic backups, which the API server exposes. Undefined if there are
+   * no backups.
+   */
   readonly metricsFile?: string | undefined;
   readonly schedulerConfig: string | undefined;
   readonly historyMs: number | undefined;
@@ -175,7 +184,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     podIps: network.podIps,
     serviceIps: network.serviceIps,
     loadBalancerIps: network.loadBalancerIps,
-    // Changes to the machine's packet filter are only made if the user chose a network that needs it.
+    // Change the machine's packet filter only if the user chose a network that needs it.
     proxyMode: options.proxyMode ?? (network.kind === "host" ? "userspace" : "nftables"),
   };
 }

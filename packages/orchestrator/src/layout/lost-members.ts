@@ -13,7 +13,7 @@ export interface ClusterFolder {
   readonly members: number;
 }
 
-/** The write-ahead log of a member, which exists from its first start on. */
+/** A member's write-ahead log, which is created at the member's first start. */
 const LOG = join("member", "log");
 
 function namesOf(dataDir: string): readonly string[] {
@@ -36,9 +36,9 @@ export function findMembersWithoutData(dataDir: string): readonly string[] {
 }
 
 /**
- * Restores the identity files of lost members, so that the other members recognize them. Member ids
- * are those of the first start, even if the ports have changed since. The identity file of any
- * remaining member contains them (kv/src/cluster/data-dir.ts).
+ * Restores the identity files of lost members, so that the other members recognize them. Members
+ * keep their ids from the first start, even if the ports have changed since. Any remaining member's
+ * identity file lists these ids (kv/src/cluster/data-dir.ts).
  */
 export function restoreIdentities(dataDir: string, lost: readonly string[]): void {
   const survivor = namesOf(dataDir).find((name) => !lost.includes(name)) ?? "";
@@ -57,7 +57,7 @@ function identityFrom(survivorIdentity: string, name: string): string | undefine
   if (!("members" in value) || !Array.isArray(value.members)) return undefined;
   const members: readonly { readonly name?: unknown; readonly id?: unknown }[] = value.members;
   const self = members.find((member) => member.name === name);
-  // The rejoin point belongs to the other member only.
+  // Do not copy the rejoin point: it applies only to the member whose file was read.
   return self && JSON.stringify({ ...value, memberId: self.id, rejoinPoint: undefined });
 }
 
@@ -66,8 +66,8 @@ function identityOf(dataDir: string, name: string): string {
 }
 
 /**
- * Whether a member has ever written a log. For records of version 0.1.0, which do not say whether
- * the cluster has run.
+ * Whether any member has ever written a log. Needed for version 0.1.0 records, which do not say
+ * whether the cluster has run.
  */
 function hasLogs(dataDir: string): boolean {
   const folder = join(dataDir, "log");
@@ -77,7 +77,10 @@ function hasLogs(dataDir: string): boolean {
   );
 }
 
-/** The reason why a component of a running cluster must not restart on the remaining data; undefined if it may. */
+/**
+ * Returns why a component in a running cluster must not restart with the remaining data. Returns
+ * undefined if a restart is safe.
+ */
 export function lossOf(place: ClusterFolder, part: string): string | undefined {
   if (isLost(place)) return `the data in ${place.dataDir} was removed`;
   return findMembersWithoutData(place.dataDir).includes(part)
@@ -85,7 +88,10 @@ export function lossOf(place: ClusterFolder, part: string): string | undefined {
     : undefined;
 }
 
-/** Whether the whole folder, or the data of a majority, was removed while the cluster was running. */
+/**
+ * Whether the whole folder was removed, or a majority of members lost their data, while the cluster
+ * was running.
+ */
 export function isLost({ dataDir, members }: ClusterFolder): boolean {
   return !existsSync(recordPath(dataDir)) || findMembersWithoutData(dataDir).length > members / 2;
 }

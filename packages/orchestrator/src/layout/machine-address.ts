@@ -1,4 +1,7 @@
-/** The address at which other machines, and pods with networks of their own, reach this machine. */
+/**
+ * The address at which this machine is reached by other machines and by pods that have their own
+ * network.
+ */
 import { execFileSync, spawnSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
 import { withToolPath } from "@sagong/base/real";
@@ -31,7 +34,10 @@ export function hasAddress(wanted: string): boolean {
   return outerAddresses().some(({ address }) => address === wanted);
 }
 
-/** Like `hasAddress`, but also true while the address' interface has no link. Local programs still reach it then. */
+/**
+ * Like `hasAddress`, but also true if the interface has no link, because local programs can still
+ * reach the address.
+ */
 export function isAssigned(address: string): boolean {
   if (hasAddress(address)) return true;
   const words = ["-oneline", "address", "show", "to", address];
@@ -60,9 +66,9 @@ export function defaultAddress(): string | undefined {
 }
 
 /**
- * The `ranges` to which this machine has no route. Its own programs could not connect to them: the
- * kernel refuses before the packet filter can redirect a connection to a pod. `entrance` is a
- * command prefix that enters another network namespace.
+ * Returns the `ranges` to which this machine has no route. Local programs cannot connect to such a
+ * range, because the kernel refuses the connection before the packet filter can redirect it to a
+ * pod. `entrance` is a command prefix that enters another network namespace.
  */
 export function findUnroutedRanges(
   ranges: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * Ports, folders and names of one machine of a control plane. The components are the same as in a
- * cluster on one machine. Pure.
+ * Ports, folders and names for one control plane machine. The components are the same as in a
+ * single-machine cluster. Pure.
  */
 import { join } from "node:path";
 import { hostAndPort } from "@sagong/base";
@@ -59,7 +59,7 @@ export function ownServerOf({ address, apiPort }: ClusterLayout): string {
   return urlOf(address, apiPort);
 }
 
-/** URL at which other machines join: that of the load balancer, if there is one. */
+/** Returns the URL at which other machines join. Uses the load balancer if there is one. */
 export function joinServerOf(layout: ClusterLayout): string {
   const { controlPlaneEndpoint } = layout;
   return controlPlaneEndpoint === undefined

@@ -2,7 +2,7 @@
 import { isRecord } from "@sagong/base";
 import { type BackupSchedule, readSchedule } from "./backup-schedule.js";
 
-/** Settings of a machine that later starts keep. */
+/** Machine settings that persist across starts. */
 export interface MachineSettings {
   /** Flags of the machine's API server. Older records do not have this field. */
   readonly apiServerArgs?: readonly string[] | undefined;
@@ -28,7 +28,9 @@ export interface MachineRecord extends MachineSettings {
   readonly standing: "joining" | "restoring" | "learner" | "member";
   /** etcd's --initial-cluster at the machine's first start. */
   readonly initialCluster: string;
-  /** Client URLs of the members at the time of joining. They are used while this machine's member has no vote. */
+  /**
+   * The members' client URLs at the time of joining. Used while this machine's member has no vote.
+   */
   readonly storeEndpoints: readonly string[];
   /** Whether the machine continues alone, and still has to remove the other machines from the cluster. */
   readonly isAlone?: boolean | undefined;

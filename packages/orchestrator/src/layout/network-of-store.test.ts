@@ -29,7 +29,7 @@ describe("networkOfStore()", () => {
   });
 });
 
-it("restoredNetwork() replaces a folder's network only if services have other addresses", () => {
+it("restoredNetwork() replaces a folder's network only if the service addresses differ", () => {
   expect(restoredNetwork(hostNetwork(0), hostNetwork(7))).toEqual(hostNetwork(7));
   expect(restoredNetwork(hostNetwork(0), undefined)).toEqual(hostNetwork(0));
   // A folder of version 0.1.0, with and without a network in its record.

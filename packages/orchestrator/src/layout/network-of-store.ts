@@ -1,6 +1,6 @@
 /**
- * Finds out from a store's keys which addresses the services of its cluster have. Services keep
- * their addresses for life, so a restored cluster must use the same ranges.
+ * Detects a cluster's service address ranges from the keys in its store. Services keep their
+ * addresses for life, so a restored cluster must use the same ranges.
  */
 import { parseServiceIps, serviceIpAt } from "@sagong/api";
 import {
@@ -13,7 +13,7 @@ import {
 } from "./network.js";
 import { API_PORT } from "./ports.js";
 
-/** Prefix of the keys that reserve an address of a service. */
+/** Prefix of the keys that reserve service addresses. */
 const RESERVED = "/registry/ranges/serviceips/";
 /** Host number of the service `kubernetes`, which every cluster has. */
 const API_HOST = 1;
@@ -23,7 +23,10 @@ const API_HOST = 1;
  */
 const LOCAL_SERVER = /^\/registry\/masterleases\/(\d+)\/127\./;
 
-/** Undefined if the store has no cluster, or one with ranges that Sagong does not choose itself. */
+/**
+ * Returns undefined if the store holds no cluster, or if Sagong did not choose the cluster's
+ * ranges.
+ */
 export function networkOfStore(keys: Iterable<string>): NetworkRecord | undefined {
   const networks = new Map<string, NetworkRecord>();
   for (let offset = 0; offset < OCTETS; offset++) {
@@ -39,14 +42,14 @@ export function networkOfStore(keys: Iterable<string>): NetworkRecord | undefine
     const [, port] = LOCAL_SERVER.exec(key) ?? [];
     if (port !== undefined) localPort = Number(port);
   }
-  // Version 0.1.0 gave services the same addresses as the networks of pods.
+  // Version 0.1.0 gave services the same addresses that the `pods` network kind uses.
   if (found?.kind !== "pods" || localPort === undefined) return found;
   return legacyNetwork(localPort - API_PORT);
 }
 
 /**
- * The network of a folder after a restore. `found`: network of the restored store. A folder whose
- * services already have these addresses keeps its own record.
+ * Returns a folder's network after a restore. `found` is the restored store's network. If the
+ * folder already uses the same service addresses, it keeps its own record.
  */
 export function restoredNetwork(
   own: NetworkRecord | undefined,

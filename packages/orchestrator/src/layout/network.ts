@@ -29,24 +29,30 @@ export interface NetworkRecord {
   readonly serviceIps: string;
   readonly loadBalancerIps: string;
   /**
-   * Whether clusters whose port offsets differ by whole thousands have no port or address in
-   * common. False for folders of version 0.1.0: they keep their ports, because existing kubeconfig
-   * files contain them.
+   * Whether ports and addresses are spread out, so that clusters never collide if their port
+   * offsets differ by whole thousands. False for version 0.1.0 folders, which keep their ports
+   * because existing kubeconfig files contain them.
    */
   readonly isSpread?: boolean;
 }
 
-/** The network of a folder whose record does not name one. */
+/** Returns the network for a folder whose record does not specify a network. */
 export function legacyNetwork(portOffset: number): NetworkRecord {
   const range = `127.${loopbackOctet(portOffset, false)}`;
   return { kind: "host", serviceIps: DEFAULT_SERVICE_IPS, loadBalancerIps: `${range}.64.0/18` };
 }
 
 const FIRST_OCTET = 64;
-/** Number of different second octets. With 100 nodes the last one has 127.255.0.0/16. */
+/**
+ * Number of distinct values for the second octet. With 100 nodes, the last node gets
+ * 127.255.0.0/16.
+ */
 export const OCTETS = 92;
 
-/** Shares no factor with `OCTETS`, so that 92 consecutive thousands get different octets. */
+/**
+ * Shares no factor with `OCTETS`, so that 92 consecutive offsets (0, 1000, 2000 …) get different
+ * octets.
+ */
 const THOUSAND_STEP = 5;
 
 /** The second octet of the first node's addresses, which depends on the port offset. */
@@ -78,15 +84,15 @@ export function podNetwork(portOffset: number): NetworkRecord {
 
 const DNS_HOST = 10;
 
-/** Address of the service `kube-dns`: by convention the tenth of the range. */
+/** Address of the `kube-dns` service. By convention, this is the tenth address in the range. */
 export function dnsServiceIp(serviceIps: string): string | undefined {
   const [own] = parseServiceIps(serviceIps);
   return own && serviceIpAt(own, DNS_HOST);
 }
 
 /**
- * Whether pods reach service addresses without a route on this machine. Folders of version 0.1.0
- * have private service addresses, which need one.
+ * Whether pods can reach service addresses without a route on this machine. Version 0.1.0 folders
+ * have private service addresses, which do need a route.
  */
 export function podsReachServices({ kind, serviceIps }: NetworkRecord): boolean {
   return kind === "pods" || serviceIps.startsWith("127.");

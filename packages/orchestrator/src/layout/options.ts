@@ -30,11 +30,13 @@ export interface ClusterOptions {
   readonly proxyMode?: ProxyMode | undefined;
   /** The network that the folder was created with; undefined for folders of version 0.1.0. */
   readonly network?: NetworkRecord | undefined;
-  /** Address of this machine for pods that have networks of their own. */
+  /** The address at which pods that have their own network reach this machine. */
   readonly advertiseAddress?: string | undefined;
-  /** Whether the components run in a network namespace of their own, as pod networks without root need. */
+  /**
+   * Whether the components run in their own network namespace. Rootless pod networks require this.
+   */
   readonly isInNamespace?: boolean | undefined;
-  /** Whether the service proxy replaces the address of every client with the node's. */
+  /** Whether the service proxy replaces every client's address with the node's address. */
   readonly masqueradesAll?: boolean | undefined;
   /** API versions and resources to serve: kube-apiserver's --runtime-config. */
   readonly runtimeConfig?: string | undefined;
@@ -56,7 +58,7 @@ export class ClusterError extends Error {
 }
 
 const MEMBER_COUNTS = [1, 3, 5];
-/** Each node agent needs a port from 10250 on and a /16 range within 127.64 to 127.255. */
+/** Each node agent needs a port (10250 or higher) and a /16 range between 127.64 and 127.255. */
 const NODES_MAX = 100;
 export const PORT_OFFSET_MAX = 50_000;
 

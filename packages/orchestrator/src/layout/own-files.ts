@@ -1,6 +1,6 @@
 /**
  * Distinguishes Sagong's files in a data folder from the user's files. The user may have chosen an
- * existing folder, such as that of a project. All code that deletes a data folder uses this module.
+ * existing folder, such as a project folder. All code that deletes a data folder uses this module.
  */
 import {
   existsSync,
@@ -16,7 +16,10 @@ import { join } from "node:path";
 import { ClusterError } from "./options.js";
 import { removeFolder } from "./remove-folder.js";
 
-/** `cluster`: of `sagong start` or `dev`. `machine`: of a control plane. `node`: of `sagong join`. */
+/**
+ * `cluster`: created by `sagong start` or `sagong dev`. `machine`: belongs to a control plane
+ * machine. `node`: created by `sagong join`.
+ */
 export type FolderKind = "cluster" | "machine" | "node";
 
 const RECORDS = /^(?:cluster|container|membership)\.json$/;
@@ -29,12 +32,17 @@ const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
       "cni|runtime|pods|logs|images|volumes|plugins|plugins_registry|device-plugins|pod-check",
   ),
 };
-/** File names that users also use, each with the content that Sagong writes. */
+/**
+ * Common file names that a user's files may also have, mapped to the content that Sagong writes.
+ */
 const OWN_TEXTS: ReadonlyMap<string, string> = new Map([
   [".gitignore", "*\n"],
   ["package.json", "{}\n"],
 ]);
-/** Folders of `sagong dev`. Projects often have folders with these names, so ours contain `MARK`. */
+/**
+ * Folders that `sagong dev` creates. Projects often have folders with these names, so Sagong marks
+ * its own with `MARK`.
+ */
 const MARKED: readonly string[] = ["dev", "volumes"];
 const MARK = ".made-by-sagong";
 /**
@@ -57,8 +65,8 @@ export function listOwnEntries(dataDir: string, kind: FolderKind): readonly stri
     name === FOREIGN_LIST ||
     (!listed.includes(name) && (OWN_NAMES[kind].test(name) || hasOwnText(dataDir, name)));
   const others = all.filter((name) => !isOwn(name));
-  // Earlier versions wrote no mark. Their folders count as Sagong's if there is no sign of a user's
-  // files.
+  // Earlier versions wrote no mark. An unmarked folder counts as Sagong's if there is no sign of
+  // user files.
   const isAlone = others.every(
     (name) => name === FINDER || (MARKED.includes(name) && !listed.includes(name)),
   );
@@ -104,7 +112,9 @@ export function listUnexpectedEntries(dataDir: string): readonly string[] {
   return existsSync(dataDir) ? readdirSync(dataDir).filter((name) => !expected.has(name)) : [];
 }
 
-/** Creates a folder of `sagong dev` if it is missing. Returns false if it is the user's. */
+/**
+ * Creates a `sagong dev` folder if it is missing. Returns false if the folder belongs to the user.
+ */
 export function claimDevFolder(dataDir: string, name: string): boolean {
   const folder = join(dataDir, name);
   if (existsSync(folder) && !listOwnEntries(dataDir, "cluster").includes(name)) return false;
@@ -114,8 +124,8 @@ export function claimDevFolder(dataDir: string, name: string): boolean {
 }
 
 /**
- * Empties a project's part of a folder of `sagong dev`, except for the entries `kept`. Throws
- * `ClusterError` if the folder is the user's.
+ * Empties one project's part of a `sagong dev` folder, except for the entries in `kept`. Throws
+ * `ClusterError` if the folder belongs to the user.
  */
 export function emptyDevFolder(
   dataDir: string,

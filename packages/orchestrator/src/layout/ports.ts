@@ -6,12 +6,15 @@ import type { ClusterLayout } from "./layout.js";
 
 export const CLIENT_PORT = 2379;
 export const PEER_PORT = 2380;
-/** Port of a member's metrics for other machines, as with kubeadm. */
+/** Port on which a member serves metrics to other machines, as with kubeadm. */
 export const STORE_METRICS_PORT = 2381;
 /** Distance between the ports of two members: 2379, 2479, 2579. */
 const MEMBER_STRIDE = 100;
 export const API_PORT = 6443;
-/** API server port if there is an offset. 6443 + 4000 would be the ingress port of a cluster without one. */
+/**
+ * Base port for the API server when there is an offset. With 6443, an offset of 4000 would collide
+ * with the ingress port of a cluster that has no offset.
+ */
 const MOVED_API_PORT = 6442;
 const OBJECT_PORT = 6444;
 /** Default ports of kube-controller-manager and kube-scheduler. */
@@ -24,7 +27,10 @@ const INGRESS_PORTS = { http: 10_080, https: 10_443 } as const;
 /** Default port of kube-proxy's metrics. */
 const PROXY_PORT = 10_249;
 const NODE_PORT = 10250;
-/** Port of the eighth node. The ports between the seventh and this one belong to other components. */
+/**
+ * The eighth node's port. Other components use the ports between the seventh node's port and this
+ * one.
+ */
 const LATER_NODE_PORT = 10260;
 
 /** Ports of the store member with this index. */
@@ -36,7 +42,10 @@ export function memberPorts(
   return { clientPort: CLIENT_PORT + offset, peerPort: PEER_PORT + offset };
 }
 
-/** Ports of all components that exist once. `isSpread`: whether offsets in thousands never collide. */
+/**
+ * Ports for all single-instance components. If `isSpread` is true, offsets that differ by thousands
+ * never collide.
+ */
 export function componentPorts({
   portOffset,
   isSpread,
@@ -82,11 +91,14 @@ export interface PortUse {
   readonly port: number;
   /** The component that listens on the port. */
   readonly part: string;
-  /** Whether it also listens over UDP. */
+  /** Whether the component also listens on UDP. */
   readonly takesDatagrams?: true;
 }
 
-/** Every port that the cluster needs. It also starts without the ports of ingresses and of DNS metrics. */
+/**
+ * Returns every port that the cluster needs to start. The ingress ports and the DNS metrics port
+ * are optional, so they are omitted.
+ */
 export function portsOf(layout: ClusterLayout): PortUse[] {
   return [
     ...layout.members.flatMap(({ name, clientPort, peerPort }) => [

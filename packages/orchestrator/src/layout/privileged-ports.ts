@@ -11,8 +11,8 @@ const SUBSTITUTES_FROM = 28_000;
 const BIND_SERVICE = 1n << 10n;
 
 /**
- * The command that allows services to listen on `port`. Undefined if they already may, or if the
- * system is not Linux.
+ * Returns the command that allows services to listen on `port`. Returns undefined if they already
+ * have permission, or if the system is not Linux.
  */
 export function privilegedPortCommand(
   read: (path: string) => string = readText,
@@ -25,7 +25,10 @@ export function privilegedPortCommand(
   return `sysctl -w net.ipv4.ip_unprivileged_port_start=${port}`;
 }
 
-/** The port to try in place of one that needs root: 28080 for 80. It is the same at each start. */
+/**
+ * Returns a substitute for a port that needs root, such as 28080 for 80. The result is the same at
+ * each start.
+ */
 export function substitutePort(port: number): number {
   return SUBSTITUTES_FROM + port;
 }

@@ -1,4 +1,4 @@
-/** Deletes the data folder of a cluster that does not run. */
+/** Deletes a stopped cluster's data folder. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { signalProcess } from "@sagong/base/real";
@@ -15,9 +15,9 @@ import {
 } from "./own-files.js";
 
 /**
- * Deletes the data of a cluster on one machine, which must not run. Files that Sagong did not make
- * stay, and a new cluster may begin beside them. Throws `ClusterError` if the folder is anything else.
- * Does nothing if it does not exist, or is ready for a new cluster.
+ * Deletes the data of a stopped single-machine cluster. Keeps files that Sagong did not create, and
+ * a new cluster may start beside them. Does nothing if the folder is missing or is ready for a new
+ * cluster. Throws `ClusterError` for any other folder.
  */
 export function removeDataDir(dataDir: string): void {
   if (!existsSync(dataDir)) return;
@@ -47,7 +47,10 @@ export function removeDataDir(dataDir: string): void {
   keepPresentFiles(dataDir);
 }
 
-/** The mounts of a user's containers are in a namespace, and end with its last process. */
+/**
+ * Kills leftover rootless containers. Their mounts live in a namespace, which disappears when its
+ * last process exits.
+ */
 function killLeftContainers(dataDir: string): void {
   for (const name of readdirSync(dataDir).filter((one) => nodeFolder(dataDir, one)))
     for (const pid of findLeftContainers(join(dataDir, name))) signalProcess(pid, "SIGKILL");

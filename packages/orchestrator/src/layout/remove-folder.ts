@@ -3,8 +3,9 @@ import { rmSync } from "node:fs";
 import { newUserNamespace } from "@sagong/node/runtime";
 
 /**
- * Deletes a folder, even if users of containers own files in it. Without root, deleting those files
- * requires a user namespace that maps their ids. Does nothing if the folder does not exist.
+ * Deletes a folder, even if it holds files owned by container users. Without root, deleting these
+ * files requires a user namespace that maps the owners' ids. Does nothing if the folder does not
+ * exist.
  */
 export function removeFolder(folder: string): void {
   try {

@@ -4,7 +4,7 @@ import type { Clock } from "@sagong/base";
 import { STORE_CERTIFICATES } from "@sagong/client/pki";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 
-/** The certificates with which an administrator connects to the store of a cluster's folder. */
+/** Returns the certificates that an administrator uses to connect to a cluster's store. */
 export function storeAdministrator(storePkiDir: string): {
   readonly ca: string;
   readonly cert: string;
@@ -15,7 +15,10 @@ export function storeAdministrator(storePkiDir: string): {
   return { ca: read("ca.crt"), cert: read(`${admin}.crt`), key: read(`${admin}.key`) };
 }
 
-/** Timeouts per endpoint. A machine that is off does not refuse connections, so the next one is tried soon. */
+/**
+ * Timeouts per endpoint. They are short because a machine that is off never refuses the connection,
+ * and the next endpoint should be tried soon.
+ */
 const TIMEOUTS = { connectMs: 2_000, silenceMs: 2_000, answerMs: 2_000 };
 
 export interface StoreAccess {

@@ -1,6 +1,6 @@
 /**
- * Writes the cluster's certificates, the token signing key and one kubeconfig per component. This
- * happens before any component starts, so that no component waits for files of another.
+ * Writes the cluster's certificates, the token signing key and one kubeconfig per component. Runs
+ * before any component starts, so that no component waits for another component's files.
  */
 import type { Clock } from "@sagong/base";
 import { type ConnectedClient, connectWithKubeconfig } from "@sagong/client";
@@ -18,8 +18,8 @@ import { ownServerOf } from "./machine-layout.js";
 
 const CONTROL_PLANE = ["controller-manager", "scheduler", "dns", "ingress", "proxy"] as const;
 /**
- * Components with leader election. On several machines, each stays with its own API server, because
- * another machine's instance takes over if that server fails.
+ * Components that use leader election. In a multi-machine cluster, each uses only its own machine's
+ * API server. If that server fails, another machine's instance takes over.
  */
 const WITH_LEADER_ELECTION: ReadonlySet<string> = new Set(["controller-manager", "scheduler"]);
 
@@ -59,7 +59,10 @@ export async function writeKubeconfigs(
   return pki;
 }
 
-/** Connects with the administrator's context: the user may have made another one the current context. */
+/**
+ * Connects with the administrator's context explicitly, because the user may have changed the
+ * current context.
+ */
 export function connectAsAdmin(kubeconfig: string, clock: Clock): ConnectedClient {
   return connectWithKubeconfig(kubeconfig, { clock, context: KUBECONFIG_CONTEXT });
 }

@@ -16,7 +16,10 @@ import { ClusterError } from "../layout/options.js";
 import { storeArgs } from "../layout/component-commands.js";
 import { findReachableMembers } from "./control-plane-admin.js";
 
-/** The machine's store must not run. Rejects with `ClusterError` while another machine answers. */
+/**
+ * The machine's store must be stopped. Rejects with `ClusterError` if another machine still
+ * answers.
+ */
 export async function continueAlone(
   dataDir: string,
   { clock, say }: { readonly clock: Clock; readonly say: (sentence: string) => void },

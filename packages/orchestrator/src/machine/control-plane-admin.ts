@@ -1,4 +1,4 @@
-/** Connections with which a command on one machine of the control plane administers the others. */
+/** Connections that let a command on one control plane machine administer the other machines. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, delay } from "@sagong/base";
@@ -24,8 +24,8 @@ export interface ControlPlaneAdmin {
 }
 
 /**
- * Time for which a machine may be unresponsive before it counts as lost. A busy machine may be
- * unresponsive briefly.
+ * Grace period before an unresponsive machine counts as lost. A busy machine may be unresponsive
+ * briefly.
  */
 export const SLOW_MOMENT_MS = 10_000;
 const POLL_MS = 200;
@@ -62,7 +62,7 @@ export function openControlPlaneAdmin(
   };
 }
 
-/** Client URLs of the store's members, this machine's first. */
+/** Returns the store members' client URLs, with this machine's URL first. */
 export function storeEndpoints({
   dataDir,
   members,

@@ -52,7 +52,10 @@ async function evict(pod: Pod, client: ObjectClient): Promise<void> {
   }
 }
 
-/** Deletes the pod of a lost machine without a grace period, because no agent will confirm its end. */
+/**
+ * Deletes a pod on a lost machine without a grace period, because no agent will confirm that the
+ * pod has stopped.
+ */
 export async function deletePod(pod: Pod, client: ObjectClient): Promise<void> {
   await ifFound(client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 }));
 }

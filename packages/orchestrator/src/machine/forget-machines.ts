@@ -1,6 +1,6 @@
 /**
- * Removes the other control plane machines from a cluster that continues on this one alone. They can
- * join again under their names, and their pods are replaced at once.
+ * Removes the other control plane machines when the cluster continues on this machine alone. The
+ * removed machines can rejoin under their old names. Their pods are replaced at once.
  */
 import { NODES, PODS } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
@@ -11,8 +11,8 @@ import { CONTROL_PLANE_LABEL } from "./machine-messages.js";
 import { forgetMachine } from "./remove-machine.js";
 
 /**
- * Nodes that are no part of the control plane stay in the cluster. Can be repeated if it was
- * interrupted; pods that are left then are deleted by the garbage collector.
+ * Keeps nodes that are not part of the control plane. Safe to repeat after an interruption, in
+ * which case the garbage collector deletes any leftover pods.
  */
 export async function forgetMachines(
   own: string,

@@ -1,4 +1,7 @@
-/** The commands with which other machines join the cluster. Each contains its own token, which expires. */
+/**
+ * Builds the commands that other machines run to join the cluster. Each command contains its own
+ * expiring token.
+ */
 import { SECRETS } from "@sagong/api";
 import type { ClusterInfo } from "../joining/cluster-info.js";
 import { joinCommand, newBootstrapToken, tokenSecret } from "../joining/new-token.js";

@@ -18,8 +18,8 @@ import type { StepDependencies } from "../step-dependencies.js";
 const { memberAdd, memberPromote, memberUpdate } = ClusterService.methods;
 const RETRY_MS = 200;
 /**
- * Timeout for retries of refused membership changes. Members count as healthy after five seconds of
- * connection, and another machine may be joining.
+ * Time limit for retrying refused membership changes. The store refuses them until its members have
+ * been connected for five seconds, or while another machine is joining.
  */
 const RETRY_LIMIT_MS = 60_000;
 const REPORT_AFTER_MS = 8_000;
@@ -36,7 +36,8 @@ export async function addMember(
   const { members } = await client.memberList();
   const own = members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
   const known = own ?? members.find((member) => member.name === name);
-  // A member without a name was added but never started: it is from an earlier attempt of this machine.
+  // A member without a name was added but never started. This machine left it in an earlier
+  // attempt.
   if (known && known.name !== "") {
     throw new ClusterError(
       `Cannot join as ${name}: the store has a member ${known.name} at ${known.peerUrls.join(", ")}; if that machine no longer exists, or has lost its data, run \`sagong node remove ${known.name}\` on another machine, and join again`,

@@ -22,7 +22,7 @@ const volumeOn = (node: string): PersistentVolume => ({
   },
 });
 
-it("describeStrandedClaims() names the claims with files on the machines", async () => {
+it("describeStrandedClaims() names the claims whose files are on the given machines", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
   const { client } = cluster;
   for (const node of ["a", "b", "c"]) await client.create(PERSISTENT_VOLUMES, volumeOn(node));

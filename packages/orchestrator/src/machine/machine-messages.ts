@@ -10,7 +10,7 @@
 import type { ConfigMap, Node } from "@sagong/api/gen/core-v1";
 
 export const NOTES = {
-  /** Id of the machine behind the node. Every join creates a new one. */
+  /** Id of the node's machine. Every join creates a new id. */
   machine: "sagong.dev/machine",
   restart: "sagong.dev/restart",
   restarting: "sagong.dev/restarting",
@@ -38,10 +38,10 @@ export function annotationsPatch(changed: Readonly<Partial<Record<Note, string>>
   return { metadata: { annotations } };
 }
 
-/** Config map of removed machines: machine id to name. */
+/** Config map that maps each removed machine's id to its name. */
 export const REMOVED_MACHINES = { namespace: "kube-system", name: "removed-machines" } as const;
 
-/** Config map of revoked certificates: serial number to machine name. */
+/** Config map that maps each revoked certificate's serial number to its machine's name. */
 export const REVOKED_CERTIFICATES = {
   namespace: "kube-system",
   name: "revoked-certificates",

@@ -43,7 +43,7 @@ export interface MachineTasksDependencies {
 }
 
 const POLL_MS = 2_000;
-/** Interval of the notes that say that a restart is still running. */
+/** Interval between the annotation updates that report a restart still in progress. */
 const RESTARTING_MS = 10_000;
 
 /** Error for a machine that the cluster has removed. No later start can succeed. */
@@ -95,7 +95,7 @@ export class MachineTasks {
     }
   }
 
-  /** Checks once. Returns whether it was the last check. */
+  /** Runs one check. Returns true if no further checks are needed. */
   async #check(): Promise<boolean> {
     const { client } = this.#dependencies;
     const { nodeName: name, machineId } = this.#options;

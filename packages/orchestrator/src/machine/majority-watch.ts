@@ -14,7 +14,7 @@ export interface MajorityWatchDependencies {
 const POLL_MS = 5_000;
 const ANSWER_MS = 2_000;
 
-/** Starts to watch this machine's store member. Returns the function that ends it. */
+/** Starts watching this machine's store member. Returns the function that stops the watch. */
 export function watchMajority(
   { members: [own], storePkiDir, machine = "", hasRun }: ClusterLayout,
   { clock, logger, say }: MajorityWatchDependencies,
@@ -50,7 +50,7 @@ export function watchMajority(
         }
         last = now;
       } catch (error) {
-        // Usually the member does not run, which its supervisor reports.
+        // Usually this means that the member is not running. Its supervisor reports that.
         logger.debug("cannot ask the store for its leader", { error: errorText(error) });
       }
       await sleep(clock, POLL_MS, signal);
@@ -64,7 +64,7 @@ export function watchMajority(
   };
 }
 
-/** The sentence for a control plane with `members` of which `missing` do not answer. */
+/** Builds the message for a control plane in which the machines in `missing` do not answer. */
 export function majorityText(
   members: readonly Pick<Member, "isLearner">[],
   {

@@ -35,7 +35,7 @@ async function argsWith(apiServerArgs?: readonly string[]): Promise<readonly str
 }
 
 describe.skipIf(address === undefined)("openMachine()", () => {
-  it("keeps the API server's flags until others are given", async () => {
+  it("keeps the API server's flags until new flags are given", async () => {
     const args = ["--enable-admission-plugins=AlwaysPullImages"];
     expect(await argsWith()).toEqual([]);
     expect(await argsWith(args)).toEqual(args);
@@ -62,7 +62,7 @@ describe.skipIf(address === undefined)("openMachine()", () => {
     }
   });
 
-  it("points other machines to the load balancer, and keeps it in the certificate", async () => {
+  it("points other machines to the load balancer, and keeps its name in the certificate", async () => {
     expect(joinServerOf(await layoutWith({}))).toBe(`https://${address}:6443`);
     const layout = await layoutWith({ controlPlaneEndpoint: "[fd00::9]:443" });
     expect(joinServerOf(layout)).toBe("https://[fd00::9]:443");

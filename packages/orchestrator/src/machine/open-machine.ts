@@ -42,7 +42,7 @@ export interface FirstMachineOptions extends MachineSettings, Pick<MachineOption
   /** Undefined: the name in the folder's record, or the host name. */
   readonly name: string | undefined;
   readonly address: string | undefined;
-  /** Whether the machine continues without the others, which are lost. */
+  /** Whether this machine continues alone because the other machines are lost. */
   readonly forceNewCluster?: boolean | undefined;
 }
 
@@ -143,8 +143,8 @@ export async function prepareMachine(
 }
 
 /**
- * Stores new flags for the API server of a machine that runs. They apply from the next start of the
- * API server on. Returns false if the machine does not run.
+ * Stores new API server flags for a running machine. The flags apply when the API server next
+ * starts. Returns false if the machine is not running.
  */
 export function storeArgsOfRunning(dataDir: string, apiServerArgs: readonly string[]): boolean {
   const machine = readMachineRecord(dataDir);
@@ -181,8 +181,8 @@ export function firstMachine(name: string, address: string): MachineRecord {
 }
 
 /**
- * The machine of the folder, with a new address if one is wanted. Throws if it has another name, or if
- * this machine no longer has its address.
+ * Returns the machine recorded in the folder, with a new address if one is requested. Throws if the
+ * recorded name differs, or if this machine no longer has the recorded address.
  */
 function knownMachine(
   machine: MachineRecord,
@@ -257,8 +257,8 @@ function memberChangeOf(
 }
 
 /**
- * Sends the new address to the other machines first, if there are any. Without them, this member
- * has no leader.
+ * Sends the new address to the other machines first, if there are any. This member has no leader
+ * without those machines.
  */
 async function announceAddress(
   layout: ClusterLayout,

@@ -39,8 +39,8 @@ export interface RemovalOptions {
 
 const LEAVE_MS = 30_000;
 /**
- * Timeout for removing the store member. The store accepts it only when the other members are
- * healthy, which takes five seconds of connection.
+ * Timeout for removing the store member. The store accepts the removal only after the other members
+ * have been connected for five seconds and count as healthy.
  */
 const STORE_MS = 30_000;
 
@@ -123,7 +123,7 @@ async function checkMajority(
   );
 }
 
-/** Asks a running machine to stop its components in order, and waits for that. */
+/** Asks a running machine to stop its components gracefully, and waits until they have stopped. */
 async function askToLeave(
   node: Node,
   { client, say, ...around }: StepDependencies & { readonly client: ObjectClient },

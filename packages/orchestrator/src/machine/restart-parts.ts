@@ -1,7 +1,7 @@
 /**
- * Restarts a machine's components with the currently installed program, and checks after each that
- * it works. Pods and service rules are not interrupted: the node agent and the proxy are killed
- * instead of stopped, and their successors take over what is there.
+ * Restarts a machine's components with the currently installed program, and checks that each one
+ * works again. Pods and service rules are not interrupted: the node agent and the proxy are killed
+ * instead of stopped, and the new processes take over the existing pods and rules.
  */
 import { NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
@@ -30,8 +30,8 @@ export async function restartParts(
   layout: ClusterLayout,
   { restart, client, ca, ...around }: RestartDependencies,
 ): Promise<void> {
-  // Without its store, the API server would fail requests. While it is stopped, clients use that of
-  // another machine.
+  // Without its store, the API server would fail requests. While this API server is stopped,
+  // clients use another machine's.
   await restart("apiserver", "stopped", async () => {
     for (const { name } of layout.members) await restart(name, "stopped");
     await storeReady(layout, around);

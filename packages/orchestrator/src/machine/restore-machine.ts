@@ -22,7 +22,7 @@ import {
   settingsOf,
 } from "./open-machine.js";
 
-/** Rejects with `ClusterError`. Before the backup is known to be complete, nothing is written. */
+/** Rejects with `ClusterError`. Writes nothing until the backup is known to be complete. */
 export async function restoreMachine(
   path: string,
   { dataDir, hostname, name = hostname, address, ...wanted }: FirstMachineOptions,

@@ -1,4 +1,7 @@
-/** Fills a machine's store member with the snapshot of a backup, as the only member of a new store. */
+/**
+ * Restores a backup's snapshot into this machine's store member, which becomes the only member of a
+ * new store.
+ */
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -63,7 +66,10 @@ export async function restoreStore(
 /** Keys with which running API servers announce themselves. */
 const SERVERS = "/registry/masterleases/";
 
-/** A snapshot without the old API servers. Otherwise clients of the new cluster would be led to them. */
+/**
+ * Snapshot contents without the old API servers' keys. Those keys would send the new cluster's
+ * clients to the old servers.
+ */
 class OwnContents extends SnapshotContents {
   override *versions(): Generator<FoundVersion, number> {
     const versions = super.versions();

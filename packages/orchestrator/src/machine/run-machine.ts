@@ -1,7 +1,7 @@
 /**
- * Runs one machine of a control plane: the same components as in a cluster on one machine. In
- * addition, a load balancer leads to any API server that works, and `MachineTasks` reacts to requests
- * from the cluster.
+ * Runs one control plane machine, with the same components as a single-machine cluster. In
+ * addition, a load balancer forwards requests to any working API server, and `MachineTasks` reacts
+ * to requests from the cluster.
  */
 import { join } from "node:path";
 import { delay, seededRandom } from "@sagong/base";
@@ -30,8 +30,8 @@ import type { OpenedMachine } from "./open-machine.js";
 import { restartParts } from "./restart-parts.js";
 
 /**
- * Maximum wait for the first answer from the cluster. Long enough to notice that a machine is off;
- * the others may be off, too.
+ * Maximum wait for the cluster's first answer. This is long enough to notice that one machine is
+ * off. The wait is limited because all other machines may be off.
  */
 const FIRST_CHECK_MS = 4_000;
 
@@ -41,7 +41,8 @@ export async function runMachine(
   { isSingle, ...dependencies }: ClusterDependencies & { readonly isSingle: boolean },
 ): Promise<RunningCluster> {
   let lost: Promise<never> | undefined;
-  // Cancels the start if the machine was removed while it was off. It would wait for its store forever.
+  // Cancels the start if the machine was removed while it was off. Otherwise the start would wait
+  // for the store forever.
   const removal = new AbortController();
   const run = isSingle ? (await import("../run/run-in-process.js")).runSingle : runProcesses;
   const cluster = await run(layout, {
@@ -91,7 +92,7 @@ async function backUp(
 
 const FORGET_MS = 120_000;
 
-/** Removes the lost machines from a cluster that continues on this one. */
+/** Removes the lost machines when the cluster continues on this machine alone. */
 async function removeOthers(
   layout: ClusterLayout,
   { clock, progress, signal }: Pick<ClusterDependencies, "clock" | "progress" | "signal">,
@@ -161,7 +162,8 @@ async function startCompanion(
       leave: () => parts.leave(),
     },
   );
-  // The machine may have been removed while it was off. Check that before it announces itself to the others.
+  // The machine may have been removed while it was off. Check for a removal before announcing this
+  // machine to the others.
   if (others.length > 0) await Promise.race([tasks.checked, delay(clock, FIRST_CHECK_MS)]);
   return {
     tasks,

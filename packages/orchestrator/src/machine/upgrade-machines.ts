@@ -75,7 +75,7 @@ async function sortForUpgrade(
     .toSorted((a, b) => Number(a === last) - Number(b === last) || (a < b ? -1 : 1));
 }
 
-/** The reason why no machine may be restarted now; undefined if all are healthy. */
+/** Returns why no machine may be restarted now, or undefined if all machines are healthy. */
 async function obstacleOf(
   machines: readonly string[],
   { client, store, ...around }: ControlPlaneAdmin & Pick<StepDependencies, "clock">,

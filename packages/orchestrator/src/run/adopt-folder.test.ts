@@ -62,7 +62,7 @@ async function volumePath(): Promise<string | undefined> {
   return volume.spec?.local?.path;
 }
 
-it("a moved folder keeps its volumes, also for pods that are started again", async () => {
+it("a moved folder keeps its volumes, even for pods that are restarted", async () => {
   await rename(from, to);
   expect(formerFolder(to)).toBe(from);
   expect(await moveVolumes(client, { from, to })).toEqual([]);
@@ -81,7 +81,7 @@ it("a copied folder gets volumes of its own", async () => {
   expect(existsSync(join(from, "node-1/volumes/pvc-1/file"))).toBe(true);
 });
 
-it("a copy without volume files starts with empty volumes, and lists their claims", async () => {
+it("a copy without volume files starts with empty volumes, and lists the affected claims", async () => {
   mkdirSync(to);
   expect(await moveVolumes(client, { from, to })).toEqual(["shop/orders"]);
   expect(existsSync(join(to, "node-1/volumes/pvc-1"))).toBe(true);

@@ -26,7 +26,10 @@ export interface FolderMove {
   readonly node?: string | undefined;
 }
 
-/** Call it when the store starts, and before the API server does. Does nothing if the folder has not moved. */
+/**
+ * Call this while the store is starting, before the API server starts. Does nothing if the folder
+ * has not moved.
+ */
 export async function adoptFolder(
   layout: ClusterLayout,
   { clock, progress, signal }: Pick<ClusterDependencies, "clock" | "progress" | "signal">,
@@ -48,7 +51,9 @@ export async function adoptFolder(
   );
 }
 
-/** The folder in which the cluster was started last. Undefined if it is still the same. */
+/**
+ * Returns the folder in which the cluster last started, or undefined if the folder has not changed.
+ */
 export function formerFolder(dataDir: string): string | undefined {
   const kubeconfig = readEnvironmentFile(dataDir)?.["KUBECONFIG"];
   const former = kubeconfig === undefined ? dataDir : dirname(kubeconfig);
@@ -57,9 +62,9 @@ export function formerFolder(dataDir: string): string | undefined {
 }
 
 /**
- * Changes the paths of volumes to the new folder, in the store and in the folders of pods. Resolves
- * with the claims whose files exist only in the former folder. Rejects with `ClusterError` if a
- * volume could still point to an existing cluster's files.
+ * Rewrites volume paths to point to the new folder, both in the store and in the pods' folders.
+ * Resolves with the claims whose files exist only in the former folder. Rejects with `ClusterError`
+ * if a volume could still point to an existing cluster's files.
  */
 export async function moveVolumes(
   client: EtcdClient,
@@ -90,7 +95,10 @@ export async function moveVolumes(
   return empty;
 }
 
-/** Undefined if the volume cannot be read, and there is no other cluster whose files it could change. */
+/**
+ * Returns undefined for an unreadable volume, provided that it cannot affect another cluster's
+ * files.
+ */
 function decodeVolume(
   codec: ObjectCodec,
   { path, value }: { readonly path: string; readonly value: Uint8Array },

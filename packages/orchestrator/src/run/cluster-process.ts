@@ -1,4 +1,7 @@
-/** Waits for a cluster that another process runs, and stops it. The data folder tells which process it is. */
+/**
+ * Waits for or stops a cluster that runs in another process. The process is identified through the
+ * data folder.
+ */
 import { delay } from "@sagong/base";
 import { identifyProcess, isSameProcess, signalProcess } from "@sagong/base/real";
 import { type ClusterProcess, clusterProcess } from "../layout/data-dir-lock.js";
@@ -22,8 +25,8 @@ export async function clusterReady(
 }
 
 /**
- * Asks the process that runs the folder's cluster to stop, and waits for its end. Resolves with
- * false if no process runs it.
+ * Asks the process that runs the folder's cluster to stop, and waits for it to exit. Resolves with
+ * false if the cluster is not running.
  */
 export async function stopCluster(
   dataDir: string,

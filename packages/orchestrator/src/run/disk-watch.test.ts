@@ -39,7 +39,7 @@ afterEach(() => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-/** Advances over several looks, so that the state is settled and the members have been asked. */
+/** Advances the clock by several checks, so that the state settles and the members are polled. */
 async function look(): Promise<void> {
   for (let i = 0; i < 7; i++) {
     clock.advance(2_000);

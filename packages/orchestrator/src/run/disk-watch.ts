@@ -1,7 +1,7 @@
 /**
- * Watches the disk of a local cluster while it runs, and tells the user how the store reacts: it
- * refuses writes while the disk is full, and accepts them again later. The components react by
- * themselves. Only a missing data folder ends the cluster from here.
+ * Watches a running local cluster's disk, and tells the user when the store refuses writes because
+ * the disk is full and when it accepts them again. The components react to a full disk by
+ * themselves. This module stops the cluster only if the data folder is missing.
  */
 import { accessSync, constants } from "node:fs";
 import {
@@ -66,7 +66,10 @@ export class DiskWatch {
     this.#timer?.cancel();
   }
 
-  /** The reason why a component cannot be restarted now, as the end of a sentence; undefined if it can. */
+  /**
+   * Returns why a component cannot be restarted now, phrased as the end of a sentence. Returns
+   * undefined if a restart is possible.
+   */
   obstacle(part: string): string | undefined {
     const { dataDir } = this.#options;
     const loss = lossOf(this.#options, part);
@@ -122,7 +125,7 @@ export class DiskWatch {
     const isQuiet = this.#seen === "in order" && this.#reported === "in order";
     if (isQuiet && ++this.#checks % CHECKS_PER_ALARM_POLL !== 0) return "in order";
     if (!(await this.#options.hasSpaceAlarm())) return "in order";
-    // The alarm of a full disk lasts until the members that have stopped run again.
+    // The full-disk alarm lasts until the stopped members are running again.
     if (this.#reported === "disk full") return "disk full";
     return freeBytes < neededBytesOf(this.#space) ? "disk full" : "quota reached";
   }

@@ -7,9 +7,8 @@ import { POD_SHUTDOWN_MS } from "../layout/component-commands.js";
 import type { ProgressReporter } from "./progress.js";
 
 /**
- * Ends the pods of nodes that the folder's previous start had and this start does not have
- * (`--nodes`). If the previous start was killed, their processes still run, and no agent manages
- * them.
+ * Stops the pods on nodes that were dropped since the previous start (`--nodes`). If the previous
+ * run was killed, these pods are still running, and no agent manages them.
  */
 export async function endRemovedNodes(
   layout: ClusterLayout,

@@ -59,7 +59,10 @@ export interface InProcessCluster extends ComponentContext {
   readonly layout: ClusterLayout;
   readonly api: RunningApiServer;
   readonly env: ClusterDependencies["env"];
-  /** Started components, in the order of their start. Every function here adds its own. */
+  /**
+   * The started components, in start order. Each function in this file appends the components that
+   * it starts.
+   */
   readonly parts: Closable[];
 }
 
@@ -281,7 +284,7 @@ export async function runIngress({
   );
 }
 
-/** Address ranges for the nodes' pods. Undefined if nodes bring their own. */
+/** Address ranges for the nodes' pods. Undefined if each node already has its own range. */
 function nodeRanges({ podIps, serviceIps }: ClusterLayout): NodeRangeSettings | undefined {
   if (podIps === undefined) return undefined;
   const clusterCidrs = podIps.split(",");
@@ -298,8 +301,8 @@ function homeOf({ HOME }: ClusterDependencies["env"]): Readonly<Record<string, s
 }
 
 /**
- * Pods of a temporary cluster end immediately, because their folder is deleted anyway. That also
- * ends host processes, but containers from images must be ended before.
+ * Pods in a temporary cluster get no time to stop, because their folder is deleted anyway. Deleting
+ * the folder also kills host processes, but containers that run from images must be stopped first.
  */
 function shutdownMs({ isKept, containerRuntime }: ClusterLayout): number {
   if (isKept) return POD_SHUTDOWN_MS;

@@ -1,6 +1,6 @@
 /**
- * A log file with a size limit. At `LIMIT_BYTES` it is renamed to `<file>.1`, which replaces the
- * older file of that name, and a new file begins. Errors never reach the writer: the first one is
+ * A log file with a size limit. At `LIMIT_BYTES`, the file is renamed to `<file>.1`, replacing any
+ * older `<file>.1`, and a new file begins. Errors never reach the writer. The first error is
  * reported, and text is dropped until writing works again.
  */
 import { createWriteStream, existsSync, openSync, renameSync, statSync } from "node:fs";

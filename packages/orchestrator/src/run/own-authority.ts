@@ -1,7 +1,7 @@
 /**
- * Settings for processes that trust only the cluster's own certificate authority. When a process
- * creates its first TLS context, Node.js reads all authorities that browsers trust, and those of
- * `NODE_EXTRA_CA_CERTS`, even if the context names its own. That takes 30 to 50 ms of a processor.
+ * Settings for processes that trust only the cluster's own CA. When a process creates its first TLS
+ * context, Node.js loads all CAs that browsers trust, plus `NODE_EXTRA_CA_CERTS`. This happens even
+ * if the context specifies its own CA, and takes 30 to 50 ms of CPU time.
  */
 import { devNull } from "node:os";
 import type { Part } from "../layout/component-commands.js";
@@ -9,12 +9,15 @@ import type { Part } from "../layout/component-commands.js";
 type NodeSettings = Pick<Part, "nodeFlags" | "env">;
 
 const OWN_AUTHORITY: NodeSettings = {
-  // Reads the authorities from a file, which is empty.
+  // Makes Node.js read its CAs from a file. That file is empty.
   nodeFlags: ["--use-openssl-ca"],
   env: { SSL_CERT_FILE: devNull, NODE_EXTRA_CA_CERTS: "" },
 };
 
-/** `nodeOptions`: the user's `NODE_OPTIONS`. Node.js refuses two choices of authorities. */
+/**
+ * `nodeOptions` is the user's `NODE_OPTIONS`. Node.js refuses to start if two flags each select a
+ * CA store.
+ */
 export function ownAuthorityOnly(nodeOptions = ""): NodeSettings {
   return /--use-[a-z]+-ca\b/.test(nodeOptions) ? {} : OWN_AUTHORITY;
 }

@@ -13,7 +13,7 @@ async function captureOutputOn(signal: AbortSignal): Promise<string> {
   return said;
 }
 
-it("a step that Ctrl-C interrupts is shown as stopped, any other as failed", async () => {
+it("shows a step as stopped if Ctrl-C interrupts it, and as failed after any other error", async () => {
   expect(await captureOutputOn(new AbortController().signal)).toBe("Store … failed\n");
   expect(await captureOutputOn(AbortSignal.abort())).toBe("Store … stopped\n");
 });

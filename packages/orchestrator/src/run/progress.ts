@@ -1,7 +1,9 @@
-/** Progress lines of a start: what it is waiting for, and how long that took. */
+/**
+ * Prints progress lines during a start: what the start is waiting for, and how long each step took.
+ */
 import type { Clock } from "@sagong/base";
 
-/** Output for progress lines. A command's `Io` fits. */
+/** Output for progress lines. A command's `Io` satisfies this interface. */
 export interface ProgressOutput {
   readonly err: (text: string) => void;
   /** Aborted by Ctrl-C. A step that ends this way is not reported as failed. */

@@ -1,4 +1,4 @@
-/** Publishes in the cluster what other machines need to join: its address, its CA and its network settings. */
+/** Publishes the cluster's address, CA and network settings, which other machines need to join. */
 import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { publishLiveServer } from "../joining/live-server.js";

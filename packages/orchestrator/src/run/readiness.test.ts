@@ -20,7 +20,7 @@ function pauseClock(): Clock {
   };
 }
 
-/** Layout with a member that is healthy from the request with this number on. */
+/** Returns a layout whose member becomes healthy at the request with this number. */
 async function memberHealthyFrom(number: number): Promise<ClusterLayout> {
   let requests = 0;
   const server = createServer((_, response) => {

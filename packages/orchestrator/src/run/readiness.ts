@@ -32,9 +32,9 @@ export async function storeAnswers(
 }
 
 /**
- * Resolves when every store member is healthy, which requires a leader. On a machine of a control
- * plane, a member that answers may wait for the other machines without a timeout. `watchMajority()`
- * tells the user which machines are missing.
+ * Resolves when every store member is healthy, which requires a leader. In a multi-machine control
+ * plane, there is no timeout once the member answers, because it may be waiting for the other
+ * machines. `watchMajority()` tells the user which machines are missing.
  */
 export async function storeReady(
   { members, machine }: ClusterLayout,
@@ -42,7 +42,8 @@ export async function storeReady(
 ): Promise<void> {
   const { clock, signal } = dependencies;
   const areHealthy = async (): Promise<boolean> => {
-    // One after the other: while the first one is not healthy, the others need not be asked.
+    // Check the members one at a time. Until the first is healthy, there is no need to ask the
+    // others.
     for (const member of members) if (!(await isHealthy(member))) return false;
     return true;
   };
@@ -91,7 +92,10 @@ export async function nodesReady(
   });
 }
 
-/** After a crash, a node's status says Ready before its new agent runs. */
+/**
+ * Waits until the agents listen. After a crash, a node's status says Ready before its new agent
+ * runs.
+ */
 export async function agentsListen(
   layout: ClusterLayout,
   dependencies: WaitDependencies,

@@ -56,7 +56,10 @@ export function renewClusterCertificates(
   return renewCertificates(renew, { clock, logger: { warn: say } });
 }
 
-/** The certificate of a node on this machine, for its server and for its requests to the API server. */
+/**
+ * Returns a local node's certificate, which is used both for serving and for requests to the API
+ * server.
+ */
 export function agentCertificate(
   pki: ClusterPki,
   nodeName: string,

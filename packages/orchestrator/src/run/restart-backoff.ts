@@ -12,14 +12,17 @@ export interface RestartBackoffOptions {
   /** Prints one sentence about the component for the user. */
   readonly report: (message: string) => void;
   readonly start: () => void;
-  /** The reason why a restart makes no sense now, as the end of a sentence; undefined if there is none. */
+  /**
+   * Returns why a restart is pointless now, phrased as the end of a sentence. Returns undefined if
+   * there is no obstacle.
+   */
   readonly obstacle?: ((part: string) => string | undefined) | undefined;
 }
 
-/** A component that ran for this long counts as stable: its next restart has the first delay again. */
+/** A component that ran for this long counts as stable, and its restart backoff is reset. */
 const STABLE_MS = 30_000;
 const RESTART: BackoffPolicy = { firstMs: 500, maxMs: 10_000 };
-/** Interval of checks whether an obstacle is gone. They are cheap. */
+/** Interval for checking whether an obstacle is gone. The checks are cheap. */
 const OBSTACLE_POLL_MS = 2_000;
 /** Timestamps in log lines. They are ignored when messages are compared. */
 const LOG_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
@@ -43,8 +46,8 @@ export class RestartBackoff {
   }
 
   /**
-   * Handles the end of the component. `how` is a sentence without its full stop; `details` are
-   * printed on separate lines.
+   * Handles the component's exit. `how` is a sentence without its full stop. `details` are printed
+   * on separate lines.
    */
   onEnded(how: string, details = ""): void {
     const { name, clock, obstacle } = this.#options;

@@ -74,7 +74,7 @@ describe("RestartingStore", () => {
     await kept.close();
   });
 
-  it("starts nothing when it is closed while its member is down", async () => {
+  it("starts nothing if it is closed while its member is down", async () => {
     fail(new Error("the disk is full"));
     await kept.close();
     clock.advance(60_000);

@@ -1,6 +1,7 @@
 /**
- * Runs a local cluster in this process: the same components with the same flags, ports and folders.
- * But the API server reaches the store, and the components reach the API server, by function calls.
+ * Runs a local cluster in this process, with the usual components, flags, ports and folders.
+ * Function calls replace the network between the components and the API server, and between the API
+ * server and the store.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -34,15 +35,20 @@ import { renewClusterCertificates } from "./renew-cluster-certificates.js";
 import type { ClusterDependencies, RunningCluster } from "./running-cluster.js";
 import { startMembers } from "./start-members.js";
 
-/** Number of first-started parts that a leaving machine still needs: log, companion, store and API server. */
+/**
+ * Number of parts that a leaving machine still needs. They are the first to start: log, companion,
+ * store and API server.
+ */
 const LEAVING_PARTS = 4;
 
 export interface InProcessRun extends RunningCluster {
-  /** Opens channels to the members, which also reach the guarded keys. The caller closes them. */
+  /**
+   * Opens channels to the members, with access to the guarded keys. The caller closes the channels.
+   */
   readonly storeChannels: () => readonly Channel[];
 }
 
-/** Resolves when all components answer. Rejects after it has stopped everything again. */
+/** Resolves when all components answer. On failure, stops everything and rejects. */
 export async function runSingle(
   layout: ClusterLayout,
   dependencies: ClusterDependencies,

@@ -28,8 +28,8 @@ import { type StartStep, startOrder } from "./start-order.js";
 import { Supervisor } from "./supervisor.js";
 
 /**
- * Resolves when all components except DNS answer. Rejects with `ClusterError` after it has stopped
- * everything again.
+ * Resolves when all components except DNS answer. On failure, stops everything and rejects with
+ * `ClusterError`.
  */
 export async function runProcesses(
   layout: ClusterLayout,
@@ -139,7 +139,10 @@ async function openNamespace(
   return openClusterNamespace(layout, dependencies);
 }
 
-/** The arguments of a component. The flags of a machine's API server may have changed since its start. */
+/**
+ * Returns a component's current arguments. A machine's API server flags may have changed since the
+ * machine started.
+ */
 function currentArgs(layout: ClusterLayout, { name, args }: Part): readonly string[] {
   const apiServerArgs = readMachineRecord(layout.dataDir)?.apiServerArgs;
   if (name !== "apiserver" || apiServerArgs === undefined) return args;

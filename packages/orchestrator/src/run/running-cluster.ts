@@ -8,30 +8,33 @@ import type { Supervisor } from "./supervisor.js";
 export interface ClusterDependencies {
   readonly clock: Clock;
   readonly progress: ProgressReporter;
-  /** Cancels the start. A running cluster is closed instead. */
+  /** Cancels the start. To stop a running cluster, close it instead. */
   readonly signal: AbortSignal;
   /** Command for components in processes of their own: node and the path of `sagong`. */
   readonly program: readonly [string, ...string[]];
   /** Environment variables for pods, such as PATH. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The reason why a component that ended by itself cannot be restarted now. Default: no reason. */
+  /**
+   * Returns why a component that exited by itself cannot be restarted now. By default, nothing
+   * prevents a restart.
+   */
   readonly obstacle?: ((part: string) => string | undefined) | undefined;
   /** The parsed `apiServerArgs` of the layout, for an API server in this process. */
   readonly apiServer?: Partial<StartApiServerOptions> | undefined;
-  /** Undefined if the store's membership already has the current data of this machine's member. */
+  /** Undefined if the store's member list is already up to date for this machine. */
   readonly memberChange?: MemberChange | undefined;
   /** Runs beside the components: starts before them and closes after them. */
   readonly companion?: ((parts: RunningParts, pki: ClusterPki) => Promise<Companion>) | undefined;
 }
 
-/** A change of the store's membership that this machine's member needs before it can serve. */
+/** A store membership change that must happen before this machine's member can serve. */
 export interface MemberChange {
   /** Describes the step in the progress output, such as "copying data to this machine's member". */
   readonly what: string;
   apply(): Promise<void>;
 }
 
-/** Operations on the components for a companion. */
+/** Operations that a companion can perform on the components. */
 export interface RunningParts {
   /** Stops all components except the store and the API server, which other machines may still need. */
   leave(): Promise<void>;

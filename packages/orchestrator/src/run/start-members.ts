@@ -1,6 +1,6 @@
 /**
- * Starts the store of a cluster in one process: either members with folders that restart after a
- * failure, or one member in memory.
+ * Starts the store for a single-process cluster. The store is either one in-memory member, or
+ * members with data folders that restart after a failure.
  */
 import { STORE_ROOT } from "@sagong/apiserver/storage";
 import { type Clock, errorText, type Logger } from "@sagong/base";
@@ -31,7 +31,7 @@ export interface MemberDependencies extends Pick<
   readonly logger: Logger;
 }
 
-/** Rejects after it has stopped everything again. */
+/** On failure, stops everything and rejects. */
 export async function startMembers(
   layout: ClusterLayout,
   dependencies: MemberDependencies,
@@ -123,7 +123,9 @@ function storeConfig(layout: ClusterLayout, member: MemberLayout): StoreConfig {
   );
 }
 
-/** The members share the heap of this process. The other components together count as one more. */
+/**
+ * The members share this process's heap equally. All other components together get one more share.
+ */
 function heapShareOf({ members }: ClusterLayout): number {
   return heapLimitBytes() / (members.length + 1);
 }

@@ -1,7 +1,7 @@
 /**
  * Decides at which step of a cluster's start each process is launched. Loading a process's code
- * keeps a CPU busy for about 0.4 s. If there are fewer CPUs than processes, the processes that
- * others wait for load first.
+ * keeps a CPU busy for about 0.4 s. If there are fewer CPUs than processes, dependencies load
+ * first.
  */
 import { groupBy } from "@sagong/base";
 import type { Part } from "../layout/component-commands.js";
@@ -10,7 +10,7 @@ import type { Part } from "../layout/component-commands.js";
 export type StartStep = "begin" | "store-answers" | "api-server-ready" | "nodes-ready";
 
 export interface StartConditions {
-  /** Processors that the store's members leave to the other processes. */
+  /** Number of CPUs left for other processes once the store members are running. */
   readonly processors: number;
   /** Whether the cluster has run before. If so, it may have pods, which need DNS from their start. */
   readonly hasRun: boolean;

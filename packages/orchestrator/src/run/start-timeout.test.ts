@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { startTimeout, throttledOf } from "./start-timeout.js";
 
-/** A machine whose processors together work `cores` seconds per second. */
+/** Simulates a machine that uses `cores` CPU seconds per second. */
 function setup(cores: number) {
   const clock = new VirtualClock();
   const machine = { cores, workedMs: 0 };
@@ -27,7 +27,7 @@ describe("startTimeout()", () => {
     expect(limit.signal.aborted).toBe(true);
   });
 
-  it("is extended while the machine is busy, and expires a minute after that", () => {
+  it("is extended while the machine is busy, and expires a minute after it becomes idle", () => {
     const { limit, machine, pass } = setup(1);
     pass(300);
     machine.cores = 0;

@@ -1,8 +1,8 @@
 /**
- * The timeout for the start of a component. If the machine is idle, the component is stuck and
- * waiting longer does not help. If the machine is busy, it may only be slow (a small, busy or
- * emulated computer) or read a long log. Therefore busy time only counts towards a much larger
- * limit.
+ * The timeout for starting a component. If the machine is idle, the component is stuck and waiting
+ * longer does not help. If the machine is busy, the component may just be slow (on a small, loaded
+ * or emulated computer) or may be reading a long log. Busy time therefore counts only towards a
+ * much larger limit.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
@@ -12,8 +12,8 @@ import { type Deadline, TimeoutError } from "@sagong/client/objects";
 export interface StartTimeoutOptions {
   readonly signal: AbortSignal;
   /**
-   * Total working time of the machine's processors until `atMs`, counted from any fixed moment.
-   * Default: read from the system.
+   * Returns the machine's total CPU time up to `atMs`, counted from any fixed moment. By default,
+   * the value is read from the system.
    */
   readonly workedMs?: (atMs: number) => number;
 }
@@ -24,8 +24,8 @@ const IDLE_LIMIT_MS = 60_000;
 const LIMIT_MS = 10 * 60_000;
 const CHECK_MS = 1_000;
 /**
- * Share of one processor above which the machine counts as busy. A component reads its log with one
- * processor at most.
+ * The machine counts as busy when it uses more than this share of one CPU. A component uses at most
+ * one CPU to read its log.
  */
 const WORKING_SHARE = 0.5;
 
@@ -61,12 +61,12 @@ function machineWorkedMs(atMs: number): number {
   return cpus().reduce((sum, { times }) => sum + atMs - times.idle, throttledMs());
 }
 
-/** Files that contain the throttled time of a container, for version 2 and 1 of control groups. */
+/** Files that contain a container's throttled time, for cgroup v2 and v1. */
 const LIMIT_FILES: readonly string[] = ["/sys/fs/cgroup/cpu.stat", "/sys/fs/cgroup/cpu/cpu.stat"];
 
 /**
- * Time in which the CPU limit of this container paused its processes. The machine looks idle then,
- * although the components have work.
+ * Returns how long this container's CPU limit has paused its processes. During a pause the machine
+ * looks idle, although the components have work.
  */
 function throttledMs(): number {
   const file = LIMIT_FILES.find((path) => existsSync(path));

@@ -151,7 +151,7 @@ describe("Supervisor", () => {
     await supervisor.stop([["dies"]]);
   });
 
-  it("restart() starts a component again after its callback, even if that fails", async () => {
+  it("restart() starts a component again after its callback, even if the callback fails", async () => {
     start("a");
     await vi.waitFor(() => expect(supervisor.lastOutput("a")).toBe("I am a\n"));
     const first = supervisor.pids().get("a") ?? 0;

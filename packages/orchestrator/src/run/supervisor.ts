@@ -21,15 +21,17 @@ export interface SupervisorDependencies {
   readonly report: (message: string) => void;
   /** The reason why a component that died cannot be restarted now; undefined if it can. */
   readonly obstacle?: ((part: string) => string | undefined) | undefined;
-  /** Arguments of a component, evaluated at each start. Default: those of the part. */
+  /**
+   * Returns a component's arguments, evaluated at each start. Default: the part's own arguments.
+   */
   readonly argsOf?: ((part: Part) => readonly string[]) | undefined;
   /** Command prefix of a component, evaluated at each start. */
   readonly entrance?: ((part: string) => readonly string[]) | undefined;
 }
 
 /**
- * Maximum time for a component to stop before it is killed. A store member needs less to transfer
- * its leadership.
+ * Maximum time for a component to stop before it is killed. This is long enough for a store member
+ * to transfer leadership.
  */
 const STOP_LIMIT_MS = 15_000;
 /** Amount of a component's last output that is shown when it dies. */
@@ -45,7 +47,10 @@ interface SupervisedProcess {
   readonly restarts: RestartBackoff;
   lastOutput: string;
   exited: Promise<void>;
-  /** Whether the supervisor ends the component itself, so that it is not restarted. */
+  /**
+   * Whether the supervisor is stopping the component on purpose. If so, the component is not
+   * restarted.
+   */
   isEnding: boolean;
 }
 
@@ -109,7 +114,10 @@ export class Supervisor {
     );
   }
 
-  /** Stops all groups except the last two. Components of the last two are not restarted any more if they end. */
+  /**
+   * Stops all groups except the last two. Components in the last two groups are no longer restarted
+   * if they exit.
+   */
   async leave(groups: readonly (readonly string[])[]): Promise<void> {
     for (const group of groups.slice(0, -2)) {
       await Promise.all(group.map((name) => this.#end(name, () => this.#stopPart(name))));
@@ -122,8 +130,8 @@ export class Supervisor {
 
   /**
    * Restarts a component with the currently installed program. With `killed`, pods and kernel rules
-   * remain for the successor to take over. With `stopped`, the component stops in order. It starts
-   * again when `meanwhile` has ended, even if that has failed.
+   * remain for the new process to take over. With `stopped`, the component stops gracefully. The
+   * component starts again after `meanwhile` has finished, even if `meanwhile` failed.
    */
   async restart(
     name: string,
@@ -211,8 +219,8 @@ export class Supervisor {
   }
 
   /**
-   * Starts each component of a shared process as a separate process. An earlier version of the
-   * program may be reinstalled while the cluster runs, and it does not support shared processes.
+   * Runs each component of a shared process in its own process. Needed if an earlier version, which
+   * does not support shared processes, is reinstalled while the cluster runs.
    */
   #splitSharedProcess({ part, logs }: SupervisedProcess): void {
     for (const log of logs) void log.close();

@@ -15,7 +15,10 @@ afterEach(() => {
 
 const isAlive = (pid: number): boolean => identifyProcess(pid) !== undefined;
 
-/** Starts a pod's process like the process runtime. It starts another process in its own session. */
+/**
+ * Starts a pod's process as the process runtime does. That process starts a child in a separate
+ * session.
+ */
 async function startPod(folder: string): Promise<number[]> {
   const script = `
     const { spawn } = require("node:child_process");

@@ -1,8 +1,8 @@
 /**
- * A folder that is deleted when this process ends or calls `remove()`, together with the pod
- * processes that have their roots in it. A separate shell does this, because a test process may be
- * killed with a signal that it cannot handle. The shell reads from a pipe whose other end only this
- * process holds, and which the kernel closes with it.
+ * A folder that is deleted when this process exits or calls `remove()`. Pod processes whose root is
+ * in the folder are killed too. A separate shell does the cleanup, because a test process may be
+ * killed with a signal that it cannot handle. The shell waits on a pipe that only this process
+ * holds open, and the kernel closes the pipe when this process exits.
  */
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -19,10 +19,10 @@ export interface GuardedFolder {
 }
 
 /**
- * Script of the guard. Host processes of pods, and those that they start, have the root folder in
- * their environment. Containers from images are found by their control groups. On systems without
- * /proc (macOS), the shell above each container is found by its command line, and its process group
- * is killed. The script kills twice, because a process may just have been starting.
+ * The guard's script. Finds pods' host processes and their children by the root folder in their
+ * environment. Finds containers that run from images by their control groups. On systems without
+ * /proc (macOS), finds each container's parent shell by its command line, and kills the shell's
+ * process group. The script kills twice, because a process may have been just starting.
  */
 const GUARD = `
 trap '' HUP INT TERM

@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { parentLookup, ParentWatch } from "./parent-watch.js";
 
-it("ParentWatch reports once that the parent is gone, and nothing after it is closed", () => {
+it("ParentWatch reports once that the parent is gone, and stays silent after close()", () => {
   const clock = new VirtualClock();
   let isThere = true;
   let told = 0;

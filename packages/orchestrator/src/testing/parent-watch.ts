@@ -1,7 +1,6 @@
 /**
- * Checks whether the process that started ours still exists. Test runners run files in child
- * processes. If the runner is killed, a child ends when it has no more work, but a running cluster
- * always has work.
+ * Checks whether the parent process still exists. Test runners run files in child processes. If the
+ * runner is killed, a child exits when it has no more work, but a running cluster always has work.
  */
 import { type Clock, hasCode, type Timer } from "@sagong/base";
 
@@ -37,9 +36,9 @@ export class ParentWatch {
 }
 
 /**
- * Returns an `isThere` function for the current parent process. When a parent ends, another process
- * becomes the parent, so `process.ppid` changes. In the copy of `process` that jest gives to tests,
- * however, it never changes; therefore the pid is also looked up.
+ * Returns an `isThere` function for the current parent process. When a parent exits, another
+ * process becomes the parent, so `process.ppid` changes. Jest gives tests a copy of `process` in
+ * which `ppid` never changes, so the function also checks that the pid exists.
  */
 export function parentLookup(): () => boolean {
   const parentId = process.ppid;

@@ -52,7 +52,7 @@ export interface StopReminderPlace {
   readonly say: (text: string) => void;
 }
 
-/** Undefined unless `node --test` has started this process and waits until it ends. */
+/** Returns undefined unless `node --test` started this process and is waiting for it to exit. */
 export function stopReminder(
   startedBy: string,
   { env, say }: StopReminderPlace,

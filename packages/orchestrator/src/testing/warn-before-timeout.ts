@@ -1,22 +1,23 @@
 /**
- * Reports what is missing before a test runner's time limit. The limit counts from the start of the
- * test, which is unknown here. A test may have spent some of its time before it waits, or even have
- * started its own cluster. The runner then ends it before our error appears.
+ * Reports what a test is waiting for before the test runner's time limit expires. The limit counts
+ * from the start of the test, which is unknown here. A test may use up some time before it waits,
+ * for example to start its own cluster. The runner would then end the test before our error
+ * appears.
  */
 import { type Clock, errorText } from "@sagong/base";
 
-/** Time limit of a test in vitest and jest, unless its user changes it. */
+/** The default time limit for a test in vitest and jest. */
 const USUAL_LIMIT_MS = 5_000;
 /** Time between the report and the limit. The diagnosis itself also takes some time. */
 const TELL_BEFORE_MS = 1_700;
-/** Time that a test may spend before it waits, and still see the report. */
+/** A test that spends up to this long before it waits still sees the report. */
 const SPENT_MS = 2_000;
-/** Time of the report if there is no limit, as in node:test. */
+/** Delay before the report if the runner has no time limit, as in node:test. */
 const TELL_LATE_MS = 30_000;
 
 export interface WarningSchedule {
   readonly clock: Clock;
-  /** Start time of the cluster, on that clock. */
+  /** The cluster's start time, measured on `clock`. */
   readonly sinceMs: number;
   /** Time from the start to the report. */
   readonly tellAfterMs: number;
@@ -27,7 +28,10 @@ export interface WarningSchedule {
   readonly say: (text: string) => void;
 }
 
-/** Time from the start of a cluster to the report, by the runner that has started this process. */
+/**
+ * Returns the delay from a cluster's start to the report. The delay depends on the test runner that
+ * started this process.
+ */
 export function reportTimeMs(
   env: Readonly<Record<string, string | undefined>>,
   nodeFlags: readonly string[],
@@ -41,7 +45,7 @@ export function reportTimeMs(
 
 /**
  * Settles like `work`. The report comes after a third of the timeout, but not before `tellAfterMs -
- * SPENT_MS`. It comes earlier if the test may have started the cluster itself.
+ * SPENT_MS`. If the test may have started the cluster itself, the report comes earlier.
  */
 export async function warnBeforeTimeout<T>(
   work: Promise<T>,

@@ -1,4 +1,7 @@
-/** A follower's side of replication (§5.3): accepts a leader's entries if the logs agree before them. */
+/**
+ * The follower's side of replication (§5.3). Accepts a leader's entries if both logs agree up to
+ * the preceding entry.
+ */
 import type { RaftLog } from "./log.js";
 import type { Append, AppendResponse } from "./message.js";
 import type { LogIndex, NodeId, Term } from "./types.js";
@@ -38,10 +41,10 @@ export function handleAppendEntries(follower: AppendReceiver, message: Append): 
 }
 
 /**
- * Commits up to the index in a heartbeat. This is only safe if our log has an entry of the leader's
- * own term, because then the logs agree up to it (§5.3, Log Matching). The leader's `match` is no
- * proof: a member whose disk was replaced by an older one may have other entries than it once
- * acknowledged.
+ * Commits up to the index in a heartbeat. This is safe only if our log has an entry from the
+ * leader's own term, because the logs then agree up to that entry (§5.3, Log Matching). The
+ * leader's `match` is no proof: if a member's disk was replaced with an older copy, its entries may
+ * differ from the ones it acknowledged.
  */
 export function commitFromHeartbeat(
   { log, term }: Pick<AppendReceiver, "log" | "term">,

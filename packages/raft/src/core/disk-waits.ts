@@ -9,8 +9,8 @@ export interface DiskWaits {
 export const NO_WAITS: DiskWaits = { logTicks: 0, stateTicks: 0 };
 
 /**
- * A write is late after this many ticks. One tick may fall into any write, but two mean a whole
- * heartbeat interval.
+ * A write is late after this many ticks. Any write may happen to overlap one tick, but two ticks
+ * mean that a whole heartbeat interval has passed.
  */
 const LATE_TICKS = 2;
 
@@ -32,7 +32,10 @@ export function isStateStalled({ stateTicks }: DiskWaits, electionTicks: number)
   return stateTicks >= STATE_ELECTION_TIMEOUTS * electionTicks;
 }
 
-/** Whether any write has taken an election timeout. Such a member is a poor choice as the next leader. */
+/**
+ * Whether any write has taken an election timeout. A member with such a write is a poor choice as
+ * the next leader.
+ */
 export function isStalled({ logTicks, stateTicks }: DiskWaits, electionTicks: number): boolean {
   return Math.max(logTicks, stateTicks) >= electionTicks;
 }

@@ -13,7 +13,10 @@ import { randomBelow } from "@sagong/base";
 import type { RaftConfig } from "./raft-config.js";
 import type { Configuration } from "./configuration.js";
 
-/** Ticks per rank. Keeps the pre-votes of two members apart, so that a living leader is heard in between. */
+/**
+ * Extra wait per rank, in ticks. Spaces out the members' pre-votes, so that a live leader's
+ * heartbeat can arrive between two of them.
+ */
 const SHORT_WAIT_TICKS = 2;
 
 type TimerConfig = Pick<
@@ -65,7 +68,10 @@ export class ElectionTimer {
     this.#timeout = this.#randomizedTimeout();
   }
 
-  /** Starts the same timeout again: the leader was heard, or this member granted its vote. */
+  /**
+   * Restarts the timeout with the same length. Called when the leader is heard or this member
+   * grants its vote.
+   */
   resetElapsed(): void {
     if (this.#suspected) this.restart();
     else this.#elapsed = 0;

@@ -25,8 +25,8 @@ interface Candidate {
 }
 
 /**
- * Whether to grant the vote: to one candidate per term, and never to one whose log lacks entries
- * that this member has (§5.4.1).
+ * Whether to grant the vote. A member votes for one candidate per term, and never for a candidate
+ * whose log lacks entries that the member has (§5.4.1).
  */
 export function mayVoteFor(voter: Voter, message: Vote): boolean {
   const isFree =
@@ -38,9 +38,9 @@ export function mayVoteFor(voter: Voter, message: Vote): boolean {
 }
 
 /**
- * Whether a member ignores a request for its vote because it has heard from its leader lately
- * (thesis §4.2.3, §6.4). A member that returns from a partition thus does not depose a leader. The
- * leader itself may allow the election, to transfer its role.
+ * Whether a member ignores a vote request because it has recently heard from its leader (thesis
+ * §4.2.3, §6.4). This stops a member that returns from a partition from deposing the leader. The
+ * leader itself may allow the election in order to transfer leadership.
  */
 export function isHeldByLease(
   { leader, isInLease }: { readonly leader: NodeId | undefined; readonly isInLease: boolean },
@@ -51,8 +51,8 @@ export function isHeldByLease(
 }
 
 /**
- * Whether a candidate goes first after it has split the votes of a term with `rival`. Exactly one of
- * the two does: the one with the longer log, or else with the lower id.
+ * Whether this candidate retries before `rival` after a split vote. Exactly one of the two goes
+ * first: the longer log wins, and the lower id breaks a tie.
  */
 export function precedes({ id, log }: Pick<Candidate, "id" | "log">, rival: Vote): boolean {
   const isSame = log.lastIndex === rival.lastIndex && log.lastTerm === rival.lastTerm;
@@ -73,8 +73,9 @@ export function requestVotes(
 }
 
 /**
- * Commits up to the candidate's commit index if the logs agree there (§5.3). Without a leader no
- * other message carries it, and the member with the longest log may not know yet that it is a voter.
+ * Commits up to the candidate's commit index if the logs agree there (§5.3). Without a leader, no
+ * other message carries the commit index. The member with the longest log may need it to learn that
+ * it has become a voter.
  */
 export function commitFromCandidate(log: RaftLog, { commit, commitTerm }: Vote): void {
   if (commitTerm > 0 && log.termAt(commit) === commitTerm) log.commitTo(commit);

@@ -1,4 +1,7 @@
-/** Expected refusals of the core. Broken invariants are assertions instead. */
+/**
+ * Errors for requests that the core refuses in normal operation. Broken invariants fail assertions
+ * instead.
+ */
 
 export type ProposalRefusal =
   | "no-leader"

@@ -79,13 +79,13 @@ describe("chooseDelayed", () => {
   it("switches followers if the undelayed one falls behind the delayed one", () => {
     const [delayed, taking] = [follower({ match: 7 }), follower({ match: 9 })];
     expect(delayedOf([delayed, taking])).toEqual([2]);
-    // The follower was sent the entries that had waited; the other one no longer answers.
+    // The delayed follower has received its pending entries. The other follower no longer answers.
     delayed.match = 12;
     expect(delayedOf([delayed, taking])).toEqual([3]);
   });
 });
 
-/** A leader of three whose followers answer by hand. */
+/** Creates the leader of a three-member group. The test supplies the followers' answers. */
 function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
   const node = new RawNode(
     {
@@ -115,7 +115,7 @@ function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
     });
   const reportIdle = (from: bigint, isIdle = true): void =>
     receiveFrom(from, { kind: "heartbeat-response", round: 0, idle: isIdle });
-  /** The messages that are sent, without heartbeats. Everything is on disk afterwards. */
+  /** Returns the sent messages, except heartbeats, and marks everything as written to disk. */
   const takeSentMessages = (): string[] => {
     const texts: string[] = [];
     while (node.hasReady) {

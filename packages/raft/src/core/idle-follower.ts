@@ -19,7 +19,10 @@ import { majorityOf } from "./quorum.js";
 import type { NodeId } from "./types.js";
 
 export interface IdleFollowerLimits {
-  /** Number of appends between two ticks from which a leader counts as busy. With 0 it always is. */
+  /**
+   * A leader counts as busy if it makes at least this many appends per tick. With 0, it is always
+   * busy.
+   */
   readonly appendsATick: number;
   /** Milliseconds for which the owner may hold back entries. */
   readonly heldMs: number;

@@ -90,7 +90,9 @@ export class LeaderReads {
     this.confirm(id, this.#queue.openRound);
   }
 
-  /** Refuses all waiting reads: leadership ended, so they can no longer be confirmed. */
+  /**
+   * Refuses all waiting reads, because they can no longer be confirmed after leadership has ended.
+   */
   end(): void {
     for (const { from, context } of this.#queue.reset()) {
       if (from === undefined) this.#answers.push({ context, index: undefined });

@@ -1,7 +1,7 @@
 /**
- * The work of a leader: it accepts proposals and membership changes, decides what is committed, and
- * keeps its followers with heartbeats, until it hands its leadership over or steps down. Sending
- * entries is the task of replication.ts, confirming reads that of leader-reads.ts.
+ * A leader's work. The leader accepts proposals and membership changes, decides what is committed,
+ * and sends heartbeats, until it transfers leadership or steps down. replication.ts sends the
+ * entries, and leader-reads.ts confirms reads.
  *
  * Call the methods only while this member leads, between `begin` and `end`.
  */
@@ -35,7 +35,7 @@ export function toRefusalError(refusal: Refusal): ProposalRefusedError {
 export class Leadership {
   readonly replication: Replication;
   readonly reads: LeaderReads;
-  /** The reason of this member's last resignation, until the owner takes it for its log. */
+  /** The reason for this member's last resignation. Kept until the owner takes it for logging. */
   resignedFor: ResignReason | undefined;
   readonly #resignation: Resignation;
   readonly #member: LeadingMember;
@@ -72,7 +72,10 @@ export class Leadership {
     this.#leavesAt = undefined;
   }
 
-  /** Counts the heartbeat interval and the time in which a majority must answer (§5.2, thesis §6.2). */
+  /**
+   * Advances the heartbeat timer and the deadline by which a majority must answer (§5.2, thesis
+   * §6.2).
+   */
   tick(): void {
     const { config } = this.#member;
     this.replication.tick();
@@ -113,9 +116,9 @@ export class Leadership {
   }
 
   /**
-   * Proposes a membership change. Only one may be in progress (thesis §4.1), and only after an
-   * entry of the leader's own term is committed: otherwise one of two leaders might not know of the
-   * other's change (Ongaro's correction of the thesis, 2015).
+   * Proposes a membership change. Only one change may be in progress (thesis §4.1). The leader must
+   * first commit an entry from its own term. Otherwise two leaders might each make a change without
+   * knowing the other's (Ongaro's 2015 correction of the thesis).
    */
   proposeChange(change: MemberChange, context: Uint8Array): void {
     const { log, term, configuration } = this.#member;
@@ -143,9 +146,9 @@ export class Leadership {
   }
 
   /**
-   * Makes a removed leader step down when a majority of the others has one more entry. With it they
-   * learn that the removal is committed, so that they can elect without this leader (thesis
-   * §4.2.2).
+   * Makes a removed leader step down once a majority of the other members have one more entry. That
+   * entry tells them that the removal is committed, so they can hold an election without this
+   * leader (thesis §4.2.2).
    */
   #prepareToLeave(): void {
     this.#append([new Uint8Array(0)]);
@@ -179,7 +182,7 @@ export class Leadership {
     if (round > 0) this.reads.confirm(from, round);
   }
 
-  /** Commits what a majority has. */
+  /** Commits the entries that a majority has stored. */
   maybeCommit(): void {
     const index = this.replication.committableIndex();
     if (index === undefined) return;

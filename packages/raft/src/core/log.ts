@@ -23,7 +23,7 @@ export class RaftLog {
    * value, so only differences are meaningful.
    */
   #ends: number[] = [];
-  /** Start of the first entry's data in this count. */
+  /** The cumulative byte count at which the first entry's data starts. */
   #origin = 0;
   /** The last index that is on disk. */
   #stable: LogIndex;
@@ -85,8 +85,8 @@ export class RaftLog {
   }
 
   /**
-   * The lowest index that has at most `maxBytes` of data after it. Compacting to this index keeps
-   * no more than that. Never below the snapshot's index.
+   * Returns the lowest index that is followed by at most `maxBytes` of data. Compacting to this
+   * index keeps at most `maxBytes`. The result is never below the snapshot's index.
    */
   indexBefore(maxBytes: number): LogIndex {
     const total = this.#endOf(this.lastIndex);
@@ -155,7 +155,7 @@ export class RaftLog {
 
   /**
    * Merges a leader's entries (§5.3): finds the first conflict, drops everything from there on, and
-   * appends the rest. The caller has checked that the entry before them agrees.
+   * appends the rest. The caller has checked that the preceding entry matches.
    */
   merge(entries: readonly Entry[]): void {
     const news = entries.findIndex((entry) => this.termAt(entry.index) !== entry.term);

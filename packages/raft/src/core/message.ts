@@ -21,9 +21,10 @@ export interface Append extends Envelope {
 }
 
 /**
- * Follower to leader, after the entries are on disk. Accepted: the logs agree up to `index`.
- * Rejected: they do not agree at `index`. They may agree at (hintIndex, hintTerm), the last
- * position that is not above the conflicting term (§5.3, the optimization at its end).
+ * Follower to leader, sent after the entries are on disk. If accepted, the logs agree up to
+ * `index`. If rejected, the logs differ at `index` but may agree at (hintIndex, hintTerm). The hint
+ * is the last position that is not above the conflicting term (the optimization at the end of
+ * §5.3).
  */
 export interface AppendResponse extends Envelope {
   readonly kind: "append-response";
@@ -34,9 +35,9 @@ export interface AppendResponse extends Envelope {
 }
 
 /**
- * Leader to follower: the commit index, sent if no append can carry it. Valid for a log that
- * contains the entry (index, logTerm). Never answered: a lost one does no harm, because the next
- * heartbeat repeats the commit index.
+ * Leader to follower: the commit index, sent if no append can carry it. Applies only if the
+ * follower's log contains the entry (index, logTerm). This message is never answered. Losing it
+ * does no harm, because the next heartbeat repeats the commit index.
  */
 interface Commit extends Envelope {
   readonly kind: "commit";
@@ -51,8 +52,8 @@ export interface Heartbeat extends Envelope {
   readonly commit: LogIndex;
   readonly round: number;
   /**
-   * True in the last heartbeat of a leader that resigns (resignation.ts). Followers then elect
-   * another one without waiting for their timeout. Older releases ignore it.
+   * True in the last heartbeat of a leader that resigns (resignation.ts). Followers then elect a
+   * new leader without waiting for their timeout. Older releases ignore this field.
    */
   readonly resigns?: boolean;
 }
@@ -76,7 +77,10 @@ export interface Vote extends Envelope {
   readonly lastTerm: Term;
   /** Whether the leader itself asked for this campaign. If so, leases do not block it (thesis §3.10). */
   readonly transfer: boolean;
-  /** The candidate's commit index and the term of that entry; 0 from members of older releases. */
+  /**
+   * The candidate's commit index and that entry's term. Both are 0 if the sender runs an older
+   * release.
+   */
   readonly commit: LogIndex;
   readonly commitTerm: Term;
 }
@@ -130,7 +134,7 @@ export type Message =
   | ReadIndexResponse
   | TimeoutNow;
 
-/** Whether only the leader of a term sends messages of this kind. */
+/** Whether messages of this kind are sent only by a term's leader. */
 export function isOfLeader({ kind }: Message): boolean {
   return kind === "append" || kind === "commit" || kind === "heartbeat" || kind === "snapshot";
 }

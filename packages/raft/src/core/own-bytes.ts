@@ -1,4 +1,7 @@
-/** An array that is more than this many times larger than its used part is copied instead of kept alive. */
+/**
+ * Copy a view if its backing array is more than this many times larger, instead of keeping the
+ * array alive.
+ */
 const PINNED_FACTOR = 2;
 
 /**

@@ -58,7 +58,7 @@ describe("a member with the longest log that gets a vote request", () => {
     return node.status.committed;
   };
 
-  it("learns the commit index from the candidate, which may include its own promotion", () => {
+  it("learns the commit index from the candidate, which may commit the voter's own promotion", () => {
     expect(asked(2, 2)).toBe(2);
   });
 

@@ -30,13 +30,16 @@ export class Progress {
   silentTicks = 0;
   /** Whether the follower reported that a write to its disk has taken an election timeout. */
   isStalled = false;
-  /** In probe: whether an append is in flight. */
+  /** In the probe state: whether an append is in flight. */
   probing = false;
   /** Whether the follower reported that no client uses it. */
   isIdle = false;
-  /** In replicate: whether its entries are held back to be sent in larger batches (idle-follower.ts). */
+  /**
+   * In the replicate state: whether the follower's entries are held back to be sent in larger
+   * batches (idle-follower.ts).
+   */
   isDelayed = false;
-  /** In snapshot: the index of the snapshot. */
+  /** In the snapshot state: the snapshot's index. */
   pendingSnapshot: LogIndex = 0;
   readonly #limits: InflightLimits;
   #inflights: Inflight[] = [];
@@ -89,7 +92,7 @@ export class Progress {
     this.#inflightBytes += bytes;
   }
 
-  /** Handles an accepted append. Returns false if it brings nothing new. */
+  /** Handles an accepted append. Returns false if the response contains no new information. */
   maybeUpdate(index: LogIndex): boolean {
     let freed = 0;
     while (freed < this.#inflights.length) {
@@ -107,10 +110,10 @@ export class Progress {
   }
 
   /**
-   * Handles a rejected append. Returns false if the message is outdated. A follower that rejects
-   * entries that it had acknowledged has lost them: they no longer count, and are sent again. Raft
-   * does not promise to survive such a loss, but the follower can at least be repaired. If an old
-   * rejection is mistaken for such a loss, the only cost is that entries are sent twice.
+   * Handles a rejected append. Returns false if the message is outdated. If a follower rejects
+   * entries that it once acknowledged, it has lost them. These entries no longer count and are sent
+   * again. Raft does not promise to survive such a loss, but the follower can at least be repaired.
+   * If an old rejection is mistaken for such a loss, the only cost is that entries are sent twice.
    */
   maybeDecrease(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.state === "replicate") {
@@ -125,7 +128,10 @@ export class Progress {
     return true;
   }
 
-  /** Handles the answer to a heartbeat: one more append may be sent after a lost probe or into a full window. */
+  /**
+   * Handles a heartbeat response. Allows one more append, even if a probe was lost or the window is
+   * full.
+   */
   resume(): void {
     this.probing = false;
     if (this.state === "replicate" && this.isPaused) {

@@ -70,7 +70,7 @@ describe("proposalsOf()", () => {
     ]);
   });
 
-  it("returns contained proposals or throws a RangeError for arbitrary bytes", () => {
+  it("given arbitrary bytes, returns only proposals within them or throws a RangeError", () => {
     const total = (bytes: Uint8Array): number => {
       try {
         return read(bytes).reduce((sum, { length }) => sum + length, 0);

@@ -23,9 +23,9 @@ export const BATCH_BYTES = 262_144;
 /** A larger forwarded batch becomes an entry of its own: merging it is not worth the copy. */
 const JOINED_BYTES_MAX = 32_768;
 /**
- * Batches are cut one after the other from arrays ("slabs") of this size, or larger if batches are
- * larger. The first slabs are smaller, and each is twice as large as the one before, so that a
- * member with little traffic uses little memory.
+ * Size of the arrays ("slabs") from which consecutive batches are cut. Large batches get larger
+ * slabs. The first slabs are smaller and double in size each time, so that a member with little
+ * traffic uses little memory.
  */
 const SLAB_BYTES = 262_144;
 const FIRST_SLAB_BYTES = 16_384;
@@ -74,8 +74,8 @@ export class ProposalQueue {
   #start = 0;
   #end = 0;
   /**
-   * The size of the largest batch in the previous `take`, and of the largest since then. Slabs are
-   * sized accordingly.
+   * Sizes of the largest batch in the previous `take`, and of the largest batch since then. Both
+   * are used to size slabs.
    */
   #usualBytes = 0;
   #largestBytes = 0;
@@ -173,7 +173,7 @@ function write(into: Uint8Array, offset: number, proposal: Uint8Array): number {
   return at + proposal.length;
 }
 
-/** Reads the length of the proposal at `cursor`, and moves the cursor behind the head. */
+/** Reads the length of the proposal at `cursor`, and moves the cursor past the header. */
 function readHead(bytes: Uint8Array, cursor: { at: number }): number {
   const start = cursor.at;
   if (bytes[start] !== TAG)

@@ -17,7 +17,10 @@ export interface RaftConfig {
   readonly maxAppendBytes: number;
   /** Maximum number of unacknowledged append messages per follower. */
   readonly maxInflightMessages: number;
-  /** Maximum bytes of unacknowledged entries per follower. This also limits how far its disk can be behind. */
+  /**
+   * Maximum bytes of unacknowledged entries per follower. This also limits how far a follower's
+   * disk can lag behind.
+   */
   readonly maxInflightBytes: number;
   /** Maximum bytes of uncommitted entries. Above this limit proposals are refused. */
   readonly maxUncommittedBytes: number;
@@ -34,8 +37,8 @@ export const RAFT_DEFAULTS: Omit<RaftConfig, "nodeId" | "random"> = {
   maxInflightMessages: 512,
   maxInflightBytes: 8_388_608,
   maxUncommittedBytes: 67_108_864,
-  // 100 appends per second, given a heartbeat every 100 ms; and three quarters of the maximum
-  // message size.
+  // The limits mean 100 appends per second (with a heartbeat every 100 ms), and three quarters of
+  // the maximum message size.
   idleFollowers: { appendsATick: 10, heldMs: 25, heldEntriesMax: 64, heldBytesMax: 786_432 },
 };
 

@@ -66,8 +66,8 @@ export class Raft {
   /** Set if this member has lost its disk (rejoin-after-disk-loss.ts). */
   #rejoinPoint: LogPoint | undefined;
   /**
-   * The successor that this removed leader has chosen. Proposals go there, because no leader
-   * contacts a removed member.
+   * The successor that this member chose when it was removed as leader. Proposals are forwarded to
+   * the successor, because no leader contacts a removed member.
    */
   #successor: NodeId | undefined;
 
@@ -99,7 +99,10 @@ export class Raft {
     this.outbox.push(message);
   }
 
-  /** Sets the rejoin point. Must be the first call at each start of a member that once rejoined. */
+  /**
+   * Sets the rejoin point. If the member has ever rejoined, this must be the first call after each
+   * start.
+   */
   rejoin(point: LogPoint): void {
     this.#rejoinPoint = point;
     if (point.term <= this.term) return;
@@ -108,8 +111,8 @@ export class Raft {
   }
 
   /**
-   * Returns this member's log position for a member that has lost its disk. A leader also resets
-   * that member's progress.
+   * Answers a member that has lost its disk with this member's log position. A leader also resets
+   * its progress record for the asking member.
    */
   handleRejoin(id: NodeId): LogPoint {
     this.replication.restart(id);
@@ -136,8 +139,9 @@ export class Raft {
   }
 
   tick(): void {
-    // Votes and requests for them wait for the disk, so that time does not count. A member whose
-    // disk hangs thus starts no election, and slow disks have the time to finish one.
+    // Votes and vote requests wait for the disk, so time spent waiting for the disk does not count.
+    // A member whose disk hangs thus starts no election, and members with slow disks have time to
+    // finish an election.
     if (this.role !== "leader" && isLogLate(this.diskWaits)) return;
     this.#electionTimer.tick();
     if (this.role === "leader") return this.#leadership.tick();
@@ -296,7 +300,8 @@ export class Raft {
   // ── Terms and roles ──────────────────────────────────────────────────────────────────────────
 
   #adoptTerm(message: Message): void {
-    // A pre-vote only asks, and a granted one names a term that does not exist yet.
+    // A pre-vote request does not start a term, and a granted pre-vote names a term that does not
+    // exist yet.
     if (message.kind === "pre-vote") return;
     if (message.kind === "pre-vote-response" && message.granted) return;
     this.#becomeFollower(message.term, isOfLeader(message) ? message.from : undefined);
@@ -374,9 +379,10 @@ export class Raft {
   }
 
   /**
-   * Whether this member may lead. It must first apply every membership change that it knows to be
-   * committed: its majority and that of the group two changes later might share no member. Learners
-   * never lead. A removed member may have to: perhaps no other member has this log (thesis §4.2.2).
+   * Whether this member may lead. The member must first apply every membership change that it knows
+   * to be committed, because majorities that are two changes apart might share no member. Learners
+   * never lead. A removed member may have to lead, because it may be the only one with this log
+   * (thesis §4.2.2).
    */
   get #mayLead(): boolean {
     const { log } = this;
@@ -400,7 +406,7 @@ export class Raft {
     this.send({
       from: this.id,
       to: message.from,
-      // A granted vote carries the candidate's term, a refusal our own.
+      // A granted vote carries the candidate's term. A refusal carries our own term.
       term: granted ? message.term : this.term,
       kind: message.kind === "pre-vote" ? "pre-vote-response" : "vote-response",
       granted,

@@ -73,16 +73,19 @@ export class RawNode {
   }
 
   /**
-   * Whether the log lacks the entry that the snapshot ends with. If the log has it, the entries
-   * after it must stay, because this member may have acknowledged them (§7: "retain log entries
-   * following it").
+   * Whether the log lacks the snapshot's last entry. If the log has that entry, the later entries
+   * must stay, because this member may have acknowledged them (§7: "retain log entries following
+   * it").
    */
   needsSnapshot({ index, term }: SnapshotMetadata): boolean {
     const { log } = this.raft;
     return index > log.committed && log.termAt(index) !== term;
   }
 
-  /** Called when the state machine holds the snapshot that `metadata` describes, or did not need it (§7). */
+  /**
+   * Called when the state machine has installed the snapshot that `metadata` describes, or did not
+   * need the snapshot (§7).
+   */
   onSnapshotRestored(metadata: SnapshotMetadata, from: NodeId): void {
     if (!this.needsSnapshot(metadata)) this.raft.log.commitTo(metadata.index);
     this.raft.onSnapshotRestored(metadata, from);
@@ -188,13 +191,14 @@ export class RawNode {
 }
 
 /**
- * Whether the message promises something about the disk (figure 2). A leader's own messages do not.
- * Neither does the answer to a heartbeat: it tells the member's current term, and thus that the
- * member has not voted in a later one (such a vote would be on disk). Reads therefore do not wait
- * for a batch to be written.
+ * Whether the message promises that something is on disk (figure 2). A leader's own messages
+ * promise nothing. Neither does a heartbeat response, which only reports the member's current term.
+ * That shows that the member has not voted in a later term, because such a vote would be on disk.
+ * Reads therefore do not wait for a batch to be written.
  *
- * One exception: a single voter becomes leader by its own vote before this vote is on disk. After a
- * crash it would lead the same term again with other entries, while learners have the earlier ones.
+ * There is one exception. A single voter becomes leader by its own vote before this vote is on
+ * disk. After a crash, it would lead the same term again with different entries, while learners
+ * still have the earlier entries.
  */
 function dependsOnDisk(message: Message, stableTerm: Term): boolean {
   switch (message.kind) {

@@ -24,8 +24,8 @@ export interface ConfirmedRead extends PendingRead {
 }
 
 /**
- * Maximum number of waiting reads. Without it a leader that is cut off from its majority would
- * collect reads forever.
+ * Maximum number of waiting reads. Without this limit, a leader that is cut off from its majority
+ * would collect reads forever.
  */
 const MAX_WAITING = 100_000;
 

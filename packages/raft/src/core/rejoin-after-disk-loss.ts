@@ -26,7 +26,7 @@
  */
 import type { LogPoint } from "./types.js";
 
-/** Whether a log that ends at `log` may lack entries that a log up to `point` has. */
+/** Whether a log that ends at `log` may lack entries from a log that ends at `point`. */
 export function isBehind(
   log: Pick<LogPoint, "lastTerm" | "lastIndex">,
   point: Pick<LogPoint, "lastTerm" | "lastIndex">,

@@ -1,7 +1,7 @@
 /**
- * A leader's replication to its followers (Raft §5.3, §5.4.2): sends as many appends as each
- * follower's window allows, tracks each follower's progress, and finds what a majority has. The
- * progress exists only while this member leads. Without it, all methods do nothing.
+ * A leader's replication to its followers (Raft §5.3, §5.4.2). Sends as many appends as each
+ * follower's window allows, tracks each follower's progress, and finds the entries that a majority
+ * has. Progress is tracked only while this member leads. At other times, all methods do nothing.
  */
 import type { RaftConfig } from "./raft-config.js";
 import type { Configuration } from "./configuration.js";
@@ -39,8 +39,8 @@ export class Replication {
   }
 
   /**
-   * Resets the progress of a follower that has lost its log. Its request does not count as an
-   * answer to the leader, so `silentTicks` stays as it was.
+   * Resets the progress of a follower that has lost its log. The follower's rejoin request does not
+   * count as a response, so `silentTicks` is unchanged.
    */
   restart(id: NodeId): void {
     const before = this.progress.get(id);
@@ -77,8 +77,8 @@ export class Replication {
     const { config, log } = this.#leader;
     const limits = { messages: config.maxInflightMessages, bytes: config.maxInflightBytes };
     const progress = new Progress(log.lastIndex + 1, limits);
-    // The first answer may take twice as long: the connection may be new, and the vote still on its
-    // way to the disk.
+    // Allow twice as long for the first answer. The connection may be new, and the follower may
+    // still be writing its vote to disk.
     progress.silentTicks = -config.electionTicks;
     this.progress.set(peer, progress);
     return progress;
@@ -96,8 +96,8 @@ export class Replication {
   // ── Followers that receive appends late (idle-follower.ts) ──────────────────────────────────────────
 
   /**
-   * Called once per tick: counts the followers' silence, chooses again which followers may receive
-   * appends late, and sends the delayed entries to the others.
+   * Called once per tick. Counts how long each follower has been silent, and chooses again which
+   * followers to delay. Sends held entries to followers that are no longer delayed.
    */
   tick(): void {
     for (const progress of this.progress.values()) progress.silentTicks++;
@@ -120,7 +120,10 @@ export class Replication {
       if (this.#isHeld(progress)) this.#release(to, progress);
   }
 
-  /** Called when clients use member `id`: its appends are no longer delayed until it reports that it is idle. */
+  /**
+   * Called when clients use member `id`. Appends to that member are not delayed again until it
+   * reports that it is idle.
+   */
   markActive(id: NodeId): void {
     const progress = this.progress.get(id);
     if (!progress?.isIdle) return;
@@ -148,7 +151,10 @@ export class Replication {
     );
   }
 
-  /** Sends one append to `to`, even an empty one: the answer shows how far that member is. */
+  /**
+   * Sends one append to `to`, even if it is empty. The response shows how far that member's log
+   * reaches.
+   */
   probe(to: NodeId): void {
     const progress = this.progress.get(to);
     if (progress) this.#sendOne(to, progress);
@@ -200,7 +206,10 @@ export class Replication {
     }
   }
 
-  /** The highest index that may be committed by counting: a majority has it, and it is of our own term. */
+  /**
+   * Returns the highest index that may be committed by counting replicas. A majority must have the
+   * entry, and the entry must be from our own term.
+   */
   committableIndex(): LogIndex | undefined {
     const { log, term, configuration } = this.#leader;
     const index = configuration.quorumIndex(this.#matchOf);
@@ -208,7 +217,10 @@ export class Replication {
     return index > log.committed && log.termAt(index) === term ? index : undefined;
   }
 
-  /** The match index of a voter. The leader's own is what is on its disk (thesis §10.2.1). */
+  /**
+   * Returns a voter's match index. For the leader itself, this is the last index on its disk
+   * (thesis §10.2.1).
+   */
   readonly #matchOf = (voter: NodeId): LogIndex =>
     voter === this.#leader.id ? this.#leader.log.stable : (this.progress.get(voter)?.match ?? 0);
 
@@ -222,7 +234,7 @@ export class Replication {
     return false;
   }
 
-  /** Whether a follower that clients use could be sent a newer commit index. */
+  /** Whether a newer commit index could be sent to a follower that has clients. */
   get hasUnsentCommitForClients(): boolean {
     const { committed } = this.#leader.log;
     for (const { state, sentCommit, isIdle } of this.progress.values())

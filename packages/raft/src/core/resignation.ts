@@ -22,19 +22,22 @@ export type ResignReason = "no-majority" | "log-stalled" | "state-stalled" | "fo
 
 /** A follower that finishes this many writes during one write of the leader has a better disk. */
 const FASTER_WRITES = 5;
-/** Minimum time between two resignations in favour of silent members, which may be down. */
+/**
+ * Minimum time between two resignations that rely on silent members to take over. Those members may
+ * be down.
+ */
 const GUESS_ELECTION_TIMEOUTS = 60;
 
 export class Resignation {
   readonly #leader: Leader;
   readonly #followers: ReadonlyMap<NodeId, Progress>;
   /**
-   * For each voter, the number of ticks in which it confirmed new entries during the log's current
-   * write.
+   * For each voter, counts the ticks in which the voter confirmed new entries while the leader's
+   * current log write was pending.
    */
   readonly #writes = new Map<NodeId, { readonly match: LogIndex; readonly count: number }>();
   #logTicks = 0;
-  /** Ticks as leader until `followers-stalled` may apply again. */
+  /** Remaining ticks as leader before the rule `followers-stalled` may apply again. */
   #guessPauseTicks = 0;
 
   constructor(leader: Leader, followers: ReadonlyMap<NodeId, Progress>) {
@@ -68,8 +71,9 @@ export class Resignation {
   }
 
   /**
-   * Whether the leader should append an empty entry, so that a voter can show that its disk is
-   * faster. A stalled write of empty entries starts no probes. Otherwise slow disks would never rest.
+   * Whether the leader should append an empty entry as a probe, so that a voter can show that its
+   * disk is faster. A stalled write of empty entries triggers no further probes. Otherwise slow
+   * disks would never become idle.
    */
   get needsProbe(): boolean {
     const { log, diskWaits, config, configuration } = this.#leader;

@@ -18,9 +18,9 @@ export interface Entry {
   readonly term: Term;
   readonly kind: EntryKind;
   /**
-   * A batch of proposals (proposal-batch.ts). Empty for the entry with which a new leader commits
-   * its term (Raft §8). The log, the messages and the disk share these bytes, so they are never
-   * changed.
+   * A batch of proposals (proposal-batch.ts). Empty in the entry that a new leader appends to
+   * commit its term (Raft §8). The log, the messages and the disk share these bytes, so the bytes
+   * are never changed.
    */
   readonly data: Uint8Array;
 }

@@ -5,8 +5,9 @@ import { writeAll } from "@sagong/base/real";
 import type { LogFile } from "../storage/log-files.js";
 
 /**
- * On Linux a write with this flag includes its fdatasync (open(2)): one task for a thread instead
- * of two. On other systems the flag may promise less than a sync, so the sync is called explicitly.
+ * On Linux, a write with this flag includes an fdatasync (open(2)), which takes one thread pool
+ * task instead of two. On other systems the flag may guarantee less than a sync, so the sync is
+ * called explicitly.
  */
 const DSYNC = process.platform === "linux" ? constants.O_DSYNC : 0;
 /** Zeros are written in blocks of this size. */

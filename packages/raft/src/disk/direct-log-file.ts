@@ -14,7 +14,7 @@ import type { CachedLogFile } from "./cached-log-file.js";
 export interface DirectLogFileOptions {
   /** Block size of direct writes in bytes: a power of two. */
   readonly blockBytes?: number;
-  /** Whether a short write may block the main thread now. Default: it may. */
+  /** Whether a short write may block the main thread now. Default: true. */
   readonly mayBlock?: (() => boolean) | undefined;
 }
 
@@ -76,7 +76,7 @@ export class DirectLogFile implements LogFile {
     const known = this.#zeros;
     // These zeros may have replaced the end of the last write.
     if (position < known.from) this.#durable.forget();
-    // The bytes between the known zeros and these are unknown.
+    // The bytes between the known zeros and the new zeros are unknown.
     if (position > Math.max(known.from, known.to)) known.from = position;
     known.to = Math.max(known.to, end);
   }

@@ -26,7 +26,7 @@ describe("CommitNotices", () => {
     expect([notices.areHeld, seen.due]).toEqual([true, 1]);
   });
 
-  it("delays notices to idle followers longer, until a client uses one", () => {
+  it("delays notices to idle followers longer, until a client uses such a follower", () => {
     const { clock, notices, seen } = setup();
     notices.afterTurn(true, UNUSED);
     clock.advance(24);

@@ -1,13 +1,17 @@
 /**
- * Decides when followers are told of a commit that no append has carried to them. A separate notice
- * wakes up each follower, which costs a fifth of all the work of a single write. The next append
- * usually follows soon and carries the commit index for free. So the notice waits briefly for an
- * append, and longer if no client uses the followers that need it. There is no wait if a follower's
- * own clients write: they are answered only after that follower has applied their writes.
+ * Decides when to notify followers of a commit that no append has carried to them. A separate
+ * notice wakes up each follower, which accounts for a fifth of a single write's work. The next
+ * append usually follows soon and carries the commit index for free. The notice therefore waits
+ * briefly for an append, and waits longer if the affected followers have no clients. There is no
+ * wait if a follower's clients are writing, because they get a response only after that follower
+ * has applied their writes.
  */
 import type { Clock, Timer } from "@sagong/base";
 
-/** Maximum delay of a notice, in milliseconds. Watchers and serializable reads of a follower see it. */
+/**
+ * Maximum delay for a notice, in milliseconds. Watchers and serializable reads on a follower notice
+ * this delay.
+ */
 const HELD_MS = 2;
 /** Milliseconds after a forwarded write during which more writes are expected from that follower. */
 const FORWARDING_MS = 1_000;
@@ -24,7 +28,7 @@ export class CommitNotices {
 
   /**
    * `onDue` is called when a notice must not be delayed any longer. `idleMs` is the maximum delay
-   * if clients use none of the waiting followers.
+   * if no waiting follower has clients.
    */
   constructor(
     clock: Clock,
@@ -35,7 +39,7 @@ export class CommitNotices {
     this.#onDue = onDue;
   }
 
-  /** Called when a follower has forwarded a write of its clients. */
+  /** Called when a follower has forwarded a write from one of its clients. */
   onForwarded(): void {
     this.#forwardedMs = this.#clock.monotonicMs();
   }
@@ -45,8 +49,8 @@ export class CommitNotices {
   }
 
   /**
-   * Called after the messages of a turn are sent. `hasUntold`: some follower does not know the
-   * commit index yet. `hasClients`: clients use such a follower.
+   * Called after a turn's messages are sent. `hasUntold` is true if some follower does not know the
+   * commit index yet. `hasClients` is true if such a follower has clients.
    */
   afterTurn(hasUntold: boolean, { hasClients }: { readonly hasClients: boolean }): void {
     this.#isDue = false;

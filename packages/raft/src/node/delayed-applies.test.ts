@@ -17,7 +17,7 @@ describe("DelayedApplies", () => {
     expect(applies.tryDelay(100)).toBe(false);
   });
 
-  it("releases small entries after 10 ms, however many follow", () => {
+  it("releases small entries after 10 ms, even if more keep arriving", () => {
     const { clock, onDue, applies } = afterApply();
     for (let ms = 0; ms < 10; ms++) {
       expect(onDue).not.toHaveBeenCalled();

@@ -9,7 +9,7 @@
 import type { Clock, Timer } from "@sagong/base";
 
 const DELAY_MS = 10;
-/** Size of the entries that are worth a round of their own. */
+/** Entries of this total size are worth applying in their own round. */
 const ENOUGH_BYTES = 16_384;
 
 export class DelayedApplies {

@@ -15,7 +15,7 @@ export class DiskWatch implements DiskWaits {
     return this.#host.disk.busyTicks;
   }
 
-  /** Milliseconds of the write that has stalled; 0 if there is none. */
+  /** Duration of the stalled write in milliseconds, or 0 if no write has stalled. */
   get stalledMs(): number {
     const { raw, options } = this.#host;
     const { electionTicks } = raw.raft.config;
@@ -23,7 +23,7 @@ export class DiskWatch implements DiskWaits {
     return isStateStalled(this, electionTicks) ? this.stateTicks * options.heartbeatMs : 0;
   }
 
-  /** Whether further entries would only collect in memory, behind a stalled write of the state machine. */
+  /** Whether a stalled state machine write would make further entries pile up in memory. */
   get isStateFull(): boolean {
     const { raw, dependencies } = this.#host;
     const isStalled = isStateStalled(this, raw.raft.config.electionTicks);

@@ -21,7 +21,7 @@ export class FirstElection {
     this.#host = host;
   }
 
-  /** Does nothing on other members than the first, and after the group's first term has begun. */
+  /** Runs only on the first member, and only until the group's first term has begun. */
   campaign(): void {
     const host = this.#host;
     const { raft } = host.raw;

@@ -23,7 +23,7 @@ export class LogCompaction {
   readonly #host: MemberHost;
   #isRunning = false;
   #nextCheckMs = 0;
-  /** The last entry that was applied when `#findOld` last looked. */
+  /** The last applied entry at the time of the previous `#findOld` check. */
   #seen: LogIndex = 0;
   /** The last entry that `shrink` has dropped from the disk. */
   #shrunkTo: LogIndex = 0;

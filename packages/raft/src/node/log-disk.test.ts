@@ -1,4 +1,7 @@
-/** Waiting for the disk does not slow down the working tasks, and each waiter gets its turn. */
+/**
+ * Tests that waiting for the disk does not slow down other tasks, and that each waiter gets its
+ * turn.
+ */
 import { describe, expect, it } from "vitest";
 import type { LogStorage } from "../storage/log-storage.js";
 import { MemoryLogStorage } from "../storage/memory-log-storage.js";

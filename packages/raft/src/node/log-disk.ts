@@ -1,8 +1,8 @@
 /**
- * Exclusive access to the log's storage, whose calls must not overlap. A write starts only after
- * the messages of this turn are sent: handing work to a thread may cost this thread its processor,
- * and the followers' answers take longer than the disk's (measured: the median of a single put is
- * 14 % shorter).
+ * Gives exclusive access to the log's storage, whose calls must not overlap. A write starts only
+ * after this turn's messages are sent. Handing work to another thread may take the CPU away from
+ * this thread, and followers answer more slowly than the disk. In measurements, this order made the
+ * median put 14 % faster.
  */
 import type { LogBatch, LogStorage } from "../storage/log-storage.js";
 import type { RaftNodeDependencies } from "./raft-node-options.js";
@@ -34,13 +34,19 @@ export class LogDisk {
     if (this.#isBusy) this.#busyTicks++;
   }
 
-  /** Wakes up everyone who waits for the disk. After a failed batch the disk would stay busy forever. */
+  /**
+   * Wakes up all callers that wait for the disk. Otherwise they would wait forever after a failed
+   * batch.
+   */
   stop(): void {
     this.#isStopped = true;
     this.#wakeWaiters();
   }
 
-  /** Writes a batch. The disk must be idle. It is idle again when this resolves, and never after a rejection. */
+  /**
+   * Writes a batch. The disk must be idle. The disk becomes idle again on success, and stays busy
+   * forever after a failure.
+   */
   async write(batch: LogBatch): Promise<void> {
     this.#isBusy = true;
     await this.#sent();

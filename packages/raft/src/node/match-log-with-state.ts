@@ -5,8 +5,8 @@ import type { RaftNodeDependencies } from "./raft-node-options.js";
 
 /**
  * Rejects with `LogStorageError` if the state machine ends before the log begins. No crash can
- * cause this, because the log is only compacted up to what the state machine has on disk. The disk
- * has lost data or has reported a sync that did not happen.
+ * cause this, because the log is only compacted up to what the state machine has on disk. Such a
+ * gap means that the disk lost data or reported a sync that did not happen.
  */
 export async function matchLogWithState({
   storage,

@@ -1,6 +1,6 @@
 /**
- * Schedules the passes of the node: right after the current operation in this turn of the event
- * loop, or in the next turn. Several requests lead to one pass.
+ * Schedules the node's passes, either right after the current operation or in the next turn of the
+ * event loop. Several requests are merged into one pass.
  */
 import type { RaftNodeDependencies } from "./raft-node-options.js";
 

@@ -17,7 +17,7 @@ export class PendingApplies {
   #bytes = 0;
   #isDeferred = false;
 
-  /** `onApplied` is called after each share that `applySoon` has applied. */
+  /** `onApplied` is called each time `applySoon` has applied a portion of the entries. */
   constructor(
     stateMachine: StateMachine,
     defer: (callback: () => void) => void,
@@ -47,7 +47,7 @@ export class PendingApplies {
     for (const { data } of entries) this.#bytes += data.length;
   }
 
-  /** Applies one turn's share. The rest follows in the next turns. */
+  /** Applies as many entries as one turn allows. The rest follow in later turns. */
   applyNow(): void {
     if (this.#entries.length === 0) return;
     let [count, bytes] = [0, 0];
@@ -64,7 +64,10 @@ export class PendingApplies {
     this.applySoon();
   }
 
-  /** Applies a share in the next turn, so that data for the network and the disk leaves at the end of this one. */
+  /**
+   * Applies a portion of the entries in the next turn, so that network and disk writes go out at
+   * the end of this turn.
+   */
   applySoon(): void {
     if (this.#entries.length === 0 || this.#isDeferred) return;
     this.#isDeferred = true;

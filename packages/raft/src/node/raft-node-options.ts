@@ -21,8 +21,8 @@ export interface RaftNodeOptions {
   /** Number of entries kept after a compaction, for followers that are slightly behind. */
   readonly catchUpEntries: number;
   /**
-   * The limits on applied and kept entries, in bytes of data. The limit that is reached first
-   * applies. Default: `LOG_BYTES` each.
+   * Byte limits that correspond to `snapshotCount` and `catchUpEntries`. Whichever limit is reached
+   * first applies. Default: `LOG_BYTES` each.
    */
   readonly snapshotBytes?: number;
   readonly catchUpBytes?: number;
@@ -35,14 +35,18 @@ export interface RaftNodeOptions {
 }
 
 /**
- * The log is kept in memory between compactions, so a member needs up to twice this. A follower may
- * miss about 50,000 small puts without needing a snapshot; etcd keeps 5,000.
+ * The log is kept in memory between compactions, so a member needs up to twice this many bytes. A
+ * follower may miss about 50,000 small puts without needing a snapshot. For comparison, etcd keeps
+ * 5,000 entries.
  */
 export const LOG_BYTES = 16_777_216;
 
 /** Receives events for metrics. Its methods must not throw. */
 export interface RaftObserver {
-  /** The leader sends `count` heartbeats more than two intervals after the previous ones. */
+  /**
+   * Called when the leader sends `count` heartbeats late, more than two intervals after the
+   * previous heartbeats.
+   */
   heartbeatsLate(count: number): void;
   /** Returns the function to call when the transfer has ended. */
   snapshotBegan(direction: "send" | "receive", peer: NodeId): (isSuccess: boolean) => void;
@@ -57,11 +61,14 @@ export interface RaftNodeDependencies {
   readonly transport: Transport;
   readonly stateMachine: StateMachine;
   /**
-   * Approximate size of a snapshot of the state. If it is small, old entries are dropped from the
-   * log. Default: the age of entries does not matter.
+   * Approximate size of a state snapshot. If the snapshot is small, old entries are dropped from
+   * the log. By default, entries are never dropped because of their age.
    */
   readonly snapshotBytes?: () => number;
-  /** Milliseconds since the state machine began its current write to the disk. Default: 0, as without one. */
+  /**
+   * Milliseconds since the state machine began its current disk write. Default: 0, which means that
+   * no write is in progress.
+   */
   readonly stateWriteMs?: () => number;
   /** Whether the state machine's unwritten data has reached its limit in memory. Default: false. */
   readonly isStateBackedUp?: () => boolean;
@@ -72,7 +79,10 @@ export interface RaftNodeDependencies {
   readonly isIdle?: () => boolean;
   /** Whether a member was removed from the group. Default: no member was ever removed. */
   readonly isRemoved?: (id: NodeId) => boolean;
-  /** Whether a majority of the others knows of a member's removal, so that it may stop. Default: false. */
+  /**
+   * Whether a majority of the other members know that a member was removed, so that the removed
+   * member may stop. Default: false.
+   */
   readonly mayLeave?: (id: NodeId) => boolean;
   /** Runs a callback in the next turn of the event loop: setImmediate, or a simulation's equivalent. */
   readonly defer: (callback: () => void) => void;

@@ -27,9 +27,10 @@ export interface RaftNode {
    */
   propose(data: Uint8Array): void;
   /**
-   * Resolves with an index. A state machine that has applied it can serve a linearizable read
-   * (thesis §6.4, ReadIndex with a quorum round). Calls of one turn share one round. Rejects with
-   * `ReadIndexRefusedError` if there is no leader, the leader changes, or the node closes.
+   * Resolves with a read index. Once a state machine has applied that index, it can serve a
+   * linearizable read (thesis §6.4, ReadIndex with a quorum round). Calls in the same turn share
+   * one round. Rejects with `ReadIndexRefusedError` if there is no leader, the leader changes, or
+   * the node closes.
    */
   readIndex(): Promise<LogIndex>;
   /**
@@ -39,9 +40,14 @@ export interface RaftNode {
    * does not fit the configuration.
    */
   proposeChange(change: MemberChange, context: Uint8Array): void;
-  /** On a leader: the index up to which the follower's log is known to agree with its own. */
+  /**
+   * On a leader, returns the index up to which the follower's log is known to match the leader's.
+   */
   matchOf(id: NodeId): LogIndex | undefined;
-  /** Milliseconds since messages to the peer began to go through; undefined if they do not. */
+  /**
+   * Returns how long the peer has been reachable, in milliseconds. Returns undefined if messages to
+   * the peer do not get through.
+   */
   connectedMs(id: NodeId): number | undefined;
   /**
    * Whether a peer runs an older release, which stops at entries of an unknown kind. Undefined in
@@ -51,18 +57,25 @@ export interface RaftNode {
   /** Hands leadership to `target` (thesis §3.10). Resolves when `target` leads; rejects after an election timeout. */
   transferLeadership(target: NodeId): Promise<void>;
   /**
-   * Lets a member that was started with `awaitsAdmission` take part. `point` is its rejoin point if
-   * it may have taken part before. The owner stores the point and passes it at every later start.
+   * Lets a member that was started with `awaitsAdmission` take part. If the member may have taken
+   * part before, `point` is its rejoin point. The owner stores the point and passes it at every
+   * later start.
    */
   admit(point?: LogPoint): void;
-  /** Returns this member's log position for a member that has lost its disk. */
+  /** Answers a member that has lost its disk with this member's log position. */
   handleRejoin(id: NodeId): LogPoint;
   /** Starts to drop all applied entries from the disk. The owner repeats the call while the disk is nearly full. */
   shrinkLog(): void;
   status(): RaftStatus;
-  /** Milliseconds for which the disk has worked on a write that has stalled (core/disk-waits.ts). Otherwise 0. */
+  /**
+   * Duration of the stalled disk write in milliseconds, or 0 if no write has stalled
+   * (core/disk-waits.ts).
+   */
   diskStalledMs(): number;
-  /** The member's state for observers; the same object for the whole life of the member. */
+  /**
+   * Returns the member's state for observers. Always returns the same object during the member's
+   * life.
+   */
   inspect(): RaftView;
   /**
    * Calls the listener after each change of leader or term, and when an unreachable leader can be

@@ -14,7 +14,7 @@ export interface RaftView {
   readonly vote: NodeId | undefined;
   /** Whether the member has lost its disk and may not vote yet. */
   readonly isRejoining: boolean;
-  /** The current configuration. A new object after each change. */
+  /** The current configuration. Each change creates a new object. */
   readonly configuration: Pick<ConfState, "voters">;
   readonly log: RaftLogView;
 }
@@ -25,8 +25,8 @@ export interface RaftLogView {
   readonly committed: LogIndex;
   readonly applied: LogIndex;
   /**
-   * The entry at `index`; undefined if it is compacted or does not exist yet. The same object for
-   * as long as the entry stays.
+   * Returns the entry at `index`, or undefined if it is compacted or does not exist yet. Returns
+   * the same object for as long as the entry stays in the log.
    */
   entryAt(index: LogIndex): Entry | undefined;
 }

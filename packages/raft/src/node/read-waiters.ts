@@ -16,7 +16,7 @@ interface Waiter {
   reject(error: unknown): void;
 }
 
-/** Maximum number of requests without an answer. The oldest are given up. */
+/** Maximum number of unanswered requests. Beyond this limit, the oldest requests are rejected. */
 const MAX_OPEN = 1_000;
 
 export class ReadWaiters {
@@ -35,7 +35,10 @@ export class ReadWaiters {
     });
   }
 
-  /** Sends one request for all callers since the last time. `question` may throw to refuse it. */
+  /**
+   * Sends one request for all callers that arrived since the last request. `question` may throw to
+   * refuse the request.
+   */
   sendRequest(question: (context: number) => void): void {
     if (this.#new.length === 0) return;
     const waiters = this.#new;

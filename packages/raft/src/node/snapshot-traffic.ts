@@ -1,6 +1,6 @@
 /**
- * Snapshots of the state machine, sent to and received from peers whose next entry is
- * compacted (§7). While a snapshot arrives, the member takes part as usual: its vote may be needed,
+ * Sends and receives state machine snapshots, which a member needs when its next entry is compacted
+ * (§7). While a snapshot arrives, the member takes part as usual, because its vote may be needed
  * and a slow snapshot takes minutes. The member pauses only while the snapshot replaces its state.
  */
 import { errorText } from "@sagong/base";
@@ -33,7 +33,10 @@ export class SnapshotTraffic {
     return this.#isInstalling;
   }
 
-  /** Sends a snapshot, in the term in which the leader found it necessary. This member may no longer lead by now. */
+  /**
+   * Sends a snapshot, using the term in which the leader requested it. This member may no longer be
+   * the leader.
+   */
   send(needed: SnapshotNeeded): void {
     if (this.#outgoing >= OUTGOING_MAX) return void this.#waiting.push(needed);
     this.#outgoing++;
@@ -86,7 +89,10 @@ export class SnapshotTraffic {
     }
   }
 
-  /** Installs a snapshot and restarts the core after it. Only one at a time; others are refused. */
+  /**
+   * Installs a snapshot, and then restarts the core from it. Refuses other snapshots in the
+   * meantime.
+   */
   async receive(snapshot: IncomingSnapshot): Promise<void> {
     const host = this.#host;
     const { raw, options } = host;
@@ -95,7 +101,8 @@ export class SnapshotTraffic {
     if (term < raw.status.term) throw new Error(`the image is of the old term ${term}`);
     host.guard(() => raw.step({ kind: "snapshot", from, to: options.nodeId, term, metadata }));
     if (!raw.needsSnapshot(metadata)) {
-      // The leader has missed our answers; this one tells it where to continue.
+      // The leader has missed our earlier responses. This response tells the leader where to
+      // continue.
       raw.onSnapshotRestored(metadata, from);
       return host.wake();
     }

@@ -1,4 +1,6 @@
-/** Tests how a member handles snapshots, and crashes around them, driven message by message. */
+/**
+ * Tests how a member handles snapshots and related crashes. The tests deliver each message by hand.
+ */
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
 import type { Message } from "../core/message.js";
@@ -382,7 +384,7 @@ describe("a member that receives a snapshot", () => {
 });
 
 describe("a leader that sends a snapshot", () => {
-  it("sends it with the term in which it was leader, even after stepping down", async () => {
+  it("sends the snapshot with the term in which it led, even after stepping down", async () => {
     const log = { entries: entries(11, 20, 4), snapshot: { index: 10, term: 4, confState } };
     const { node, machine, transport, clock } = await start(log, {
       applied: { index: 20, term: 4 },

@@ -187,7 +187,7 @@ describe("startRaftNode() over sockets", () => {
     }
   });
 
-  it("survives the loss of its leader, which catches up from disk after a restart", async () => {
+  it("survives the loss of its leader, and the old leader catches up from disk after a restart", async () => {
     const first = await waitForLeader();
     propose(first, "before");
     await waitUntilAppliedEverywhere("before");

@@ -45,7 +45,10 @@ import { PassScheduler } from "./pass-scheduler.js";
 import { Ticker } from "./ticker.js";
 import { WaitingProposals } from "./waiting-proposals.js";
 
-/** Bytes in flight (a dozen small requests) below which it is not worth waiting for a larger batch. */
+/**
+ * With fewer bytes in flight than this (a dozen small requests), waiting for a larger batch is not
+ * worthwhile.
+ */
 const LITTLE_BYTES = 4_096;
 
 export async function startRaftNode(
@@ -311,8 +314,8 @@ class Node implements RaftNode, MemberHost {
   }
 
   /**
-   * Applies committed entries now or later. Data for the network and the disk leaves at the end of
-   * this turn, so entries that would delay it are applied in the next one.
+   * Applies committed entries now or later. Network and disk writes go out at the end of this turn.
+   * Entries that would delay those writes are applied in the next turn.
    */
   #apply(isBusy: boolean): void {
     const { applies } = this;
@@ -337,8 +340,8 @@ class Node implements RaftNode, MemberHost {
     this.#reads.answer(ready.reads);
     const { hardState, entries, afterPersist } = ready;
     if (!ready.mustSync) {
-      // A commit index alone needs no sync: the peers know it, too. It is written with the next
-      // batch.
+      // A commit index alone needs no sync, because the peers know it too. The index is written
+      // with the next batch.
       isBusy = this.#dispatch(afterPersist) || isBusy;
       this.raw.advance();
       if (this.raw.hasReady) this.wake();
@@ -356,11 +359,11 @@ class Node implements RaftNode, MemberHost {
 
   /**
    * Hands waiting proposals to the core. A leader's own proposals wait while its disk writes, and
-   * form the next batch. If that write is late they go on, because the followers can commit them
-   * without this disk. A follower's are forwarded at once, all of a turn in one message. During a
-   * leadership transfer or an election, or while followers are far behind, proposals wait. In every
-   * case a proposal leaves the queue when it is sent, so it is in one place at a time and in at
-   * most one log entry.
+   * form the next batch. If that write is late, the proposals stop waiting, because the followers
+   * can commit them without the leader's disk. A follower forwards its proposals at once, in one
+   * message per turn. Proposals also wait during a leadership transfer or an election, or while
+   * followers are far behind. A proposal always leaves the queue when it is sent, so it is in one
+   * place at a time and in at most one log entry.
    */
   #feedProposals(): void {
     const { raft } = this.raw;
@@ -408,9 +411,9 @@ class Node implements RaftNode, MemberHost {
   }
 
   /**
-   * Queues forwarded proposals for the current leader, whoever that is by now. The follower sent
-   * them only once, to the leader that it knew. If this member no longer leads, it forwards them.
-   * The core sees the message without the proposals.
+   * Queues forwarded proposals for the current leader. The follower sent them only once, to the
+   * leader that it knew. If this member no longer leads, it forwards the proposals to the new
+   * leader. The core sees the message without the proposals.
    */
   #queueForwarded(message: Propose): void {
     const { role, term } = this.raw.raft;

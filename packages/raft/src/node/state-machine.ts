@@ -1,16 +1,19 @@
 /**
- * The interface of the replicated state machine that the raft node drives, and of its snapshots for
- * members that are too far behind. Implemented by kv's member; raft's own tests use an
- * implementation in memory.
+ * The interface of the replicated state machine that the raft node drives, including snapshots for
+ * members that are too far behind. kv's member implements it. Raft's own tests use an in-memory
+ * implementation.
  */
 import type { ConfState, Entry, LogIndex, SnapshotMetadata, Term } from "../core/types.js";
 
 export interface StateMachine {
   /** Index of the last applied entry. Valid right after opening, too. */
   readonly appliedIndex: LogIndex;
-  /** Term of that entry; 0 if nothing has been applied. */
+  /** Term of the last applied entry, or 0 if nothing has been applied. */
   readonly appliedTerm: Term;
-  /** The configuration as of that entry (`readChange` of the last change), for snapshots. */
+  /**
+   * The configuration as of the last applied entry (`readChange` of the last change). Used for
+   * snapshots.
+   */
   readonly confState: ConfState;
   /**
    * Applies committed entries in order. Each entry is applied as a whole (all its proposals:
@@ -24,11 +27,11 @@ export interface StateMachine {
   /** Opens a consistent snapshot at the current applied index. Later applies do not affect it. */
   openSnapshot(): Promise<StateMachineSnapshot>;
   /**
-   * Replaces the whole state by a snapshot, which is on disk when this resolves. While the snapshot
-   * arrives, entries are applied as usual. `onWhole` is called when it is complete and valid. From
-   * then on nothing is applied; if `onWhole` rejects, the snapshot is refused. Rejects with
-   * `SnapshotRefusedError` if the snapshot is incomplete or was refused; the old state is then
-   * unchanged. Any other rejection stops the member.
+   * Replaces the whole state with a snapshot, and resolves when the snapshot is on disk. While the
+   * snapshot arrives, entries are applied as usual. `onWhole` is called once the snapshot is
+   * complete and valid, and nothing is applied after that. If `onWhole` rejects, the snapshot is
+   * refused. Rejects with `SnapshotRefusedError` if the snapshot is incomplete or was refused; the
+   * old state is then unchanged. Any other rejection stops the member.
    */
   installSnapshot(
     metadata: SnapshotMetadata,

@@ -1,6 +1,7 @@
 /**
- * Proposals that wait for the disk, a leader or followers: this member's own, and those that
- * followers have forwarded. Their size is limited. Without a leader they are dropped after a while.
+ * Queues proposals that wait for the disk, a leader or followers. Holds both this member's own
+ * proposals and forwarded ones. The queue's size is limited. Without a leader, the proposals are
+ * dropped after a while.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { ProposalRefusedError } from "../core/errors.js";
@@ -10,8 +11,8 @@ import { ProposalQueue } from "../core/proposal-batch.js";
 /** Maximum size of all waiting proposals. More are refused. */
 const WAITING_BYTES_MAX = 67_108_864;
 /**
- * Time for which proposals wait for a leader, as for etcd's clients. A write that its client has given up
- * must not be executed an hour later.
+ * Maximum time that proposals wait for a leader, the same as for etcd's clients. A write that the
+ * client has abandoned must not be executed an hour later.
  */
 const LEADERLESS_MS = 5_000;
 
@@ -49,7 +50,7 @@ export class WaitingProposals {
   addForwarded({ from, data }: Propose): void {
     const { logger } = this.#dependencies;
     for (const batch of data) {
-      // Dropped: the proposer waits with a timeout.
+      // Dropping the batch is safe, because the proposer waits with a timeout.
       if (this.bytes + batch.length > WAITING_BYTES_MAX) {
         logger.debug("forwarded proposals dropped", { from: from.toString(16) });
         continue;
@@ -58,7 +59,7 @@ export class WaitingProposals {
         this.#queue.addBatch(batch);
       } catch (error) {
         if (!(error instanceof RangeError)) throw error;
-        // In the log, such data would stop every member.
+        // If such data reached the log, it would stop every member.
         logger.warn("a peer forwarded data that is not a batch of proposals", {
           from: from.toString(16),
           error: errorText(error),

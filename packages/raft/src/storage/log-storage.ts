@@ -1,6 +1,7 @@
 /**
- * The interface of a member's log storage: term, vote, entries, and the mark up to which the state
- * machine has everything. The implementations in files and in memory pass the same test suite.
+ * The interface of a member's log storage. Stores the term, the vote, the entries, and the index up
+ * to which the state machine has everything. The file and in-memory implementations pass the same
+ * test suite.
  */
 import type { Entry, HardState, LogIndex, SnapshotMetadata } from "../core/types.js";
 
@@ -41,9 +42,9 @@ export interface LogStorage {
 export const EMPTY_HARD_STATE: HardState = { term: 0, vote: undefined, commit: 0 };
 
 /**
- * Writes `entries` after or over those of `log`, whose first entry has the index `first`. Changes
- * `log`. Entries before `first` are not kept, but everything after the first written index is
- * replaced.
+ * Appends `entries` to `log` or overwrites its tail, in place. `first` is the index of the first
+ * entry in `log`. Entries before `first` are not kept, but everything after the first written index
+ * is replaced.
  */
 export function overlay(log: Entry[], entries: readonly Entry[], first: LogIndex): void {
   const start = entries[0];

@@ -14,8 +14,8 @@ export function entryToMessage(entry: Entry): LogEntry {
 }
 
 /**
- * Decodes an entry. Its data is copied if a view would keep a whole file or socket buffer in
- * memory. Throws `RangeError` if a counter is not exact as a number, or the kind is unknown.
+ * Decodes an entry. Copies the data if a view would keep a whole file or socket buffer in memory.
+ * Throws `RangeError` if a counter is not a safe integer, or if the kind is unknown.
  */
 export function entryFromMessage(message: LogEntry): Entry {
   if (message.type !== LogEntryType.NORMAL && message.type !== LogEntryType.CONF_CHANGE) {
@@ -58,7 +58,7 @@ function confStateOf({ voters, learners }: SnapshotMessage): ConfState {
   return learners.length > 0 ? { voters, learners } : { voters };
 }
 
-/** Checks a term or an index on entry, so that all numbers inside are exact. */
+/** Checks an incoming term or index, so that all numbers used internally are safe integers. */
 export function checkTermOrIndex(value: number, what: string): number {
   if (Number.isSafeInteger(value) && value >= 0) return value;
   throw new RangeError(`${what} ${value} is not a whole number below 2^53`);

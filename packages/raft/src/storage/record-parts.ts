@@ -1,7 +1,7 @@
 /**
- * Encodes log records and entries as a list of parts. Large data is a part of its own and is not
- * copied: the disk and every peer share the same bytes. The result equals that of the generated
- * code except for the order of fields, which protobuf does not define.
+ * Encodes log records and entries as a list of parts. Large data becomes its own part and is not
+ * copied, so the disk and every peer share the same bytes. The output matches the generated
+ * encoder's except for field order, which protobuf does not define.
  */
 import { bytesOf } from "@sagong/base";
 import { Writer } from "@sagong/rpc/message";
@@ -9,7 +9,7 @@ import type { Entry } from "../core/types.js";
 import { type LogEntry, LogRecord } from "../gen/raft.js";
 import { entryToMessage } from "./record-codec.js";
 
-/** Data below this size is copied, which is cheaper than a part of its own. */
+/** Data below this size is copied, because copying is cheaper than a separate part. */
 const LARGE_BYTES = 4_096;
 const LOG_RECORD_ENTRIES_TAG = (2 << 3) | 2;
 const LOG_RECORD_END_TAG = 15 << 3;

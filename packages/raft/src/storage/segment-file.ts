@@ -52,8 +52,8 @@ export class SegmentFile {
 
   /**
    * Opens a segment to continue after its last record, at `end`. The rest of the file must be
-   * zeros. Everything before `end` is on disk when this resolves, because a killed process may have
-   * left it only in the cache.
+   * zeros. Syncs everything before `end`, because a killed process may have left that data only in
+   * the cache.
    */
   static async open(options: SegmentFileOptions, end: number): Promise<SegmentFile> {
     const { files, name, sizeBytes } = options;

@@ -161,7 +161,10 @@ describe("scanRecords() on a preallocated file", () => {
   ] as const)(
     "does not search the prepared zeros for records if the rest is %s",
     (rest, damage) => {
-      /** The search reads the length of the file at each position that it tries. */
+      /**
+       * Counts the search's steps. The search reads the file's length at each position that it
+       * tries.
+       */
       const lengthReads = (zeros: number): number => {
         const bytes = padWithZeros(segment(), zeros);
         damage(bytes);

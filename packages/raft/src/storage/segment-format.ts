@@ -23,8 +23,8 @@ export const MAX_RECORD_BYTES = 1_073_741_824;
 const SECTOR_BYTES = 512;
 
 /**
- * The head of a record whose payload consists of these parts. Throws `RangeError` for a payload
- * that `scanRecords` would consider damaged.
+ * Returns the head for a record whose payload consists of these parts. Throws `RangeError` for a
+ * payload that `scanRecords` would consider damaged.
  */
 export function recordHead(payload: readonly Uint8Array[]): Uint8Array {
   let [length, crc] = [0, 0];
@@ -80,15 +80,15 @@ function endOfWritten(bytes: Uint8Array, from: number): number {
 }
 
 /**
- * Whether a crash during its write can explain the state of the record at `offset`. Everything from
- * `written` on is zero.
+ * Whether the record at `offset` could be the result of a crash during its write. All bytes from
+ * `written` onward are zero.
  */
 function isCutOff(bytes: Uint8Array, offset: number, written: number): boolean {
   // No byte of the payload was written, and no payload is all zeros.
   if (written <= offset + HEAD_BYTES) return true;
   const length = lengthAt(bytes, offset);
-  // Without a valid head, only the sectors of the head and those after it are known to belong to
-  // the record.
+  // Without a valid head, the record's length is unknown. Only the head's sectors and the sectors
+  // after them are known to belong to the record.
   const end =
     length === undefined ? Math.max(written, offset + HEAD_BYTES) : offset + HEAD_BYTES + length;
   // A write begins only after the previous one was synced.
@@ -118,8 +118,8 @@ function lengthAt(bytes: Uint8Array, offset: number): number | undefined {
 }
 
 /**
- * Whether a valid record follows the fault. If so, the damaged record was acknowledged before that
- * one was written.
+ * Whether a valid record follows the damaged one. If so, the damaged record had already been
+ * acknowledged before the next write began.
  */
 function hasRecordAfter(bytes: Uint8Array, offset: number, written: number): boolean {
   for (let at = offset + 1; at < written && at + HEAD_BYTES <= bytes.length; at++) {

@@ -132,7 +132,7 @@ describe("WriteAheadLog after a crash", () => {
     expect(readFileSync(path())).toHaveLength(length);
   });
 
-  it("truncates a last record with a lost sector, and the preallocated space after it", async () => {
+  it("truncates a last record with a lost sector, along with the preallocated space after it", async () => {
     const storage = await open();
     await storage.append({ entries: [entry(6, 1, "x".repeat(2_000))] });
     await storage.close();

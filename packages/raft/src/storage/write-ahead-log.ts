@@ -34,7 +34,7 @@ export interface WriteAheadLogOptions {
   /** The snapshot mark for a new log. */
   readonly initial: SnapshotMetadata;
   readonly segmentBytes?: number;
-  /** Called with the duration of each write and its sync, and its size in bytes, for metrics. */
+  /** Reports the duration and the size in bytes of each synced write, for metrics. */
   readonly onFsync?: (seconds: number, bytes: number) => void;
   /** Milliseconds of a monotonic clock, for `onFsync`. */
   readonly nowMs?: () => number;
@@ -49,9 +49,12 @@ interface Segment {
 
 /** etcd's WAL segment size. */
 const SEGMENT_BYTES = 64 * 1024 * 1024;
-/** An urgent compaction ends a segment of at least this size, because the last segment is never removed. */
+/**
+ * An urgent compaction starts a new segment once the current one has at least this size, because
+ * the last segment is never removed.
+ */
 const URGENT_SEGMENT_BYTES = 1024 * 1024;
-/** Zeros that are written ahead at a time in a segment that began on a nearly full disk. */
+/** Preallocation step in bytes for a segment that was started on a nearly full disk. */
 const URGENT_STEP_BYTES = 256 * 1024;
 
 export class WriteAheadLog implements LogStorage {
@@ -199,9 +202,9 @@ export class WriteAheadLog implements LogStorage {
   }
 
   /**
-   * Removes all segments but the last, from the oldest on, as long as the state machine has all of
-   * their entries. Each removal is synced before the next: after a power loss any of the unsynced
-   * removals may remain, and a log with a gap is refused.
+   * Removes segments, oldest first, as long as the state machine has all their entries. Always
+   * keeps the last segment. Each removal is synced before the next. Otherwise a power loss could
+   * keep any subset of the removals, and a log with a gap is refused.
    */
   async #dropSegments(): Promise<void> {
     const { files } = this.#options;
@@ -215,7 +218,7 @@ export class WriteAheadLog implements LogStorage {
   }
 }
 
-/** Reads the records of a segment. A torn end is cut off where F2 allows one. */
+/** Reads a segment's records. Truncates a torn last record where F2 allows one. */
 async function readSegment(
   files: LogFiles,
   { name, isLast }: { readonly name: string; readonly isLast: boolean },

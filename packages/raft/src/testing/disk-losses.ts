@@ -10,8 +10,8 @@ import type { SimulatedGroup, SimulatedMember } from "./simulated-member.js";
 const NOTHING: LogPoint = { term: 0, lastTerm: 0, lastIndex: 0 };
 
 /**
- * Whether the member may lose its disk: a majority of `voters` must remain intact. Members that have
- * not caught up yet count as lost, too.
+ * Whether the member may lose its disk. A majority of `voters` must remain intact. Members that are
+ * still catching up count as having lost their disk.
  */
 export function mayLoseDisk(
   { members }: SimulatedGroup,
@@ -21,7 +21,10 @@ export function mayLoseDisk(
   return others + 1 < voters / 2;
 }
 
-/** Whether the member may start. Without a disk it first asks all others (J1 in rejoin-after-disk-loss.ts). */
+/**
+ * Whether the member may start. A member without a disk must first ask all other members (J1 in
+ * rejoin-after-disk-loss.ts).
+ */
 export function mayStart({ random, members }: SimulatedGroup, member: SimulatedMember): boolean {
   const { answers } = member;
   if (!answers) return true;
@@ -29,7 +32,7 @@ export function mayStart({ random, members }: SimulatedGroup, member: SimulatedM
   const open = others.filter(({ id }) => !answers.has(id));
   if (open.length > 0) {
     const asked = pick(random, open);
-    // A member that is itself without a disk has nothing to answer.
+    // A member that has also lost its disk has no log position to report.
     const point = asked.answers ? NOTHING : asked.node?.raft.handleRejoin(member.id);
     if (point) answers.set(asked.id, point);
   }

@@ -12,7 +12,7 @@ export interface LogFilesFixture {
 }
 
 interface Write {
-  /** `append` continues at the end of the last write, after the file was opened again. */
+  /** `append` continues at the end of the last write, after the file was reopened. */
   readonly kind: "write" | "append" | "zeros";
   readonly at: number;
   readonly length: number;

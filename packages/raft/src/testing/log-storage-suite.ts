@@ -130,7 +130,10 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
   });
 }
 
-/** A call that raft may make, in fractions of the current log: an append, a compaction or a snapshot. */
+/**
+ * A call that raft may make: an append, a compaction or a snapshot. Positions are fractions of the
+ * current log.
+ */
 type Call =
   | { readonly kind: "append"; readonly at: number; readonly count: number; readonly vote: boolean }
   | { readonly kind: "compact"; readonly at: number }
@@ -157,7 +160,9 @@ const call: fc.Arbitrary<Call> = fc.oneof(
   },
 );
 
-/** Makes the calls on `storage` and on the plain model of `modelOf`, and compares them. */
+/**
+ * Makes the calls on both `storage` and the simple model from `modelOf`, and compares the results.
+ */
 async function checkCalls(storage: LogStorage, calls: readonly Call[]): Promise<void> {
   let log: StoredLog = { hardState: EMPTY_HARD_STATE, snapshot: INITIAL, entries: [] };
   for (const one of calls) {

@@ -40,7 +40,7 @@ export class LossyNetwork {
     if (this.size > CAPACITY) this.#messages.splice(0, this.size - CAPACITY);
   }
 
-  /** Breaks or repairs one direction of a connection. Now and then repairs all. */
+  /** Breaks or repairs one direction of a connection. Occasionally repairs all connections. */
   toggle(from: NodeId, to: NodeId): void {
     const key = `${from}-${to}`;
     if (!this.#cut.delete(key)) this.#cut.add(key);

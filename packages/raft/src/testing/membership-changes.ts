@@ -1,7 +1,7 @@
 /**
- * Membership changes of a simulated group: members are added (as voters or learners), promoted or
- * removed, one at a time and down to a single one. Any member that leads, or believes that it leads,
- * makes these changes.
+ * Membership changes in a simulated group. Members are added (as voters or learners), promoted or
+ * removed, one at a time. The group may shrink to a single member. Any member that believes it is
+ * the leader makes these changes.
  */
 import { randomBelow } from "@sagong/base";
 import type { MemberChange } from "../core/configuration-change.js";
@@ -17,8 +17,9 @@ const ADDED_MAX = 2;
 const STEPS_A_PARTING = 20;
 
 /**
- * Lets a leading member propose a change. Returns the id of the member that it adds. None is removed
- * while another is without its disk: the remaining members might be too few to elect a leader.
+ * Lets a leader propose a change. Returns the id of the added member, if any. No member is removed
+ * while another has lost its disk, because the remaining members might be too few to elect a
+ * leader.
  */
 export function changeMembers({ random, members, past }: SimulatedGroup): NodeId | undefined {
   const leading = members.filter(({ node }) => node?.raft.role === "leader");
@@ -41,8 +42,8 @@ export function changeMembers({ random, members, past }: SimulatedGroup): NodeId
 
 /**
  * Whether the member was removed and now stops for good, as in the store
- * (kv/src/cluster/membership-follower.ts). After a removal the leader proposes a change that changes
- * nothing. A removed member stops when it meets a member that has applied this change, too.
+ * (kv/src/cluster/membership-follower.ts). After a removal, the leader proposes a no-op membership
+ * change. A removed member stops when it meets a member that has applied the no-op change.
  */
 export function isLeaving(
   { random, members, past }: SimulatedGroup,

@@ -1,4 +1,6 @@
-/** The configurations that a simulated group has had, by the entries that a member has applied. Pure. */
+/**
+ * Derives a simulated group's past configurations from the entries that a member has applied. Pure.
+ */
 import { Configuration } from "../core/configuration.js";
 import { readChange } from "../core/configuration-change.js";
 import type { ConfState, Entry, NodeId } from "../core/types.js";
@@ -10,7 +12,9 @@ export class PastGroups {
     this.founders = founders;
   }
 
-  /** The configuration after all of `entries`, starting with the first, are applied. */
+  /**
+   * Returns the configuration after applying `entries`, which must start at the log's first entry.
+   */
   last(entries: readonly Entry[]): ConfState {
     const last = entries.findLast(({ kind }) => kind === "conf-change");
     return last ? readChange(last).confState : this.founders;

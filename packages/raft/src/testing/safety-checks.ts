@@ -1,7 +1,7 @@
 /**
- * Safety rules of a simulated group: one leader per term, the same entry at the same index
- * everywhere, every applied entry in the log of later leaders, and reads that see what was applied
- * before them.
+ * Safety rules for a simulated group. Each term has at most one leader. All members have the same
+ * entry at the same index. Later leaders have every applied entry. Reads see everything that was
+ * applied before they began.
  */
 import { assert } from "@sagong/base";
 import type { RawNode } from "../core/raw-node.js";
@@ -23,7 +23,7 @@ export interface CheckedEvents {
 }
 
 export class SafetyChecks {
-  /** The single history of which every member applies a prefix. */
+  /** The one shared history. Every member applies a prefix of this history. */
   readonly history: Entry[] = [];
   readonly #report: CheckedEvents;
   readonly #leaders = new Map<number, NodeId>();

@@ -26,7 +26,7 @@ export interface SimulatedGroup {
 }
 
 const EMPTY: HardState = { term: 0, vote: undefined, commit: 0 };
-/** A new member does not know the group before an entry or a snapshot tells it. */
+/** A new member's configuration is empty until it receives an entry or a snapshot. */
 export const NOBODY: ConfState = { voters: [] };
 
 export class SimulatedMember {
@@ -37,7 +37,7 @@ export class SimulatedMember {
   writing: Ready | undefined;
   /** The entries that the state machine has applied. */
   applied: Entry[] = [];
-  /** The answers of the other members so far, while this member is without a disk. */
+  /** The answers collected from other members while this member has no disk. */
   answers: Map<NodeId, LogPoint> | undefined;
   rejoinPoint: LogPoint | undefined;
   /** Whether the member was removed and has stopped for good. */
@@ -56,7 +56,7 @@ export class SimulatedMember {
     this.#group = group;
   }
 
-  /** Whether the member has no disk, or has not caught up since it lost it. */
+  /** Whether the member has lost its disk and has not caught up yet. */
   get isImpaired(): boolean {
     if (this.answers !== undefined) return true;
     if (this.rejoinPoint === undefined) return false;
@@ -72,7 +72,7 @@ export class SimulatedMember {
   start(): void {
     const { random, past, idleFollowers } = this.#group;
     const last = this.applied.at(-1);
-    // A snapshot from another history than the log's replaces the log, as in the node.
+    // A snapshot replaces the log if their histories differ, as in the real node.
     const place = (last?.index ?? 0) - this.#snapshot.index;
     if (last && place > 0 && this.#log[place - 1]?.term !== last.term) {
       const { index, term } = last;
@@ -128,7 +128,10 @@ export class SimulatedMember {
     overlay(this.#log, entries, this.#snapshot.index + 1);
   }
 
-  /** Flushes the state machine, then drops the log up to a random applied entry. Returns false if there is none. */
+  /**
+   * Flushes the state machine, then drops the log up to a random applied entry. Returns false if
+   * there is no entry to drop.
+   */
   compact(): boolean {
     const { random } = this.#group;
     if (!this.node || this.writing) return false;
@@ -144,7 +147,10 @@ export class SimulatedMember {
     return true;
   }
 
-  /** Replaces the state machine by that of a snapshot. The log follows with `markSnapshot()`. */
+  /**
+   * Replaces the state machine's content with a snapshot. `markSnapshot()` updates the log
+   * afterwards.
+   */
   takeSnapshot(applied: readonly Entry[], { index }: SnapshotMetadata): void {
     this.applied = [...applied];
     this.#flushed = index;

@@ -61,7 +61,10 @@ class Simulation {
   readonly #group: SimulatedGroup;
   readonly #isChanging: boolean;
   readonly #network: LossyNetwork;
-  /** Snapshots that members were asked to send. Each has its own stream, whose end is noticed. */
+  /**
+   * Snapshots that members were asked to send. Each snapshot has its own stream, so the sender
+   * learns when the transfer ends.
+   */
   readonly #snapshots: Message[] = [];
   #isHealed = false;
   #nextRead = 0;
@@ -127,8 +130,8 @@ class Simulation {
     else if (dice < 991) this.#start(member);
     else if (dice < 997) this.report.compactions += member.compact() ? 1 : 0;
     else if (dice < 999) member.node?.raft.transferLeadership(this.#pickMember().id);
-    // A connection broke, or only seemed to. If it was the leader's, the member suspects the
-    // leader.
+    // A connection broke, or only seemed to. If it was the connection to the leader, the member
+    // suspects that the leader has failed.
     else member.node?.raft.reportUnreachable(this.#pickMember().id);
     this.#settle();
   }
@@ -173,7 +176,7 @@ class Simulation {
     this.report.lostDisks++;
   }
 
-  /** Whether a fault happens now: sometimes, until faults end. */
+  /** Decides at random whether a fault happens now. Always false once faults have ended. */
   #drawFault(): boolean {
     return !this.#isHealed && randomBelow(this.#group.random, 4) === 0;
   }

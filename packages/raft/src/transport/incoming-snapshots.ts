@@ -18,7 +18,9 @@ import { GIVE_UP_MS } from "./outgoing-snapshot.js";
 /** Installs the bytes. Resolves when they are installed. */
 type InstallSnapshot = (chunks: AsyncIterable<Uint8Array>) => Promise<void>;
 
-/** Bytes between two confirmations. The sender buffers a few times this amount. */
+/**
+ * Number of bytes received between two confirmations. The sender buffers a few times this amount.
+ */
 const CONFIRM_BYTES = 1024 * 1024;
 
 export class IncomingSnapshots {
@@ -98,7 +100,7 @@ class IncomingSnapshot {
       this.#stallTimer?.cancel();
       this.#wakeWaiters();
     });
-    // There may be no stream at this moment. The next one gets the error.
+    // There may be no stream at this moment. The next stream gets the error.
     this.installed.catch(() => {});
   }
 

@@ -1,7 +1,7 @@
 /**
- * Converts peer messages between the core's union type and the single message type of the protocol.
- * Fields are assigned one by one on objects of the same shape: spreading the common fields into
- * each kind took as long as everything else that is done for a single message.
+ * Converts peer messages between the core's union type and the protocol's single message type.
+ * Fields are assigned one by one on objects of the same shape. Spreading the common fields instead
+ * doubled the time needed per message.
  */
 import { unreachable } from "@sagong/base";
 import { EncodedMessage } from "@sagong/rpc";
@@ -180,7 +180,7 @@ function kindOf({ kind }: Message): number {
   }
 }
 
-/** Throws `RangeError` if a counter is not exact or the kind is unknown. */
+/** Throws `RangeError` if a counter is not a safe integer or the kind is unknown. */
 export function messageFromWire(wire: PeerMessage): Message {
   const { from, to } = wire;
   const term = checkTermOrIndex(wire.term, "term");

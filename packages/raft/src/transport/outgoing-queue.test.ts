@@ -34,7 +34,7 @@ describe("OutgoingQueue", () => {
     expect(queue.take(50)).toHaveLength(0);
   });
 
-  it("drops messages above its byte or count limit until some are taken", () => {
+  it("drops new messages at its byte or count limit, until queued messages are taken", () => {
     const queue = new OutgoingQueue();
     let count = 0;
     while (queue.push(append(1_000_000, count))) count++;

@@ -83,7 +83,10 @@ function isUrgent({ kind }: Message): boolean {
   }
 }
 
-/** Bytes of data. The limit on the number of messages bounds everything else. */
+/**
+ * Returns a message's data size in bytes. Other fields are bounded by the limit on the message
+ * count.
+ */
 function weightOf(message: Message): number {
   let bytes = 0;
   if (message.kind === "append") for (const { data } of message.entries) bytes += data.length;

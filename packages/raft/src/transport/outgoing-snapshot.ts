@@ -28,13 +28,16 @@ interface OutgoingSnapshotOptions {
 }
 
 /**
- * Maximum bytes that are sent and not confirmed: a few chunks more than the peer accepts between
- * two confirmations.
+ * Maximum unconfirmed bytes. This is a few chunks more than the peer receives between two
+ * confirmations.
  */
 export const WINDOW_BYTES: number = 4 * 1024 * 1024;
 /** Milliseconds between attempts to continue. */
 const RETRY_MS = 250;
-/** Milliseconds of silence after which a peer is given up: long enough for a switch or a firewall to restart. */
+/**
+ * Give up on a peer after this many milliseconds of silence. This is long enough for a switch or a
+ * firewall to restart.
+ */
 export const GIVE_UP_MS = 30_000;
 
 /** Resolves when the peer has installed the snapshot. */
@@ -85,8 +88,8 @@ class OutgoingSnapshot {
         if (this.#readFailure) throw this.#readFailure.error;
         const { signal } = this.#ending;
         if (signal.aborted) throw signal.reason;
-        // Any other error is an answer: the peer refuses the snapshot, or no longer has its
-        // beginning.
+        // Any other error is the peer's answer. Either it refuses the snapshot, or it has lost the
+        // snapshot's first part.
         if (!(error instanceof RpcError) || error.code !== StatusCode.unavailable) throw error;
         onBreak(error);
         await delay(clock, RETRY_MS, signal);
@@ -147,8 +150,8 @@ class OutgoingSnapshot {
   }
 
   /**
-   * Sends chunks, starting after those that the peer has. Never rejects: the responses report why a
-   * stream has ended.
+   * Sends the chunks that the peer does not have yet. Never rejects, because the responses report
+   * why a stream has ended.
    */
   async #write(call: SnapshotCall, stream: { readonly isOver: boolean }): Promise<void> {
     const send = (data: Uint8Array, last = false): Promise<void> =>

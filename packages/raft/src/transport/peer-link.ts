@@ -52,17 +52,23 @@ interface PeerLinkDependencies {
 
 /** Maximum bytes of one batch. A single append may be as large (`maxAppendBytes`). */
 const BATCH_BYTES_MAX = 1_048_576;
-/** Maximum bytes that the stream's flow control has not accepted. Above it only urgent messages are passed on. */
+/**
+ * Maximum bytes that may wait for the stream's flow control. Above this limit, only urgent messages
+ * are passed on.
+ */
 const UNTAKEN_BYTES_MAX = 1_048_576;
-/** The limit for urgent messages. They are small, but would collect without end if the peer stopped reading. */
+/**
+ * The limit for urgent messages. They are small, but would pile up forever if the peer stopped
+ * reading.
+ */
 const UNTAKEN_URGENT_BYTES_MAX = 2 * UNTAKEN_BYTES_MAX;
 /** Milliseconds between measurements of the round-trip time. */
 const PROBE_MS = 5_000;
 /** Pauses between attempts. They stay short: the next election needs a returning peer, and an attempt is cheap. */
 const RETRY: BackoffPolicy = { firstMs: 20, maxMs: 250 };
 /**
- * Number of failed attempts, about two seconds of them, before the first log line. Further lines
- * follow after 16, 32, 64, …
+ * Number of failed attempts (about two seconds) before the first log line. Further lines follow
+ * after 16, 32, 64, … attempts.
  */
 const FAILURES_TOLD_MIN = 8;
 
@@ -98,7 +104,7 @@ export class PeerLink {
     return this.#call !== undefined;
   }
 
-  /** Monotonic time since which the stream exists; undefined without a stream. */
+  /** Monotonic time at which the current stream was opened, or undefined if there is no stream. */
   get connectedSinceMs(): number | undefined {
     return this.#call && this.#connectedMs;
   }
@@ -109,8 +115,8 @@ export class PeerLink {
   }
 
   /**
-   * Whether the peer ran an older release when it was last connected; undefined if it never was.
-   * Older peers do not report their version.
+   * Whether the peer ran an older release when it was last connected. Undefined if the peer has
+   * never been connected. Older peers do not report their version.
    */
   get isOlder(): boolean | undefined {
     return this.#resumesImages === undefined ? undefined : !this.#resumesImages;
@@ -180,7 +186,9 @@ export class PeerLink {
     );
   }
 
-  /** Keeps a stream open. Never rejects: after a broken stream, which is normal, it opens another. */
+  /**
+   * Keeps a stream open. Never rejects. Broken streams are normal, and are replaced with new ones.
+   */
   async #run(): Promise<void> {
     const { clock, logger } = this.#dependencies;
     const { signal } = this.#closing;

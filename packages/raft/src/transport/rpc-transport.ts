@@ -39,17 +39,17 @@ import { PeerLink } from "./peer-link.js";
 import type { OutgoingSnapshot, PeerAddress, Transport, TransportReceiver } from "./transport.js";
 
 /**
- * Timeouts for connections to peers. A stream to a peer carries little data back, so a connection
- * that only this side still knows (the peer's machine was replaced, a firewall has forgotten it) is
- * recognized only by its silence. Until then the peer does not hear this member. The limit is five
- * seconds in total, like etcd's for a peer (rafthttp's ConnReadTimeout).
+ * Timeouts for connections to peers. A stream to a peer carries little data back, so only silence
+ * reveals a half-open connection (after the peer's machine was replaced, or a firewall dropped its
+ * state). Until the timeout, the peer does not hear this member. The limit is five seconds in
+ * total, as in etcd (rafthttp's ConnReadTimeout).
  */
 const PEER_PATIENCE: ChannelTimeouts = { connectMs: 3_000, silenceMs: 2_000, answerMs: 3_000 };
 
 /**
- * Milliseconds for which a removed member is still heard, and for which messages to it can still be
- * sent. During this time a removed leader hands over its leadership, which takes seconds on a busy
- * machine, and other members still send it proposals.
+ * Time in milliseconds during which messages to and from a removed member are still delivered. A
+ * removed leader needs this time to transfer leadership, which takes seconds on a busy machine.
+ * Other members still send it proposals meanwhile.
  */
 const PARTING_MS = 5_000;
 /**
@@ -57,7 +57,10 @@ const PARTING_MS = 5_000;
  * as down.
  */
 const MEETING_MS = 3_000;
-/** Maximum number of peers. Unknown members are not added beyond it. etcd recommends at most seven members. */
+/**
+ * Maximum number of peers. Once this limit is reached, unknown members are not added. etcd
+ * recommends at most seven members.
+ */
 const PEERS_MAX = 32;
 
 interface AddressedLink {
@@ -68,10 +71,10 @@ interface AddressedLink {
 export interface RpcTransportOptions {
   readonly clusterId: bigint;
   readonly nodeId: NodeId;
-  /** This member's URL, sent to peers that may not know it yet. Empty if all of them know it. */
+  /** This member's URL, sent to peers that may not know it yet. Empty if all peers know the URL. */
   readonly url?: string;
   readonly peers: readonly PeerAddress[];
-  /** The kind of transport for the streams to peers. Default: that of @sagong/rpc. */
+  /** The kind of transport for the streams to peers. Default: the default of @sagong/rpc. */
   readonly transport?: RpcTransportKind | undefined;
   /** TLS options for https URLs. */
   readonly tls?: ChannelOptions["tls"];
@@ -106,8 +109,8 @@ export class RpcTransport implements Transport {
   #onRoundTrip: ((peer: NodeId, seconds: number) => void) | undefined;
   readonly #incoming: IncomingSnapshots;
   /**
-   * Number of snapshots sent by this process. With the term it identifies a transfer, because a
-   * term has only one leader.
+   * Number of snapshots sent by this process. This number and the term together identify a
+   * transfer, because a term has only one leader.
    */
   #transfers = 0;
   #isClosed = false;
@@ -131,8 +134,8 @@ export class RpcTransport implements Transport {
   }
 
   /**
-   * Calls the listener from time to time with the round-trip time to a peer. Only peers that are
-   * connected later report it, so call this before `start`.
+   * Calls the listener periodically with the round-trip time to a peer. Call this before `start`,
+   * because only peers that are connected afterwards are reported.
    */
   onRoundTrip(listener: (peer: NodeId, seconds: number) => void): void {
     this.#onRoundTrip = listener;
@@ -279,8 +282,8 @@ export class RpcTransport implements Transport {
   }
 
   /**
-   * Connects to an unknown peer. It may be a new member that already leads, while this member has
-   * not applied the change that added it.
+   * Connects to an unknown peer. The peer may be a new member that already leads, although this
+   * member has not yet applied the change that added the peer.
    */
   #connectUnknownPeer(peer: PeerAddress): void {
     const { nodeId, url } = peer;
@@ -308,7 +311,10 @@ export class RpcTransport implements Transport {
     return true;
   }
 
-  /** Drops a message from an unknown member, or for another member: its vote must not count. */
+  /**
+   * Drops a message that comes from an unknown member or is meant for another member. Votes in such
+   * messages must not count.
+   */
   #drop({ from, to, kind }: Message): void {
     this.#dropped++;
     // Log the 1st, 2nd, 4th, 8th, … message, so that a persistent peer does not fill the log.
@@ -391,8 +397,8 @@ function envelopeOf(header: SnapshotHeader): { from: NodeId; to: NodeId; term: n
 }
 
 /**
- * Sends a snapshot in a single stream, to a peer that does not support continuing. A broken
- * connection ends the transfer.
+ * Sends a snapshot in a single stream, for peers that cannot resume a transfer. A broken connection
+ * ends the transfer.
  */
 async function sendAtOnce(
   call: SnapshotCall,

@@ -15,7 +15,7 @@ export interface Transport {
   setPeers(peers: readonly PeerAddress[]): void;
   /** False while messages to that peer would be dropped. */
   isReachable(peer: NodeId): boolean;
-  /** Monotonic time since which messages go through; undefined if they do not. */
+  /** Monotonic time since which the peer has been reachable, or undefined if it is unreachable. */
   reachableSinceMs(peer: NodeId): number | undefined;
   /**
    * Whether a peer runs an older release, which stops at entries of an unknown kind. Undefined
@@ -43,7 +43,7 @@ export interface TransportReceiver {
   /** Whether that member was removed from the group. Its messages are then ignored. */
   isRemoved(id: NodeId): boolean;
   /**
-   * Whether the group no longer needs the vote of a removed member. The member is then told so, and
+   * Whether the group no longer needs a removed member's vote. If so, the member is notified and
    * stops for good.
    */
   mayLeave(id: NodeId): boolean;

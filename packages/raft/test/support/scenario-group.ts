@@ -175,7 +175,7 @@ export class ScenarioGroup {
     this.#isQuiet = false;
   }
 
-  /** Ticks the member. Repeated lines are shown once, with their number. */
+  /** Ticks the member. Repeated lines are shown once, with a count. */
   #tick(id: NodeId, { member, times }: { member: ScenarioMember; times: number }): void {
     for (let i = 0; i < times; i++) {
       member.tick();

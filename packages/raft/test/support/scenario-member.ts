@@ -87,8 +87,8 @@ export class ScenarioMember {
   }
 
   /**
-   * Stops the member. Everything that is not on disk is lost, including what the state machine
-   * applied after the last snapshot.
+   * Stops the member. Everything that is not on disk is lost, including entries that the state
+   * machine applied after the last snapshot.
    */
   crash(): void {
     this.isDown = true;
@@ -155,7 +155,10 @@ export class ScenarioMember {
     return this.node.takeReads();
   }
 
-  /** The state machine's snapshot at `index` is on disk, and the log forgets what it covers (§7). */
+  /**
+   * Simulates that the state machine's snapshot at `index` is on disk. The log drops the entries
+   * that the snapshot covers (§7).
+   */
   compact(index: LogIndex): void {
     const { log } = this.node.raft;
     log.compact(index);

@@ -59,7 +59,7 @@ function checkDelivered(
 
 interface ObservedRevisions {
   /**
-   * Revisions of the first and the last event. The last one may be incomplete, if its fragments
+   * Revisions of the first and the last event. The last revision may be incomplete if its fragments
    * were still arriving.
    */
   readonly first: number;

@@ -1,6 +1,6 @@
 /**
- * Additional input for the checkers, besides the history. All of it is optional, but without it
- * less can be checked.
+ * Additional input for the checkers, besides the history. Every field is optional, but omitting one
+ * disables some checks.
  */
 import type { KvPair } from "../history/history.js";
 import type { LeaseBounds } from "./lease-bounds.js";
@@ -13,15 +13,21 @@ export interface CheckContext {
    */
   readonly events?: ReadonlyMap<number, readonly StoreEvent[]>;
   /**
-   * Whether revisions may exist whose events nobody saw. Keys that they may have changed are then
-   * not checked. Otherwise each such revision is a violation.
+   * Whether to tolerate revisions whose events nobody saw. If true, keys that these revisions may
+   * have changed are not checked. If false, each such revision is a violation.
    */
   readonly toleratesGaps?: boolean;
-  /** Whether the store compacts on its own. "Compacted" errors then need no request to compact. */
+  /**
+   * Whether the store compacts on its own. If true, a "compacted" error is valid even without a
+   * compaction request.
+   */
   readonly compactsItself?: boolean;
-  /** Default: lease lifetimes are not checked, and neither are locks. */
+  /** If omitted, neither lease lifetimes nor locks are checked. */
   readonly leaseBounds?: LeaseBounds;
-  /** Members whose disks have lost or changed synced data. Their answers may go back in time. */
+  /**
+   * Members whose disks have lost or changed synced data. These members may return older data than
+   * they did before.
+   */
   readonly damagedMembers?: readonly string[];
   /** The content of the members at the end of the run. */
   readonly finalStates?: readonly FinalState[];

@@ -1,4 +1,6 @@
-/** Describes the operations of a history in one line each, for people who look for the cause of a violation. */
+/**
+ * Describes each operation in a history on one line, to help people find the cause of a violation.
+ */
 import { unreachable } from "@sagong/base";
 import type { KvRequest, KvResponse, Operation, TxnCompare } from "../history/history.js";
 import { describeKey } from "./model/key-range.js";

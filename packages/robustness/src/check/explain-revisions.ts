@@ -1,9 +1,9 @@
 /**
- * Finds the cause of revisions that no answer reported. Each must be the effect of a request with
- * an unknown outcome that was made in time, or of an expired lease. Each cause explains at most one
- * revision. A deletion does not show who made it, so this is a matching between revisions and
- * possible causes. It is found by augmenting paths (Berge 1957; Kuhn 1955), which find a matching
- * whenever there is one.
+ * Finds the cause of revisions that no answer reported. The cause must be an expired lease, or a
+ * request that has an unknown outcome and was sent early enough. Each cause explains at most one
+ * revision. A deletion does not show who made it, so revisions must be matched to possible causes.
+ * The search uses augmenting paths (Berge 1957; Kuhn 1955), which find a matching whenever one
+ * exists.
  */
 import { addToGroup, assert } from "@sagong/base";
 import type { History, Operation } from "../history/history.js";
@@ -20,11 +20,11 @@ export interface UnexplainedRevision {
 }
 
 export interface Explanation {
-  /** By revision: the request that must have made it, if it was a request. */
+  /** Maps each revision that a request caused to that request. */
   readonly writers: ReadonlyMap<number, Operation>;
   /**
-   * Revisions without a cause. `fitting` contains requests that would match, but were too late or
-   * explain another revision.
+   * Revisions without a cause. `fitting` lists requests that would match, but came too late or
+   * already explain another revision.
    */
   readonly unexplained: readonly {
     readonly revision: number;
@@ -32,7 +32,7 @@ export interface Explanation {
   }[];
 }
 
-/** `operations` are those with an unknown outcome. */
+/** `operations` lists the operations whose outcome is unknown. */
 export function explainRevisions(
   revisions: readonly UnexplainedRevision[],
   { store, operations }: { readonly store: VersionedStore } & Pick<History, "operations">,
@@ -94,7 +94,10 @@ class Candidates {
     return isCertain ? found : "anybody";
   }
 
-  /** The lease whose keys were deleted, if these are exactly all of its keys: an expired lease makes one revision. */
+  /**
+   * Returns the lease whose expiry explains these deletions. An expiry deletes all of the lease's
+   * keys in one revision, so the deleted keys must match exactly.
+   */
   #leaseOf(revision: number, events: readonly StoreEvent[]): string | undefined {
     const [first] = events;
     const before = revision - 1;
@@ -114,7 +117,9 @@ class Matching {
   readonly #candidates = new Map<number, readonly Explainer[]>();
   readonly #revisionOf = new Map<Explainer, number>();
 
-  /** Adds a revision. Returns false if it cannot be explained together with all earlier ones. */
+  /**
+   * Adds a revision. Returns false if no matching explains both this revision and all earlier ones.
+   */
   add(revision: number, candidates: readonly Explainer[]): boolean {
     this.#candidates.set(revision, candidates);
     return this.#augment(revision, new Set());

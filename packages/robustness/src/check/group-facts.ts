@@ -1,7 +1,7 @@
 /**
- * Facts about all members of a simulated Raft group, and the rules that compare members with each
- * other: one leader per term, equal logs, complete leaders, votes and commits on a majority of disks.
- * See raft-invariants.ts.
+ * Tracks facts about all members of a simulated Raft group, and checks the rules that compare
+ * members: one leader per term, log matching, leader completeness, and votes and commits stored on
+ * a majority of disks. See raft-invariants.ts.
  */
 import { equalBytes } from "@sagong/base";
 import type { Entry, HardState, NodeId, RaftView, Term } from "@sagong/raft";
@@ -12,7 +12,7 @@ import type { MembershipInvariants } from "./membership-invariants.js";
 export interface DurableState {
   readonly hardState: HardState | undefined;
   readonly last: Entry | undefined;
-  /** The last entry of a batch that was to replace `last`, and was not confirmed. */
+  /** The last entry of an unconfirmed batch that would replace `last`. */
   readonly replacement?: Entry | undefined;
   /** The index of the last installed snapshot, or 0. */
   readonly snapshotIndex: number;
@@ -36,8 +36,8 @@ export interface GroupFactsOptions {
 interface CommittedEntry {
   readonly entry: Entry;
   /**
-   * The term in which the entry was committed, or a later one: the term of the member that was
-   * first seen to know it.
+   * The term of the first member that was seen to know of the commit. The entry was committed in
+   * this term or earlier.
    */
   readonly term: Term;
 }
@@ -45,13 +45,13 @@ interface CommittedEntry {
 /** Facts about all members together. */
 export class GroupFacts {
   readonly #options: GroupFactsOptions;
-  /** The views of the members' latest starts. */
+  /** Each member's view since its latest start. */
   readonly views: Map<NodeId, RaftView> = new Map();
   /** The leader of each term. */
   readonly #leaders = new Map<Term, NodeId>();
   /** The view with which each member was last seen as leader. */
   readonly #leading = new Map<NodeId, RaftView>();
-  /** By index and term: the entry, and the term of its predecessor. */
+  /** Each entry and its predecessor's term, keyed by index and term. */
   readonly #entries = new Map<number, { readonly entry: Entry; readonly before: Term }[]>();
   /** Committed entries by index. */
   readonly #committed: (CommittedEntry | undefined)[] = [];
@@ -60,7 +60,10 @@ export class GroupFacts {
     this.#options = options;
   }
 
-  /** Checks the majority for several configurations: the leader may have used another one until just now. */
+  /**
+   * Checks for a majority in any of several configurations, because the leader may have just
+   * switched configurations.
+   */
   #isOnMajority(groups: Groups, isOn: (durable: DurableState) => boolean): boolean {
     const { isOnMajority } = this.#options;
     return !isOnMajority || groups.some((voters) => isOnMajority(voters, isOn));
@@ -75,8 +78,8 @@ export class GroupFacts {
   }
 
   /**
-   * Checks a commit by counting: the leader must be allowed to make it, and a majority must have
-   * the entry on disk.
+   * Checks a commit that a leader made by counting replicas. The leader must be allowed to commit
+   * the entry, and a majority must have the entry on disk.
    */
   checkCounted({ id, term, log }: RaftView, groups: Groups): Violation | undefined {
     const index = log.committed;
@@ -85,15 +88,15 @@ export class GroupFacts {
     if (entry && entry.term !== term) {
       return fault(`commits entry ${index} of term ${entry.term} by counting, in term ${term}`);
     }
-    // A member with a later entry of this term or a later one has had this entry, too (log
-    // matching).
+    // By log matching, a member also has this entry if it has a later entry from the same or a
+    // later term.
     const has = ({ last, snapshotIndex }: DurableState): boolean =>
       snapshotIndex >= index || (last !== undefined && last.index >= index && last.term >= term);
     if (this.#isOnMajority(groups, has)) return undefined;
     return fault(`commits ${index}, which is not on the disks of a majority`);
   }
 
-  /** Checks the vote that a member has given to another. */
+  /** Checks a vote that one member has granted to another member. */
   checkGrant(voter: RaftView): Violation | undefined {
     const candidate = voter.vote === undefined ? undefined : this.views.get(voter.vote);
     if (!candidate || candidate.term !== voter.term) return undefined;
@@ -109,8 +112,8 @@ export class GroupFacts {
 
   /** Checks that the votes for a leader are on disk. */
   #checkVotes({ id, term }: RaftView, groups: Groups): Violation | undefined {
-    // A single voter needs no other votes, and commits nothing before the entry of its term is
-    // written.
+    // A single voter needs no other votes, and commits nothing until its term's first entry is on
+    // disk.
     if (groups.some((voters) => isSole(voters, id))) return undefined;
     const has = ({ hardState }: DurableState): boolean =>
       hardState !== undefined &&
@@ -166,7 +169,7 @@ export class GroupFacts {
     return this.#changeFault(id, this.#options.changes?.leads(view));
   }
 
-  /** Forgets entries that only the single voter had and has lost. Learners may still have them. */
+  /** Forgets entries that the only voter has lost, unless a learner still has them. */
   forgetBehind(last: number, sole: NodeId): void {
     const others = [...this.views.values()].filter(({ id }) => id !== sole);
     for (const [index, known] of this.#entries) {

@@ -1,6 +1,6 @@
 /**
- * The allowed delay for the end of a lease, and the uncertainty of times and clocks. For the
- * reasons see leases.ts.
+ * Limits on how late a lease may end, and the allowed uncertainty in times and clocks. leases.ts
+ * gives the reasons.
  */
 
 export interface LeaseBounds {
@@ -8,11 +8,17 @@ export interface LeaseBounds {
   readonly outliveMs: number;
   /** Maximum time that a new leader adds to a lease. */
   readonly extensionMs: number;
-  /** Share by which a member's clock may run faster than the observer's: 0.01 means one percent. */
+  /**
+   * Fraction by which a member's clock may run faster than the observer's clock. 0.01 means one
+   * percent.
+   */
   readonly driftShare: number;
   /** Longest time after which a request without an answer may still be executed. */
   readonly delayMs: number;
-  /** Periods without a leader that can commit, in order. A normal change of leader is a period of length zero. */
+  /**
+   * Periods during which no leader can commit, in order. A normal leader change is a period of
+   * length zero.
+   */
   readonly unsettled?: readonly { readonly fromMs: number; readonly toMs: number }[];
 }
 
@@ -20,7 +26,7 @@ export interface LeaseBounds {
 const EXPIRY_CHECK_MS = 500;
 /** etcd's request timeout, without the two election timeouts that are added to it. */
 const REQUEST_TIMEOUT_MS = 5_000;
-/** Time for a leader that can commit to commit the revocation. */
+/** Time that a working leader needs to commit the revocation. */
 const COMMIT_MS = 1_000;
 
 /** The bounds for a store whose election timeout is at most `electionMs`. */

@@ -13,7 +13,7 @@ import { checkLeases } from "./leases.js";
 import { checkLocks } from "./locks.js";
 import { sequenceOf } from "./store-sequence.js";
 
-// Moments and milliseconds are the same here; all leases have a TTL of 1,000 ms.
+// In these tests, one moment equals one millisecond. All leases have a TTL of 1,000 ms.
 const TTL_MS = 1_000;
 const BOUNDS: LeaseBounds = { outliveMs: 500, extensionMs: 200, driftShare: 0, delayMs: 200 };
 
@@ -67,7 +67,7 @@ const renewal = (
   ttlMs: answeredMs === undefined ? undefined : ttlMs,
 });
 
-/** Revision 2 puts a on lease 7, revision 3 deletes it. */
+/** Revision 2 puts the key `a` with lease 7. Revision 3 deletes the key. */
 const ATTACHED = operation("owner", [20, 30], [put("a", "1", "7"), done(2)]);
 const PUT_EVENT: WatchEvent = {
   kind: "put",
@@ -103,7 +103,7 @@ describe("checkLeases() on leases that end early", () => {
     expect(findViolations([lease("7")], [ATTACHED, seenGoneAt(999)])).toEqual(["lease-not-early"]);
   });
 
-  it("counts from the last renewal acknowledged before the lease was seen to be gone", () => {
+  it("counts the TTL from the last renewal that was acknowledged before the lease disappeared", () => {
     const renewed = [lease("7", { renewals: [renewal(600, 650)] })];
     expect(findViolations(renewed, [ATTACHED, seenGoneAt(1_500)])).toEqual(["lease-not-early"]);
     expect(findViolations(renewed, [ATTACHED, seenGoneAt(1_601)])).toEqual([]);
@@ -171,14 +171,14 @@ describe("checkLeases() on keys that outlive their lease", () => {
     expect(at(1_511, [lease("7")])).toEqual(["lease-not-outlived"]);
   });
 
-  it("counts from the last renewal, even one with an unknown outcome", () => {
+  it("counts the TTL from the last renewal, even if its outcome is unknown", () => {
     expect(at(2_100, [lease("7", { renewals: [renewal(600, 650)] })])).toEqual([]);
     expect(at(2_200, [lease("7", { renewals: [renewal(600, 650)] })])).toHaveLength(1);
     expect(at(2_300, [lease("7", { renewals: [renewal(600, undefined)] })])).toEqual([]);
     expect(at(2_301, [lease("7", { renewals: [renewal(600, undefined)] })])).toHaveLength(1);
   });
 
-  it("restarts the count after a leader change and after faults end", () => {
+  it("restarts the TTL after a leader change and after faults end", () => {
     const unsettled = [{ fromMs: 1_000, toMs: 1_800 }];
     const bounds = { ...BOUNDS, unsettled };
     expect(at(3_300, [lease("7")], bounds)).toEqual([]);
@@ -210,7 +210,7 @@ describe("checkLeases() on keys that outlive their lease", () => {
 });
 
 describe("checkLeases() on leases that are gone", () => {
-  it("detects a later successful put or renewal on such a lease", () => {
+  it("detects a put or renewal that succeeds after the lease is gone", () => {
     const revoke = { calledMs: 100, answeredMs: 150 };
     const late = { ...ATTACHED, calledMs: 160, returnedMs: 170 };
     const events = new Map([[2, [PUT_EVENT]]]);
@@ -241,7 +241,7 @@ describe("checkLeases() on TimeToLive responses and lease lists", () => {
     ]);
   });
 
-  it("allows the TTL and the extension of a new leader, and no more", () => {
+  it("allows at most the TTL plus a new leader's extension", () => {
     expect(violationsForLookups({ ...at(20), exists: true, ttlMs: 1_200 })).toEqual([]);
     expect(violationsForLookups({ ...at(20), exists: true, ttlMs: 1_201 })).toEqual([
       "lease-time-to-live",
@@ -291,7 +291,7 @@ describe("checkLocks()", () => {
     expect(countViolations(both, [lease("7", { renewals: [renewal(500, 1_100)] }), late])).toBe(0);
   });
 
-  it("allows the next holder once the first releases the key or the lease", () => {
+  it("allows the next holder once the first holder releases the key or the lease", () => {
     const both = [take("x", 50, ["7", 2]), take("y", 500, ["8", 4])];
     const release = operation(
       "x",

@@ -58,8 +58,8 @@ export function checkLeases(
 }
 
 /**
- * The time until which the lease certainly lives, as far as its owner knows at `ms`. -Infinity if
- * nothing was promised yet.
+ * Returns the time until which the lease is guaranteed to live, based on what its owner knows at
+ * `ms`. Returns -Infinity if nothing was guaranteed yet.
  */
 export function guaranteedAliveUntil(
   { grantCalledMs, grantedMs, ttlMs, renewals }: LeaseRecord,
@@ -88,7 +88,9 @@ interface LeaseCheckContext {
   readonly bounds: LeaseBounds;
 }
 
-/** Finds keys that were deleted with a lease before its promise had ended. */
+/**
+ * Finds keys that were deleted because their lease ended before its guaranteed lifetime was over.
+ */
 function checkDeletions(
   { operations, leases }: History,
   { store, writers, known, bounds }: LeaseCheckContext & Pick<StoreSequence, "writers">,
@@ -116,7 +118,7 @@ function checkDeletions(
   return violations;
 }
 
-/** Finds "No such lease" errors before the end of the promise. */
+/** Finds "No such lease" errors during the lease's guaranteed lifetime. */
 function checkSaidEarly(
   lease: LeaseRecord,
   puts: readonly Operation[],
@@ -134,8 +136,8 @@ function checkSaidEarly(
     said.push({ calledMs, ms: returnedMs, what: describeOperation(put) });
   }
   return said.flatMap(({ calledMs, ms, what }) => {
-    // Only promises before the call count: later ones may have been made after the member had
-    // created this answer.
+    // Only guarantees given before the call count. Later guarantees may have been given after the
+    // member created this answer.
     const untilMs = guaranteedAliveUntil(lease, calledMs, bounds);
     if (ms >= untilMs || isRevoked(lease, ms)) return [];
     const text = `${what} by ${ms} ms; it was promised to live until ${untilMs} ms`;
@@ -167,7 +169,7 @@ function checkOutlived(
   return violations;
 }
 
-/** The latest time at which a key's lease must be gone, together with the key. */
+/** Returns the deadline by which a lease and its attached keys must be gone. */
 function deadlineOf(
   { grantedMs, ttlMs, renewals, revoke }: LeaseRecord,
   { outliveMs, driftShare, delayMs, unsettled = [] }: LeaseBounds,
@@ -263,9 +265,9 @@ function reportsOf({
 // ── Known facts and their times ─────────────────────────────────────────────────────────────────
 
 class LeaseObservations {
-  /** By revision: the first moment at which anyone knew of it or of a later one. */
+  /** For each revision, the first moment at which anyone knew of that revision or a later one. */
   readonly #seenMs: number[];
-  /** By revision: the last linearizable read or write of it, ordered by call. */
+  /** For each revision, the linearizable read or write at that revision that was called last. */
   readonly #lastCalled: (Operation | undefined)[] = [];
 
   constructor({ operations, watches }: History, { lastRevision }: VersionedStore) {
@@ -302,7 +304,10 @@ class LeaseObservations {
     return this.#seenMs[revision] ?? Infinity;
   }
 
-  /** The last operation at the revisions `from` to `to`. Its answer was still true when it was called. */
+  /**
+   * Returns the last operation at the revisions `from` to `to`. The state in its answer was still
+   * current when the operation was called.
+   */
   lastRead(from: number, to: number): Operation | undefined {
     let last: Operation | undefined;
     for (let revision = from; revision <= to; revision++) {

@@ -234,7 +234,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...(serializable as Row[])))).toEqual([]);
   });
 
-  it("finds such a stale read on another key", () => {
+  it("finds a stale read even if the earlier write was to another key", () => {
     const rows: readonly Row[] = [
       [1, 2, put("a", "1"), putAnswer(2)],
       [3, 4, get("b"), rangeAnswer(1)],
@@ -251,7 +251,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...rows))).toHaveLength(1);
   });
 
-  it("finds a write whose revision is older than one seen before its call", () => {
+  it("finds a write whose revision is older than a revision seen before the write was called", () => {
     const rows: readonly Row[] = [
       [1, 2, put("a", "1"), putAnswer(3)],
       [3, 4, put("b", "2"), putAnswer(2)],

@@ -119,7 +119,10 @@ class Order {
   readonly #violations: Violation[] = [];
   /** Acknowledged compactions, ordered by the revision that they compact. */
   readonly #compactions: readonly Compaction[];
-  /** The position of each revision's write among all changes. Compactions have positions between them. */
+  /**
+   * The position of each revision's write among all changes. Compactions are positioned between the
+   * writes.
+   */
   readonly #places: readonly number[];
   readonly #time: RealTime;
   readonly #unknownCompactions: readonly Operation[];
@@ -137,7 +140,7 @@ class Order {
     let place = 0;
     let next = 0;
     for (let revision = FIRST_REVISION; revision <= lastRevision; revision++) {
-      // The first revision is not a change: position 0.
+      // The first revision is not a change, so it has position 0.
       if (revision > FIRST_REVISION) place++;
       places[revision] = place;
       for (let one = acknowledged[next]; one?.madeAt === revision; one = acknowledged[++next]) {
@@ -197,7 +200,8 @@ class Order {
     }
     this.#time.notAfter(place, returned);
     if (isSerializable(request)) return;
-    // The change that the operation made, or the next one, which would have altered its answer.
+    // The operation's own change. For a read, this is the next change, which would have altered the
+    // answer.
     const next = hasWritten(response) ? place : this.#placeOf(response.revision + 1);
     if (next !== undefined) this.#time.notBefore(next, called);
     this.#placeBeforeCompaction(operation, response, place);
@@ -237,7 +241,10 @@ class Order {
     }
   }
 
-  /** Whether a compaction with an unknown outcome, or by the store itself, explains the refusal. */
+  /**
+   * Whether the refusal can be explained by an automatic compaction or by a compaction with an
+   * unknown outcome.
+   */
   #mayBeCompacted(revision: number, { returnedAt = Infinity }: Operation): boolean {
     if (this.#context.compactsItself === true) return true;
     return this.#unknownCompactions.some(
@@ -305,7 +312,7 @@ class Order {
 
 interface Compaction {
   readonly operation: Operation;
-  /** The compacted revision. Older ones cannot be read after it. */
+  /** The compacted revision. Older revisions cannot be read after the compaction. */
   readonly revision: number;
   /** The store's revision when the compaction happened. */
   readonly madeAt: number;
@@ -333,7 +340,10 @@ function boundsOf(operation: Operation): { readonly called: Bound; readonly retu
   };
 }
 
-/** Whether a member may answer the request alone, from any state that it has had. */
+/**
+ * Whether a member may answer the request without a quorum, from its current state or any earlier
+ * one.
+ */
 function isSerializable(request: KvRequest): boolean {
   if (request.kind === "range") return request.serializable === true;
   if (request.kind !== "txn") return false;
@@ -343,8 +353,8 @@ function isSerializable(request: KvRequest): boolean {
 }
 
 /**
- * Old revisions that the request asks for explicitly. For a transaction without an answer, those of
- * both branches.
+ * Returns the old revisions that the request explicitly asks for. For an unanswered transaction,
+ * includes both branches.
  */
 function pastRevisionsOf(request: KvRequest, response?: KvResponse): readonly number[] {
   return stepsOf(request, response).flatMap((step) =>

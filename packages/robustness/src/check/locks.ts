@@ -70,8 +70,8 @@ interface LockCheckContext {
 }
 
 /**
- * The period in which the client believes that it has the lock. Undefined if `operation` took no
- * lock, or its lease had expired before the answer arrived.
+ * Returns the period in which the client believes that it holds the lock. Returns undefined if
+ * `operation` took no lock, or if the lease expired before the answer arrived.
  */
 function holdingOf(
   operation: Operation,
@@ -89,7 +89,7 @@ function holdingOf(
   const lease = byId.get(put?.lease ?? "");
   if (!put || !lease) return undefined;
   let toMs = guaranteedAliveUntil(lease, returnedMs, bounds);
-  // Each renewal that is answered while the lock is held extends it.
+  // Each renewal that is answered while the lock is held extends the hold.
   for (let next = guaranteedAliveUntil(lease, toMs, bounds); next > toMs;) {
     toMs = next;
     next = guaranteedAliveUntil(lease, toMs, bounds);
@@ -127,7 +127,7 @@ function mayHaveBeenFreed(
     if (!mayDelete(operation, key)) return false;
     if (calledMs > second.fromMs || returnedMs < fromMs) return false;
     if (request.kind !== "txn") return true;
-    // A transaction that only deletes another holder's key does not affect this one.
+    // A transaction that deletes only another holder's key does not affect this holder.
     return !request.compares.some(
       (compare) =>
         compare.key === key &&

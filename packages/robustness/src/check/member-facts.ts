@@ -1,15 +1,18 @@
 /**
- * The state of one running member of a simulated Raft group at the last check, and the rules about its
- * own changes: terms, votes, log, commit index. See raft-invariants.ts.
+ * Remembers a simulated Raft member's state at the last check, and checks how its term, vote, log
+ * and commit index change. See raft-invariants.ts.
  */
 import type { Entry, NodeId, RaftView, Term } from "@sagong/raft";
 import type { Violation } from "../history/history.js";
 import type { GroupFacts } from "./group-facts.js";
 
-/** The state of one incarnation of a member at the last check. */
+/** A member's state at the last check. Each restart gets a new instance. */
 export class MemberFacts {
   readonly view: RaftView;
-  /** The configuration at the last check. The member may have used it for everything since then. */
+  /**
+   * The configuration at the last check. The member may have kept using this configuration until
+   * now.
+   */
   #configuration: RaftView["configuration"];
   #term: Term;
   #vote: NodeId | undefined;
@@ -117,7 +120,8 @@ export class MemberFacts {
       const found = entry && group.checkCommitted(id, entry, term);
       if (found) return found;
     }
-    // The member already led at the last check, so it has committed by counting since then.
+    // The member was already the leader at the last check, so any new commits were made by counting
+    // replicas.
     if (this.view.role !== "leader" || this.#leads !== term) return undefined;
     return committed > from ? group.checkCounted(this.view, this.#groups) : undefined;
   }

@@ -31,7 +31,7 @@ function textsOf(of: History): string[] {
 describe("checkMemberRevisions()", () => {
   const back = history(WRITE, [5, 6, STALE, rangeAnswer(1)]);
 
-  it("finds a read that is older than an earlier answer of its member", () => {
+  it("finds a read that is older than an earlier answer from the same member", () => {
     expect(textsOf(back)).toEqual(["m1 went back from revision 2 to 1"]);
   });
 
@@ -39,7 +39,7 @@ describe("checkMemberRevisions()", () => {
     expect(textsOf(history(WRITE, [3, 6, STALE, rangeAnswer(1)]))).toEqual([]);
   });
 
-  it("accepts an old read on another member, and on a damaged one", () => {
+  it("accepts an old read on a different member or on a damaged member", () => {
     const operations = back.operations.map((one, i) => ({ ...one, member: `m${i}` }));
     expect(textsOf({ ...back, operations })).toEqual([]);
     expect(checkMemberRevisions(back, { damagedMembers: ["m1"] })).toEqual([]);

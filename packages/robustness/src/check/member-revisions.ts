@@ -68,7 +68,7 @@ function answersOf({ operations, watches }: History): readonly Answer[] {
   for (const watch of watches) {
     const { member, createdAt = 0 } = watch;
     for (const { at, atMs, headerRevision: revision, created } of watch.responses) {
-      // Only the first response answers the request. Later ones may describe the watch's past.
+      // Only the first response answers the request. Later responses may carry older events.
       const calledAt = created ? createdAt : 0;
       const describe = (): string => `[${at}] ${describeWatch(watch)} told of revision ${revision}`;
       answers.push({ member, calledAt, returnedAt: at, returnedMs: atMs, revision, describe });

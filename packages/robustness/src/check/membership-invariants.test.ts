@@ -45,7 +45,7 @@ describe("MembershipInvariants", () => {
     expect(group.onCommitted(change(2, 1, 1n, 2n, 3n, 4n))).toBeUndefined();
   });
 
-  it("leads() detects a leader elected by an outdated configuration, but not an old term's", () => {
+  it("leads() detects a leader elected by an outdated configuration, except in an old term", () => {
     const group = new MembershipInvariants([1n, 2n, 3n]);
     group.onCommitted(change(2, 1, 1n, 2n, 3n, 4n));
     expect(group.leads(leader(2, [1n, 2n, 3n]))).toBeUndefined();

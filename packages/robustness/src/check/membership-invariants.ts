@@ -45,7 +45,7 @@ export class MembershipInvariants {
 
   /** Called when a member becomes leader. */
   leads({ term, configuration }: RaftView): string | undefined {
-    // The member won by late answers. It cannot commit anything.
+    // The member won an old term through late votes. It cannot commit anything.
     if (term < this.#newestTerm) return undefined;
     this.#newestTerm = term;
     if (overlap(configuration.voters, this.#voters)) return undefined;

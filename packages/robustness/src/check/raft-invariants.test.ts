@@ -4,7 +4,7 @@ import { MemoryLogStorage } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
 import { RaftInvariants } from "./raft-invariants.js";
 
-/** A member's raft state that a test changes as it likes. */
+/** A fake raft state for one member, which tests can change freely. */
 class FakeMember implements RaftView {
   readonly isRejoining = false;
   readonly id: NodeId;
@@ -86,7 +86,7 @@ describe("RaftInvariants", () => {
     b.follow(1).append(1, 1);
     a.commit(2);
     expect(seen()).toBeUndefined();
-    // An entry that reaches nobody, and a new leader whose entries replace it.
+    // The leader appends an entry that reaches nobody. A new leader's entries then replace it.
     a.append(1);
     expect(seen()).toBeUndefined();
     b.lead(2).append(2);

@@ -49,7 +49,10 @@ export interface RaftInvariantsOptions {
 export class RaftInvariants {
   readonly #members = new Map<NodeId, MemberFacts>();
   readonly #durable = new Map<NodeId, DurableState>();
-  /** The content of each member's log when it was opened. May include data that was not confirmed before a crash. */
+  /**
+   * The content of each member's log when the log was opened. May include data that was not
+   * confirmed before a crash.
+   */
   readonly #found = new Map<NodeId, DurableState>();
   /** Members with unreliable disks, which may contain anything. */
   readonly #forgiven = new Set<NodeId>();
@@ -77,7 +80,10 @@ export class RaftInvariants {
     return undefined;
   }
 
-  /** Wraps `storage` to record the data that it confirms as durable. It is compared when the member restarts. */
+  /**
+   * Wraps `storage` to record the data that it confirms as durable. When the member restarts, its
+   * log is compared with the recorded data.
+   */
   watch(id: NodeId, storage: LogStorage): LogStorage {
     const { hardState, snapshot, entries } = storage.stored;
     this.#found.set(id, { hardState, last: entries.at(-1), snapshotIndex: snapshot.index });
@@ -99,9 +105,9 @@ export class RaftInvariants {
   }
 
   /**
-   * Called when a batch that replaces durable entries, because of a conflict, is being written. If
-   * the member crashes now, it may restart with either version: the disk may have written the batch
-   * without confirming it.
+   * Called when a batch starts to overwrite conflicting durable entries. If the member crashes now,
+   * it may restart with either the old or the new entries, because the disk may have written the
+   * batch without confirming it.
    */
   #begin(id: NodeId, { entries }: LogBatch): void {
     const durable = this.#durable.get(id);
@@ -123,8 +129,8 @@ export class RaftInvariants {
   }
 
   /**
-   * Must be called before a fault makes the disk lose confirmed data, or when it has confirmed data
-   * that it did not write.
+   * Must be called before a fault makes the disk lose confirmed data. Must also be called when the
+   * disk has confirmed data that it did not write.
    */
   forgive(id: NodeId): void {
     this.#durable.delete(id);

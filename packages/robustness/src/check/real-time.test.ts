@@ -7,7 +7,7 @@ interface Bounds {
   readonly notAfter: readonly (readonly [place: number, moment: number])[];
 }
 
-/** Whether moments from 1 to `last` can satisfy the bounds. It tries all possibilities. */
+/** Checks by brute force whether moments from 1 to `last` can satisfy the bounds. */
 function canBe({ notBefore, notAfter }: Bounds, count: number, last: number): boolean {
   const fits = (place: number, moment: number): boolean =>
     notBefore.every(([at, bound]) => at !== place || moment >= bound) &&
@@ -23,7 +23,7 @@ function canBe({ notBefore, notAfter }: Bounds, count: number, last: number): bo
 }
 
 describe("RealTime", () => {
-  it("contradictions() reports one exactly when no timing satisfies all bounds", () => {
+  it("contradictions() reports a contradiction exactly when no timing satisfies all bounds", () => {
     const verdicts = { possible: 0, impossible: 0 };
     for (let seed = 0; seed < 2_000; seed++) {
       const random = seededRandom(seed);
@@ -45,7 +45,7 @@ describe("RealTime", () => {
     expect(Math.min(verdicts.possible, verdicts.impossible)).toBeGreaterThan(300);
   });
 
-  it("deadlines() returns the earliest deadline of each position and all later ones", () => {
+  it("deadlines() returns, for each position, the earliest deadline at or after that position", () => {
     const time = new RealTime(3);
     const bound = (moment: number) => ({ moment, witness: () => "", atMs: undefined });
     time.notAfter(1, bound(9));

@@ -17,7 +17,7 @@
 
 export interface Bound {
   readonly moment: number;
-  /** Describes the source of the bound, for people. */
+  /** Returns a human-readable description of where the bound comes from. */
   readonly witness: () => string;
   readonly atMs: number | undefined;
 }
@@ -60,7 +60,7 @@ export class RealTime {
     return deadlines;
   }
 
-  /** One contradiction for each bound that a later one violates; empty if there is none. */
+  /** Returns one contradiction for each bound that conflicts with a later bound. */
   contradictions(): readonly Contradiction[] {
     const found: Contradiction[] = [];
     let latest: Bound | undefined;

@@ -16,7 +16,7 @@ export interface ServedState {
   readonly index: number;
   /** Increases with each snapshot that the process installs. */
   readonly rebuilds: number;
-  /** Computes the digests of the parts of the state, by their names. */
+  /** Computes a digest for each part of the state, keyed by the part's name. */
   digests(): Readonly<Record<string, string>>;
 }
 

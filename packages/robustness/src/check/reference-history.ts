@@ -1,8 +1,8 @@
 /**
- * Generates histories of a correct store from a seed, for the tests of the checkers. The calls of
- * clients overlap, and each takes effect at a moment between its call and its return. Some calls
- * are never answered, and some of these take effect at any later time. Includes reads of old
- * revisions and of members that are behind, compactions, expiring leases, and all kinds of watches.
+ * Generates histories of a correct store from a seed, to test the checkers. Client calls overlap,
+ * and each takes effect at some moment between its start and its return. Some calls are never
+ * answered, and may take effect at any later time. The histories include reads of old revisions,
+ * reads from lagging members, compactions, expiring leases, and all kinds of watches.
  */
 import { type Random, randomBelow } from "@sagong/base";
 import type {
@@ -27,7 +27,7 @@ export interface ReferenceHistoryOptions {
   readonly unknownPercent: number;
   /** Only gets, puts, deletes and compare-and-puts of single keys, without leases. */
   readonly isPlain?: boolean;
-  /** Number of watches in addition to one over all keys from the beginning. */
+  /** Number of extra watches. There is always one watch that covers all keys from the beginning. */
   readonly watchCount?: number;
 }
 
@@ -89,7 +89,7 @@ class Run {
     };
   }
 
-  /** Lets an old request without an answer take effect, or a lease expire. */
+  /** Either applies an old unanswered request, or expires a lease. */
   #applyLateEffect(): void {
     const { random, isPlain } = this.#options;
     const ghost = this.#lost[randomBelow(random, 4 * this.#lost.length + 1)];

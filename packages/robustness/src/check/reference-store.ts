@@ -1,6 +1,6 @@
 /**
- * A correct store for the tests of the checkers. Keeps a copy of all pairs for each revision: slow
- * and simple. Shares no code with the checkers' model (model/).
+ * A correct store for testing the checkers. Slow but simple: it keeps a copy of all pairs for each
+ * revision. Shares no code with the checkers' model (model/).
  */
 import { assert, type Random, randomBelow, unreachable } from "@sagong/base";
 import type {

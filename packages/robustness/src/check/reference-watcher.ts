@@ -1,4 +1,4 @@
-/** A watch of the reference store, as a correct member serves it. */
+/** A watch on the reference store that behaves as on a correct member. */
 import { type Random, randomBelow } from "@sagong/base";
 import type { WatchAnswer, WatchEvent, WatchRecord } from "../history/history.js";
 import { isWithin, type ReferenceStore } from "./reference-store.js";

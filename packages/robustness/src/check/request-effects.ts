@@ -1,4 +1,7 @@
-/** The possible effects of requests, in both branches of a transaction and in nested ones. */
+/**
+ * Finds the possible effects of requests, including both branches of a transaction and nested
+ * transactions.
+ */
 import type {
   DeleteOp,
   KvRequest,
@@ -9,7 +12,10 @@ import type {
 } from "../history/history.js";
 import { isInRange } from "./model/key-range.js";
 
-/** The ranges, puts and deletions of a request. With its response, only those that were executed. */
+/**
+ * Returns a request's ranges, puts and deletions. If a response is given, returns only the steps
+ * that were executed.
+ */
 export function stepsOf(request: KvRequest, response?: KvResponse): readonly PlainStep[] {
   if (request.kind === "compact") return [];
   if (request.kind !== "txn") return [request];
@@ -40,7 +46,10 @@ export function putValuesOf(request: KvRequest): readonly string[] {
   return putsOf(request).map(({ value }) => value);
 }
 
-/** Makes no list of the steps, because it runs for each pair of a deletion and an open request. */
+/**
+ * Avoids building a list of steps, because this function runs for every combination of a deletion
+ * and an open request.
+ */
 function hasDeletion(request: KvRequest, fits: (deletion: DeleteOp) => boolean): boolean {
   if (request.kind !== "txn") return request.kind === "delete" && fits(request);
   const has = (step: KvRequest): boolean => hasDeletion(step, fits);

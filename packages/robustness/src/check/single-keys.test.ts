@@ -38,7 +38,7 @@ const failedTxnAnswer = (revision: number, kv: KvPair): KvResponse => ({
   succeeded: false,
   answers: [rangeAnswer(revision, kv)],
 });
-/** The key `k`, created at revision 2 and written at every revision since. */
+/** Builds the key `k`, which was created at revision 2 and written at every revision since. */
 const k = (value: string, revision: number): KvPair =>
   pair("k", value, [2, revision, revision - 1]);
 

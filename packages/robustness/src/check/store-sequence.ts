@@ -37,7 +37,7 @@ import { batchesOf, describeWatch, seesAll } from "./watch/watch-batches.js";
 
 export interface StoreSequence {
   readonly store: VersionedStore;
-  /** By revision: the write that was acknowledged with it. */
+  /** Maps each revision to the write that was acknowledged with that revision. */
   readonly writers: ReadonlyMap<number, Operation>;
   readonly violations: readonly Violation[];
 }
@@ -65,7 +65,7 @@ export function sequenceOf(history: History, context: CheckContext = {}): StoreS
   return { store, writers, violations };
 }
 
-/** Whether the request made a revision. If so, it is the one in the response. */
+/** Whether the request created a revision. If so, the response contains that revision. */
 export function hasWritten(response: KvResponse): boolean {
   switch (response.kind) {
     case "put":
@@ -111,7 +111,10 @@ function eventsAt(
   );
 }
 
-/** The events of `operation` if it made the next revision. Undefined if they are uncertain, or if there are none. */
+/**
+ * Returns the events that `operation` would produce as the next revision. Returns undefined if the
+ * events are uncertain or there are none.
+ */
 function eventsOf(
   operation: Operation | undefined,
   store: VersionedStore,
@@ -140,7 +143,10 @@ function writersOf(history: History, violations: Violation[]): ReadonlyMap<numbe
   return writers;
 }
 
-/** The events that watches over all keys delivered, by revision. The first watch counts. */
+/**
+ * Returns the events delivered by watches over all keys, by revision. If several watches delivered
+ * a revision, the first watch wins.
+ */
 function watchedEvents(
   watches: readonly WatchRecord[],
   keys: ReadonlySet<string>,
@@ -163,7 +169,10 @@ function watchedEvents(
   return watched;
 }
 
-/** For each revision of a value that anyone read: its writer, if the writer does not know the outcome. */
+/**
+ * Maps the revision of each value that anyone read to the request that wrote it. Includes only
+ * requests with an unknown outcome.
+ */
 function unknownWriters({ operations, watches }: History): ReadonlyMap<number, Operation> {
   const owners = new Map<string, Operation>();
   for (const operation of operations) {

@@ -60,7 +60,7 @@ describe("checkLinearizable() on unknown outcomes", () => {
     expect(violationsOf(refused, new Map([[2, [event(2, "1", 1)]]])).join()).toContain("nobody's");
   });
 
-  it("matches delete events to deletes of unknown outcome by their call times", () => {
+  it("uses call times to match delete events to deletes whose outcome is unknown", () => {
     const rows = (secondCalledAt: number): readonly Row[] => [
       [1, 2, put("a", "1"), putAnswer(2)],
       [3, undefined, { kind: "delete", key: "a" }, unknown],
@@ -78,7 +78,7 @@ describe("checkLinearizable() on unknown outcomes", () => {
     expect(violationsOf(history(...rows(10)), events).join()).toContain("nobody's");
   });
 
-  it("accepts a lease expiry only once and with all its keys", () => {
+  it("accepts a lease expiry only once, and only if it deletes all the lease's keys", () => {
     const rows: readonly Row[] = [
       [1, 2, put("a", "1", "7"), putAnswer(2)],
       [3, 4, put("b", "2", "7"), putAnswer(3)],
@@ -110,7 +110,7 @@ describe("checkLinearizable() on compaction", () => {
   ];
   const past = rangeAnswer(3, pair("a", "1", [2, 2, 1]));
 
-  it("accepts errors for compacted revisions, and results for retained ones", () => {
+  it("accepts errors for compacted revisions, and results for retained revisions", () => {
     const rows: readonly Row[] = [
       ...base,
       [7, 8, get("a", 2), asCompacted],
@@ -168,8 +168,8 @@ describe("checkLinearizable() on compaction", () => {
 
 describe("checkLinearizable() on correct histories with one change", () => {
   /**
-   * Moves each response that is not serializable, so that its call begins after all others have
-   * returned.
+   * Moves each response that is not serializable, so that its call begins after all other calls
+   * have returned.
    */
   it("finds an old response that is moved after newer ones", () => {
     let moved = 0;

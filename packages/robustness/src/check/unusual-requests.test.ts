@@ -6,7 +6,7 @@ import { putAnswer, history, pair, put } from "./written-history.js";
 const OPEN = { kind: "delete", key: "a", rangeEnd: "\0" } as const;
 const DELETED = { kind: "delete", revision: 3, deleted: 1, prevKvs: [] } as const;
 
-/** The guarantees that are violated if `request` follows a put of b. */
+/** Returns the guarantees that are violated if `request` follows a put of the key `b`. */
 function violatedGuaranteesOf(
   request: KvRequest,
   response: KvResponse,
@@ -59,7 +59,7 @@ describe("checkHistory() on a key that one transaction deletes, puts and deletes
 });
 
 describe("checkHistory() on a nested transaction", () => {
-  it("compares a range in the state before the outer transaction", () => {
+  it("evaluates a range comparison against the state before the outer transaction", () => {
     const compare = { ...OPEN, target: "version", result: ">", operand: 0 } as const;
     const nested: TxnOp = { kind: "txn", compares: [compare], success: [], failure: [] };
     const violationsForAnswer = (succeeded: boolean): string[] =>

@@ -1,4 +1,4 @@
-/** Histories that tests of `checkLinearizable()` write as rows, and their violations. */
+/** Lets tests of `checkLinearizable()` write histories as rows and list their violations. */
 import type {
   History,
   KvPair,

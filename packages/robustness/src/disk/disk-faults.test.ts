@@ -115,7 +115,8 @@ describe("SimulatedDisk and the log", () => {
     disk.faults[kind].add("log");
     expect(hasCode(await causeOf(append(log, 2)), "EIO")).toBe(true);
     disk.faults.clear();
-    // A failed sync must not be retried, because the data that it lost would then count as durable.
+    // A failed sync must not be retried, because a successful retry would report the lost data as
+    // durable.
     await expect(append(log, 3)).rejects.toThrow("Cannot write the raft log");
     const found = await reopenAndReadEntries("power");
     expect([[1], [1, 2]]).toContainEqual(found);

@@ -1,11 +1,11 @@
 /**
- * The current faults of a disk: switches that the fault injector sets and clears. They apply to
- * operations that begin or end while they are set. A new disk has none.
+ * A disk's current faults, as switches that the fault injector sets and clears. A fault applies to
+ * operations that begin or end while it is set. A new disk has no faults.
  */
 
 /**
- * The parts of a data directory: raft's log; the database, with the identity record beside it; and
- * the database of a snapshot that is being received.
+ * The parts of a data directory: raft's log, the database (with the identity record beside it), and
+ * the database for an incoming snapshot.
  */
 export type DiskArea = "log" | "database" | "image";
 
@@ -15,18 +15,24 @@ export type DiskDevice = "log" | "database";
 export class DiskFaults {
   /** Capacity of the whole disk in bytes; undefined means unlimited. Beyond it, writes fail with ENOSPC. */
   quotaBytes: number | undefined;
-  /** Data of other programs, in addition to the capacity above. The store's reserve grows with the disk's size. */
+  /**
+   * Bytes used by other programs, in addition to `quotaBytes`. They matter because the store's
+   * reserve grows with the disk's size.
+   */
   foreignBytes = 0;
   /** Areas in which every write that needs more space fails with ENOSPC, regardless of the quota. */
   readonly full: Set<DiskArea> = new Set();
-  /** Areas in which writes fail with EIO. A part of the data is then in the cache, and not on the disk. */
+  /**
+   * Areas in which writes fail with EIO. After such a failure, part of the data is in the cache but
+   * not on the disk.
+   */
   readonly writeErrors: Set<DiskArea> = new Set();
   /**
    * Areas in which syncs fail with EIO. The data stays readable but never reaches the disk: the
    * next sync succeeds without writing it, as on Linux, where a failed page is marked as clean.
    */
   readonly syncErrors: Set<DiskArea> = new Set();
-  /** Whether only the first sync fails. Linux reports a failure once, too. */
+  /** Whether only the first sync fails. Linux also reports a failure only once. */
   failsSyncsOnce = false;
   /** Areas in which reads fail with EIO. */
   readonly readErrors: Set<DiskArea> = new Set();
@@ -43,13 +49,16 @@ export class DiskFaults {
   /** No operation on a device ends before the simulated time given for that device. */
   readonly hungUntilMs: Record<DiskDevice, number> = { log: 0, database: 0 };
   /**
-   * The possible results of a power loss for writes that were in progress or not synced. `sectors`:
-   * each sector of 512 bytes is written completely or not at all, as on real disks. `bytes`: a
-   * prefix that may end anywhere.
+   * Controls how a power loss tears writes that were in progress or not synced. `sectors`: each
+   * 512-byte sector is written completely or not at all, as on real disks. `bytes`: a prefix of any
+   * length is written.
    */
   tearing: "sectors" | "bytes" = "sectors";
 
-  /** The faults that keep the disk from working now. A disk that only lies works. */
+  /**
+   * Returns the faults that currently keep the disk from working. A disk that only lies about syncs
+   * counts as working.
+   */
   troubles(nowMs: number): string[] {
     const { full, writeErrors, syncErrors, readErrors, hungUntilMs } = this;
     const troubles: string[] = [];

@@ -1,7 +1,7 @@
 /**
- * The calls of a process to its disk, in simulated time. Each call takes some time, has its effect
- * at the end, and answers through the process's gate. In a crash, calls in progress are completed,
- * partly done or not done, and never answered.
+ * A process's calls to its disk, in simulated time. Each call takes some time, takes effect at the
+ * end, and answers through the process's gate. A crash leaves each call in progress completed,
+ * partly done or not done. Such calls are never answered.
  */
 import { type Random, randomFraction } from "@sagong/base";
 import type { World } from "../world/world.js";
@@ -14,11 +14,14 @@ export interface DiskProcess {
 
 export interface DiskCall<T> {
   readonly takes: Duration;
-  /** Size of the data, which adds to the duration. */
+  /** Size of the data. Larger data makes the call take longer. */
   readonly bytes?: number;
   /** Runs at the end of the call. Its result or error is the call's answer. */
   readonly effect: () => T;
-  /** Runs if a crash interrupts the call. Default: the call either has its whole effect or none. */
+  /**
+   * Runs if a crash interrupts the call. By default, the call takes effect either completely or not
+   * at all.
+   */
   readonly interrupt?: (random: Random) => void;
 }
 

@@ -20,7 +20,7 @@ export class DiskReserve {
     return Math.max(0, this.totalBytes - this.#faults.foreignBytes - this.#usedBytes());
   }
 
-  /** The part of `wantedBytes` for which there is space. */
+  /** Returns how many of `wantedBytes` fit on the disk. */
   for(area: DiskArea, wantedBytes: number): number {
     if (wantedBytes <= 0) return wantedBytes;
     if (this.#faults.full.has(area)) return 0;

@@ -15,8 +15,8 @@ export function syncFile(file: SimulatedFile, area: DiskArea, faults: DiskFaults
 }
 
 /**
- * Writes the part for which there is space. As on a real system, the next attempt to write the rest
- * fails: it throws `SystemError`.
+ * Writes as much data as fits. As on a real system, the next attempt to write the rest throws
+ * `SystemError`.
  */
 export function takeRoom(
   file: SimulatedFile,

@@ -1,7 +1,8 @@
 /**
- * The names in a folder, as the kernel sees them and as a power loss would leave them. A created,
- * renamed or removed name is only safe after the folder was synced. Until then any of these changes
- * may be lost while a later one survives (POSIX guarantees no order, and btrfs keeps none).
+ * The names in a folder, both as the kernel sees them and as a power loss would leave them.
+ * Creating, renaming or removing a name is durable only after the folder is synced. Until then, any
+ * change may be lost while a later change survives (POSIX guarantees no order, and btrfs does not
+ * keep the order).
  */
 import { type Random, randomBelow } from "@sagong/base";
 
@@ -27,7 +28,7 @@ export class FolderNames<T> {
     return this.#names;
   }
 
-  /** All items, including those that only a power loss would restore or remove. */
+  /** Yields all items, including items that a power loss would restore or remove. */
   *known(): Generator<T> {
     const items = new Set([...this.#names.values(), ...this.#disk.values()]);
     for (const change of this.#unsynced) if (change.kind !== "remove") items.add(change.item);
@@ -46,7 +47,10 @@ export class FolderNames<T> {
     if (this.#names.has(name)) this.#change({ kind: "remove", name });
   }
 
-  /** Renames an item and replaces the one that has the new name. Returns false if there is nothing to rename. */
+  /**
+   * Renames an item, replacing any item that already has the new name. Returns false if there is
+   * nothing to rename.
+   */
   rename(from: string, to: string): boolean {
     const item = this.#names.get(from);
     if (item === undefined) return false;

@@ -68,7 +68,7 @@ function machine(seed: number, segmentBytes = 2_000): Machine {
 }
 
 /**
- * Runs calls until a crash at a random moment. Returns the logs that may be found afterwards, the
+ * Runs calls until a crash at a random moment. Returns the possible log contents after the crash,
  * most likely first.
  */
 async function untilCrash(

@@ -1,7 +1,7 @@
 /**
- * A simulated disk as one process sees it: the member's `MemberDisk`. Real code runs on top of it:
- * `WriteAheadLog` on `LogFiles`, and `LevelBackend` on `Databases`. Only the identity record,
- * which is written once, is written here, in the same way as on a real disk.
+ * A simulated disk as one process sees it: the member's `MemberDisk`. Real code runs on top:
+ * `WriteAheadLog` on `LogFiles`, and `LevelBackend` on `Databases`. This file itself writes only
+ * the identity record, once and in the same way as on a real disk.
  */
 import { decodeUtf8, encodeUtf8, type Random } from "@sagong/base";
 import {

@@ -1,4 +1,7 @@
-/** Simulates the store's own files beside LevelDB's: `DatabaseFiles` in the folder of a simulated database. */
+/**
+ * Simulates `DatabaseFiles`, the files that the store keeps next to LevelDB's files in a database
+ * folder.
+ */
 import { bytesOf, concatBytes, type Random } from "@sagong/base";
 import type { DatabaseFile, DatabaseFiles } from "@sagong/kv/parts";
 import type { DiskArea, DiskFaults } from "./disk-faults.js";

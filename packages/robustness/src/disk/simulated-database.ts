@@ -26,14 +26,14 @@ interface LoggedBatch {
   /** The previous values of the batch's keys. */
   readonly before: readonly (Uint8Array | undefined)[];
   readonly bytes: number;
-  /** The number of LevelDB's log that contains the batch. */
+  /** The number of the LevelDB log that contains the batch. */
   readonly log: number;
-  /** `never`: its sync has failed, and later syncs do not include it. */
+  /** `never` means that the batch's sync failed, and later syncs do not include the batch. */
   state: "unsynced" | "synced" | "never";
   isDamaged: boolean;
 }
 
-/** Approximate size of a pair in a table or log, in addition to its bytes. */
+/** Approximate overhead per pair in a table or log, in bytes. */
 const PAIR_OVERHEAD_BYTES = 16;
 
 export class SimulatedDatabase {
@@ -119,7 +119,10 @@ export class SimulatedDatabase {
     return this.#log++;
   }
 
-  /** Called when the logs up to `log` are converted into tables. These are on disk, unless the disk lies. */
+  /**
+   * Called when the logs up to `log` have been converted into tables. The tables are on disk,
+   * unless the disk lies.
+   */
   finishLog(log: number, { lies }: { readonly lies: boolean }): void {
     if (!lies) this.#batches = this.#batches.filter((batch) => batch.log > log);
   }
@@ -144,7 +147,7 @@ export class SimulatedDatabase {
 
   /** Simulates a power loss (B1). */
   losePower(random: Random, tearing: TornWriteUnit): void {
-    // Handle names last: a file whose name is restored has also lost power.
+    // Handle names last, because a file whose name is restored must also lose its unsynced data.
     for (const file of this.files.known()) file.losePower(random, tearing);
     this.files.losePower(random);
     const cut = new Map<number, number>();
@@ -193,7 +196,9 @@ export class SimulatedDatabase {
     return `bit ${bit} of a value of ${value.length} bytes is flipped`;
   }
 
-  /** Cuts off the end of the log, of a table if the log is empty, or of one of the store's files. */
+  /**
+   * Truncates the log, or one of the store's files. If the log is empty, truncates a table instead.
+   */
   loseEnd(random: Random): string | undefined {
     if (this.#fileBytes > 0 && randomBelow(random, 2) === 0) {
       const [name, file] = this.#anyFile(random);

@@ -121,7 +121,7 @@ export class SimulatedDatabases implements Databases {
 
 const HALF_REMOVED = "Corruption: CURRENT points to a non-existent file";
 
-/** Has the same code as LevelDB's error, by which the owner of `LevelBackend` recognizes it. */
+/** Has the same code as LevelDB's error, because the owner of `LevelBackend` checks that code. */
 class LockedError extends Error {
   readonly code = "LEVEL_LOCKED";
 
@@ -130,7 +130,7 @@ class LockedError extends Error {
   }
 }
 
-/** The database of a snapshot is stored beside the member's own until it replaces it. */
+/** A snapshot's database is stored beside the member's database until the snapshot replaces it. */
 function areaOf(dir: string): DiskArea {
   return dir.endsWith(".new") ? "image" : "database";
 }

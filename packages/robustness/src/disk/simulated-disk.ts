@@ -25,9 +25,15 @@ export interface SimulatedDiskOptions {
   readonly world: World;
   /** The member's name. Used in messages, in the trace, and as the name of random streams. */
   readonly name: string;
-  /** Size of LevelDB's write buffer before it creates a table. Default: that of `LevelBackend`. */
+  /**
+   * Size of LevelDB's write buffer before it creates a table. Default: the same as in
+   * `LevelBackend`.
+   */
   readonly databaseBufferBytes?: number;
-  /** Which blocks are stored in separate files, and the size of these files. Default: those of `LevelBackend`. */
+  /**
+   * Limits that decide which blocks go into separate files, and how large these files are. Default:
+   * the same as in `LevelBackend`.
+   */
   readonly blockFiles?: BlockFileLimits;
 }
 
@@ -40,7 +46,7 @@ export interface DiskCopy {
 export class SimulatedDisk {
   readonly faults: DiskFaults = new DiskFaults();
   readonly #options: SimulatedDiskOptions;
-  /** Random numbers for the results of crashes and the places of damage. */
+  /** Random numbers that decide the outcome of crashes and where damage occurs. */
   readonly #fate: Random;
   readonly #operations: DiskOperations;
   readonly #room: DiskReserve;
@@ -60,8 +66,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Number of writes to the log by a process after one of its writes had failed. Must be 0: the
-   * failed write may be missing, and all later ones depend on it.
+   * Number of log writes that a process made after one of its writes had failed. Must be 0, because
+   * the failed write may be missing and all later writes depend on it.
    */
   get writesAfterFailure(): number {
     return this.#writesAfterFailure;
@@ -120,7 +126,7 @@ export class SimulatedDisk {
       return;
     }
     let unsynced = this.#log.unsyncedChanges + this.#member.unsyncedChanges;
-    // Handle names last: a file whose name is restored has also lost power.
+    // Handle names last, because a file whose name is restored must also lose its unsynced data.
     for (const file of this.#log.known()) {
       unsynced += file.unsyncedChanges;
       file.losePower(this.#fate, this.faults.tearing);
@@ -174,7 +180,7 @@ export class SimulatedDisk {
     this.#misdirectsNext = true;
   }
 
-  /** Removes all data. Only allowed while no process has mounted the disk, like `restore`. */
+  /** Removes all data. Like `restore`, this is allowed only while the disk is not mounted. */
   wipe(): void {
     assert(!this.#mounted, "a disk is wiped between two processes");
     this.#log.clear();

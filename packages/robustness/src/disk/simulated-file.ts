@@ -17,7 +17,9 @@ type Change =
 
 export type TornWriteUnit = "sectors" | "bytes";
 
-/** The units that a disk writes completely or not at all, and that the kernel copies without interruption. */
+/**
+ * The unit that a disk writes atomically, and the unit that the kernel copies without interruption.
+ */
 const SECTOR_BYTES = 512;
 const PAGE_BYTES = 4_096;
 
@@ -38,7 +40,7 @@ export class SimulatedFile {
     return this.#cache.read();
   }
 
-  /** Copies bytes into `target`. Returns their number. */
+  /** Copies bytes into `target`. Returns the number of bytes copied. */
   readInto(target: Uint8Array, position: number): number {
     return this.#cache.readInto(target, position);
   }
@@ -51,14 +53,14 @@ export class SimulatedFile {
   writeDurably(bytes: Uint8Array, position: number): void {
     this.#cache.write(bytes, position);
     const end = position + bytes.length;
-    // D1: earlier unsynced changes must not overwrite it later.
+    // D1: earlier unsynced changes must not overwrite this write later.
     if (this.#unsynced.some((change) => endOf(change) > position && startOf(change) < end)) {
       this.sync();
     }
     this.#disk.write(bytes, position);
   }
 
-  /** Writes to the right position in the cache, and to a wrong one on the disk. */
+  /** Writes to the right position in the cache, but to a wrong position on the disk. */
   writeMisdirected(
     bytes: Uint8Array,
     place: { readonly meant: number; readonly is: number },
@@ -85,7 +87,10 @@ export class SimulatedFile {
     this.#unsynced = [];
   }
 
-  /** Simulates a write that a crash interrupted: the cache has it up to the end of a page, or completely. */
+  /**
+   * Simulates a write that a crash interrupted. The cache gets either the whole write or a prefix
+   * that ends at a page boundary.
+   */
   interruptWrite(bytes: Uint8Array, position: number, random: Random): void {
     const pages =
       Math.ceil((position + bytes.length) / PAGE_BYTES) - Math.floor(position / PAGE_BYTES);
@@ -164,7 +169,9 @@ function endOf(change: Change): number {
   }
 }
 
-/** Simulates the result of a power loss for a write: nothing, everything, a first part, or some of its sectors. */
+/**
+ * Simulates what a power loss leaves of a write: nothing, everything, a prefix, or some sectors.
+ */
 function leave(
   disk: SparseBytes,
   { bytes, position }: { readonly bytes: Uint8Array; readonly position: number },

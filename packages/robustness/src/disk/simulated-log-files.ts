@@ -16,7 +16,7 @@ export interface LogFilesContext {
   readonly room: DiskReserve;
   /** Random numbers for writes that do not fit on the disk. */
   readonly random: Random;
-  /** Called with the result of each durable write. After a failed one there must be no other. */
+  /** Called with the result of each durable write. No write may follow a failed write. */
   readonly noteWrite: (how: "done" | "failed") => void;
   /** Whether the current write must go to a wrong position. Called once per write. */
   readonly takeMisdirection: () => boolean;

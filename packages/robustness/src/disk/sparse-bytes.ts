@@ -57,7 +57,7 @@ export class SparseBytes {
     return bytes;
   }
 
-  /** Copies the bytes from `position` on into `target`. Returns their number. */
+  /** Copies bytes into `target`, starting at `position`. Returns the number of bytes copied. */
   readInto(target: Uint8Array, position: number): number {
     const end = Math.min(position + target.length, this.length);
     for (let at = position; at < end;) {

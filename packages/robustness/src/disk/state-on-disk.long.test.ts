@@ -17,7 +17,7 @@ const IDENTITY = { clusterId: 1n, memberId: 2n, members: [] };
 /** The number of entries in one history. */
 const LENGTH = 150;
 
-/** The `index`-th entry of the history that every machine of this seed has. */
+/** Returns the entry at `index` in the history that all machines with this seed share. */
 function entryAt(index: number, random: Random): Entry {
   const below = (limit: number): number => randomBelow(random, limit);
   const key = encodeUtf8(`key ${below(8)}`);
@@ -67,8 +67,8 @@ function machine(world: SimulatedWorld, name: string): Machine {
     world,
     name,
     databaseBufferBytes: 3_000,
-    // Small limits, so that a history of some hundred versions fills files and leaves garbage in
-    // them.
+    // Use small limits, so that a few hundred versions are enough to fill files and leave garbage
+    // in them.
     blockFiles: { blockBytesMin: 150, unsyncedBytesMax: 4_000, fileBytesMax: 6_000 },
   });
   const failures: unknown[] = [];
@@ -133,7 +133,7 @@ async function reference(world: SimulatedWorld): Promise<Reference> {
   return { entries, digests, image };
 }
 
-/** Progress of a member, as it may be found after a crash. */
+/** The progress that a member may show after a crash. */
 interface Progress {
   /** The last index that is certainly on disk, in the log or in the state. */
   acknowledged: number;
@@ -187,7 +187,7 @@ async function* chunksOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
   yield* chunks;
 }
 
-/** Opens as a member does after a crash, and checks what it finds. */
+/** Opens the data as a member does after a crash, and checks the content. */
 async function restart(machine: Machine, all: Reference, progress: Progress): Promise<OpenState> {
   const state = await machine.open();
   const { appliedIndex } = state.machine;

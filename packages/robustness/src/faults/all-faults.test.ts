@@ -1,4 +1,7 @@
-/** The catalogue covers each item of the fault matrix, or lists it as not covered. */
+/**
+ * Tests that the catalogue either covers each item in the fault matrix or lists the item as not
+ * covered.
+ */
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { chooseFaults, findCoveredFault, FAULTS } from "./all-faults.js";
@@ -95,7 +98,10 @@ const MATRIX: Readonly<Record<FaultGroup, readonly string[]>> = {
   versions: ["mixed versions", "rolling upgrade", "downgrade", "restart with changed flags"],
 };
 
-/** The catalogue gives the reason for each of these. Remove an item here when it gets covered. */
+/**
+ * The catalogue explains why each of these items is not covered. Remove an item from this list when
+ * it gets covered.
+ */
 const NOT_COVERED = [
   "memory-pressure",
   "joint-change-crash",
@@ -159,7 +165,7 @@ describe("chooseFaults()", () => {
 });
 
 describe("faultTable()", () => {
-  it("has a row for each entry, with its fault or the reason for having none", () => {
+  it("has a row for each entry, which names its fault or says why it has no fault", () => {
     const table = faultTable();
     expect(table).toContain("| process | kill -9 leader | `kill-leader` | nothing acknowledged");
     expect(table).toContain("| service | token expiry mid-stream | not covered | simulated");

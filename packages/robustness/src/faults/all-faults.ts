@@ -1,6 +1,6 @@
 /**
- * All faults, with at least one for each item of the fault matrix (failures of etcd that its users
- * and testers know). Items that are not covered are included, with the reason.
+ * The catalogue of faults. Each item in the fault matrix (etcd failures known to its users and
+ * testers) has at least one entry. Items that are not covered are listed with the reason.
  */
 import { CLOCK_FAULTS } from "./clock-faults.js";
 import { DISK_ERROR_FAULTS } from "./disk-error-faults.js";
@@ -28,8 +28,8 @@ export const FAULTS: readonly Fault[] = [
 ];
 
 /**
- * The faults with these names, which may also be names of groups. Default: all. Faults that are not
- * covered cannot be selected.
+ * Returns the faults with these names, or all faults by default. A name may also refer to a group.
+ * Faults that are not covered cannot be selected.
  */
 export function chooseFaults(names: readonly string[] = []): readonly CoveredFault[] {
   for (const name of names) {

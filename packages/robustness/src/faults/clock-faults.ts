@@ -1,4 +1,7 @@
-/** Wrong clocks. Leases, elections and timeouts use the monotonic clock, and must not be affected. */
+/**
+ * Faults that make clocks wrong. Leases, elections and timeouts use the monotonic clock, and must
+ * not be affected.
+ */
 import { randomBetween, oneOf } from "../traffic/random-choices.js";
 import { pickAnyMember, type Fault, numberOf } from "./fault.js";
 

@@ -3,11 +3,14 @@ import type { DiskArea, DiskFaults } from "../disk/disk-faults.js";
 import { randomBetween, randomChance, oneOf } from "../traffic/random-choices.js";
 import { pickAnyMember, type Fault, isSet, leaderOrMember, numberOf, textOf } from "./fault.js";
 
-/** After a failed write or sync of its log a member stops (ARCHITECTURE.md). */
+/** A member stops after a log write or sync fails (ARCHITECTURE.md). */
 const STOPS =
   "the member stops itself rather than go on; it starts again when the disk is in order";
 const ERROR_MS: readonly [number, number] = [200, 8_000];
-/** On a disk of this size, all free space of the fault `disk-fills` is within the store's reserve. */
+/**
+ * On a disk of this size, the free space that the fault `disk-fills` leaves is all within the
+ * store's reserve.
+ */
 const FOREIGN_BYTES = 16 * 1024 * 1024;
 
 export const DISK_ERROR_FAULTS: readonly Fault[] = [

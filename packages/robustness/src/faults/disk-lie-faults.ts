@@ -18,7 +18,7 @@ const NOTICED_OR_MENDED =
   "the member refuses to start, or stops, or is brought up to date by the others; never a wrong answer";
 const DOWN_MS: readonly [number, number] = [50, 6_000];
 const LYING_MS: readonly [number, number] = [4_000, 15_000];
-/** The part of the fault's duration in which the disk lies, before the power loss. */
+/** The fraction of the fault's duration during which the disk lies, before the power loss. */
 const BEFORE_LOSS = 0.5;
 const SNAPSHOT_LOOK_MS = 5;
 
@@ -60,7 +60,7 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
   }),
   diskDamageFault("bit-flip-log", "bit-flip in log", ({ disk }) => void disk.flipBit("log"), {
     promise: "the member refuses to start: what was acknowledged is not cut off like a torn write",
-    // Each record has a checksum, and no crash causes a single wrong bit.
+    // Each record has a checksum, and a single wrong bit cannot be the result of a crash.
     isNoticed: true,
   }),
   {
@@ -204,15 +204,15 @@ function diskDamageFault(
 }
 
 /**
- * A fault that empties the data directory. The only damage that may happen at any moment, because
- * the store itself must handle this kind of amnesia.
+ * A fault that empties the data directory. This is the only damage that may happen at any moment,
+ * because the store itself must handle this kind of data loss.
  */
 export function emptyDirectoryFault(
   name: string,
   about: {
     readonly item: string;
     readonly group: Fault["group"];
-    /** Milliseconds until the operator requests that the member is filled from the others. */
+    /** Milliseconds until the operator asks to refill the member from the other members. */
     readonly toldMs: readonly [number, number];
   },
 ): Fault {

@@ -35,15 +35,15 @@ export interface FaultClients extends TrafficSurges {
 
 export interface FaultContextOptions {
   readonly cluster: SimulatedCluster;
-  /** Default: no clients, and faults of clients do nothing. */
+  /** By default there are no clients, and client faults do nothing. */
   readonly clients?: FaultClients | undefined;
   /** Called before a member loses data that its disk had confirmed. */
   readonly onForget: (member: SimulatedMember) => void;
 }
 
 /**
- * `disturbed`: the member may stop itself, but must start again after the end of the faults.
- * `damaged`: it may refuse to start.
+ * `disturbed`: the member may stop itself, but must start again after the faults end. `damaged`:
+ * the member may refuse to start.
  */
 export type DiskHealth = "sound" | "disturbed" | "damaged";
 
@@ -55,20 +55,20 @@ export interface DamageKind {
 export interface ReplacementOptions {
   /** Whether the new member is a learner first, and gets its vote later. */
   readonly learnsFirst: boolean;
-  /** Whether the old member is not stopped, and has to notice its removal itself. */
+  /** Whether the old member is left running, so that it must notice its removal by itself. */
   readonly leavesByItself?: boolean;
 }
 
 /** The state of a member's removal, as its operator knows it. `refused` is final. */
 type Removal = "asked" | "done" | "refused";
 
-/** A member that has not started this long after the last fault refuses to start. */
+/** A member that has not started this long after the last fault counts as refusing to start. */
 const RETURN_MS = 20_000;
-/** Interval of the check whether a member may lose data. */
+/** Interval for checking whether a member may lose data. */
 const FORGET_CHECK_MS = 50;
-/** A supervisor restarts a member that has stopped itself after half a second. */
+/** A supervisor waits half a second before it restarts a member that has stopped itself. */
 const LEFT_CHECK_MS = 100;
-/** Shorter than the time in which a disk writes the entry. */
+/** This interval is shorter than the time that a disk needs to write the removal entry. */
 const REMOVAL_CHECK_MS = 0.2;
 
 export class FaultContext {
@@ -76,7 +76,9 @@ export class FaultContext {
   readonly network: SimulatedNetwork;
   readonly members: readonly SimulatedMember[];
   readonly clients: FaultClients | undefined;
-  /** Random numbers for details that a plan does not contain: the follower, the exact time. */
+  /**
+   * Random numbers for details that a plan leaves open, such as which follower or the exact time.
+   */
   readonly random: Random;
   readonly #options: FaultContextOptions;
   readonly #standings = new Map<SimulatedMember, DiskHealth>();
@@ -107,7 +109,7 @@ export class FaultContext {
     return assertDefined(this.members[number % this.members.length], "a cluster has members");
   }
 
-  /** The leader, as far as the running members know: the one with the highest term. */
+  /** The running member that claims to lead with the highest term. */
   get leader(): SimulatedMember | undefined {
     let leader: { readonly member: SimulatedMember; readonly term: number } | undefined;
     for (const member of this.members) {
@@ -158,7 +160,10 @@ export class FaultContext {
     member.kill(this.#liars.has(member) ? "process" : loss);
   }
 
-  /** Kills the members. Undo starts each of them, unless another fault keeps it down. */
+  /**
+   * Kills the members. The returned undo function restarts each member, unless another fault keeps
+   * it down.
+   */
   down(members: readonly SimulatedMember[], loss: Loss): Undo {
     for (const member of members) {
       this.#held.set(member, (this.#held.get(member) ?? 0) + 1);
@@ -179,8 +184,8 @@ export class FaultContext {
   }
 
   /**
-   * Restarts the member in an orderly way with other flags after `ms`. If it is not running then,
-   * its next start uses the flags. An undo before that time cancels the restart.
+   * After `ms`, gracefully restarts the member with different flags. If the member is not running
+   * then, its next start uses the flags. Calling the undo function earlier cancels the restart.
    */
   restartAfter(ms: number, member: SimulatedMember, flags: () => MemberFlags): Undo {
     this.#restarts++;
@@ -228,8 +233,8 @@ export class FaultContext {
   }
 
   /**
-   * Called when a member's data was changed: it may refuse to start permanently. If the damage is
-   * always noticed, the member must not start with less data than before.
+   * Called when a member's data was damaged. The member may then permanently refuse to start. If
+   * the damage is always detectable, the member must not start with less data than before.
    */
   damage(member: SimulatedMember, { isNoticed = false }: DamageKind = {}): void {
     this.#standings.set(member, "damaged");
@@ -243,13 +248,13 @@ export class FaultContext {
   }
 
   /**
-   * Empties the member's folder at any moment, and starts it again. The member may refuse to start
-   * until its operator requests that it is filled from the others, immediately or later. In the end
-   * it must serve.
+   * Empties the member's folder, which is allowed at any moment, and restarts the member. The
+   * member may refuse to start until its operator asks to refill it from the others. The operator
+   * asks either at once or later. In the end the member must serve.
    */
   emptyAndRestart(member: SimulatedMember, toldAfterMs: number): Undo {
-    // A newly added member has no data either. In a group of three, both together would be a
-    // majority.
+    // A newly added member has no data either. In a group of three, the two empty members would
+    // form a majority.
     if (this.#replaced.size > 0) return () => {};
     const up = this.down([member], "process");
     this.disturb(member);
@@ -271,12 +276,12 @@ export class FaultContext {
   }
 
   /**
-   * Replaces a member by a new one, as an operator does (replace-member.ts): on the same machine,
-   * with an empty disk. Continues even if the fault is over. If the removal is refused, because the
-   * others have no majority without the member, nothing changes.
+   * Replaces a member as an operator does (replace-member.ts). The new member runs on the same
+   * machine, with an empty disk. The replacement continues even if the fault is over. Nothing
+   * changes if the removal is refused because the others have no majority without the member.
    */
   replaceMember(member: SimulatedMember, options: ReplacementOptions): void {
-    // Only one operator at a time, and no removal while another member has no data yet.
+    // Allow only one replacement at a time, and no removal while another member has no data yet.
     const isFilled = this.membersExcept(member).every(
       (other) => !this.#emptied.has(other) || hasData(other),
     );
@@ -329,8 +334,8 @@ export class FaultContext {
   }
 
   /**
-   * Waits until the removed member stops itself, or its disk does not let it start. Returns false
-   * if its removal was refused.
+   * Waits until the removed member stops itself or cannot start because of its disk. Returns false
+   * if the removal was refused.
    */
   async #waitUntilRemoved(member: SimulatedMember, removal: () => Removal): Promise<boolean> {
     const hasLeft = (): boolean =>
@@ -353,8 +358,8 @@ export class FaultContext {
   }
 
   /**
-   * Calls `action` when another member has the entry that removes this one, and has not answered
-   * yet. From then on the removal does not need any answer of the others.
+   * Calls `action` when another member has received the entry that removes this member, but has not
+   * answered yet. From then on, the removal needs no further answers from the other members.
    */
   whenRemoving({ nodeId }: SimulatedMember, action: () => void): Undo {
     const isRemoving = (member: SimulatedMember): boolean => {
@@ -377,15 +382,18 @@ export class FaultContext {
     );
   }
 
-  /** Whether the member needs every other member before it takes part again. */
+  /**
+   * Whether the member's folder was emptied. Such a member must hear from every other member before
+   * it takes part again.
+   */
   wasEmptied(member: SimulatedMember): boolean {
     return this.#emptied.has(member);
   }
 
   /**
    * Ends the member's process, and waits until the others no longer need its data (F1). Then, in a
-   * single event, calls `forget` on the disk of the stopped member and starts it. An undo before
-   * that only starts it.
+   * single event, calls `forget` on the member's disk and restarts the member. If the undo function
+   * is called first, the member restarts without losing data.
    */
   restartWithDataLoss(member: SimulatedMember, forget: () => void, kind: DamageKind = {}): Undo {
     const up = this.down([member], "process");
@@ -409,7 +417,7 @@ export class FaultContext {
     };
   }
 
-  /** Checks F1. Members that were themselves made to lose data do not count. */
+  /** Checks F1. Members that have lost data through a fault do not count. */
   #canDoWithout(member: SimulatedMember, termBefore: number): boolean {
     const { leader } = this;
     const leading = leader?.raftView();

@@ -17,7 +17,7 @@ async function injectFaults(
 }
 
 describe("FaultInjector", () => {
-  it("heal() waits until members whose flags a fault changed have their own flags again", async () => {
+  it("heal() waits until members have their original flags again after a fault changed them", async () => {
     const { cluster, injector } = await injectFaults(() => [
       {
         fault: "quota-hit",
@@ -41,9 +41,10 @@ describe("FaultInjector", () => {
     expect(ended).toBe(0);
   });
 
-  it("leaves a member unchanged if its removal is refused because another is damaged", async () => {
+  it("leaves a member unchanged if another member's damage makes the store refuse the removal", async () => {
     const { cluster, injector } = await injectFaults(({ members, leader }) => {
-      // Members count as healthy after five seconds: the log is damaged before the leader can be removed.
+      // Members count as healthy only after five seconds, so the log is damaged before the leader
+      // can be removed.
       const member = members.findIndex((one) => one !== leader);
       return [
         { fault: "remove-leader", atMs: 1_000, durationMs: 5_000, parameters: { next: "nothing" } },

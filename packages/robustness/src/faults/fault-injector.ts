@@ -1,6 +1,6 @@
 /**
- * Applies the faults of a schedule to a simulated cluster, each at its time and for its duration,
- * and ends all of them. The trace contains the start and the end of each.
+ * Applies a schedule's faults to a simulated cluster, each at its planned time and for its planned
+ * duration. Can also end all faults. The trace records when each fault starts and ends.
  */
 import type { Timer } from "@sagong/base";
 import type { SimulatedMember } from "../member/simulated-member.js";
@@ -26,7 +26,10 @@ export class FaultInjector {
     this.#context = new FaultContext(options);
   }
 
-  /** Schedules the faults. Throws before any has struck if the schedule is unfair or contains an unknown fault. */
+  /**
+   * Schedules the faults. If the schedule is unfair or contains an unknown fault, throws before
+   * applying any fault.
+   */
   start(schedule: readonly ScheduledFault[]): void {
     const { world, members } = this.#context;
     const unfair = describeUnfairness(schedule, { members: members.length });
@@ -38,7 +41,10 @@ export class FaultInjector {
     }
   }
 
-  /** The state of a member's disk. Decides whether the member may stop itself, and refuse to start again. */
+  /**
+   * The state of a member's disk, which determines whether the member may stop itself or refuse to
+   * restart.
+   */
   standingOf(member: SimulatedMember): DiskHealth {
     return this.#context.standingOf(member);
   }
@@ -49,9 +55,9 @@ export class FaultInjector {
   }
 
   /**
-   * Ends all faults and repairs links, disks and clocks. Members that are down are started, and
-   * paused ones continue at the planned time. Members that run with the flags of a fault are
-   * restarted one after the other. Until `isAtRest` is true, this is not finished.
+   * Ends all faults and repairs links, disks and clocks. Starts members that are down. Paused
+   * members resume at the planned time. Members whose flags a fault changed are restarted one at a
+   * time. Healing is complete only when `isAtRest` is true.
    */
   heal(): void {
     for (const timer of this.#timers.splice(0)) timer.cancel();

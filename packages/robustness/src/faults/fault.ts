@@ -1,7 +1,7 @@
 /**
- * The types of the catalogue, which has one entry per item of the fault matrix. A fault is planned
- * randomly as plain data, which can be printed, replayed and reduced. It is applied to a simulated
- * cluster using only this data and the cluster's state.
+ * Types for the fault catalogue, which has one entry per item in the fault matrix. A fault is
+ * planned randomly as plain data, which can be printed, replayed and reduced. Applying a fault to a
+ * simulated cluster uses only this data and the cluster's state.
  */
 import type { Random } from "@sagong/base";
 import type { SimulatedMember } from "../member/simulated-member.js";
@@ -30,18 +30,21 @@ interface FaultEntry {
   readonly group: FaultGroup;
   /** A unique name in kebab-case. */
   readonly name: string;
-  /** The items of the matrix that the fault covers, with their names there. */
+  /** The matrix items that the fault covers, named as in the matrix. */
   readonly items: readonly string[];
 }
 
 export interface UncoveredFault extends FaultEntry {
-  /** The reason why it is not covered, and the most similar fault that is. */
+  /** Says why the item is not covered, and names the most similar covered fault. */
   readonly isCovered: string;
 }
 
 export interface CoveredFault extends FaultEntry {
   readonly isCovered: true;
-  /** The store's promise during this fault, in addition to those that always apply (docs/store/guarantees.md). */
+  /**
+   * The store's guarantee during this fault, beyond the guarantees that always apply
+   * (docs/store/guarantees.md).
+   */
   readonly promise: string;
   /**
    * Set if the fault removes data that a member's disk had confirmed, or makes the disk lie; see
@@ -58,7 +61,7 @@ export interface CoveredFault extends FaultEntry {
 export interface PlanSetting {
   /** Number of members. */
   readonly members: number;
-  /** The members that may be damaged, by number from 0. Never more than a minority. */
+  /** Zero-based numbers of the members that may be damaged. These members are always a minority. */
   readonly damageable: readonly number[];
 }
 

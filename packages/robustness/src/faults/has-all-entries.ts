@@ -1,12 +1,15 @@
-/** Decides whether a member's log contains everything in another one (Raft §5.3, Log Matching). Pure. */
+/**
+ * Decides whether one member's log contains all entries of another log (Raft §5.3, Log Matching).
+ * Pure.
+ */
 import type { RaftView } from "@sagong/raft";
 
 type Log = RaftView["log"];
 
 /**
- * Whether `other` contains all entries of `log`. Their lengths do not show this: a former leader
- * may have appended entries that nobody else has. `log` must only contain committed entries, so
- * that snapshots contain them.
+ * Whether `other` contains all entries of `log`. Comparing lengths is not enough, because a former
+ * leader may have appended entries that nobody else has. `log` must contain only committed entries,
+ * so that snapshots include them.
  */
 export function hasAllEntries(other: Log, log: Log): boolean {
   const index = log.lastIndex;

@@ -7,8 +7,8 @@ import type { FaultContext, Undo } from "./fault-context.js";
 import { updateMember } from "./replace-member.js";
 
 /**
- * Disconnects a member: the others do not hear it, and it hears them only if `hears` is true. A
- * killed member is back before the others can be reached.
+ * Disconnects a member. The others never hear the member, and the member hears the others only if
+ * `hears` is true. If the member is killed, it restarts before it can reach the others.
  */
 function isolateMember(
   context: FaultContext,
@@ -84,7 +84,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
       durationMs: randomBetween(random, [4_000, 12_000]),
       parameters: { next: oneOf(random, ["nothing", "cut", "kill"]) },
     }),
-    // The next fault strikes so that only this member learns that its removal is committed.
+    // This fault is timed so that only this member learns that its removal is committed.
     apply: (context, planned) => {
       const { leader } = context;
       if (!leader || !context.isWhole) return undefined;
@@ -129,7 +129,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
       "a new leader changes the group when it knows what was committed before (Ongaro's correction, 2015)",
     membersMin: 2,
     plan: (random) => ({ durationMs: randomBetween(random, [1_500, 5_000]), parameters: {} }),
-    // The changes are requested from each of the others, where they wait for a leader.
+    // Request the changes from each of the other members, where the requests wait for a leader.
     apply: (context) => {
       const leader = context.leader ?? context.member(0);
       const up = context.down([leader], "process");
@@ -152,7 +152,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
     isCovered: true,
     promise: "what is proposed meanwhile is done once or not at all (thesis §3.10)",
     plan: (random) => ({ durationMs: randomBetween(random, [500, 5_000]), parameters: {} }),
-    // SIGTERM: the leader hands over its leadership while clients write, and ends.
+    // On SIGTERM, the leader transfers leadership while clients are writing, and then exits.
     apply: (context) => {
       const member = context.leader ?? context.member(0);
       const stopped = member.stop();

@@ -17,13 +17,19 @@ import { shuffle } from "../traffic/random-choices.js";
 import { findCoveredFault } from "./all-faults.js";
 import type { ScheduledFault } from "./fault.js";
 
-/** F3: the members that faults of a run may damage, by number from 0. Empty for a cluster of one. */
+/**
+ * F3: chooses the members that a run's faults may damage, as zero-based numbers. Empty for a
+ * single-member cluster.
+ */
 export function chooseDamageable(random: Random, members: number): readonly number[] {
   const all = Array.from({ length: members }, (_, i) => i);
   return shuffle(random, all).slice(0, Math.ceil(members / 2) - 1);
 }
 
-/** Describes why a schedule, which may be written by a person, violates F3; undefined if it is fair. */
+/**
+ * Describes why a schedule violates F3, as a hand-written schedule might. Returns undefined if the
+ * schedule is fair.
+ */
 export function describeUnfairness(
   schedule: readonly ScheduledFault[],
   { members }: { readonly members: number },

@@ -155,14 +155,14 @@ export const NETWORK_FAULTS: readonly Fault[] = [
 ];
 
 /**
- * Interval between the writes that only the old leader gets, and between checks for the current
- * leader.
+ * Interval between the writes sent only to the old leader. Also the interval for checking who
+ * leads.
  */
 const RETURN_STEP_MS = 10;
 
 /**
- * Disconnects a leader, which accepts many more writes. The next leader is killed when it has
- * committed an entry of its own. Then the old leader returns with a longer log.
+ * Disconnects a leader, which keeps accepting many writes. Kills the next leader once it has
+ * committed an entry of its own. The old leader then returns with a longer log.
  */
 function leaderReturns(context: FaultContext, operations: number): Undo {
   const old = context.leader ?? context.member(0);
@@ -232,7 +232,7 @@ function cut(
   };
 }
 
-/** A fault of all links between members, or of those of one member. */
+/** A fault that affects either all links between members or only one member's links. */
 function linkFault(
   name: string,
   item: string,
@@ -257,8 +257,8 @@ function linkFault(
       const some = typeof member === "number" ? [context.member(member)] : context.members;
       const links = some.flatMap((from) => bothWays([from], context.membersExcept(from)));
       for (const [from, to] of links) {
-        // Created by `state` above, or by a person who edits a schedule. In both cases it is the
-        // state of a link.
+        // The value comes from `state` above, or from a person who edited the schedule. Either way,
+        // it is a link state.
         context.network.setLink(from.name, to.name, link as Partial<LinkState>);
       }
       return () => {
@@ -269,8 +269,9 @@ function linkFault(
 }
 
 /**
- * A fault between one member and some clients. With a reset both sides notice it at once. Without
- * one, each side notices it itself, or only when it writes (a half-open connection).
+ * A fault between one member and some clients. With a reset, both sides notice the fault at once.
+ * Without a reset, the connection is half-open, and each side notices the fault on its own or only
+ * when it writes.
  */
 function clientFault(name: string, item: string, { resets }: { readonly resets: boolean }): Fault {
   return {

@@ -49,7 +49,7 @@ describe("planSchedule()", () => {
     }
   });
 
-  it("uses every fault that is covered, over many seeds and sizes", () => {
+  it("uses every covered fault, given many seeds and cluster sizes", () => {
     const used = new Set<string>();
     for (let seed = 0; seed < 300; seed++) {
       for (const { fault } of plan(seed, seed % 2 === 0 ? 3 : 5)) used.add(fault);

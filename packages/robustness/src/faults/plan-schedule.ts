@@ -28,7 +28,7 @@ export interface ScheduleOptions {
   readonly members: number;
   /** End of the safety phase. */
   readonly untilMs: number;
-  /** Earliest time of a fault. Before there is a leader, faults show little. */
+  /** Earliest time for a fault. Faults before the first election reveal little. */
   readonly fromMs?: number;
   /** Periods in which clients are busy, in order. Default: always. */
   readonly busy?: readonly BusyTime[];
@@ -38,8 +38,8 @@ export interface ScheduleOptions {
 
 const FROM_MS = 3_000;
 /**
- * Mean times between two faults. With the shortest, a run hardly has time to recover. With the
- * longest, it is mostly quiet.
+ * Mean times between two faults. With the shortest time, a run can hardly recover. With the longest
+ * time, a run is mostly quiet.
  */
 const PAUSES_MS = [1_500, 3_000, 6_000, 12_000] as const;
 /** A fault may begin this long before a burst, and is then in progress when the burst begins. */
@@ -74,7 +74,7 @@ export function planSchedule(random: Random, options: ScheduleOptions): Schedule
   return schedule.toSorted((a, b) => a.atMs - b.atMs);
 }
 
-/** The bursts with the time before them, within the whole period. */
+/** Returns the bursts, each extended by its lead time and clipped to the whole period. */
 function windowsOf(busy: readonly BusyTime[], whole: BusyTime): BusyTime[] {
   const windows: BusyTime[] = [];
   for (const { fromMs, toMs } of busy) {
@@ -88,7 +88,10 @@ function windowsOf(busy: readonly BusyTime[], whole: BusyTime): BusyTime[] {
   return windows;
 }
 
-/** Converts a position in the concatenated windows to a time. Undefined after their end. */
+/**
+ * Converts a position in the concatenated windows to a time. Returns undefined beyond the last
+ * window.
+ */
 function timeAt(windows: readonly BusyTime[], behindMs: number): number | undefined {
   let leftMs = behindMs;
   for (const { fromMs, toMs } of windows) {

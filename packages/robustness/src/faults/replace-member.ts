@@ -15,9 +15,9 @@ export interface Replacement {
   /** Whether the new member is a learner first, and gets its vote later. */
   readonly learnsFirst: boolean;
   /**
-   * Whether another member is gone permanently. Nobody can then be added, or removed if the others
-   * would have no majority. Must only become true after all calls are answered, so that a refused
-   * one is not executed later.
+   * Whether another member is gone permanently. In that case no member can be added, and a member
+   * can be removed only if the rest keep a majority. Must not become true until all calls are
+   * answered, so that a refused call is not executed later.
    */
   readonly isHopeless: () => boolean;
   /** Called after the removal. The new member is added when this resolves. */
@@ -35,8 +35,9 @@ const OPTIONS = { timeoutMs: 8_000 } as const;
 const PAUSE_MS = 500;
 
 /**
- * Resolves when the new member is added and has a vote, or when this is hopeless. In the latter
- * case the old member may not have been removed, and `onRemoved` is not called. Never rejects.
+ * Resolves when the new member is added and has a vote, or when `isHopeless` returns true. In the
+ * second case, the old member may not have been removed, and `onRemoved` is not called. Never
+ * rejects.
  */
 export async function replaceMember(replacement: Replacement): Promise<void> {
   const { member, learnsFirst } = replacement;
@@ -51,8 +52,8 @@ export async function replaceMember(replacement: Replacement): Promise<void> {
   if (!isRemoved) return;
   await replacement.onRemoved();
   await until(replacement, async (channel) => {
-    // In a group of two the new member, which does not run yet, is needed for a majority. So
-    // nothing can be read linearizably.
+    // In a group of two, a majority needs the new member, which is not running yet. Linearizable
+    // reads are therefore impossible.
     const known = await lookUp(channel, peerUrls, { linearizable: false });
     if (known) return known.id !== formerId;
     await channel.unary(memberAdd, { peerUrls, isLearner: learnsFirst }, OPTIONS);
@@ -66,7 +67,7 @@ export async function replaceMember(replacement: Replacement): Promise<void> {
   });
 }
 
-/** Requests an update of the member that changes nothing, and ignores the result. */
+/** Requests a no-op update of the member, and ignores the result. */
 export async function updateMember(
   member: SimulatedMember,
   options: { readonly timeoutMs: number },
@@ -76,7 +77,7 @@ export async function updateMember(
   try {
     await channel.unary(ClusterService.methods.memberUpdate, request, options);
   } catch {
-    // Refused or lost. Nothing depends on it.
+    // The call was refused or lost. Nothing depends on its result.
   } finally {
     await channel.close();
   }
@@ -107,7 +108,7 @@ async function until(
     try {
       if (channel && (await step(channel))) return true;
     } catch {
-      // Refused or lost. The next attempt will tell.
+      // The call was refused or lost. The next attempt will show whether it took effect.
     } finally {
       await channel?.close();
     }

@@ -1,4 +1,7 @@
-/** Clients that send large requests or read slowly, and leases during the absence of their leader. */
+/**
+ * Faults caused by clients that send large requests or read slowly, and faults that affect leases
+ * while the leader is away.
+ */
 import { randomBetween, randomChance } from "../traffic/random-choices.js";
 import { type Fault, numberOf } from "./fault.js";
 
@@ -23,7 +26,8 @@ export const SERVICE_FAULTS: readonly Fault[] = [
     promise: "each sees its events, in order and once",
     plan: (random) => ({
       durationMs: randomBetween(random, [1_000, 4_000]),
-      // Rare, because ten thousand watchers take more CPU time than the rest of a minute.
+      // This case is rare, because ten thousand watchers take more CPU time than everything else in
+      // a simulated minute.
       parameters: { count: randomChance(random, 0.02) ? 10_000 : randomBetween(random, [50, 500]) },
     }),
     apply: ({ clients }, planned) =>
@@ -46,8 +50,8 @@ export const SERVICE_FAULTS: readonly Fault[] = [
     membersMin: 3,
     promise: "a leader that was deposed without knowing it ends no lease (etcd #12528, #15247)",
     plan: (random) => ({ durationMs: randomBetween(random, LEASE_MS), parameters: {} }),
-    // The leader is disconnected and paused until its leases have expired for it. When it
-    // continues, it has not yet heard of the new leader.
+    // The leader is disconnected and paused until, by its own clock, its leases have expired. When
+    // it resumes, it has not yet heard of the new leader.
     apply: (context, { durationMs }) => {
       const { network } = context;
       const leader = context.leader ?? context.member(0);

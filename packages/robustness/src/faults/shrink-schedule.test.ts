@@ -32,7 +32,7 @@ describe("shrinkSchedule()", () => {
     expect(shrunk).toMatchObject({ schedule: [], attempts: 1, isMinimal: true });
   });
 
-  it("stops at its limit with a failing schedule, and reports that it is not minimal", async () => {
+  it("stops at its attempt limit, and returns a failing schedule marked as not minimal", async () => {
     let attempts = 0;
     const stillFails = (schedule: Schedule): Promise<boolean> => {
       attempts++;

@@ -1,7 +1,7 @@
 /**
- * Reduces the schedule of a failing run. Uses delta debugging (Zeller and Hildebrandt 2002, ddmin)
- * on its faults, and then halves their durations. Each attempt is a new run. Any failure counts,
- * even a different one.
+ * Reduces a failing run's schedule. Removes faults by delta debugging (Zeller and Hildebrandt 2002,
+ * ddmin), and then halves the remaining durations. Each attempt is a new run. Any failure counts,
+ * even if it differs from the original failure.
  */
 import { assert } from "@sagong/base";
 import type { ScheduledFault } from "./fault.js";
@@ -18,7 +18,7 @@ export interface ShrinkLimits {
 export interface ShrinkResult {
   readonly schedule: Schedule;
   readonly attempts: number;
-  /** Whether no single fault can be removed any more. */
+  /** Whether the schedule is minimal: removing any single fault makes the run pass. */
   readonly isMinimal: boolean;
 }
 
@@ -63,7 +63,10 @@ async function removeFaults(
   return present;
 }
 
-/** The first subset that fails: a single part, or everything except one part. */
+/**
+ * Returns the first subset that fails. Each subset is either a single part or everything except one
+ * part.
+ */
 async function firstFailing(
   present: Schedule,
   size: number,

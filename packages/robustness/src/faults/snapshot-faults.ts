@@ -1,7 +1,7 @@
 /**
- * Members that are so far behind that they need a snapshot, and faults during its transfer. Each
- * fault first disconnects a follower until the leader's log no longer contains its next entry: a
- * client writes more entries than the log keeps.
+ * Faults that put a member so far behind that it needs a snapshot, and faults during the snapshot
+ * transfer. Each fault first disconnects a follower. A client then writes more entries than the
+ * leader's log keeps, so that the follower's next entry is dropped.
  */
 import type { SimulatedMember } from "../member/simulated-member.js";
 import { randomBetween } from "../traffic/random-choices.js";
@@ -9,8 +9,8 @@ import { type Fault, numberOf } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
 /**
- * Maximum number of entries that are written to force a snapshot. No snapshot is forced if a
- * member's log keeps more.
+ * Maximum number of entries written to force a snapshot. If a member's log keeps more entries than
+ * this, no snapshot is forced.
  */
 const ENTRIES_MAX = 1_500;
 /** Interval between writes. Operations that arrive together become a single entry. */
@@ -18,7 +18,10 @@ const ENTRY_EVERY_MS = 4;
 /** etcd's defaults, for members without their own values. */
 const SNAPSHOT_COUNT = 10_000;
 const CATCH_UP_ENTRIES = 5_000;
-/** The part of the fault's duration in which the member is disconnected. In the rest the snapshot is transferred. */
+/**
+ * The fraction of the fault's duration during which the member is disconnected. The snapshot is
+ * transferred in the remaining time.
+ */
 const AWAY_SHARE = 0.7;
 /** A complete snapshot replaces the state within a few milliseconds. */
 const LOOK_MS = 0.5;
@@ -122,9 +125,9 @@ function interruptedSnapshotFault(
 }
 
 /**
- * Disconnects the member from the others while they write more than their logs keep. The
- * connections are broken, as TCP does after some time. Otherwise they would still contain the
- * missing entries when the link is restored, and no snapshot would be needed.
+ * Disconnects the member while the others write more entries than their logs keep. Also breaks the
+ * connections, as TCP does after some time. Otherwise the connections would deliver the missing
+ * entries once the link is restored, and no snapshot would be needed.
  */
 function isolateUntilSnapshotNeeded(context: FaultContext, member: SimulatedMember): Undo {
   const { network, clients } = context;

@@ -1,6 +1,6 @@
 /**
- * Files named by their digest, as in an OCI image layout (`blobs/sha256/…`). A file there is always
- * complete. Unfinished files are in `incoming/`, marked with the process that writes them.
+ * Files named by their digest, as in an OCI image layout (`blobs/sha256/…`). These files are always
+ * complete. Unfinished files are in `incoming/`, and their names contain the writer's process id.
  */
 import { randomUUID } from "node:crypto";
 import { createReadStream, type ReadStream } from "node:fs";
@@ -107,8 +107,8 @@ export class BlobFolder {
   }
 
   /**
-   * Opens a file for a new blob. Continues an unfinished file for `digest` from an earlier attempt,
-   * of this process or of one that has ended.
+   * Opens a file for a new blob. Resumes an unfinished file for `digest` if this process or a dead
+   * process left one.
    */
   async receive(digest?: Digest): Promise<IncomingBlob> {
     const name = digest?.replace(":", "-") ?? `unnamed-${randomUUID()}`;
@@ -132,7 +132,7 @@ export class BlobFolder {
     await rm(this.path(digest), { force: true });
   }
 
-  /** Removes unfinished downloads of dead processes that are older than `beforeMs`. */
+  /** Removes unfinished downloads that are older than `beforeMs` and belong to dead processes. */
   async removeAbandoned(beforeMs: number): Promise<void> {
     for (const { path, pid } of await this.#incoming()) {
       if (isLive(path, pid)) continue;

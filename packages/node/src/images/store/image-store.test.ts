@@ -46,7 +46,7 @@ const listImageNames = async (): Promise<string[]> =>
   (await store.list()).map(({ name }) => name).toSorted();
 
 describe("ImageStore", () => {
-  it("collect() removes the least recently used images first, and none in use", async () => {
+  it("collect() removes the least recently used images first, and keeps images in use", async () => {
     await addImage("old", 10_000, 90_000);
     await addImage("older-but-used", 10_000, 120_000);
     await addImage("young", 10_000, 30_000);

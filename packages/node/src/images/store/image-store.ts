@@ -136,8 +136,8 @@ export class ImageStore {
   }
 
   /**
-   * Removes content without a name. With `bytesMax`, the least recently used images are removed
-   * too, until the rest has at most this size. Images with a name in `inUse` stay.
+   * Removes content that has no name. With `bytesMax`, also removes the least recently used images
+   * until the store fits that size. Keeps images that have a name in `inUse`.
    */
   async collect(
     options: { readonly bytesMax?: number; readonly inUse?: ReadonlySet<string> } = {},
@@ -220,7 +220,9 @@ export class ImageStore {
     return withFolderLock(join(this.dir, "holds"), this.#clock, action);
   }
 
-  /** Start of the oldest live hold. Content written or used since then may belong to it. */
+  /**
+   * Start time of the oldest live hold. The hold may need any content written or used since then.
+   */
   async #heldSinceMs(): Promise<number> {
     let sinceMs = Infinity;
     const folder = join(this.dir, "holds");

@@ -15,10 +15,7 @@ export interface ExpectedBlob {
   readonly size?: number | undefined;
 }
 
-/**
- * Paths that this process is writing to. Only files that are not in this set may be continued by a
- * new attempt.
- */
+/** Paths that this process is writing to. A new attempt must not resume these files. */
 const beingWritten = new Set<string>();
 
 export function isBeingWritten(path: string): boolean {
@@ -85,7 +82,7 @@ export class IncomingBlob {
         `Expected ${size} bytes with digest ${wanted}, found ${this.#size} with ${found}`,
       );
     }
-    // The new time protects the blob: unnamed content is removed by age.
+    // Update the file time to protect the blob, because unnamed content is removed by age.
     const now = new Date(this.#clock.wallMs());
     await this.#file.utimes(now, now);
     await this.#file.datasync();

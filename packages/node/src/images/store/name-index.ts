@@ -15,7 +15,9 @@ export interface NamedImage {
   readonly target: Descriptor;
 }
 
-/** Annotations with the image's name: OCI's, and the one that containerd prefers. */
+/**
+ * Annotations that hold the image's name: the OCI annotation, and the one that containerd prefers.
+ */
 const NAMES = ["org.opencontainers.image.ref.name", "io.containerd.image.name"] as const;
 
 export async function readIndex(dir: string): Promise<readonly NamedImage[]> {

@@ -21,7 +21,7 @@ function decodePart(latin1: string): string {
   );
 }
 
-/** The bytes of a name from `decodeFileName()`. */
+/** Converts a name from `decodeFileName()` back to its bytes. */
 export function encodeFileName(name: string): Buffer {
   const parts = name
     .split(ESCAPED)
@@ -31,7 +31,9 @@ export function encodeFileName(name: string): Buffer {
   return Buffer.concat(parts);
 }
 
-/** The path as Node's `fs` takes it: the text itself, or bytes if it is not UTF-8. */
+/**
+ * Converts a path for Node's `fs`. Returns the text unchanged, or bytes if the path is not UTF-8.
+ */
 export function diskPath(path: string): string | Buffer {
   return ESCAPED.test(path) ? encodeFileName(path) : path;
 }

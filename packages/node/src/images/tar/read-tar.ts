@@ -110,8 +110,8 @@ export async function* readTar(
 }
 
 /**
- * Returns an iterable that the reader and the code that skips the rest can share. Leaving a `for
- * await` early must not end it.
+ * Returns an iterable over an entry's content. The caller reads from it first, and any unread rest
+ * is skipped afterwards. Leaving a `for await` early must therefore not end the iterable.
  */
 function contentOf(source: ByteSource, { size, name }: TarEntry): AsyncIterable<Uint8Array> {
   let left = size;
@@ -196,7 +196,7 @@ function entryOf(block: Uint8Array, flag: string, records: Records): TarEntry {
   };
 }
 
-/** A negative id becomes -1, with which chown changes nothing. */
+/** Turns a negative id into -1, which tells chown to change nothing. */
 function checkedId(key: string, id: number): number {
   if (id > ID_MAX) throw damagedError(`${key} is ${id}, expected at most ${ID_MAX}`);
   return Math.max(id, -1);

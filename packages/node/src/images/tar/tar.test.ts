@@ -42,7 +42,7 @@ function archive(...files: (NewTarEntry & { readonly text?: string })[]): Buffer
   ]);
 }
 
-/** An extended header of the type `flag` with these records. */
+/** Builds an extended header of the type `flag` with these records. */
 function extendedHeader(flag: string, ...records: string[]): Buffer {
   const text = records.map((one) => `${String(one.length + 9).padStart(7, "0")} ${one}\n`).join("");
   const header = tarHeader({ name: "h", type: "file", size: text.length });
@@ -164,7 +164,7 @@ describe("readTar()", () => {
     expect(Buffer.from(found?.xattrs.get("security.capability") ?? [])).toEqual(Buffer.from(value));
   });
 
-  it("tar reads what we write", () => {
+  it("writes archives that the tar program can read", () => {
     const bytes = archive(
       { name: `${"n".repeat(150)}`, type: "file", text: "abc" },
       { name: "d/", type: "directory" },

@@ -1,6 +1,6 @@
 /**
- * Limits the disk space for unpacking, over all layers: a small archive can expand to more than any
- * disk holds.
+ * Limits the total disk space that unpacking all layers may use. A small archive can expand to more
+ * than any disk holds.
  */
 import { neededBytesOf } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";

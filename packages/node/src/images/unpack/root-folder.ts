@@ -15,7 +15,7 @@ const FOLDER_MODE = 0o755;
 
 export class RootFolder {
   readonly path: string;
-  /** Cache: parts of a name → the existing folder that they lead to. */
+  /** Caches the existing folder that the parts of a name resolve to. */
   readonly #known = new Map<string, string>();
 
   readonly #onCreate: (path: string) => void;

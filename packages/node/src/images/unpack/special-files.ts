@@ -1,7 +1,7 @@
 /**
- * Creates what Node cannot: device files, pipes and extended attributes. Uses programs that every
- * Linux has, or Debian's package `attr`. Each program handles many files, because one process per
- * file would take longer than everything else.
+ * Creates device files, pipes and extended attributes, which Node cannot create. Runs standard
+ * Linux programs, and programs from Debian's package `attr`. Each call handles many files, because
+ * starting one process per file would take longer than all other work.
  */
 import { execFile } from "node:child_process";
 import { existsSync, renameSync } from "node:fs";
@@ -28,9 +28,10 @@ const MAKE =
   'while [ $# -gt 0 ]; do if [ "$2" = p ]; then mknod "$1" p; else mknod "$1" "$2" "$3" "$4"; fi || exit 1; shift 4; done';
 
 /**
- * Creates device files and pipes in the image's folder `root`. Rejects if the kernel does not permit
- * it; root is permitted. They are renamed into their places, because a program's arguments cannot
- * have every name that a file can. No file of an image has a name that begins with `.wh.`.
+ * Creates device files and pipes in the image's folder `root`. Rejects if the kernel does not
+ * permit this (it permits root). Each file is created under a temporary name and then renamed,
+ * because some file names cannot be passed as program arguments. Temporary names begin with `.wh.`,
+ * which no file in an image does.
  */
 export async function makeSpecialFiles(root: string, files: readonly SpecialFile[]): Promise<void> {
   for (let from = 0; from < files.length; from += FILES_AT_ONCE) {

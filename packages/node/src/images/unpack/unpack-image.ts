@@ -16,7 +16,7 @@ import { type SkippedMetadata, unpackLayer, type UnpackOptions } from "./unpack-
 
 export interface UnpackImageOptions {
   readonly limits?: UnpackLimits;
-  /** Unpacks only this absolute path of the image and what is below. Default: everything. */
+  /** Unpacks only this absolute path in the image, including its contents. Default: everything. */
   readonly within?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -80,8 +80,8 @@ export function unpackForOverlay(
 }
 
 /**
- * Unpacks completely or not at all, even if the process is killed: unfinished files are in a
- * separate folder next to the target.
+ * Unpacks atomically, even if the process is killed. Unfinished files stay in a separate folder
+ * next to the target.
  */
 async function intoFolder(
   folder: string,
@@ -109,7 +109,8 @@ async function removeAbandoned(target: string): Promise<void> {
   const folder = dirname(target);
   const start = `${basename(target)}.unpacking-`;
   for (const name of await readdir(folder).catch(() => [])) {
-    // A missing parent folder contains nothing. It is created together with the folder.
+    // If the parent folder is missing, there is nothing to clean up. The parent is created later,
+    // together with the folder.
     if (!name.startsWith(start) || identifyProcess(Number(name.slice(start.length)))) continue;
     await rm(join(folder, name), { recursive: true, force: true });
   }

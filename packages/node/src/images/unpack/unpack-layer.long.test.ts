@@ -281,7 +281,7 @@ describe("unpackLayer()", () => {
     }
     expect(readdirSync(join(root, "d")).toSorted()).toEqual(["a", "b"]);
     expect(lstatSync(join(root, "d/a"))).toMatchObject({ uid: NOBODY });
-    // With these bits, the program would run as that user for everybody.
+    // With setuid or setgid bits, anybody could run the program as that user.
     expect(lstatSync(join(root, "d/a")).mode & 0o7777).toBe(0o755);
   });
 });

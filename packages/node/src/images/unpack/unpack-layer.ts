@@ -48,11 +48,12 @@ export interface UnpackOptions {
   readonly budget: UnpackBudget;
   readonly whiteouts: Whiteouts;
   /**
-   * Folders of the layers below, the topmost first, for a layer that gets a folder of its own. A
-   * parent folder without an entry in this layer keeps its owner and mode from there.
+   * Folders of the lower layers, topmost first. Used when the layer is unpacked into its own
+   * folder. If this layer has no entry for a parent folder, the lower layers supply its owner and
+   * mode.
    */
   readonly lower?: readonly string[];
-  /** Unpacks only this absolute path of the image and what is below. Default: everything. */
+  /** Unpacks only this absolute path in the image, including its contents. Default: everything. */
   readonly within?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -85,7 +86,10 @@ export async function unpackLayer(
   return unpacking.end();
 }
 
-/** Whether an entry is at or below a path of the image, is one of its parent folders, or removes one of these. */
+/**
+ * Whether an entry affects a path in the image. True if the entry is the path, is below it, is one
+ * of its parent folders, or is a whiteout for any of these.
+ */
 function affectsPath(name: string, path: readonly string[]): boolean {
   const parts = partsOf(name);
   const last = parts.at(-1) ?? "";
@@ -97,7 +101,10 @@ function affectsPath(name: string, path: readonly string[]): boolean {
 class LayerUnpacker {
   readonly #root: RootFolder;
   readonly #options: UnpackOptions;
-  /** Paths of this layer with their parents. Its whiteouts only affect the layers below. */
+  /**
+   * Paths in this layer, including their parents. Whiteouts affect only the lower layers, never
+   * these paths.
+   */
   readonly #own = new Set<string>();
   /**
    * Times and modes are set at the end: adding files changes the times, and the modes may forbid
@@ -106,7 +113,10 @@ class LayerUnpacker {
   readonly #folders = new Map<string, FolderFacts>();
   #special: (SpecialFile & { readonly entry: TarEntry })[] = [];
   #attributes: Attribute[] = [];
-  /** For overlayfs: paths that are removed from lower layers, and folders that hide theirs. */
+  /**
+   * For overlayfs: paths removed from lower layers, and folders that hide the lower layers'
+   * content.
+   */
   readonly #hidden = new Set<string>();
   readonly #opaque = new Set<string>();
   readonly #left = { owners: 0, devices: 0, attributes: 0 };
@@ -190,7 +200,8 @@ class LayerUnpacker {
       this.#remove(path);
       mkdirSync(diskPath(path), 0o700);
     }
-    // The last entry of a name counts. It must come after its parent folders.
+    // If a name has several entries, the last one wins. That entry must come after its parent
+    // folders.
     this.#folders.delete(path);
     this.#folders.set(path, entry);
   }
@@ -216,8 +227,8 @@ class LayerUnpacker {
         return;
       }
       case "symlink":
-        // A target may lead above the root. The container's kernel stays at the root, and so does
-        // `RootFolder`.
+        // A link's target may point above the root. In the container the kernel stops at the root,
+        // and `RootFolder` does the same.
         if (linkName === "") throw unpackError(name, "it is a link to nothing");
         this.#remove(path);
         symlinkSync(diskPath(linkName), diskPath(path));
@@ -271,7 +282,7 @@ class LayerUnpacker {
       return;
     }
     const hidden = file.slice(WHITEOUT.length);
-    // Internal markers of aufs, which have no meaning for others.
+    // These are internal markers of aufs. Other file systems do not use them.
     if (hidden.startsWith(WHITEOUT)) return;
     if (hidden === "" || hidden === "." || hidden === "..")
       throw unpackError(name, "it removes no file");
@@ -341,8 +352,8 @@ class LayerUnpacker {
   }
 
   /**
-   * Runs a change of owner and returns whether it was permitted. Only root may change owners, and
-   * only to users that exist in its namespace.
+   * Tries to change an owner, and returns whether the change was permitted. Only root may change
+   * owners, and only to users that exist in its namespace.
    */
   #tryChangeOwner(change: () => void): boolean {
     try {
@@ -365,8 +376,8 @@ function isCarried(attribute: string): boolean {
 }
 
 /**
- * Finds a folder of the image in the folder of one layer. Undefined: the layer does not have it.
- * `hidden`: the layer removes it or has another file there.
+ * Looks up an image folder in one unpacked layer. Returns undefined if the layer does not have the
+ * folder. Returns `hidden` if the layer removes the folder or replaces it with another file.
  */
 function folderIn(layer: string, parts: readonly string[]): Stats | "hidden" | undefined {
   let at = layer;

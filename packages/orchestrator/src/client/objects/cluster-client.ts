@@ -1,6 +1,6 @@
 /**
- * A Kubernetes client for programs: one property per kind with typed objects, and manifests in the
- * formats of kubectl. It uses the standard Kubernetes API and therefore works with any API server.
+ * A Kubernetes client for programs. Each kind has a property with typed objects, and manifests use
+ * kubectl's formats. The client uses the standard Kubernetes API, so it works with any API server.
  */
 import {
   CONFIG_MAPS,
@@ -86,20 +86,25 @@ export interface ClusterClient extends AsyncDisposable {
     options?: ApplyOptions,
   ): Promise<readonly KubeObject[]>;
   /**
-   * A read-only client for the cluster's past state: `10m` ago, at a time (RFC 3339) or at a
-   * revision of the store. This method, `history()` and `undo()` work only with Sagong's API
-   * server.
+   * Returns a read-only client for the cluster's past state. `when` is an age such as `10m`, an RFC
+   * 3339 time, or a store revision. This method, `history()` and `undo()` work only with Sagong's
+   * API server.
    */
   at(when: string): Promise<ClusterClient>;
   /** Past changes of `deployment/web`, oldest first. The object may already be deleted. */
   history(target: string, options?: HistoryOptions): Promise<readonly ObjectChange[]>;
-  /** Restores an earlier state of an object with a new change. A deleted object is created again. */
+  /**
+   * Restores an object's earlier state by writing it as a new change. Recreates a deleted object.
+   */
   undo(target: string, options?: UndoOptions): Promise<KubeObject>;
   /** Waits until `deployment/web`, `pod/a` … is ready. The error says what is missing. */
   ready(target: string, options?: ReadyOptions): Promise<KubeObject>;
-  /** Log of a pod, or of the first pod of `deployment/web`. */
+  /** Returns a pod's log. For a target such as `deployment/web`, uses the first pod. */
   logs(target: string, options?: LogOptions): Promise<string>;
-  /** URL of a pod, a service, or a pod of `deployment/web`, for example `http://…`. Waits until it is ready. */
+  /**
+   * Returns a URL (`http://…`) for a pod, a service, or one pod of a workload such as
+   * `deployment/web`. Waits until the target is ready.
+   */
   url(target: string, options?: UrlOptions): Promise<string>;
   /** Cancels calls in progress, and closes the connections. */
   close(): Promise<void>;

@@ -23,8 +23,8 @@ const OPTIONS: OptionNames<ConnectClusterOptions> = {
 };
 
 /**
- * Creates a client for the cluster of a kubeconfig, or for the cluster in whose pod the program
- * runs. The kubeconfig is found like kubectl does. The client connects at the first call. Throws
+ * Creates a client from a kubeconfig, or from the pod's service account when running in a pod.
+ * Looks for the kubeconfig as kubectl does. The client connects on the first call. Throws
  * `KubeconfigError` if there is no usable kubeconfig, and `TypeError` if an option is misspelt.
  */
 export function connectCluster(options: ConnectClusterOptions = {}): ClusterClient {

@@ -1,4 +1,7 @@
-/** An informer for programs. It is synchronized when the caller gets it, and it reports its errors. */
+/**
+ * An informer for programs. The caller receives it already synchronized, and its errors are
+ * reported.
+ */
 import type { KubeObject, Resource } from "@sagong/api";
 import { type Clock, createLogger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";

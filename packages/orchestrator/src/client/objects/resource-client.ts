@@ -37,13 +37,13 @@ export interface ObjectDeleteOptions extends ObjectOptions {
 }
 
 /**
- * Reads and writes objects of one kind. If the server refuses a call, it rejects with `ApiError`,
- * whose `reason` is that of Kubernetes: `NotFound`, `Conflict`, `Invalid` …
+ * Reads and writes objects of one kind. A call that the server refuses rejects with `ApiError`. The
+ * error's `reason` is the Kubernetes reason: `NotFound`, `Conflict`, `Invalid` …
  */
 export interface ResourceClient<T extends KubeObject> {
   /** Rejects with `NotFound` if the object does not exist. */
   get(name: string, options?: ObjectOptions): Promise<T>;
-  /** Lists all objects, or those that the options select. */
+  /** Lists all objects, or only the objects that the options select. */
   list(options?: Selection & { readonly signal?: AbortSignal }): Promise<readonly T[]>;
   /** Resolves with the created object, including the defaults that the server added. */
   create(object: T, options?: Omit<ObjectWriteOptions, "subresource">): Promise<T>;
@@ -53,7 +53,7 @@ export interface ResourceClient<T extends KubeObject> {
   patch(name: string, patch: object, options?: ObjectPatchOptions): Promise<T>;
   /** Resolves when the deletion is accepted. A pod may need more time to end. */
   delete(name: string, options?: ObjectDeleteOptions): Promise<void>;
-  /** Creates a local copy of the objects that follows all changes. */
+  /** Creates a local cache of the objects and keeps it up to date. */
   informer(options?: InformerOptions): Promise<LiveObjects<T>>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Conditions of transactions on a key, as plain data or by the methods of `key()`, and their
- * conversion to etcd's messages.
+ * Transaction conditions on a key, written as plain data or built with `key()`. Also converts them
+ * to etcd's messages.
  */
 import { encodeUtf8 } from "@sagong/base";
 import { Compare, CompareResult, CompareTarget } from "@sagong/kv/client";
@@ -11,8 +11,8 @@ export type Comparison = "=" | "!=" | "<" | ">";
 
 /**
  * A condition on a key. For example, `["lock", "version", "=", 0]` means that the key does not
- * exist. A missing key has version 0, revisions 0 and lease 0, and no value to compare. `key()`
- * creates the same conditions by methods.
+ * exist. A missing key has version 0, revisions 0 and lease 0, and no value to compare. The methods
+ * of `key()` build the same conditions.
  */
 export type Condition<Value = string> =
   | readonly [
@@ -37,7 +37,7 @@ export interface KeyConditions {
   isUnchangedSince(read: { readonly modRevision: number } | number | undefined): Condition<never>;
   /** The key has this value. */
   is<Value>(value: Value): Condition<Value>;
-  /** The key exists and has another value. */
+  /** The key exists and has a different value. */
   isNot<Value>(value: Value): Condition<Value>;
   /** The key is attached to this lease. */
   endsWith(lease: { readonly id: bigint }): Condition<never>;

@@ -30,14 +30,14 @@ const TLS_OPTIONS: OptionNames<Certificates> = { ca: true, cert: true, key: true
 
 const DEFAULT_ENDPOINT = "http://127.0.0.1:2379";
 /**
- * Timeouts for members that hang. They allow a read to be retried at the next member within the 10
- * s of a call. etcd disconnects clients that ping more often than every 5 s
+ * Timeouts for members that hang. They leave time to retry a read on the next member within a
+ * call's 10 s limit. etcd disconnects clients that ping more often than every 5 s
  * (`--grpc-keepalive-min-time`).
  */
 const PATIENCE = { connectMs: 3_000, silenceMs: 5_500, answerMs: 2_000 };
 
 /**
- * Creates a client for a store of Sagong or etcd v3. The client connects at the first call. Throws
+ * Creates a client for a Sagong or etcd v3 store. The client connects on the first call. Throws
  * `TypeError` if an option is misspelt, an endpoint is invalid or a certificate cannot be read.
  */
 export function connectStore(options: ConnectStoreOptions = {}): StoreClient {

@@ -64,7 +64,7 @@ interface StoreClientParts<Value> {
   readonly client: EtcdClient;
   readonly clock: Clock;
   readonly codec: Codec<Value>;
-  /** Aborted when the client that this one was created from is closed. */
+  /** Aborted when the parent client is closed. */
   readonly parent: AbortSignal | undefined;
 }
 

@@ -28,8 +28,8 @@ export interface Election<Value = string> {
   /** Key and value of the leader; undefined if there is no leader. */
   leader(options?: ObserveOptions): Promise<Entry<Value> | undefined>;
   /**
-   * The current leader, every later leader, and every new value that a leader proclaims. Ends by
-   * `break` or the signal.
+   * Yields the current leader, every later leader, and every new value that a leader proclaims. To
+   * stop, use `break` or abort the signal.
    */
   observe(options?: ObserveOptions): AsyncIterable<Entry<Value>>;
 }
@@ -108,7 +108,10 @@ class HeldLeadership<Value> extends HeldPlace implements Leadership<Value> {
     if (!succeeded) throw new Error(`Cannot proclaim: ${this.key} does not lead any longer`);
   }
 
-  /** Updates the value if the lease already had a place in the queue: that place kept its earlier value. */
+  /**
+   * Updates the value when the lease was already queued, because the existing queue key still has
+   * the old value.
+   */
   async correct(value: Uint8Array): Promise<void> {
     const { previous } = this.parts.place;
     if (previous && !equalBytes(previous.value, value)) await this.proclaim(value);

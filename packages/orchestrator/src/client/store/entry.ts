@@ -1,4 +1,4 @@
-/** A key with its value for programs: text instead of etcd's bytes. */
+/** A key and its value as programs see them, with text instead of etcd's bytes. */
 import { decodeUtf8 } from "@sagong/base";
 import type { KeyValue } from "@sagong/kv/client";
 import type { Codec } from "./codec.js";

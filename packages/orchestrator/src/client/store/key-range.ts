@@ -15,7 +15,7 @@ export interface RangeBounds {
   readonly rangeEnd?: Uint8Array;
 }
 
-/** etcd's notation for "from the first key on". */
+/** etcd's notation for "starting at the first key". */
 const FIRST_KEY: Uint8Array = Uint8Array.of(0);
 
 export function boundsOf(range: KeyRange): RangeBounds {

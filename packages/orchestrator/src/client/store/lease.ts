@@ -1,11 +1,15 @@
 /**
- * A lease that the client keeps alive. It is renewed three times per TTL, until it is revoked or a
- * renewal fails for too long. Then its keys are deleted, or soon will be, and `ended` is aborted.
+ * A lease that the client keeps alive. The client renews it three times per TTL, until the lease is
+ * revoked or renewals fail for too long. `ended` is then aborted, and the lease's keys are deleted
+ * or soon will be.
  */
 import { type Clock, delay, errorText } from "@sagong/base";
 import { EtcdError, type EtcdClient } from "@sagong/kv/client";
 
-/** A lease. Keys that are put with it are deleted when it ends. The client renews it until it is revoked. */
+/**
+ * A lease. Attached keys are deleted when the lease ends. The client renews the lease until it is
+ * revoked.
+ */
 export interface Lease extends AsyncDisposable {
   readonly id: bigint;
   /**

@@ -1,4 +1,4 @@
-/** Locks and elections: who is first in the queue, and what happens to earlier holders. */
+/** Tests locks and elections: queue order, and what happens to earlier holders. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { startStore, type Store } from "../../store.js";
 import type { StoreClient } from "../index.js";

@@ -11,27 +11,33 @@ import type { Lease } from "./lease.js";
 /** Options of `lock()` and `campaign()`. */
 export interface HoldOptions {
   /**
-   * TTL in seconds of a new lease: the time until the next program takes over if this one crashes.
-   * Default: 10. Alternatively an existing lease, which is not revoked at the end. A lease can have
-   * only one place per queue.
+   * Either the TTL of a new lease in seconds, or an existing lease. If this program crashes, the
+   * next one takes over after the TTL. Default: 10. An existing lease is not revoked at the end. A
+   * lease can have only one place per queue.
    */
   readonly lease?: number | Lease | undefined;
   /** Cancels the waiting: the call rejects with the signal's reason. Default: wait without a limit. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The first place in a queue. No other program has it until it is given up or lost. */
+/**
+ * The first place in a queue. This program holds it exclusively until the place is released or
+ * lost.
+ */
 export interface Held extends AsyncDisposable {
   readonly key: string;
   /**
-   * Revision at which the key was created. It is higher than that of every earlier holder and works
-   * as a fencing token. Send it with each request to other services. If they refuse lower
-   * revisions, a holder that lost its place can do no harm.
+   * Revision at which the key was created. Every holder has a higher revision than all earlier
+   * holders, so the revision works as a fencing token. Send it with each request to other services.
+   * If they refuse lower revisions, a holder that lost its place can do no harm.
    */
   readonly revision: number;
   /** A condition for a transaction's `if`, so that the transaction succeeds only while the place is held. */
   readonly isHeld: Condition<never>;
-  /** Aborted when the place is or may be lost. The reason says why: it was given up, or its lease has ended. */
+  /**
+   * Aborted when the place is lost or may be lost. The signal's reason says whether the place was
+   * released or its lease ended.
+   */
   readonly lost: AbortSignal;
 }
 
@@ -87,13 +93,16 @@ export class HeldPlace implements Held {
 interface PlaceRequest extends HoldOptions {
   readonly name: string;
   readonly value: Uint8Array;
-  /** Whether to wait for the first place. If false, the call returns `undefined` when another program has it. */
+  /**
+   * Whether to wait for the first place. If false, the call returns `undefined` when another
+   * program is first.
+   */
   readonly waits: boolean;
 }
 
 const DEFAULT_TTL = 10;
 
-/** Joins the queue `name`, and resolves when first. */
+/** Joins the queue `name`, and resolves once this program is first in the queue. */
 export async function claimLocation<Kind extends HeldPlace>(
   make: (parts: PlaceParts) => Kind,
   { client, lease: grant }: PlaceDependencies,
@@ -112,7 +121,8 @@ export async function claimLocation<Kind extends HeldPlace>(
     if (first?.createRevision === place.revision) return held;
     if (waits) throw new Error(`Cannot hold "${name}": its key ${held.key} was deleted`);
   } catch (error) {
-    // The key disappears with its lease in any case. The caller needs the first error.
+    // Ignore cleanup errors: the key disappears with its lease anyway, and the caller needs the
+    // original error.
     await (held?.giveUp() ?? (isOwnLease ? lease.revoke() : undefined))?.catch(() => undefined);
     throw waiting.aborted ? waiting.reason : error;
   }

@@ -35,7 +35,7 @@ async function transactWithConflict(
 }
 
 describe("transact()", () => {
-  it("loses none of many concurrent increments", async () => {
+  it("loses no increment when many run concurrently", async () => {
     const increment = () =>
       store.transact(async (tx) => tx.put("n", String(Number((await tx.get("n")) ?? 0) + 1)));
     await Promise.all(Array.from({ length: 10 }, increment));

@@ -48,7 +48,7 @@ export interface SoftwareTransaction<Value = string> {
   delete(key: string): void;
 }
 
-/** In every attempt, other clients changed data that the transaction had read. Nothing was written. */
+/** Thrown when every attempt conflicted with another client's write. Nothing was written. */
 export class ConflictError extends Error {
   override readonly name: string = "ConflictError";
   readonly attempts: number;
@@ -96,7 +96,10 @@ class Attempt<Value> implements SoftwareTransaction<Value> {
   readonly #signal: AbortSignal | undefined;
   readonly #reads = new Map<string, Promise<Entry<Value> | undefined>>();
   readonly #writes = new Map<string, Write<Value>>();
-  /** Revision of the first read. If all reads must see the same revision, the others wait for it. */
+  /**
+   * Revision of the first read. If all reads must see the same revision, later reads wait for this
+   * promise.
+   */
   #revision: Promise<number> | undefined;
 
   constructor(

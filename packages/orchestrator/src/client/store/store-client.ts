@@ -1,6 +1,6 @@
 /**
- * Interface of the store client for programs: text values instead of etcd's bytes, and plain
- * objects instead of its messages.
+ * The store client's interface for programs. Uses text values instead of etcd's bytes, and plain
+ * objects instead of etcd's messages.
  */
 import type { StoreAdmin } from "./admin/store-admin.js";
 import type { CallOptions } from "./call-options.js";
@@ -28,7 +28,7 @@ export type SortKey = "key" | "version" | "createRevision" | "modRevision" | "va
 
 /** Options of `list()`. */
 export interface ListOptions extends ReadOptions {
-  /** Maximum number of entries. `more` tells whether there are others. */
+  /** Maximum number of entries. The result's `more` says whether further entries exist. */
   readonly limit?: number | undefined;
   /** Default: `key`. Values are compared by their bytes. */
   readonly sortBy?: SortKey | undefined;
@@ -50,14 +50,17 @@ export interface PutOptions extends CallOptions {
 
 /** Options of `watch()`. */
 export interface WatchOptions {
-  /** Starts after this revision, for example that of a `list()`. Default: the current revision. */
+  /**
+   * Starts after this revision, such as the one that `list()` returned. Default: the current
+   * revision.
+   */
   readonly after?: number | undefined;
   /** Whether changes include the key's previous entry. */
   readonly previous?: boolean | undefined;
   /**
-   * Called if the store was compacted before some changes were read. Read the current state again
-   * in it; the watch awaits the call and continues after the lost changes. Default: the watch
-   * throws `CompactedError`.
+   * Called if the store was compacted before some changes were read. Use this callback to reload
+   * the current state. The watch awaits the callback, then continues after the lost changes. By
+   * default, the watch throws `CompactedError`.
    */
   readonly onLost?: ((lost: LostChanges) => Promise<void> | void) | undefined;
   /** Ends the watch. */
@@ -74,10 +77,10 @@ export interface Listing<Value = string> {
 }
 
 /**
- * A client of a store of Sagong or etcd v3. If the store refuses a call, it rejects with
- * `EtcdError`, whose `reason` names the cause. If the store cannot be reached, it rejects with
- * `RpcError`. Keys are text. Values are text by default; `as()` selects another type. Values can
- * always be written as bytes, too.
+ * A client for a Sagong or etcd v3 store. A call that the store refuses rejects with `EtcdError`,
+ * whose `reason` names the cause. A call that cannot reach the store rejects with `RpcError`. Keys
+ * are text. Values are text by default; `as()` selects another type. Values can always be written
+ * as bytes, too.
  */
 export interface StoreClient<Value = string> extends AsyncDisposable {
   /** The value of a key; undefined if the key does not exist. */
@@ -95,7 +98,10 @@ export interface StoreClient<Value = string> extends AsyncDisposable {
   keys(range: KeyRange, options?: ListOptions): Promise<readonly string[]>;
   /** Number of keys in a range. */
   count(range: KeyRange, options?: ReadOptions): Promise<number>;
-  /** Writes a key. Resolves with the revision when a majority of the members has stored it on disk. */
+  /**
+   * Writes a key. Resolves with the revision once a majority of members have stored the write on
+   * disk.
+   */
   put(key: string, value: Value | Uint8Array, options?: PutOptions): Promise<number>;
   /** Deletes a key or a range. Resolves with the number of deleted keys. */
   delete(range: KeyRange, options?: CallOptions): Promise<number>;
@@ -127,15 +133,15 @@ export interface StoreClient<Value = string> extends AsyncDisposable {
   lock(name: string, options?: HoldOptions): Promise<Lock>;
   /** Takes the lock, or returns `undefined` if another client holds it. */
   tryLock(name: string, options?: HoldOptions): Promise<Lock | undefined>;
-  /** An election with this name, to take part in or to observe. */
+  /** Returns the election with this name. Use it to campaign or to observe the leader. */
   election(name: string): Election<Value>;
   /**
-   * A client whose keys, watches, transactions, locks and elections are all below `prefix`. Its
-   * user does not see the prefix.
+   * Returns a client whose keys, watches, transactions, locks and elections are all below `prefix`.
+   * The prefix is hidden from the caller.
    */
   namespace(prefix: string): StoreClient<Value>;
   /**
-   * Returns a client of the same store with another type of values: `as(json<User>())`,
+   * Returns a client for the same store with a different value type: `as(json<User>())`,
    * `as(bytes)`.
    */
   as<Other>(codec: Codec<Other>): StoreClient<Other>;
@@ -147,8 +153,8 @@ export interface StoreClient<Value = string> extends AsyncDisposable {
   compact(revision: number, options?: CallOptions): Promise<void>;
   /**
    * Ends watches, lease renewals and connections. A program with an open client does not exit by
-   * itself. Closing a client also closes those that its `namespace()` and `as()` created, but not
-   * the reverse.
+   * itself. Also closes the clients derived from this one with `namespace()` and `as()`. Closing a
+   * derived client does not close its parent.
    */
   close(): Promise<void>;
 }

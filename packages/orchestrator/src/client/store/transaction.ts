@@ -1,6 +1,6 @@
 /**
- * Transactions as plain data, and their conversion to and from etcd's messages. The types give each
- * result the type that belongs to its operation.
+ * Transactions as plain data, and their conversion to and from etcd's messages. Each result's type
+ * follows from its operation.
  */
 import { encodeUtf8 } from "@sagong/base";
 import {
@@ -43,7 +43,7 @@ export type OperationResults<Operations extends readonly Operation<unknown>[], V
   readonly [Index in keyof Operations]: OperationResult<Operations[Index], Value>;
 };
 
-/** A transaction. Either all its operations happen at the same revision, or none. */
+/** A transaction. Its operations either all happen at the same revision or do not happen at all. */
 export interface Transaction<
   Do extends readonly Operation<unknown>[] = readonly Operation[],
   Else extends readonly Operation<unknown>[] = readonly Operation[],

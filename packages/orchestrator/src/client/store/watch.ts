@@ -28,12 +28,15 @@ export interface LostChanges {
 }
 
 /**
- * Every change from one revision on, in order and exactly once, even after lost connections. Ends
- * by `break`, `stop()` or the signal of its options. Throws `CompactedError` if the store was
- * compacted before some changes were read and there is no `onLost`.
+ * Yields every change from a given revision onward, in order and exactly once, even after lost
+ * connections. To stop, use `break`, call `stop()` or abort the `signal` option. Without `onLost`,
+ * throws `CompactedError` if the store was compacted before some changes were read.
  */
 export interface Watch<Value = string> extends AsyncIterable<Change<Value>>, Disposable {
-  /** The watch starts after this revision. It continues a listing of the same revision without a gap. */
+  /**
+   * The watch starts after this revision. No change is missed between a listing at this revision
+   * and the watch.
+   */
   readonly revision: number;
   stop(): void;
 }

@@ -1,6 +1,6 @@
 /**
- * The user, network and mount namespace in which all components of a cluster run if its pods have
- * networks of their own and its user is not root (docs/decisions/0028). The supervisor stays outside.
+ * The user, network and mount namespaces for a rootless cluster whose pods have their own networks
+ * (docs/decisions/0028). All components run inside these namespaces. The supervisor stays outside.
  */
 import { mkdirSync } from "node:fs";
 import { errorText } from "@sagong/base";
@@ -35,7 +35,8 @@ export async function openClusterNamespace(
   dependencies: NamespaceDependencies,
 ): Promise<ClusterNamespace> {
   const { dataDir, logDir, address, nodes } = layout;
-  // After a killed supervisor, its components stop by themselves. Their ports are not visible here.
+  // If the previous supervisor was killed, its components stop by themselves. Their ports are not
+  // visible from here.
   await until(
     "the folder, which components of a killed start use,",
     dependencies,
@@ -72,8 +73,9 @@ export async function openClusterNamespace(
 }
 
 /**
- * Gives the namespace the nodes' address, and routes to services for components that call them. The
- * kernel refuses a connection without a route before the packet filter can redirect it. Idempotent.
+ * Adds the nodes' address to the namespace, and adds routes so that components can call services.
+ * Without a route, the kernel refuses a connection before the packet filter can redirect it.
+ * Idempotent.
  */
 function networkScript({ address, serviceIps, loadBalancerIps }: ClusterLayout): string {
   const ranges = [serviceIps, loadBalancerIps].flatMap((all) => all.split(","));

@@ -1,7 +1,7 @@
 /**
- * The process that keeps a cluster's namespaces, and creates sockets in them. A socket stays in the
- * network namespace in which it was created, so this process can use it like one of its own. The
- * holder ends when its parent does.
+ * A holder process that keeps a cluster's namespaces alive and creates sockets in them. A socket
+ * stays in the network namespace where it was created, so the parent process can use it like any
+ * other socket. The holder exits when its parent does.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket as DatagramSocket } from "node:dgram";
@@ -9,7 +9,10 @@ import { once } from "node:events";
 import type { Server, Socket } from "node:net";
 import type { SocketAddress, Sockets } from "./sockets.js";
 
-/** Answers each request with a socket or an error. A connection is paused, so that it reads no data here. */
+/**
+ * The holder's program. Answers each request with a socket or an error. Connections are paused, so
+ * that the holder reads none of their data.
+ */
 const PROGRAM = `
 const net = require("node:net");
 const create = {
@@ -59,10 +62,14 @@ export class NamespaceHolder implements Sockets {
     });
   }
 
-  /** `entrance` is the command prefix that creates or enters the namespaces. Rejects with its error. */
+  /**
+   * `entrance` is the command prefix that creates or enters the namespaces. Rejects with that
+   * command's error.
+   */
   static async start(entrance: readonly string[]): Promise<NamespaceHolder> {
     const [program, ...words] = [...entrance, process.execPath, "-e", PROGRAM];
-    // Ctrl-C must not reach the holder, because the cluster needs it to stop in order.
+    // Ctrl-C must not reach the holder, because the cluster needs the holder for a graceful
+    // shutdown.
     const child = spawn(program, words, {
       stdio: ["ignore", "ignore", "pipe", "ipc"],
       detached: true,

@@ -29,7 +29,7 @@ describe("objectRelays()", () => {
     ]);
   });
 
-  it("forwards host ports to their pods until these have finished", () => {
+  it("forwards host ports to their pods until the pods have finished", () => {
     const pod = (hostPort: number, hostNetwork: boolean, phase: string): Pod => ({
       metadata: { name: "web" },
       spec: {
@@ -60,7 +60,7 @@ it("machineRelays() selects TCP and DNS servers on localhost, except the cluster
   ]);
 });
 
-it("gatewayRelays() leads pods only to servers that listen on all addresses", () => {
+it("gatewayRelays() connects pods only to servers that listen on all addresses", () => {
   const listeners = [
     { protocol: "TCP", address: "0.0.0.0", port: 3000 },
     { protocol: "TCP", address: "::", port: 3000 },

@@ -8,7 +8,10 @@ import { portsOf } from "../../layout/ports.js";
 import type { RelayRoute } from "./relay.js";
 
 export interface DesiredRelay extends RelayRoute {
-  /** The object that asks for the port, for messages. Undefined: a failure is not reported. */
+  /**
+   * The object that requests the port, for use in messages. If undefined, failures are not
+   * reported.
+   */
   readonly owner?: string | undefined;
 }
 
@@ -19,7 +22,7 @@ export interface Listener {
   readonly port: number;
 }
 
-/** The ports of the components. The start has checked that they are free. */
+/** Relays for the components' ports. The start has already checked that these ports are free. */
 export function componentRelays(layout: ClusterLayout): readonly DesiredRelay[] {
   const { address, dnsPort, dnsMetricsPort, ingressPorts, nodes } = layout;
   const forPods = new Set([dnsPort, dnsMetricsPort, ...nodes.map(({ port }) => port)]);
@@ -31,7 +34,7 @@ export function componentRelays(layout: ClusterLayout): readonly DesiredRelay[] 
   ];
 }
 
-/** Node ports of services and host ports of pods. `address` is that of the nodes. */
+/** Relays for services' node ports and pods' host ports. `address` is the nodes' address. */
 export function objectRelays(
   { services, pods }: { readonly services: readonly Service[]; readonly pods: readonly Pod[] },
   address: string,
@@ -86,9 +89,9 @@ export function machineRelays(
 }
 
 /**
- * Relays from the nodes' address to the machine's TCP servers that listen on all addresses, so that
- * pods reach them as they do with root. The relays connect to `machine`, an address outside of
- * localhost, because servers often trust clients from localhost.
+ * Relays from the nodes' address to the machine's TCP servers that listen on all addresses. Pods
+ * can then reach these servers as they do in a cluster run by root. The relays connect to
+ * `machine`, a non-loopback address, because servers often trust clients from localhost.
  */
 export function gatewayRelays(
   listeners: readonly Listener[],

@@ -25,7 +25,7 @@ describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
   const clock = new VirtualClock();
   const servers: { close(): unknown }[] = [];
 
-  /** Resolves with the place for clients. */
+  /** Resolves with the address to which clients connect. */
   async function open(route: DesiredRelay): Promise<typeof ANY> {
     const [clients, server] =
       direction === "inward" ? [MACHINE_SOCKETS, holder] : [holder, MACHINE_SOCKETS];
@@ -94,7 +94,7 @@ describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
     expect(await Promise.all(answers)).toEqual(["one", "two"]);
   });
 
-  it("reports a port in use once, and takes it when it is free", async () => {
+  it("reports a busy port once, and listens on it when it becomes free", async () => {
     const from = await serve((socket) => socket.end());
     const route = { protocol: "TCP", from, to: { host, port: 1 }, owner: "pod/web" } as const;
     await open(route);

@@ -1,4 +1,4 @@
-/** The relays of one direction. Those that cannot listen are tried again at each update. */
+/** All relays in one direction. A relay that cannot listen is retried at each update. */
 import { type Clock, errorText, hasCode, type Logger } from "@sagong/base";
 import { substitutePort } from "../../layout/privileged-ports.js";
 import type { DesiredRelay } from "./plan-relays.js";
@@ -68,7 +68,7 @@ export class RelaySet {
     }
   }
 
-  /** Clients retry quickly, so the same error of a relay is logged once per interval. */
+  /** Logs a relay's repeated error only once per interval, because clients retry quickly. */
   #logFailure(relay: DesiredRelay, error: unknown): void {
     const { clock, logger } = this.#dependencies;
     const [key, text, nowMs] = [keyOf(relay), errorText(error), clock.monotonicMs()];

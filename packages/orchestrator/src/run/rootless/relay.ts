@@ -62,7 +62,7 @@ async function relayConnections(
       [client, server],
       [server, client],
     ] as const) {
-      // After an orderly end, the other side still has data to write.
+      // After a graceful close, the other socket still has data to write.
       one.once("close", () => one.readableEnded || other.destroy()).pipe(other);
       one.once("error", () => other.destroy());
     }
@@ -108,7 +108,7 @@ export function forwardDatagrams(
   front: DatagramSocket,
   { target, bind, onFailure }: DatagramRoute,
 ): Relay {
-  /** Sockets by client, in the order of their last use. */
+  /** Each client's socket, ordered by last use. */
   const backs = new Map<string, Promise<DatagramSocket | undefined>>();
   let isOpen = true;
   const reportFailure = (error: unknown): undefined => {

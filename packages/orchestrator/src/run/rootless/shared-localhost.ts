@@ -1,7 +1,7 @@
 /**
  * Lets a cluster in a network namespace share localhost with the machine. The cluster's ports, node
- * ports and host ports answer on the machine, and the machine's servers answer in the namespace. Pods
- * with networks of their own reach neither localhost.
+ * ports and host ports answer on the machine, and the machine's servers answer in the namespace.
+ * Pods with their own network cannot reach localhost on either side.
  */
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
@@ -70,12 +70,12 @@ export class SharedLocalhost {
     this.#following = this.#follow();
   }
 
-  /** Also opens the ports of services and pods from now on. The API server must be ready. */
+  /** Starts opening the ports of services and pods as well. The API server must be ready. */
   watchObjects(): void {
     const { clock } = this.#dependencies;
     const access = { clock, context: KUBECONFIG_CONTEXT };
     const { client } = connectWithKubeconfig(this.#layout.kubeconfig, access);
-    // The supervisor reports an API server that ends.
+    // If the API server exits, the supervisor reports it.
     const around = { client, clock, logger: silentLogger };
     const services = new Informer({ resource: SERVICES }, around).start();
     const pods = new Informer({ resource: PODS }, around).start();
@@ -86,7 +86,7 @@ export class SharedLocalhost {
     this.#objects = { client, services, pods };
   }
 
-  /** Ends the watches, which would delay the end of the API server. */
+  /** Stops the watches, which would otherwise delay the API server's shutdown. */
   async endWatches(): Promise<void> {
     await this.#objects?.services.close();
     await this.#objects?.pods.close();

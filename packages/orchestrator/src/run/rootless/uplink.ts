@@ -27,16 +27,22 @@ export interface UplinkDependencies {
 }
 
 const INTERFACE = "uplink";
-/** Reserved for network tests (RFC 2544). The programs' own defaults hide the router or the name server of some networks. */
+/**
+ * Reserved for network tests (RFC 2544). The programs' default ranges would hide the router or name
+ * server in some networks.
+ */
 const NETWORK = "198.19.255";
 
-/** Program → its arguments, in the order of preference. */
+/** Maps each program to its arguments. The preferred program comes first. */
 const PROGRAMS: Readonly<Record<string, string>> = {
   slirp4netns: `--configure --mtu=65520 --cidr=${NETWORK}.0/24 --disable-host-loopback --disable-dns PID ${INTERFACE}`,
   pasta: `--foreground --quiet --config-net --ipv4-only --ns-ifname ${INTERFACE} --address ${NETWORK}.100 --netmask 24 --gateway ${NETWORK}.2 --no-map-gw -t none -u none -T none -U none PID`,
 };
 
-/** Runs a command, and kills it when the standard input closes: also if this process is killed. */
+/**
+ * Runs a command and kills it when standard input closes. This works even if this process is
+ * killed.
+ */
 const WITH_PARENT = 'exec 3<&0; (read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec "$@"';
 
 const RETRY_MS = 3_000;
@@ -60,7 +66,9 @@ export class Uplink {
     this.#running = this.#keepRunning();
   }
 
-  /** Resolves when the namespace has its route, or when it will not get one for now. */
+  /**
+   * Resolves when the namespace has a route, or when it is clear that none is available for now.
+   */
   async settled(): Promise<void> {
     const { clock } = this.#dependencies;
     const untilMs = clock.monotonicMs() + ROUTE_LIMIT_MS;

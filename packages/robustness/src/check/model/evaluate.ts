@@ -33,7 +33,10 @@ export interface Evaluation {
   readonly answer: KvResponse;
   /** The events of the request; empty if it changes nothing. */
   readonly events: readonly StoreEvent[];
-  /** False if the result depends on events that nobody saw. Answer and events must then not be used for a check. */
+  /**
+   * False if the result depends on events that nobody saw. In that case, checks must not use the
+   * answer or the events.
+   */
   readonly isCertain: boolean;
 }
 
@@ -62,7 +65,9 @@ class Draft {
     this.#base = base;
   }
 
-  /** The revision for response headers: the next one after the first change. */
+  /**
+   * The revision for response headers. Increases by one when the request makes its first change.
+   */
   get revision(): number {
     return this.events.length > 0 ? this.#base + 1 : this.#base;
   }
@@ -82,8 +87,8 @@ class Draft {
   }
 
   /**
-   * The pairs in a range; undefined `revision` means the current state. The store knows all keys
-   * that anyone may write, including those that this request creates.
+   * Returns the pairs in a range, at `revision` or by default in the current state. The store knows
+   * all keys that anyone may write, including keys that this request creates.
    */
   range(keys: KeyRange, revision?: number): readonly KvPair[] {
     const found: KvPair[] = [];
@@ -134,7 +139,7 @@ function runStep(draft: Draft, step: TxnStep): StepAnswer {
   }
 }
 
-/** `count` is the number of all matching pairs. `more` says that the limit has shortened the list. */
+/** `count` is the number of all matching pairs. `more` is true if the limit shortened the list. */
 function runRange(draft: Draft, op: RangeOp): RangeAnswer {
   const { revision } = draft;
   const past = op.revision !== undefined && op.revision > 0 ? op.revision : undefined;
@@ -171,7 +176,10 @@ function runDelete(draft: Draft, op: DeleteOp): DeleteAnswer {
   return { kind: "delete", revision, deleted: found.length, prevKvs: op.prevKv ? found : [] };
 }
 
-/** A missing key counts as 0. Comparisons of its value are always false, even with `!=`. */
+/**
+ * A missing key counts as 0, except that value comparisons on a missing key are always false, even
+ * with `!=`.
+ */
 function holds(pair: KvPair | undefined, { target, result, operand }: TxnCompare): boolean {
   switch (target) {
     case "value":

@@ -14,7 +14,8 @@ import { referenceHistory } from "../reference-history.js";
 import { sequenceOf } from "../store-sequence.js";
 import { checkWatches } from "./check-watches.js";
 
-// The store of these tests: revision 2 puts a, 3 puts a again, 4 puts b and c, 5 deletes a, 6 puts b.
+// The store in these tests: revision 2 puts `a`, revision 3 puts `a` again, revision 4 puts `b` and
+// `c`, revision 5 deletes `a`, and revision 6 puts `b`.
 const pair = (key: string, value: string, [create, mod, version]: number[]): KvPair => ({
   key,
   value,

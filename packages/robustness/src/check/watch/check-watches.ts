@@ -1,4 +1,7 @@
-/** Checks all guarantees of watches, for all watches of a history. Each guarantee has its own function. */
+/**
+ * Checks every watch in a history against all watch guarantees. Each guarantee has its own
+ * function.
+ */
 import type { History, Violation } from "../../history/history.js";
 import type { CheckContext } from "../check-context.js";
 import type { StoreSequence } from "../store-sequence.js";

@@ -1,6 +1,6 @@
 /**
- * Joins the responses of a watch as its client does: combines fragments, and determines the kind of
- * each response. Used by the checks of watches, and to find the events of a revision.
+ * Reassembles a watch's responses as a client does: combines fragments, and determines each
+ * response's kind. Used by the watch checks, and to find a revision's events.
  */
 import type { WatchAnswer, WatchRecord } from "../../history/history.js";
 import { isInRange, type KeyRange } from "../model/key-range.js";
@@ -32,7 +32,7 @@ export function batchesOf({ responses }: WatchRecord): readonly WatchBatch[] {
 }
 
 export function rangeOfWatch({ key, rangeEnd }: WatchRecord): KeyRange {
-  // In etcd an empty key means the first possible one.
+  // In etcd, an empty key means the smallest possible key.
   return { key: key === "" ? "\0" : key, rangeEnd };
 }
 
@@ -45,8 +45,9 @@ export function seesAll(record: WatchRecord, keys: Iterable<string>): boolean {
 }
 
 /**
- * The first revision that the watch must deliver: the requested one, or the one after the store's
- * revision at its creation. Undefined if the watch was never created.
+ * Returns the first revision that the watch must deliver. This is the requested revision, or by
+ * default the first revision after the watch was created. Returns undefined if the watch was never
+ * created.
  */
 export function firstRevisionOf(record: WatchRecord): number | undefined {
   const created = record.responses.find((response) => response.created);

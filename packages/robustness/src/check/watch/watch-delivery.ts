@@ -28,7 +28,7 @@ export function checkWatchReliable(reading: WatchReading): readonly Violation[] 
   }
   const isOver = reading.batches.some(({ kind }) => kind === "canceled");
   if (record.reachedEnd && !isOver) to = Math.max(to, lastWritten);
-  // Events that are missing before the first delivered one belong to another guarantee.
+  // A different guarantee covers events that are missing before the first delivered event.
   if (revisions.size === 0) from = 0;
   return expected
     .filter(({ revision }) => revision > from && revision <= to && !revisions.has(revision))

@@ -93,13 +93,16 @@ export function checkWatchFragments(reading: WatchReading): readonly Violation[]
 }
 
 interface EventPosition {
-  /** The position of the event among those of its revision. An unknown event comes first. */
+  /** The event's position within its revision. An unknown event comes first. */
   readonly place: number;
   /** Whether the event has arrived more often than the store made it. */
   readonly isRepeated: boolean;
 }
 
-/** The places of all delivered events. Equal events of a revision get their places in order. */
+/**
+ * Returns the position of every delivered event. Identical events in one revision are assigned
+ * positions in order.
+ */
 function placesOf({ store, delivered }: WatchReading): readonly EventPosition[] {
   const counts = new Map<string, number>();
   return delivered.map(({ event, revision }) => {

@@ -1,4 +1,4 @@
-/** A watch together with its expected events, as input for all guarantees of watches. */
+/** A watch together with its expected events. All watch checks take this as input. */
 import type { Operation, Violation, WatchRecord } from "../../history/history.js";
 import { eventRevision } from "../../history/recording.js";
 import type { CheckContext } from "../check-context.js";
@@ -20,12 +20,15 @@ export interface WatchReading {
   /** The delivered events, in the order of their arrival. */
   readonly delivered: readonly DeliveredEvent[];
   /**
-   * The revisions of the store with events for this watch, in order, from `first` to the last one
-   * that it can be expected to deliver. Gaps are omitted.
+   * The revisions that have events for this watch, in order. The list runs from `first` to the last
+   * revision that the watch can be expected to deliver. Gaps are omitted.
    */
   readonly expected: readonly ExpectedEvents[];
   readonly store: VersionedStore;
-  /** The revision of the last acknowledged write. Nobody waited for later events (of expired leases). */
+  /**
+   * The revision of the last acknowledged write. Nobody waited for later events, which come from
+   * expired leases.
+   */
   readonly lastWritten: number;
   /** All requests to compact that may have been executed. */
   readonly compactions: readonly Operation[];
@@ -53,8 +56,8 @@ export function readWatch(
     batch.events.map((event) => ({ event, revision: eventRevision(event), batch })),
   );
   const { store, lastWritten } = surroundings;
-  // Long runs have many short watches, so each one is only compared with the revisions of its own
-  // time.
+  // Long runs have many short watches, so each watch is compared only with the revisions from its
+  // lifetime.
   let last = record.reachedEnd ? lastWritten : 0;
   for (const { headerRevision } of batches) last = Math.max(last, headerRevision);
   for (const { revision } of delivered) last = Math.max(last, revision);

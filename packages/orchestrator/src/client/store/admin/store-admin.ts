@@ -43,7 +43,7 @@ export interface MemberStatus {
   readonly version: string;
   readonly revision: number;
   readonly term: number;
-  /** Size of the database in bytes, and the part of it that holds data. */
+  /** `size` is the database's total size in bytes. `sizeInUse` is the part that holds data. */
   readonly size: number;
   readonly sizeInUse: number;
   /** Problems of the member, in etcd's words. */

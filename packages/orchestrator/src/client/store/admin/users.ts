@@ -1,4 +1,7 @@
-/** Users, roles, and the key ranges that roles may access. Lists are not paged, because names are few. */
+/**
+ * Users, roles, and the key ranges that roles may access. Lists are not paged, because they are
+ * short.
+ */
 import { decodeUtf8 } from "@sagong/base";
 import {
   AuthDisableRequest,
@@ -31,7 +34,10 @@ export interface Grant {
   readonly access: Access;
   /** First key of the range. */
   readonly from: string;
-  /** End of the range, exclusive. Undefined: only the key `from`. `"\0"`: all keys from `from` on. */
+  /**
+   * End of the range, exclusive. If undefined, the range is only the key `from`. If `"\0"`, the
+   * range covers `from` and all later keys.
+   */
   readonly to: string | undefined;
 }
 
