@@ -1,9 +1,9 @@
 // @ts-check
 /**
  * `npm run bench -- api`: benchmarks the API server over HTTPS on a store with three members. The
- * loads are those of ordinary clients: writes, gets, lists, watches, and many objects. The script
- * starts its own processes on free loopback ports. Other work on the machine affects the times, and
- * affects the CPU time per request less.
+ * loads resemble ordinary clients: writes, gets, lists, watches, and many objects. The script
+ * starts its own processes on free loopback ports. Other work on the machine distorts elapsed times
+ * more than CPU time per request.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -63,7 +63,7 @@ const { measureGuardedCreates } = await import("./api/guarded-creates.mjs");
 const CONNECTIONS = 4;
 const IDLE_MS = 5_000;
 /**
- * The number of warm-up requests, during which V8 compiles, also in this process. Without them,
+ * Number of warm-up requests. They let V8 compile the hot code, in this process too. Without them,
  * compilation in the first second would determine the 99th percentile of the gets.
  */
 const WARM_UP_GETS = 10_000;
@@ -91,7 +91,7 @@ try {
   if (chosen.has("idle")) memory("API server idle", "120 MB");
   const hasPods = ["create", "get", "list"].some((load) => chosen.has(load));
   if (hasPods) {
-    // The warm-up uses another namespace, because the lists contain the pods that are measured.
+    // The warm-up uses another namespace, so that its pods do not appear in the measured lists.
     const warm = { namespace: "kube-public", count: flags["warm-up"] };
     if (warm.count > 0) await loads.measureCreates(bench, warm);
     const row = await loads.measureCreates(bench, { namespace: "default", count: pods });

@@ -1,7 +1,7 @@
 /**
- * Members with different flags, as during a rolling restart, must apply entries alike. The
- * simulator's fault `changed-flags` found a violation: the minimum TTL of a lease depends on the
- * election timeout, and each member had applied its own.
+ * Members with different flags, as during a rolling restart, must apply entries identically. The
+ * simulator's `changed-flags` fault found a violation: a lease's minimum TTL depends on the
+ * election timeout, and each member had applied its own minimum.
  */
 import { LeaseGrantRequest, LeaseService } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";

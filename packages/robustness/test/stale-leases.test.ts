@@ -11,7 +11,7 @@ function grant(member: Machine, ttl: number): Promise<unknown> {
   return member.channel("owner").unary(leaseGrant, LeaseGrantRequest.create({ ...LEASE, ttl }));
 }
 
-/** Each question returns the seconds that the member reports, or the number of its leases. */
+/** Each lookup returns the remaining seconds or the number of leases that the member reports. */
 const QUESTIONS = {
   renewal: async (member: Machine): Promise<number | undefined> => {
     const call = member.channel("owner").duplex(leaseKeepAlive);

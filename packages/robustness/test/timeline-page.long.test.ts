@@ -102,8 +102,8 @@ describe.skipIf(isSkipped)("the timeline page of a run, in Chromium", () => {
         // Removes the content security policy, which would block the test's script. The real page
         // keeps it.
         .replace(/<meta http-equiv="Content-Security-Policy"[^>]*>/, "")
-        // A busy machine draws no frames, so frames are replaced by timers, which virtual time
-        // waits for.
+        // A busy machine draws no frames. Replace frames with timers, because virtual time waits
+        // for timers.
         .replace(
           "<body>",
           `<body><script>requestAnimationFrame = (draw) => setTimeout(draw)</script>`,

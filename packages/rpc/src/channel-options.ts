@@ -1,4 +1,4 @@
-/** The options of a channel, which are the same for every transport, and the endpoint that is parsed from them. */
+/** Channel options, which are the same for every transport, and the parser for the endpoint. */
 import { isIP } from "node:net";
 import type { CertificateHolder, Refusal, TlsMaterial } from "./server.js";
 import type { TlsProtocol } from "./tls-protocol.js";
@@ -29,11 +29,11 @@ export interface ChannelOptions {
 
 /** Timeouts for a server that does not respond. */
 export interface ChannelTimeouts {
-  /** From the first packet to the server's SETTINGS. */
+  /** Timeout from the first packet until the server's SETTINGS arrive. */
   readonly connectMs: number;
-  /** Silence, while calls are open, after which the server is pinged. */
+  /** The server is pinged after this much silence while calls are open. */
   readonly silenceMs: number;
-  /** Time for the answer to the ping. After it the connection is closed. */
+  /** Timeout for the answer to the ping. The connection is closed when it expires. */
   readonly answerMs: number;
 }
 
@@ -49,7 +49,7 @@ export const RECONNECT_MIN_MS = 20;
 /** Maximum delay. Short, so that callers do not wait longer than a restart of the server takes. */
 export const RECONNECT_MAX_MS = 500;
 
-/** The server name for endpoints that are addresses, which have no name. */
+/** The server name to use when the endpoint is an IP address. */
 const NAME_FOR_ADDRESSES = "localhost";
 
 export interface Endpoint {

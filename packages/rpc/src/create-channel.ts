@@ -5,8 +5,8 @@ import { createHttp2Channel } from "./http2/client/http2-channel.js";
 import { DEFAULT_TRANSPORT } from "./transport.js";
 
 /**
- * Creates a channel on the transport in the options. It connects with its first call. Throws
- * `TypeError` if the endpoint is not valid.
+ * Creates a channel on the transport that the options select. The channel connects on its first
+ * call. Throws `TypeError` if the endpoint is not valid.
  */
 export function createChannel(options: ChannelOptions): Channel {
   switch (options.transport ?? DEFAULT_TRANSPORT) {

@@ -3,7 +3,7 @@ import { createHttp2Server } from "./http2/server/http2-server.js";
 import type { RpcServer, RpcServerOptions } from "./server.js";
 import { DEFAULT_TRANSPORT } from "./transport.js";
 
-/** Creates a server on the transport in the options. */
+/** Creates a server on the transport that the options select. */
 export function createServer(options: RpcServerOptions): RpcServer {
   switch (options.transport ?? DEFAULT_TRANSPORT) {
     case "http2":

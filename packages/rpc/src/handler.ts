@@ -29,7 +29,10 @@ export interface ServerCall {
 export interface PeerIdentity {
   readonly commonName: string;
   readonly organizations: readonly string[];
-  /** The certificate's serial number, by which a list revokes it. Formatted like `X509Certificate.serialNumber`. */
+  /**
+   * The certificate's serial number, as used in revocation lists. Formatted like
+   * `X509Certificate.serialNumber`.
+   */
   readonly serialNumber?: string | undefined;
   /** Time at which the certificate expires. */
   readonly expiresMs?: number | undefined;

@@ -7,7 +7,7 @@ import { HealthCheckResponse, HealthService, ServingStatus } from "./gen/health.
 import { implement, type ServiceImplementation } from "./handler.js";
 import { RpcError, StatusCode } from "./status.js";
 
-/** Milliseconds between two checks of a watched health. */
+/** Interval between health checks for a Watch call, in milliseconds. */
 const WATCH_MS = 1_000;
 /** The name with which the protocol addresses the whole server. */
 const WHOLE_SERVER = "";

@@ -1,7 +1,7 @@
 /**
- * Waits for one promise after another until it is interrupted. `Promise.race` with a promise that
- * lives as long as the call would keep every value in memory: a stream of one day would keep a
- * day's messages.
+ * Waits for one promise after another until it is interrupted. `Promise.race` against a promise
+ * that lives as long as the call would keep every value in memory: a day-long stream would keep all
+ * of that day's messages.
  */
 export class Interruption {
   #isInterrupted = false;

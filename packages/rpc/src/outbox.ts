@@ -34,7 +34,7 @@ export interface OutboxObserver {
 }
 
 export interface OutboxListeners {
-  /** The transport accepts messages again, and none waits here any more. */
+  /** The transport accepts messages again, and the outbox is empty. */
   onRoom?(): void;
   /** The call is over, for any reason. */
   onClosed?(): void;
@@ -43,8 +43,8 @@ export interface OutboxListeners {
 /** Maximum number of messages that are passed directly to a transport that keeps up. More are sent in portions. */
 const DIRECT_MESSAGES_MAX = 16;
 /**
- * Size of a portion in bytes. A transport copies the messages that it cannot send yet, while here
- * all streams with the same messages share them.
+ * Size of a portion in bytes. A transport copies messages that it cannot send yet. Messages that
+ * stay in the outbox can be shared between streams.
  */
 const PORTION_BYTES = 64 * 1024;
 /** Overhead per message. Also the assumed size of a message that is not encoded yet. */
@@ -140,7 +140,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
     else this.#settle();
   }
 
-  /** Closes the outbox because the call ended for another reason than its handler. */
+  /** Closes the outbox because something other than the handler has ended the call. */
   close(error: unknown): void {
     if (this.#isClosed) return;
     this.#observer?.failed(error);
@@ -205,7 +205,10 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
   }
 }
 
-/** Returns one message per call of `next`. The outbox is blocked while a message waits that was not requested. */
+/**
+ * Returns one message per call of `next`. The outbox is blocked while an unrequested message is
+ * waiting.
+ */
 class OutboxIterator<T> implements AsyncIterator<T | EncodedMessage>, OutboxPort {
   readonly #outbox: Outbox<T>;
   #messages: (T | EncodedMessage)[] = [];

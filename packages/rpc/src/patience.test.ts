@@ -23,7 +23,7 @@ afterEach(async () => {
 
 interface Relay {
   readonly port: number;
-  /** With true, the relay drops all data. With false, new connections work again. */
+  /** Pass true to make the relay drop all data. Pass false to let new connections work again. */
   swallow(isSwallowing: boolean): void;
 }
 

@@ -42,7 +42,7 @@ function alphaOf({ name, methods }: ServiceDescriptor): ServiceDescriptor {
 }
 
 class DescribedFiles {
-  /** Each file with all files that it imports. The file itself comes first. */
+  /** Each file, followed by all files that it imports. */
   readonly #byName = new Map<string, readonly Uint8Array[]>();
   readonly #fileOfSymbol = new Map<string, string>();
   readonly #services: string[] = [];

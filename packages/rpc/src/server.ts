@@ -20,7 +20,7 @@ export interface TlsMaterial extends TlsPair {
   readonly ca?: string | undefined;
 }
 
-/** The peer of a connection whose certificate is signed by the expected authority. */
+/** A connection's peer whose certificate is signed by the expected authority. */
 export interface CertificateHolder {
   readonly certificate: X509Certificate;
   /** The peer's IP address; undefined if it is already disconnected. */
@@ -40,8 +40,8 @@ export interface ServerTls extends TlsPair {
   /** The authority for client certificates. If not set, clients are not asked for a certificate. */
   readonly clientCa?: string | undefined;
   /**
-   * `required` (default): a client without a certificate of that CA is refused. `optional`: the
-   * client is accepted, and its calls have no `peerIdentity`.
+   * With "required" (the default), a client without a certificate from `clientCa` is refused. With
+   * "optional", the client is accepted, and its calls have no `peerIdentity`.
    */
   readonly clientCertificate?: "required" | "optional";
   readonly protocol?: TlsProtocol | undefined;
@@ -71,8 +71,8 @@ export interface RpcServerOptions {
   /** Maximum size of a request message. A larger one ends its call with resourceExhausted. Default: 2 MiB. */
   readonly maxRequestBytes?: number;
   /**
-   * Limits for unknown clients. If the maximum number of connections is reached, a new connection
-   * replaces the oldest one of an unknown client. Default: all clients are trusted.
+   * Limits for unknown clients. At the connection limit, a new connection replaces the oldest
+   * connection from an unknown client. Default: all clients are trusted.
    */
   readonly strangers?: UnauthenticatedLimits | undefined;
   /** Maximum number of open calls per connection. Default: 20,000. */
@@ -113,8 +113,8 @@ export interface ListenRequest extends ListenAddress {
    */
   readonly reusesPort?: boolean;
   /**
-   * Which connections are accepted. `either` detects TLS by the first byte. Default: `tls` if the
-   * server has a certificate, otherwise `plain`.
+   * Which connections are accepted. "either" detects TLS by the first byte. Default: "tls" if the
+   * server has a certificate, otherwise "plain".
    */
   readonly security?: "plain" | "tls" | "either";
 }

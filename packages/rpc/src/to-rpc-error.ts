@@ -2,7 +2,10 @@ import { errorText } from "@sagong/base";
 import { MessageDecodeError } from "./message/decode-error.js";
 import { RpcError, StatusCode } from "./status.js";
 
-/** The status for any error. Default `code`: Internal for an unreadable message, otherwise Unknown. */
+/**
+ * Converts any error to an `RpcError`. `code` defaults to Internal for an unreadable message, and
+ * to Unknown otherwise.
+ */
 export function toRpcError(error: unknown, code?: StatusCode): RpcError {
   if (error instanceof RpcError) return error;
   const own = error instanceof MessageDecodeError ? StatusCode.internal : StatusCode.unknown;

@@ -1,6 +1,6 @@
 /**
- * Tracks allocated devices: those in the status of claims, and those that this scheduler has
- * allocated but not written yet. The next decision therefore takes both into account.
+ * Tracks allocated devices. Includes the devices in claim statuses, and the devices that this
+ * scheduler has allocated but not written yet. The next decision takes both groups into account.
  */
 import {
   DEVICE_CLASSES,

@@ -1,4 +1,4 @@
-/** Assigns the claims of a pod to its node before the pod is bound. */
+/** Assigns a pod's volume claims to the selected node before the pod is bound. */
 import { keyOf, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { findVolume, SELECTED_NODE } from "@sagong/api/types";
@@ -13,9 +13,9 @@ export interface ClaimDependencies {
 }
 
 /**
- * Writes the selected node to the unbound claims of the pod. Returns false if the pod must wait
- * until the controller has bound existing volumes. Rejects if a claim has changed since the
- * decision, because another pod may have assigned it to another node.
+ * Writes the selected node to the pod's unbound claims. Returns false if the pod must wait until
+ * the controller has bound existing volumes. Rejects if a claim has changed since the decision,
+ * because the claim may have been assigned to another pod's node.
  */
 export async function bindVolumes(
   pod: Pod,

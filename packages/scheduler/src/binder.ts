@@ -21,13 +21,16 @@ export interface BinderDependencies {
    * wait.
    */
   readonly prepare?: (pod: Pod, nodeName: string, signal: AbortSignal) => Promise<boolean>;
-  /** Lets another program bind the pod. Resolves with false if no program does. */
+  /**
+   * Lets an external program bind the pod. Resolves with false if no program is responsible for the
+   * pod.
+   */
   readonly bindElsewhere?: ((pod: Pod, binding: Binding) => Promise<boolean>) | undefined;
 }
 
 /**
- * Maximum number of concurrent bindings. When it is reached, new ones wait until half of them are
- * complete.
+ * Maximum number of concurrent bindings. At the limit, new bindings wait until half of the running
+ * bindings are complete.
  */
 const MAX_BINDINGS = 256;
 /** Timeout of a binding. */
@@ -53,8 +56,8 @@ export class Binder {
   }
 
   /**
-   * Resolves when at most half of the maximum number of bindings are running. The next decisions
-   * are then made together, and their bindings are sent and committed together.
+   * Resolves when the number of running bindings is at most half the limit. The next decisions are
+   * then made in a batch, and their bindings are sent and committed together.
    */
   async waitForCapacity(): Promise<void> {
     while (this.#inFlight.size > MAX_BINDINGS / 2) {

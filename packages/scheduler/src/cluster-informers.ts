@@ -45,8 +45,8 @@ const BY_ATTACHED_NODE: IndexDefinition<VolumeAttachment> = {
 type Selector = LabelSelector | undefined;
 
 /**
- * Controllers whose pods are spread by default (kube-scheduler's DefaultSelector), with a function
- * that reads the selector of each.
+ * Controller kinds whose pods are spread by default (kube-scheduler's DefaultSelector). Each kind
+ * has a function that reads its selector.
  */
 const SELECTORS: ReadonlyMap<string, (selector: unknown) => Selector> = new Map([
   ["apps/replicasets", (selector) => selector as Selector], // The schema guarantees this type.
@@ -88,7 +88,7 @@ export class ClusterInformers {
   };
 
   /**
-   * `served`: resources of the API server. Controllers of kinds that it does not serve cannot have
+   * `served` lists the resources that the API server serves. Controllers of other kinds cannot have
    * pods.
    */
   constructor(context: ControllerContext, served: readonly Resource[]) {
@@ -110,8 +110,8 @@ export class ClusterInformers {
   }
 
   /**
-   * Calls back when storage objects change. `claim` is undefined for the other kinds, for which any
-   * claim may be waiting.
+   * Calls back when storage objects change. `claim` is undefined if the changed object is not a
+   * claim; any claim may be waiting for such a change.
    */
   onStorage(changed: (claim?: Stored<PersistentVolumeClaim>) => void): void {
     this.#claims.onChange((now, before) => changed(now ?? before));

@@ -23,8 +23,8 @@ export interface Eviction {
 }
 
 /**
- * Maximum number of pods for which others are being evicted at the same time. When it is reached,
- * new evictions wait until half of them are complete.
+ * Maximum number of pods whose victims are being evicted at the same time. At the limit, new
+ * evictions wait until half of the running evictions are complete.
  */
 const MAX_EVICTIONS = 128;
 /** Timeout of an eviction. */
@@ -44,8 +44,8 @@ export class Evictor {
   }
 
   /**
-   * Resolves when at most half of the maximum number of evictions are running, so that the next
-   * ones are sent together.
+   * Resolves when the number of running evictions is at most half the limit, so that the next
+   * evictions are sent together.
    */
   async waitForCapacity(): Promise<void> {
     while (this.#inFlight.size > MAX_EVICTIONS / 2) {

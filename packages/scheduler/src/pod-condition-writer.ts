@@ -1,13 +1,14 @@
 /**
- * Writes to a pod's status why it has no node yet (condition PodScheduled=False), and on which node
- * room is being made for it. Only the latest state per pod is kept. Nothing is written for a pod
+ * Records in a pod's status why the pod has no node yet (condition PodScheduled=False), and which
+ * node is nominated for it. Only the latest state per pod is kept. Nothing is written for a pod
  * that got a node or is gone.
  *
- * States that are probably short are written with a delay. For example, if the victims end immediately,
- * the pod has its node before anybody could react to the condition. An event still records the wait.
+ * States that are probably short-lived are written with a delay. For example, if the victims end
+ * immediately, the pod gets its node before anybody could react to the condition. An event still
+ * records the wait.
  *
- * PC1 A pod that has a node never gets the condition PodScheduled=False. The write only succeeds for the
- *     version that was checked.
+ * PC1 A pod that has a node never gets the condition PodScheduled=False. The write only succeeds
+ *     for the version that was checked.
  */
 import { setMaxListeners } from "node:events";
 import { isApiError, keyOf, keyText, PODS } from "@sagong/api";
@@ -33,7 +34,7 @@ export interface PodConditionWriterDependencies {
 /** Changes of the status. Missing fields stay unchanged. */
 export interface WaitingStatus {
   readonly condition?: { readonly reason: UnscheduledReason; readonly message: string };
-  /** Name of the nominated node. Empty: removes the nomination. */
+  /** Name of the nominated node. An empty string removes the nomination. */
   readonly nominatedNodeName?: string;
 }
 
@@ -45,12 +46,14 @@ interface PendingStatus extends WaitingStatus {
 
 /** Maximum number of concurrent writes. */
 const MAX_WRITES = 64;
-/** Time between two checks whether a binding is still in progress. */
+/** Interval between checks of whether a binding is still in progress. */
 const BINDING_MS = 1_000;
 
 export class PodConditionWriter {
   readonly #dependencies: PodConditionWriterDependencies;
-  /** Pending changes by `namespace/name`. At most one per pod of the scheduler. */
+  /**
+   * Pending changes by `namespace/name`. Holds at most one entry for each of this scheduler's pods.
+   */
   readonly #pending = new Map<string, PendingStatus>();
   readonly #queue: WorkQueue;
   readonly #closing = new AbortController();

@@ -31,7 +31,7 @@ export interface SchedulingFailure {
 
 /** Maximum time that a busy API server needs for the evictions. */
 const EVICTED_MS = 5_000;
-/** Time after which victims without a grace period are gone, and the pod has its node. */
+/** Expected time until victims without a grace period are gone and the pod is bound. */
 const AT_ONCE_MS = 1_000;
 const NOBODY: ReadonlySet<string> = new Set();
 
@@ -63,23 +63,23 @@ export class Preemptor {
   }
 
   /**
-   * Handles `status.nominatedNodeName` of a pending pod. Another scheduler may have written it
-   * before this one started.
+   * Handles a pending pod's `status.nominatedNodeName`. Another scheduler may have written the
+   * field before this scheduler started.
    */
   onNominatedPod(now: Pod, before: Pod | undefined): void {
     const nodeName = now.status?.nominatedNodeName ?? "";
     if (nodeName === (before?.status?.nominatedNodeName ?? "")) return;
     const { nominations } = this.#dependencies.cache;
     const key = podKey(now);
-    // A decision of this scheduler is newer than the written status.
+    // This scheduler's own decision is newer than the written status.
     if ((nominations.of(key)?.victims.size ?? 0) > 0) return;
     if (nodeName === "") nominations.delete(key);
     else nominations.set({ pod: podInfoOf(now), nodeName, victims: NOBODY });
   }
 
   /**
-   * Retries the pods that are nominated for the node after a pod has left it. A nominated pod keeps
-   * waiting only if the pod that left was one of its victims and other victims remain.
+   * Retries the node's nominated pods after a pod has left the node. A nominated pod keeps waiting
+   * only if the departed pod was one of its victims and other victims remain.
    */
   onPodLeftNode(key: string, nodeName: string): void {
     const { cache, queue } = this.#dependencies;

@@ -16,7 +16,7 @@ import { runScheduler } from "./start-scheduler.js";
 import { nodeOf } from "./testing/cluster-objects.js";
 
 let cluster: ControllerCluster;
-/** Number of the next bindings that are refused. */
+/** Number of upcoming bindings to refuse. */
 let refusals = 0;
 beforeEach(async () => {
   refusals = 0;

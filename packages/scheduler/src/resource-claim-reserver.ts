@@ -45,7 +45,8 @@ export class ResourceClaimReserver {
   }
 
   /**
-   * Reserves the devices in memory after the pod got its node. Other pods can no longer get them.
+   * Reserves the devices in memory once a node is chosen for the pod. Other pods can then no longer
+   * get these devices.
    */
   reserve(pod: Pod, node: Stored<Node> | undefined): void {
     if (!usesClaims(pod) || !node) return;
@@ -62,7 +63,7 @@ export class ResourceClaimReserver {
       await this.#writeReservation(pod, placed, signal);
   }
 
-  /** Forgets the reservations of a bound pod, because its claims now contain them. */
+  /** Drops a bound pod's in-memory reservations, because its claims now record them. */
   postBind(pod: Pod): void {
     this.#placed.delete(podKey(pod));
   }
@@ -77,8 +78,8 @@ export class ResourceClaimReserver {
   }
 
   /**
-   * Releases devices of a pod that fits on no node. Its claims may have devices on a node that
-   * cannot run it, which excludes all other nodes.
+   * Releases the devices of a pod that fits on no node. Its claims may hold devices on a node that
+   * cannot run the pod, and those devices rule out all other nodes.
    */
   async deallocateBlockingClaims(pod: Pod): Promise<void> {
     for (const claim of claimsInTheWay(pod, this.#dependencies.ledger))

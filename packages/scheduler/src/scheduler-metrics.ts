@@ -4,7 +4,7 @@ import type { SchedulingQueue } from "./queue/scheduling-queue.js";
 
 export type AttemptResult = "scheduled" | "unschedulable" | "error";
 
-/** Places of the queue by kube-scheduler's names for its queues. */
+/** Maps kube-scheduler's queue names to our sub-queues. */
 const PLACES = {
   active: ["active"],
   backoff: ["backoff", "failed"],
@@ -38,9 +38,9 @@ const POD_SECONDS = {
 export interface SchedulingAttempt {
   readonly result: AttemptResult;
   readonly profile: string;
-  /** Time of the choice and the binding. */
+  /** Duration of node selection and binding. */
   readonly seconds: number;
-  /** Set for a pod that now has a node: its attempts and its time in the queue. */
+  /** The pod's number of attempts and its time in the queue. Only set if the pod now has a node. */
   readonly pod?: { readonly attempts: number; readonly seconds: number } | undefined;
 }
 

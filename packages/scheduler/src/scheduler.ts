@@ -80,7 +80,7 @@ export interface SchedulerDependencies {
 }
 
 /**
- * Time for consecutive decisions before I/O gets its turn. It is enough for about a hundred
+ * The scheduler makes decisions for this long before it yields to I/O. That is enough for about 100
  * decisions, whose bindings are then sent and committed together.
  */
 const TURN_MS = 10;
@@ -184,7 +184,7 @@ export class Scheduler {
 
   #onPod(now: Pod | undefined, before: Pod | undefined): void {
     if (this.#closed) return;
-    // A new pod with the same name. The informer did not see the deletion of the old one.
+    // This is a new pod with the same name. The informer did not see the old pod's deletion.
     if (before && before.metadata.uid !== now?.metadata.uid) this.#forgetPod(podKey(before));
     if (!now) return;
     const key = podKey(now);
@@ -262,7 +262,10 @@ export class Scheduler {
     this.#handleResult(info, chooseNode(info, this.#cache, search), beganMs);
   }
 
-  /** Tries the pod with the extenders. While they respond, the pod may be deleted or get a node. */
+  /**
+   * Tries to schedule the pod with the extenders. The pod may be deleted or bound while their
+   * responses are pending.
+   */
   async #scheduleWithExtenders(extenders: Extenders, pod: Pod): Promise<void> {
     const beganMs = this.#dependencies.clock.monotonicMs();
     const search = this.#searchOptions(pod);

@@ -24,8 +24,8 @@ describe("startScheduler()", () => {
   afterEach(() => rig.close());
 
   /**
-   * Schedules four replicas of `web` one after the other. Returns the number of pods on each node
-   * that got any.
+   * Schedules four replicas of `web` one after the other. Returns the pod count of each node that
+   * got a pod.
    */
   const spreadOf = async (parts: Parameters<typeof podOf>[1]): Promise<number[]> => {
     const counts = new Map<string, number>();
@@ -86,7 +86,7 @@ describe("startScheduler()", () => {
     expect(conditionOf(waiting)?.message).toBe("no nodes available to schedule pods");
   });
 
-  it("startScheduler() gives the resources of a finished pod to the next", async () => {
+  it("startScheduler() gives a finished pod's resources to the next pod", async () => {
     await rig.createNode("node-1", { allocatable: { cpu: "1", memory: "1Gi", pods: "1" } });
     rig.start();
     await rig.createPod("first");
@@ -202,7 +202,7 @@ profiles:
     expect(items).toEqual([]);
   });
 
-  it("startScheduler() holds a gated pod, and reports that", async () => {
+  it("startScheduler() holds a gated pod, and reports that the pod is gated", async () => {
     await rig.createNode("node-1");
     rig.start();
     await rig.createPod("gated", { spec: { schedulingGates: [{ name: "example.com/quota" }] } });

@@ -1,9 +1,9 @@
 // @ts-check
 /**
- * The benchmark's HTTP/2 client. Like client-go it uses few connections. It shares the cores with
- * the measured server, and its own pauses are part of every time that it reports, so it does as
- * little as possible. With Sagong's own HTTP/2 engine, a request costs a tenth of the time and
- * garbage of node:http2. Requests that start in the same turn of the event loop are sent in one
+ * The benchmark's HTTP/2 client. Like client-go, it uses few connections. It does as little as
+ * possible, because it shares the cores with the server and its own pauses count in every reported
+ * time. With Sagong's own HTTP/2 engine, a request costs a tenth of the time and garbage that it
+ * costs with node:http2. Requests that start in the same turn of the event loop are sent in one
  * write.
  */
 import { once } from "node:events";

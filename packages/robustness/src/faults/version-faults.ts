@@ -59,8 +59,8 @@ export const VERSION_FAULTS: readonly Fault[] = [
       return restartWithFlags(
         context,
         context.members,
-        // Created above, or by a person who edits a schedule. The member checks its flags when it
-        // starts.
+        // The flags were created above, or by a person who edited a schedule. The member checks its
+        // flags when it starts.
         (_, i) => (flags[i] ?? {}) as MemberFlags,
       );
     },

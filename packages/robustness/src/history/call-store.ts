@@ -1,4 +1,4 @@
-/** Executes a request of a history over a channel to one member, and converts the answer. */
+/** Sends a history's request to one member over a channel, and converts the answer. */
 import { KvService } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, type RpcError, StatusCode } from "@sagong/rpc";
 import type { KvRequest, KvResponse, Outcome } from "./history.js";
@@ -53,10 +53,10 @@ const REFUSALS: ReadonlySet<StatusCode> = new Set([
 const STORE_TEXT = "etcdserver: ";
 
 /**
- * The outcome of an operation that failed. It counts as refused only if the store itself reports an
- * error that excludes an effect, or if nobody received the request. In all other cases the outcome
- * is unknown: Unavailable is also returned for requests that are committed later, and the same
- * applies to timeouts, broken connections and unreadable responses.
+ * Classifies a failed operation. It counts as refused only if nobody received the request, or if
+ * the store itself reports an error that rules out an effect. Otherwise the outcome is unknown: a
+ * request may still be committed after Unavailable, a timeout, a broken connection or an unreadable
+ * response.
  */
 export function outcomeOf(error: RpcError): Outcome {
   const text = error.message;

@@ -194,7 +194,7 @@ function stepAnswer({ response }: ResponseOp): StepAnswer {
   }
 }
 
-/** A missing header counts as revision 0, which is equally wrong: no store has it. */
+/** A missing header counts as revision 0, which no store ever has. */
 export function revisionOf(header: ResponseHeader | undefined): number {
   return header?.revision ?? 0;
 }

@@ -15,7 +15,7 @@ export interface History {
   readonly leases: readonly LeaseRecord[];
 }
 
-/** The member's name in an operation if only the client knows which one it was. */
+/** Placeholder for an operation's member when only the client knows which member it called. */
 export const ANY_MEMBER = "any";
 
 /** One call of a client. */
@@ -25,7 +25,7 @@ export interface Operation {
   readonly member: string;
   readonly calledAt: number;
   readonly calledMs: number;
-  /** Undefined if there was no answer, or one with an unknown outcome: see `outcome`. */
+  /** Undefined if there was no answer, or if the outcome is unknown: see `outcome`. */
   readonly returnedAt: number | undefined;
   readonly returnedMs: number | undefined;
   readonly request: KvRequest;
@@ -82,7 +82,7 @@ export interface TxnOp {
 
 export interface TxnCompare {
   readonly key: string;
-  /** With it, the comparison must hold for all keys of the range. */
+  /** If set, the comparison must hold for all keys in the range. */
   readonly rangeEnd?: string;
   readonly target: "value" | "mod" | "create" | "version";
   readonly result: "=" | "!=" | "<" | ">";
@@ -153,9 +153,9 @@ export interface WatchRecord {
   readonly createdMs: number;
   /** The moment at which the request was sent (H1); undefined if it was not recorded. */
   readonly createdAt?: number;
-  /** All responses in the order of their arrival, including the one to the creation. */
+  /** All responses in order of arrival, including the response to the create request. */
   readonly responses: readonly WatchAnswer[];
-  /** Whether the watch was still open at the end of the run, after all faults, and was waited for. */
+  /** Whether the watch was still open after all faults had ended, and the run waited for it. */
   readonly reachedEnd: boolean;
 }
 
@@ -195,7 +195,7 @@ export interface LeaseRecord {
     readonly answeredMs: number | undefined;
     readonly ttlMs: number | undefined;
   }[];
-  /** Answers of TimeToLive and of the list of leases, to questions that came after the grant. */
+  /** Responses to TimeToLive and lease list requests that were sent after the grant. */
   readonly lookups?: readonly LeaseLookup[];
   readonly revoke?: { readonly calledMs: number; readonly answeredMs: number | undefined };
   /** Keys that acknowledged puts attached to the lease. */

@@ -94,7 +94,7 @@ describe("HistoryRecorder", () => {
       [1, 2],
       [3, 4],
       [5, 6],
-      // Its effect may come at any later time.
+      // The request may still take effect at any later time.
       [7, undefined],
       [9, 10],
     ]);

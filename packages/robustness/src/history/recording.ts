@@ -115,7 +115,10 @@ interface Moment {
   readonly ms: number;
 }
 
-/** A call in progress. Must be told its outcome by one of three methods. Only the first call counts. */
+/**
+ * A call in progress. Report its outcome through one of the three methods. Only the first report
+ * counts.
+ */
 class PendingOperation {
   readonly #now: () => Moment;
   #record: Operation;
@@ -171,7 +174,10 @@ class PendingOperation {
   }
 }
 
-/** A watch. Must be given all responses with its id, and those with id -1, which are for the whole stream. */
+/**
+ * Records one watch. Pass it every response with its id, and every response with id -1, which
+ * addresses the whole stream.
+ */
 export class RecordedWatch {
   readonly #now: () => Moment;
   readonly #values: SharedValues;
@@ -221,8 +227,8 @@ export class RecordedWatch {
   }
 
   /**
-   * Ends the record. `reachedEnd`: all faults were over, and the run waited until the watch had
-   * everything, so nothing may be missing.
+   * Ends the record. `reachedEnd` means that all faults were over and the run waited for the watch
+   * to catch up. No event may be missing then.
    */
   end(how: { readonly reachedEnd: boolean }): void {
     this.#reachedEnd = how.reachedEnd;
@@ -327,7 +333,7 @@ export class RecordedLease {
     };
   }
 
-  /** Must be called when a question about the lease is sent. Call the returned function with the answer. */
+  /** Must be called when a lease lookup is sent. Call the returned function with the answer. */
   lookUp(): (answer: Pick<LeaseLookup, "exists" | "ttlMs">) => void {
     const calledMs = this.#nowMs();
     return (answer) => void this.#lookups.push({ ...answer, calledMs, answeredMs: this.#nowMs() });

@@ -12,8 +12,8 @@ interface KnownValue {
 
 export class SharedValues {
   /**
-   * Values by their revision. The history contains them anyway. There is one per revision, unless
-   * the store returns two different values for it.
+   * Values by revision. The history holds them anyway. A revision has one value, unless the store
+   * returns two different values for it.
    */
   readonly #values = new Map<number, KnownValue[]>();
 

@@ -15,9 +15,15 @@ export interface ClusterOptions {
   readonly aroundLog?: (log: LogStorage, nodeId: bigint) => LogStorage;
 }
 
-/** Small, so that a short run fills the buffer many times, and a crash finds both tables and LevelDB's log. */
+/**
+ * The buffer is small, so a short run fills it many times. Recovery after a crash then finds both
+ * tables and LevelDB's log.
+ */
 const DATABASE_BUFFER_BYTES = 64 * 1024;
-/** Small for the same reason: most blocks are stored in files, which are created and removed often. */
+/**
+ * These limits are small too. Most blocks then go into files, and files are often created and
+ * removed.
+ */
 const BLOCK_FILES = {
   blockBytesMin: 128,
   unsyncedBytesMax: 8 * 1024,

@@ -29,7 +29,9 @@ export function digestState(state: OpenState): AppliedDigest | undefined {
   return { index: machine.appliedIndex, digest: digest.value() };
 }
 
-/** The state in memory from which the member answers. Undefined while it is being replaced. */
+/**
+ * The in-memory state that the member serves requests from. Undefined while it is being replaced.
+ */
 export function servedStateOf({ state, raft }: RunningMember): ServedState | undefined {
   if (state.machine.replacement || state.refillable.isHeld) return undefined;
   return {
@@ -41,7 +43,7 @@ export function servedStateOf({ state, raft }: RunningMember): ServedState | und
   };
 }
 
-/** Reads nothing from the disk, so it also works during the disk's faults. */
+/** Reads nothing from the disk, so it also works during disk faults. */
 function digestServed(state: OpenState): Record<string, string> {
   return { keys: digestKeys(state), leases: digestLeases(state), users: digestUsers(state) };
 }

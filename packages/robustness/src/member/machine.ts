@@ -27,22 +27,22 @@ export interface MachineOptions {
   readonly aroundLog?: (log: LogStorage) => LogStorage;
 }
 
-/** Time after SIGTERM after which a member is killed. */
+/** Grace period between SIGTERM and killing the member. */
 const STOP_MS = 10_000;
 /** Small, so that a short run creates and removes several segments. */
 const SEGMENT_BYTES = 64 * 1024;
 /**
- * Upper bound for the size of values held in memory. The size ranges from less than one block to
- * more than most runs write. Other values are read from the database.
+ * Upper bound for the in-memory value cache. The cache size varies from less than one block to more
+ * than most runs write. Values outside the cache are read from the database.
  */
 const HELD_BYTES_MAX = 256 * 1024;
 /** Maximum uptime of a machine when a run begins: one day. */
 const UPTIME_MS_MAX = 86_400_000;
 
 /**
- * In half of the processes, appends to followers are delayed wherever that is allowed, and the
- * member reports that no client uses it. Otherwise runs would hardly test this: their leaders are
- * not busy enough, and almost all members have clients.
+ * Half of the processes delay appends to followers wherever that is allowed, and report that no
+ * client uses them. Otherwise this feature would hardly be tested: simulated leaders are not busy
+ * enough, and almost all members have clients.
  */
 function idleFollowersOf(chance: Random): IdleFollowerLimits | undefined {
   if (randomBelow(chance, 2) === 0) return undefined;
@@ -277,7 +277,7 @@ export class Machine implements SimulatedMember {
     if (this.#process !== process) return;
     this.#failure = process.fatal?.error;
     this.#trace(`stops itself: ${errorText(this.#failure)}`);
-    // During a start, `start` rejects, which leads to the same result.
+    // During startup, `start` rejects instead, with the same result.
     if (!process.composed) return;
     this.#options.world.after(STOP_MS, () => {
       if (this.#process === process) this.kill("process");
@@ -322,7 +322,9 @@ export class Machine implements SimulatedMember {
     for (const listener of this.#onEnded) listener();
   }
 
-  /** Adds a trace event. Its phases are those of the process, which begins with its start. */
+  /**
+   * Adds a trace event. The event's phase refers to the process, which begins when it is started.
+   */
   #trace(text: string, rest: { readonly phase?: "begin" | "end" } = {}): void {
     this.#options.world.trace.add({ kind: "process", who: this.name, text, ...rest });
   }

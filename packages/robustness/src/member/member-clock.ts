@@ -15,7 +15,10 @@ import type { World } from "../world/world.js";
 
 /** All members share this epoch, so that their wall times differ only by their skews. */
 const EPOCH_MS = Date.UTC(2026, 0, 1);
-/** Limits for the rate. No real clock is wrong by a factor, so a value beyond them is a mistake of the caller. */
+/**
+ * Limits for the rate. No real clock is this far off, so a rate outside the limits is a bug in the
+ * caller.
+ */
 const RATE_MIN = 0.1;
 const RATE_MAX = 10;
 

@@ -1,4 +1,4 @@
-/** The configuration of a simulated member: that of the daemon, for a static cluster of named nodes. */
+/** Configures a simulated member like the daemon, for a static cluster of named nodes. */
 import { checkStoreConfig, STORE_DEFAULTS, type StoreConfig } from "@sagong/kv";
 import type { MemberFlags } from "./simulated-member.js";
 
@@ -35,7 +35,7 @@ export function memberConfig(
   return config;
 }
 
-/** The node to which a peer URL of `memberConfig` belongs. */
+/** Returns the node that a peer URL from `memberConfig` points to. */
 export function nodeOf(peerUrl: string): string {
   return new URL(peerUrl).hostname;
 }

@@ -22,7 +22,7 @@ function followersOf({ members, leader }: Cluster): readonly [Machine, Machine] 
   return [first, second];
 }
 
-/** Restarts the member without its folder, and with the setting to get its data from the others. */
+/** Restarts the member without its data folder, configured to fetch its data from its peers. */
 async function comesBackEmpty({ world }: Cluster, member: Machine): Promise<void> {
   member.kill("process");
   member.disk.wipe();
@@ -30,7 +30,7 @@ async function comesBackEmpty({ world }: Cluster, member: Machine): Promise<void
   await world.settle(member.start(), LIMIT_MS);
 }
 
-/** Removes the member while the others cannot reach it. Its own streams to them stay open. */
+/** Removes the member while its peers cannot reach it. Its own streams to the peers stay open. */
 async function removeMember({ world, leader, network }: Cluster, member: Machine): Promise<void> {
   const channel = leader?.channel("operator");
   if (!channel) throw new Error("nobody leads");
@@ -61,7 +61,7 @@ it("a member without data stops when it is removed before its leader has reached
   await expectLeft(cluster, member);
 });
 
-it("a member without data stops when it is removed while it waits for another one", async () => {
+it("a member without data stops when it is removed while it waits for another member", async () => {
   const cluster = await startCluster(5);
   const { world } = cluster;
   const [member, away] = followersOf(cluster);

@@ -47,8 +47,8 @@ export interface SimulatedMember {
   /** The original flags of the member. */
   readonly ownFlags: MemberFlags;
   /**
-   * The cluster state for the next start. `existing` lets a member without data get it from the
-   * others.
+   * The cluster state for the next start. With `existing`, a member without data fetches the data
+   * from its peers.
    */
   initialClusterState: "new" | "existing";
   /**
@@ -57,20 +57,26 @@ export interface SimulatedMember {
    * reason.
    */
   start(): Promise<void>;
-  /** Kills the process at once. If it is not running, this only affects the disk, and only with `power`. */
+  /**
+   * Kills the process at once. If no process is running, `power` still affects the disk, and
+   * `process` does nothing.
+   */
   kill(loss: Loss): void;
   /** SIGTERM: hands over leadership and finishes running calls. The process is killed if this takes too long. */
   stop(): Promise<void>;
   /** SIGSTOP now, and SIGCONT after `ms` of true time. Another call can only extend the pause. */
   pause(ms: number): void;
-  /** Whether nobody reads the member's log. Its process then stops at its next log line until somebody does. */
+  /**
+   * Whether nobody reads the member's log. The process then blocks at its next log line until
+   * reading resumes.
+   */
   isLogBlocked: boolean;
   /**
    * A client's connection to the member over the network. Like every channel, it survives a restart
    * of the member.
    */
   channel(client: string): Channel;
-  /** Raft's live state, to check its invariants. The same object for as long as a process runs. */
+  /** Raft's live state, for invariant checks. The object stays the same while a process runs. */
   raftView(): RaftView | undefined;
   /** Undefined if the member is not running. */
   raftStatus(): RaftStatus | undefined;

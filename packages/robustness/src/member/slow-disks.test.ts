@@ -1,4 +1,6 @@
-/** Members whose disks are slow or hang, in the cases that the progress checker leaves open. */
+/**
+ * Tests members with slow or hanging disks, in the cases that the progress checker does not cover.
+ */
 import { assertDefined } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { callStore } from "../history/call-store.js";

@@ -29,7 +29,7 @@ describe("MUTANTS", () => {
     expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
   });
 
-  it("cover every class in etcd's list or give a reason, and include at least 20 others", () => {
+  it("cover every bug class in etcd's list or give a reason, and add at least 20 other mutants", () => {
     const etcd = new Set(ETCD_MUTANTS.map((mutant) => mutant.class));
 
     expect(etcd.size + ETCD_NOT_COVERED.length).toBe(17);

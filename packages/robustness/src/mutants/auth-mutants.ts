@@ -1,4 +1,7 @@
-/** Mistakes in the checks of users and roles: whether, when and by which data they are made. */
+/**
+ * Mistakes in user and role checks: a check is skipped, runs at the wrong time, or uses the wrong
+ * data.
+ */
 import type { Mutant } from "./mutant.js";
 import { CONTENDED, repeatInRounds, spanAllRounds } from "./mutant-hints.js";
 

@@ -1,7 +1,7 @@
 /**
- * The classes of the 17 bugs that etcd's robustness suite tracks (etcd-io/etcd, tests/robustness,
- * README), recreated in our code. Each mutant breaks the same promise in the same circumstances, by
- * a mistake that our code could contain. The lines are different, because the designs differ.
+ * Recreates the 17 bug classes that etcd's robustness suite tracks (etcd-io/etcd, tests/robustness,
+ * README). Each mutant breaks the same promise in the same circumstances, through a mistake that
+ * our code could contain. The faulty lines differ from etcd's, because the designs differ.
  */
 import type { Mutant } from "./mutant.js";
 import {
@@ -41,8 +41,8 @@ const STREAMS_FULL = repeatInRounds({ count: 1, everyMs: 0 }, [
 ]);
 
 /**
- * A leader gets answers from before its pause only after it, one by one, while another member
- * already leads and before it hears of that.
+ * Answers that were sent before a leader's pause reach it one by one after the pause. Another
+ * member already leads by then, but the old leader does not know that yet.
  */
 const ANSWERS_HELD_BACK = [
   spanAllRounds({ count: 3, everyMs: 7_000 }, "delay", { link: { delayMs: [5, 150] } }),

@@ -10,7 +10,10 @@ const FOLLOWERS_BEHIND = [
   spanAllRounds(ROUNDS, "delay", { link: { delayMs: [10, 60] } }),
 ];
 
-/** Several large blocks in one batch, on members with small caches. The number follows from each start. */
+/**
+ * Puts several large blocks into one batch, on members with small caches. Each start picks a new
+ * cache size.
+ */
 const LARGE_BLOCKS_AT_ONCE = repeatInRounds({ count: 3, everyMs: 2_500 }, [
   ...[0, 0, 0, 0, 0, 0].map((atMs) => ({ fault: "large-requests", atMs, durationMs: 800 })),
   { fault: "kill-all", atMs: 2_000, durationMs: 100 },

@@ -6,7 +6,7 @@ const RAFT = "packages/raft/src/core";
 const CLUSTER = "packages/kv/src/cluster";
 const ROUNDS = { count: 3, everyMs: 6_000 };
 
-/** New leaders whose first entry is committed late, and changes that wait for a leader. */
+/** New leaders commit their first entry late, while membership changes wait for a leader. */
 const CHANGES_AFTER_ELECTIONS = [
   spanAllRounds(ROUNDS, "delay", { link: { delayMs: [100, 200] } }),
   ...repeatInRounds(ROUNDS, [{ fault: "change-after-election", atMs: 1_000, durationMs: 2_500 }]),

@@ -12,7 +12,7 @@ export interface Rounds {
   readonly everyMs: number;
 }
 
-/** Time before the first round. Before there is a leader, faults show little. */
+/** Delay before the first round. Faults reveal little until a leader is elected. */
 const FIRST_MS = 3_000;
 
 export function repeatInRounds(
@@ -83,7 +83,9 @@ export const RARELY_CHANGED: TrafficProfile = {
 /** Many watches of a few keys. */
 export const WATCHED: TrafficProfile = { ...CONTENDED, name: "watched", watchClients: 8 };
 
-/** Constant compactions, many of them at deletions, and watches that start there. */
+/**
+ * Compacts constantly, often at the revision of a deletion, and starts watches at that revision.
+ */
 export const COMPACTED: TrafficProfile = {
   ...CONTENDED,
   name: "compacted all the time",

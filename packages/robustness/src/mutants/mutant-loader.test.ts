@@ -6,7 +6,10 @@ import { MUTANT_MARK } from "./mutant-loader.js";
 const DIST = new URL("../../dist/mutants/", import.meta.url).href;
 const QUORUM = new URL("../../../raft/dist/core/quorum.js", import.meta.url).href;
 
-/** Runs a separate process. Returns the index that the answers of three members commit, and the mutant's mark. */
+/**
+ * Runs a separate process. Returns the commit index computed from three members' answers, and the
+ * mutant's marker.
+ */
 async function inProcess(mutant: string | undefined): Promise<unknown> {
   const script = `
     import { register } from "node:module";

@@ -36,21 +36,21 @@ export interface Mutant {
   readonly file: string;
   /** The changes that make the mistake. One mistake may need several lines of one file. */
   readonly edits: readonly Edit[];
-  /** Guarantees that may catch the mutant. If another one does, this deserves a look. */
+  /** Guarantees that may catch the mutant. If a different guarantee catches it, find out why. */
   readonly expects: readonly CheckedGuarantee[];
   readonly hints: MutantHints;
-  /** The simulation that must find the mutant. Default: that of the store. */
+  /** The simulation that must find the mutant. Default: "store". */
   readonly simulation?: SimulationName;
 }
 
 /**
- * `rollout`: the simulation of the orchestrator (simulate-rollout.ts). `raft`: that of raft's cores
- * alone (simulate-group.ts). `state`: that of one state machine (simulate-state.ts).
+ * `rollout` simulates the orchestrator (simulate-rollout.ts). `raft` simulates only raft's cores
+ * (simulate-group.ts). `state` simulates one state machine (simulate-state.ts).
  */
 export type SimulationName = "store" | "rollout" | "raft" | "state";
 
 export interface Edit {
-  /** A text in the compiled JavaScript, which contains the code without types. Must occur exactly once. */
+  /** Text to find in the compiled JavaScript, which has no types. Must occur exactly once. */
   readonly find: string;
   readonly replace: string;
 }
@@ -81,7 +81,7 @@ export function compiledPathOf({ file }: Pick<Mutant, "file">): string {
 export function mutate(code: string, { name, file, edits }: Mutant): string {
   let mutated = code;
   for (const { find, replace } of edits) {
-    // Count in the original code: an edit must not match the text that another one has inserted.
+    // Count in the original code: an edit must not match text that another edit has inserted.
     const count = code.split(find).length - 1;
     if (count !== 1) {
       throw new Error(

@@ -1,4 +1,4 @@
-/** Mistakes by which the trouble of one member stops a healthy majority. */
+/** Mistakes that let one troubled member stop a healthy majority. */
 import type { Mutant } from "./mutant.js";
 
 export const PROGRESS_MUTANTS: readonly Mutant[] = [

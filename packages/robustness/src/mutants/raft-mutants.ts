@@ -7,7 +7,7 @@ const ROUNDS = { count: 3, everyMs: 7_000 };
 const SLOW_DISKS = [0, 1, 2].map((member) =>
   spanAllRounds(ROUNDS, "slow-disk", { member, times: 60 }),
 );
-/** New leaders whose first entry is on another member's disk before it is on their own. */
+/** A new leader's first entry reaches another member's disk before the leader's own disk. */
 const SLOW_DISKS_OF_LEADERS = [
   ...SLOW_DISKS,
   ...repeatInRounds(ROUNDS, [{ fault: "kill-leader", atMs: 3_000, durationMs: 3_500 }]),
@@ -31,9 +31,9 @@ const CONTESTED_ELECTIONS = [
 ];
 
 /**
- * A former leader has entries on its disk that nobody else has. It replaces them by committed ones,
- * and then gets its old disk back. The current leader still remembers what it had acknowledged in
- * between.
+ * A former leader has entries on its disk that nobody else has. It replaces them with committed
+ * entries, and then its old disk is restored. The current leader still remembers what the former
+ * leader acknowledged in between.
  */
 const OLD_DISK_OF_A_LEADER = repeatInRounds({ count: 6, everyMs: 8_000 }, [
   { fault: "isolate-leader", atMs: 0, durationMs: 3_000 },
@@ -46,9 +46,8 @@ const KILLED_AFTER_SNAPSHOTS = repeatInRounds({ count: 4, everyMs: 5_000 }, [
 ]);
 
 /**
- * One member is down while the others continue. Then one of these loses its folder, and the other,
- * which is now the only one with all acknowledged entries, is killed. The first and the emptied
- * member are a majority.
+ * Member A is down while B and C continue. Then B loses its folder. C, now the only member with all
+ * acknowledged entries, is killed. A and the emptied B form a majority.
  */
 const EMPTIED_IN_A_MAJORITY = repeatInRounds({ count: 8, everyMs: 9_000 }, [
   { fault: "kill-follower", atMs: 0, durationMs: 2_000 },

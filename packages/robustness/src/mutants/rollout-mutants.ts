@@ -1,6 +1,6 @@
 /**
- * Mistakes in the orchestrator that the simulation of rollouts must find: real ones that it has
- * found, and others that could easily be made.
+ * Orchestrator mistakes that the rollout simulation must find. Some are real bugs that it has
+ * found; the rest would be easy to make.
  */
 import type { Mutant } from "./mutant.js";
 

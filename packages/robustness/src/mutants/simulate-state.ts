@@ -1,6 +1,6 @@
 /**
- * Simulates one state machine with restarts (packages/kv/src/testing/simulate-rebuilds.ts). For
- * mistakes that need certain keys or requests, but no other member.
+ * Simulates one state machine with restarts (packages/kv/src/testing/simulate-rebuilds.ts). Use it
+ * for mistakes that depend on certain keys or requests and need only one member.
  */
 import { simulateRebuilds } from "@sagong/kv/testing";
 import type { Violation } from "../history/history.js";

@@ -6,7 +6,10 @@ import { RARELY_CHANGED, repeatInRounds, spanAllRounds } from "./mutant-hints.js
 const LOG = "packages/raft/src/storage";
 const BACKEND = "packages/kv/src/backend";
 const ROUNDS = { count: 4, everyMs: 5_000 };
-/** A long write is torn, and a short one follows it. The next start finds the rest of the long one. */
+/**
+ * A long write is torn, and a short write follows it. The next start finds the remains of the long
+ * write.
+ */
 const TORN_TWICE = [
   spanAllRounds(ROUNDS, "slow-disk", { member: 0, times: 100 }),
   ...repeatInRounds(ROUNDS, [
@@ -27,7 +30,10 @@ const KILLED_ON_A_SLOW_DISK = [
 /** Block files are filled, and their live data is copied, several times per run. */
 const OFTEN_CHANGED: TrafficProfile = { ...RARELY_CHANGED, name: "often changed", thinkMs: 15 };
 
-/** The second fault begins before the first one's power loss. Each of two logs may then lose its end. */
+/**
+ * The second fault begins before the first fault's power loss. Two logs may then both lose their
+ * tails.
+ */
 const LIES_AFTER_LIES = [3_000, 6_500].map((atMs) => ({
   fault: "lying-sync",
   atMs,

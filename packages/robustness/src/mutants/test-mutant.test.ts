@@ -6,7 +6,10 @@ const mutant = mutantNamed("read-before-applied");
 const limits = { seeds: 5, budgetMs: 1_000 };
 const violation = { guarantee: "linearizable", text: "a read saw what was overwritten" };
 
-/** Runs in which the mutant is found by `found`, and the unchanged code by `control`. */
+/**
+ * A fake runner. `found` says which seeds catch the mutant. `control` returns the violations of the
+ * unchanged code.
+ */
 function runner(
   found: (seed: number) => boolean,
   control: (seed: number) => SeedRun["violations"] = () => [],

@@ -29,8 +29,8 @@ export interface SeedRun {
 }
 
 /**
- * Makes the runs, up to the first that violates a guarantee. A run that does not end, or aborts,
- * violates `run-ends`. Rejects if the mutant could not be loaded.
+ * Executes the runs until one violates a guarantee. A run that hangs or aborts violates `run-ends`.
+ * Rejects if the mutant could not be loaded.
  */
 export type Run = (request: RunRequest) => Promise<readonly SeedRun[]>;
 
@@ -52,7 +52,9 @@ export type Verdict =
     }
   /** `isAlive`: the mutant has changed the behaviour of a run, but no violation was found. */
   | { readonly kind: "survived"; readonly seeds: number; readonly isAlive: boolean }
-  /** Each run that found a fault also found it in the unchanged code. So nothing is known about the mutant. */
+  /**
+   * Every violation also occurred with the unchanged code, so nothing is known about the mutant.
+   */
   | { readonly kind: "unsound"; readonly seed: number; readonly guarantee: string }
   | { readonly kind: "failed"; readonly error: string };
 
@@ -63,9 +65,14 @@ export interface SearchLimits {
 }
 
 const FIRST_SEED = 1;
-/** Clients can be busy for this time without a pause (traffic/busy-periods.ts). More seeds find more than longer runs. */
+/**
+ * Clients can stay busy this long without a pause (traffic/busy-periods.ts). Adding seeds finds
+ * more bugs than making runs longer.
+ */
 const SAFETY_MS = 24_000;
-/** Number of runs of the unchanged code that are compared with those of a surviving mutant. */
+/**
+ * Number of seeds for which a surviving mutant's run is compared with a run of the unchanged code.
+ */
 const COMPARED_SEEDS = 3;
 
 export async function testMutant(mutant: Mutant, run: Run, limits: SearchLimits): Promise<Verdict> {

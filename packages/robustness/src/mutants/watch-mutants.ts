@@ -1,4 +1,4 @@
-/** Mistakes in watches: their start, their events, and the order of these. */
+/** Mistakes in watches: the start revision, the events, and the event order. */
 import type { Mutant } from "./mutant.js";
 
 const KV = "packages/kv/src";

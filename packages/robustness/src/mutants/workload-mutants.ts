@@ -1,4 +1,7 @@
-/** Mistakes in controllers other than the one for deployments. The workload of each controller must find them. */
+/**
+ * Mistakes in controllers other than the Deployment controller. Each controller's workload must
+ * find its mistakes.
+ */
 import type { Mutant } from "./mutant.js";
 import type { RolloutGuarantee } from "../rollout/rollout-guarantees.js";
 

@@ -2,7 +2,10 @@
 import type { PeerIdentity } from "@sagong/rpc";
 
 export const ROOT = "root";
-/** All clients whose names begin with this text are one user, which only has the permissions that root grants. */
+/**
+ * All clients whose names have this prefix act as one user. That user has only the permissions that
+ * root grants.
+ */
 export const GUEST = "guest";
 
 export function certificateOf(client: string): PeerIdentity {

@@ -24,7 +24,10 @@ export interface ConnectionResource {
 /** Callbacks for a message on a link that may lose or duplicate messages. */
 export interface LooseMessage {
   readonly lost: () => void;
-  /** Whether a duplicate of the message is harmless. Only called if there is one. */
+  /**
+   * Whether a duplicate of the message is harmless. Only called when the link duplicates the
+   * message.
+   */
   readonly isRepeatable: () => boolean;
 }
 
@@ -65,7 +68,10 @@ export class Connection {
     return !this.#isClosedAtClient;
   }
 
-  /** Sends a message in order. `deliver` runs in the server's process, and gets it. */
+  /**
+   * Sends a message in order. `deliver` runs in the server's process, and receives that process as
+   * its argument.
+   */
   toServer(bytes: number, deliver: (host: Host) => void): void {
     if (this.#isClosedAtClient) return;
     this.#transmit(this.there, bytes, () => this.#arriveAtServer(deliver));
@@ -192,7 +198,10 @@ export class Connection {
     return host;
   }
 
-  /** Answers with a reset, like the kernel, because there is no listener or its process is gone. */
+  /**
+   * Answers with a reset, as the kernel does when there is no listener or the listening process is
+   * gone.
+   */
   #refuse(): void {
     const reason = this.#host ? "the connection was reset" : "the connection was refused";
     this.#transmit(this.back, 0, () => this.#enterClient(() => this.#breakAtClient(reason)));

@@ -77,8 +77,8 @@ export class HalfStream implements HalfStreamReader {
   }
 
   /**
-   * Ends the lane for the reader. After `ended` it can still read the messages that have arrived,
-   * after an error nothing.
+   * Ends the lane for the reader. After `ended`, the reader can still read messages that have
+   * arrived. After an error, it can read nothing.
    */
   close(end: End): void {
     if (this.#end !== undefined) return;

@@ -20,8 +20,8 @@ const RESEND_MS = 200;
 /** A message that is overtaken is delayed by this many times its normal delay. */
 const OVERTAKEN_DELAYS = 4;
 /**
- * Maximum wait behind earlier data. A message's delay is fixed when it is sent, but a link is slow for
- * no longer than this, and then carries the rest at once.
+ * Maximum time that a message waits behind earlier data. A message's delay is fixed when it is
+ * sent. A link never stays slow for longer than this limit; it then delivers the backlog at once.
  */
 const BACKLOG_MS_MAX = 12_000;
 
@@ -81,7 +81,7 @@ export class Link {
     return delay;
   }
 
-  /** The delays of a message's copies, on a link that may lose it. Empty if it is lost. */
+  /** Returns one delay per copy of a message on a lossy link. Empty if the message is lost. */
   fateOfMessage(
     bytes: number,
   ): readonly { readonly delayMs: number; readonly isOrdered: boolean }[] {
@@ -95,7 +95,7 @@ export class Link {
     });
   }
 
-  /** Whether the link is slow or lossy, or still has a backlog from the time when it was slow. */
+  /** Whether the link is slow or lossy, or still has a backlog from a slow period. */
   get isPoor(): boolean {
     return this.state !== GOOD_LINK || this.#freeAtMs > this.#world.nowMs;
   }

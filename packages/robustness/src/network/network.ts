@@ -1,9 +1,9 @@
 /**
- * The simulated network: nodes (the machines of members, and clients), a link per direction between
- * each two of them, and the connections over these links. Raft's messages use connections, too,
- * through the real transport. If a link is configured to lose, duplicate or reorder messages, this
- * applies to their streams, although a real connection would never do it: raft must tolerate it
- * (Raft §5.1: it does not depend on order or delivery).
+ * The simulated network. It has nodes (members' machines and clients), one link per direction
+ * between any two nodes, and connections over these links. Raft messages use connections too,
+ * through the real transport. A link can be configured to lose, duplicate or reorder messages in
+ * raft streams. A real connection never does that, but raft must tolerate it (Raft §5.1: it does
+ * not depend on order or delivery).
  */
 import type { Clock } from "@sagong/base";
 import { decodeMessages, describeMessage, PeerService } from "@sagong/raft/wire";
@@ -100,7 +100,10 @@ export class Network implements SimulatedNetwork, CarrierTap {
     this.#updateBlockedLinks();
   }
 
-  /** Creates a channel. `clock` is that of the client. The channel connects on use, and again after a break. */
+  /**
+   * Creates a channel. `clock` is the client's clock. The channel connects on first use, and
+   * reconnects after a break.
+   */
   channel(ends: {
     readonly client: string;
     readonly server: string;
@@ -127,9 +130,9 @@ export class Network implements SimulatedNetwork, CarrierTap {
   }
 
   /**
-   * Whether a duplicate is harmless. This is true for all of raft's own messages, but not for a
-   * proposal that a follower forwards: proposed twice, it is in the log twice. Raft does not
-   * prevent this, but connections do.
+   * Whether a duplicate is harmless. Duplicates of raft's own messages are harmless. A duplicate of
+   * a follower's forwarded proposal is not, because the log would contain the proposal twice. Only
+   * connections prevent that; raft does not.
    */
   isRepeatable(bytes: Uint8Array): boolean {
     return decodeMessages(bytes).every(({ kind }) => kind !== "propose");

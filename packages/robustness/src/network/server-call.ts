@@ -19,7 +19,10 @@ import type { ConnectionResource, Connection } from "./connection.js";
 import type { HalfStream } from "./half-stream.js";
 import type { ServedMethod } from "./network-node.js";
 
-/** The error for readers of requests. Shared, because there are very many calls. */
+/**
+ * The error that request readers get when the call has ended. One instance is shared, because there
+ * are very many calls.
+ */
 const CALL_ENDED = new RpcError(StatusCode.unavailable, "the call has ended");
 
 /** Receives the result of a unary call, and sends it to the client over the network. */
@@ -35,7 +38,7 @@ class CallOnServer implements ServerCall, ConnectionResource {
   readonly peerIdentity: PeerIdentity | undefined;
   readonly encodedRequest: Uint8Array | undefined;
   #connection: Connection | undefined;
-  /** Created on request, because most handlers do not need it. */
+  /** Created lazily, because most handlers do not need it. */
   #controller: AbortController | undefined;
   #error: RpcError | undefined;
 
@@ -112,7 +115,7 @@ export function serveUnary(
   return call;
 }
 
-/** Serves streams of responses, with one request or a stream of them. */
+/** Serves a call that streams responses. The call has either one request or a request stream. */
 export function serveStream(
   connection: Connection,
   { method, handler }: ServedMethod,
@@ -188,7 +191,7 @@ async function pull(responses: Responses, { call, down, end, type }: ResponsePat
   call.onBroken = (error) => {
     onBroken?.(error);
     room.wake?.();
-    // The handler cleans up. It may be in an await that ends later.
+    // The handler cleans up. It may still be in an `await`, and finish later.
     void iterator.return?.().catch(() => {});
   };
   if (call.isOver) return void (await iterator.return?.());

@@ -30,7 +30,10 @@ export interface SimulatedChannelOptions {
   readonly carrier: CarrierTap;
 }
 
-/** Inspects the messages, and decides how a faulty link may treat those of streams to a server. */
+/**
+ * Inspects messages, and decides how a faulty link may treat the messages that clients stream to a
+ * server.
+ */
 export interface CarrierTap {
   /** Whether the link may lose, duplicate or reorder the messages of this method. */
   isLoose(method: AnyMethod): boolean;
@@ -38,7 +41,10 @@ export interface CarrierTap {
   isRepeatable(bytes: Uint8Array): boolean;
   /** Called for each message from a server. */
   onServerMessage(bytes: Uint8Array): void;
-  /** Called for each message to a server. The returned function is called with its fate. */
+  /**
+   * Called for each message to a server. The returned function is called with what happened to the
+   * message.
+   */
   onClientMessage(
     method: AnyMethod,
     connection: Connection,
@@ -188,8 +194,8 @@ export class SimulatedChannel implements Channel {
       },
       end: () => up.finish("ended"),
       cancel: () => {
-        // A caller cancels a call even after it has read it to its end. This avoids thousands of
-        // errors that nobody sees.
+        // Callers cancel even calls that they have read to the end. The check avoids creating
+        // thousands of errors that nobody sees.
         if (!call.isOver) call.cancel(new RpcError(StatusCode.cancelled, "the call was cancelled"));
       },
       responses,

@@ -1,6 +1,6 @@
 /**
- * The network between members and clients, as faults control it: links in each direction between
- * named nodes. Without a setting, a link behaves like a good local network.
+ * The network between members and clients, as controlled by faults. Named nodes have one link per
+ * direction. By default, a link behaves like a good local network.
  */
 
 /** The behaviour of one direction of a link. Shares are from 0 to 1. */
@@ -19,9 +19,9 @@ export interface LinkState {
 
 export interface SimulatedNetwork {
   /**
-   * Drops packets from `from` to `to` until the link is healed. Both are names of members or
-   * clients, or "*" for all others. Nobody is told: calls wait for their timeouts, or until their
-   * connection is given up.
+   * Drops packets from `from` to `to` until the link is healed. Each argument names a member or a
+   * client; "*" means all other nodes. Neither side is notified: calls wait until they time out or
+   * their connection is given up.
    */
   cut(from: string, to: string): void;
   /** `heal` ends all cuts and resets all links; `restoreLink` ends a single cut. */

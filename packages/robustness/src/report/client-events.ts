@@ -2,7 +2,10 @@ import { describeCall } from "../check/describe-operation.js";
 import type { History } from "../history/history.js";
 import type { TraceEvent } from "../trace/trace.js";
 
-/** Adds the calls of clients to a run's events. Each is placed at its answer, or at its call if there was none. */
+/**
+ * Adds client calls to a run's events. Each call is placed at the time of its answer, or at its
+ * start if it got no answer.
+ */
 export function withClients(
   events: readonly TraceEvent[],
   history: History | undefined,
@@ -16,7 +19,7 @@ export function withClients(
       who: client,
       to: member,
       phase: returnedMs === undefined ? "lost" : "end",
-      // The moments are the same as in the checkers' descriptions of violations.
+      // These moments match the ones that checkers print in violations.
       text: `[${calledAt}, ${returnedAt ?? "?"}] ${describeCall(operation)}`,
     };
   });

@@ -52,7 +52,7 @@ function hashOf(text: string): string {
   return `sha256-${createHash("sha256").update(text).digest("base64")}`;
 }
 
-/** The modules of the page. Each one follows those that it imports. */
+/** The page's modules. Each module is listed after the modules that it imports. */
 const MODULES = [
   "run",
   "elements",

@@ -11,7 +11,7 @@ export interface RecordedRun {
   readonly events: readonly TraceEvent[];
   readonly violations: readonly Violation[];
   readonly durationMs: number;
-  /** The history of the clients. Default: their calls are taken from the events. */
+  /** The client history. By default, client calls are taken from the events. */
   readonly history?: History;
   /** The most important facts for a reader, by name: seed, digest, the command that repeats the run. */
   readonly facts?: readonly (readonly [name: string, value: string])[];

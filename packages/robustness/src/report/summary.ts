@@ -25,7 +25,7 @@ export interface FoundMutant {
   readonly name: string;
   /** Undefined if the mutant survived. */
   readonly caughtBy: { readonly seed: string; readonly guarantee: string } | undefined;
-  /** Real time until the mutant was caught or given up. */
+  /** Real time until the mutant was caught or the search was given up. */
   readonly tookMs: number;
 }
 
@@ -36,7 +36,7 @@ export interface Summary {
   readonly realSeconds: number;
   /** CPU time that the runs have measured themselves. */
   readonly cpuSeconds: number;
-  /** Ratio of simulated time to the time of one core, regardless of the number of cores. */
+  /** Simulated time divided by CPU time. The ratio does not depend on the number of cores. */
   readonly timesRealTime: number;
   readonly operations: number;
   readonly operationsPerCpuSecond: number;

@@ -17,13 +17,16 @@ export interface TableOptions {
   /** The names of the lanes, in order. */
   readonly members: readonly string[];
   readonly violations?: readonly Violation[];
-  /** The history of the clients. Its operations get rows, too, each at its answer. */
+  /** The client history. Each operation also gets a row, at the time of its answer. */
   readonly history?: History;
   /** Width of the terminal. Longer rows are cut. Default: 120. */
   readonly width?: number;
   /** Whether to use escape sequences for colours. */
   readonly isColored?: boolean;
-  /** The kinds of events that get a row. Default: all except messages, which outnumber all others. */
+  /**
+   * The kinds of events that get a row. Default: all kinds except messages, which outnumber the
+   * rest.
+   */
   readonly kinds?: readonly TraceKind[];
   /** Maximum number of rows: three quarters up to the violation, and the rest after it. Default: 200. */
   readonly rowsMax?: number;
@@ -107,8 +110,8 @@ type Counts = Map<TraceKind, number>;
 interface ChosenRows {
   readonly rows: readonly Row[];
   /**
-   * Numbers of events without a row: before the first row, between the rows (of hidden kinds), and
-   * after the last one.
+   * Counts of events that have no row: before the first row, between rows (hidden kinds), and after
+   * the last row.
    */
   readonly before: Counts;
   readonly within: Counts;
@@ -166,7 +169,7 @@ function describeOmitted(counts: Counts, which: string): string[] {
   return [`… ${all} ${which} events left out (${parts.join(", ")})`];
 }
 
-/** Number of digits after the decimal point of a second: microseconds if any event needs them. */
+/** Number of decimal places for seconds. Shows microseconds if any event needs them. */
 function digitsOf(rows: readonly Row[]): number {
   return rows.some(({ event: { atMs } }) => !Number.isInteger(atMs)) ? 6 : 3;
 }

@@ -22,7 +22,7 @@ export interface Timeline {
   readonly lanes: readonly Lane[];
   readonly spans: readonly Span[];
   readonly arrows: readonly Arrow[];
-  /** All events except messages, including those from which spans are made. */
+  /** All events except messages, including the events that spans are made from. */
   readonly events: readonly TraceEvent[];
   readonly leftOut: { readonly messages: number; readonly events: number };
 }
@@ -221,7 +221,10 @@ function historyCalls({ operations, watches, leases }: History): Draft[] {
   ];
 }
 
-/** The time at which a client without an answer made its next call. Until then it apparently waited. */
+/**
+ * Finds the time of a client's next call after an unanswered call. The client is assumed to have
+ * waited until then.
+ */
 function nextCalls(operations: readonly Operation[]): Map<Operation, number> {
   const next = new Map<Operation, number>();
   const following = new Map<string, number>();
@@ -281,7 +284,7 @@ function pairs(
       continue;
     }
     const begun = pair === undefined ? undefined : open.get(pair);
-    // A message that was lost when it was sent, or that began before the first stored event.
+    // The message was lost as it was sent, or it was sent before the first stored event.
     if (begun === undefined) {
       if (phase === "lost" && event.to !== undefined) found.push({ begin: event, end: event });
       continue;

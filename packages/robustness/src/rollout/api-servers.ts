@@ -1,7 +1,7 @@
 /**
- * The API servers: each is the real registry with its watch caches, on its own link to the shared
- * store, and its real client. They are stopped and started. Programs with a connection to a stopped
- * server are told at once.
+ * The API servers. Each has the real registry, watch caches and client, and its own link to the
+ * shared store. Servers can be stopped and started. Programs that are connected to a stopped server
+ * are notified at once.
  */
 import { POD_METRICS, type PodMetrics } from "@sagong/api/kinds";
 import { loadSchema } from "@sagong/api/load-schema";
@@ -51,7 +51,7 @@ export interface ApiServersOptions {
   readonly world: World;
   readonly store: SimulatedStore;
   readonly count: number;
-  /** Maximum delay of one direction between a server and the store. */
+  /** Maximum one-way delay between a server and the store. */
   readonly storeDelayMs: number;
   /** The current resource usage of pods. */
   readonly metrics: () => readonly PodMetrics[];
@@ -114,7 +114,7 @@ export class ApiServers {
     this.#heldUntilMs[index] = untilMs;
   }
 
-  /** Starts all servers, and ends all delays of their caches. */
+  /** Starts all servers, and stops delaying their caches. */
   heal(): void {
     this.#heldUntilMs.fill(0);
     for (let i = 0; i < this.#running.length; i++) this.start(i);

@@ -1,7 +1,7 @@
 /**
- * Checks the guarantees for all workloads: each change of the store when it happens, and the
- * remaining objects at the end. Also records which program requested a change, for the checkers of
- * workloads.
+ * Checks the guarantees that apply to all workloads. Checks each store change as it happens, and
+ * the remaining objects at the end. Also records which program requested each change, for the
+ * workload checkers.
  */
 import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -14,8 +14,8 @@ import type { ViolationLog } from "./violation-log.js";
 import type { RequestOrigin } from "./workload.js";
 
 /**
- * Time after an owner's deletion in which dependents may still be created: because of a delayed
- * watch, a reconciliation, or a request in transit.
+ * Dependents may still be created for this long after their owner's deletion. The cause can be a
+ * delayed watch, a running reconciliation, or a request in transit.
  */
 const LATE_MS = 20_000;
 
@@ -24,7 +24,7 @@ export class ClusterChecker implements RequestObserver {
   readonly #store: SimulatedStore;
   readonly #violationLog: ViolationLog;
   readonly #asked = new Map<string, RequestOrigin>();
-  /** By uid: the time at which the object was deleted. */
+  /** Deletion time of each object, by uid. */
   readonly #gone = new Map<string, number>();
 
   constructor(world: World, store: SimulatedStore, violationLog: ViolationLog) {

@@ -1,6 +1,6 @@
 /**
- * Decides whether a rollout has finished, by the Deployment's status and the objects in the store.
- * Returns undefined if it has, otherwise the first missing part, for people.
+ * Checks whether a rollout has finished, using the Deployment's status and the stored objects.
+ * Returns undefined if it has finished. Otherwise describes the first thing that is missing.
  */
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";

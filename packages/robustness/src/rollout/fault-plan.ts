@@ -42,8 +42,8 @@ export interface FaultPlanOptions {
 }
 
 /**
- * Plans the faults. Each run has only some kinds, so that one kind does not hide the effects of
- * another. Most faults strike during a change, and many of them the same program.
+ * Plans the faults. Each run uses only some kinds of fault, so that one kind does not hide the
+ * effects of another. Most faults strike during a change, and many strike the same program.
  */
 export function planFaults(random: Random, about: FaultPlanOptions): FaultStep[] {
   const { safetyMs, changes } = about;

@@ -12,7 +12,7 @@ export function isActive(pod: Pod): boolean {
   return pod.metadata.deletionTimestamp === undefined && isLive(pod);
 }
 
-/** Whether the pod has not ended. A pod that is being deleted lives until it is gone. */
+/** Whether the pod has not ended. A terminating pod counts as live until it is gone. */
 export function isLive({ status }: Pod): boolean {
   return status?.phase !== "Succeeded" && status?.phase !== "Failed";
 }

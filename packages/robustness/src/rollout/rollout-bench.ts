@@ -19,15 +19,15 @@ const NAME = "web";
 const READY_MS = 5_000;
 /** The share of pods that change at the same time: surge and unavailable pods together. */
 const WAVE_SHARE = 0.5;
-/** Nodes have room for 80 pods of this size, and the surge needs some of it. */
+/** A node has room for 80 pods of this size. The surge needs part of that room. */
 const PODS_A_NODE = 50;
 const LIMIT_MS = 3_600_000;
 const LOOK_MS = 50;
 
 export interface RolloutBench {
   /**
-   * The minimum duration, without any time for the control plane: the waves, each as long as its
-   * pods need to be ready.
+   * Lower bound for the duration, if the control plane took no time: the number of waves times the
+   * time until a pod is ready.
    */
   readonly boundMs: number;
   /** Starts the update. Resolves with its virtual duration when all pods have the new template and are ready. */
@@ -71,7 +71,10 @@ export async function openRolloutBench(pods: number): Promise<RolloutBench> {
   };
 }
 
-/** A deployment with a service and a budget, as usual, so that their controllers work, too. */
+/**
+ * A deployment with the usual service and disruption budget, so that those controllers have work
+ * too.
+ */
 function idleWorkload(replicas: number): Workload {
   const metadata = { namespace: NAMESPACE, name: NAME };
   const service: Service = { metadata, spec: { selector: { app: NAME }, ports: [{ port: 80 }] } };

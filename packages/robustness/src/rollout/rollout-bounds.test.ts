@@ -10,7 +10,7 @@ function deployment(replicas: number, maxSurge: Amount, maxUnavailable: Amount):
 }
 
 describe("boundsOf()", () => {
-  // The examples of the API's own documentation (apps/v1 RollingUpdateDeployment), and the edges.
+  // The examples from the API documentation (apps/v1 RollingUpdateDeployment), and edge cases.
   it.each<[number, Amount, Amount, number, number]>([
     [10, "30%", "30%", 13, 7],
     [10, 3, 0, 13, 10],

@@ -40,7 +40,10 @@ import { ViolationLog } from "./violation-log.js";
 
 /** Maximum time from reading the informers to sending the last write: the longest reconciliation. */
 const REASONING_MS = 10_000;
-/** Time after the loss of a pod until all decisions that were made without knowing of it are executed. */
+/**
+ * Maximum time from the loss of a pod until controllers have executed all decisions that they made
+ * without knowing of the loss.
+ */
 const CREDIT_MS = 60_000;
 
 const DESIRED = "deployment.kubernetes.io/desired-replicas";
@@ -69,16 +72,25 @@ export class RolloutChecker implements RequestObserver {
   readonly #replicaSets = new Map<string, ReplicaSet>();
   readonly #pods = new Map<string, Pod>();
   readonly #knowledge = new Map<SimulatedProcess, ObservedObjects>();
-  /** The program that last requested a change, by verb, resource and name (for a created pod, its owner's uid). */
+  /**
+   * The program that last requested each change, keyed by verb, resource and name. Pod creations
+   * use the owner's uid as the name.
+   */
   readonly #asked = new Map<string, RequestOrigin>();
-  /** By a Deployment's uid: the maximum that applied when one of its replica sets last grew. */
+  /**
+   * The maximum pod count that applied when one of a Deployment's replica sets last grew, by
+   * Deployment uid.
+   */
   readonly #most = new Map<string, number>();
   /**
-   * By a replica set's uid: the minimum that applied when it was last reduced; undefined if this
-   * was not a rolling update.
+   * The minimum of available pods that applied when a replica set last shrank, by replica set uid.
+   * Undefined if the cause was not a rolling update.
    */
   readonly #least = new Map<string, number | undefined>();
-  /** By a pod's uid: the Deployment and the time of a loss that no rolling update caused. */
+  /**
+   * Pods that were lost for a reason other than a rolling update, by pod uid. Each entry has the
+   * Deployment and the time.
+   */
   readonly #lost = new Map<string, { readonly owner: string; readonly atMs: number }>();
   /** All changes of size, as `name from to`. */
   readonly #scalings = new Set<string>();
@@ -245,7 +257,7 @@ export class RolloutChecker implements RequestObserver {
     const { uid = "", name } = replicaSet.metadata;
     const asked = this.#asked.get(`delete pods/${podName}`);
     if (!asked?.process.name.startsWith("controller-manager")) {
-      // Deleted by others, whatever happens to it.
+      // Someone else deleted the pod, so it counts as lost in any case.
       this.#recordLoss(podUid, deployment);
       return;
     }
@@ -270,7 +282,10 @@ export class RolloutChecker implements RequestObserver {
     this.#lost.set(uid, { owner, atMs: this.#world.nowMs });
   }
 
-  /** The number of recent losses that controllers may not know yet. Optionally only of one replica set. */
+  /**
+   * Counts recently lost pods that controllers may not know about yet. Can be limited to one
+   * replica set.
+   */
   #lostOf(deployment: string, replicaSet?: string): number {
     let count = 0;
     for (const [uid, { owner, atMs }] of this.#lost) {

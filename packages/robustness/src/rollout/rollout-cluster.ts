@@ -91,7 +91,10 @@ export class RolloutCluster {
     return this.#changes;
   }
 
-  /** Describes the first missing part of the final state. Only computed again after a change of the store. */
+  /**
+   * Describes the first thing that is missing from the final state. Recomputed only after the store
+   * changes.
+   */
   describeMissing(): string | undefined {
     if (!this.#user.isIdle) return "a change is not made yet";
     if (this.#lookedAt !== this.#changes) {
@@ -143,13 +146,13 @@ export class RolloutCluster {
   }
 
   /**
-   * Logs of a program. An error means that the program cannot continue, which is a violation. Other
-   * lines only go to the trace.
+   * Creates a program's logger. A logged error means that the program cannot continue, and counts
+   * as a violation. Other lines only go to the trace.
    */
   #loggerOf({ name, gate }: SimulatedProcess): Logger {
     const isKeeping = this.#world.trace.isKeeping;
     return createLogger(isKeeping ? "debug" : "error", ({ level, message, fields }) => {
-      // A dead process may still log: its running operations come to their end.
+      // A dead process may still log while its running operations finish.
       if (gate.isDead) return;
       const text = (): string => `${level} ${message} ${JSON.stringify(fields)}`;
       this.#world.trace.note({ kind: "process", who: name, text });
@@ -235,7 +238,8 @@ export class RolloutCluster {
         program.kill();
         return this.#later(action.downMs, () => program.start());
       case "stop":
-        // The shutdown may take longer. The program then starts after it.
+        // The shutdown may take a while. The program is only started again after the shutdown has
+        // finished.
         return void program.stop().then(() => this.#later(action.downMs, () => program.start()));
       case "pause-process":
         return program.pause(action.forMs);

@@ -10,7 +10,7 @@ import { DEPLOYMENT } from "./workloads/deployment.js";
 export type RolloutStep = UserStep | FaultStep;
 
 export interface RolloutPlan extends ClusterSize {
-  /** Maximum delay of one direction between an API server and the store. */
+  /** Maximum one-way delay between an API server and the store. */
   readonly storeDelayMs: number;
   /** Maximum additional delay of a controller's watches. */
   readonly watchDelayMs: number;

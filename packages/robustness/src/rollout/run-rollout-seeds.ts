@@ -24,7 +24,7 @@ export interface RolloutOutcome extends RolloutRun {
 }
 
 export interface RunRolloutSeedsOptions {
-  /** Whether each run is made twice, to check that both are identical. */
+  /** Whether to execute each run twice and check that the two runs are identical. */
   readonly isChecked?: boolean;
 }
 

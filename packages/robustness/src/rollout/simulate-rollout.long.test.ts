@@ -16,8 +16,8 @@ const TIMEOUT_MS = 240_000;
 const FIRST_SEED = 1;
 const PROGRAM = new URL("../../dist/rollout/run-rollout-seeds.js", import.meta.url).href;
 /**
- * Almost nothing in a run lives longer than the run. So the heap is collected rarely, and without
- * threads that would wait for a core.
+ * Almost nothing outlives a run. These flags make garbage collection rare, and avoid GC threads
+ * that would wait for a core.
  */
 const FLAGS = ["--max-semi-space-size=64", "--single-threaded-gc", "--stack-trace-limit=0"];
 const OUTPUT_MAX_BYTES = 64 * 1024 * 1024;

@@ -19,9 +19,9 @@ export interface SimulateRolloutOptions {
   readonly seed: number;
   /** The name of the workload in `workloads/all-workloads.ts`. Default: Deployments. */
   readonly workload?: string | undefined;
-  /** Replaces the plan that follows from the seed, to replay a shorter one. */
+  /** Replaces the plan derived from the seed, to replay a shorter plan. */
   readonly plan?: RolloutPlan;
-  /** Number of events at the end that are kept. The digest includes all of them. */
+  /** Number of final events to keep. The digest still covers all events. */
   readonly keepEvents?: number;
 }
 

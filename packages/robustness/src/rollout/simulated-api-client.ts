@@ -33,7 +33,7 @@ import type { ApiServer, ApiServers } from "./api-servers.js";
 import { SimulatedWatch, type LinkContext, type Verb } from "./simulated-watch.js";
 
 const REQUEST_MAX_MS = 500;
-/** Time after which a connection without answers is given up, as with HTTP/2's PINGs. */
+/** Timeout after which a silent connection is dropped, as with HTTP/2 PINGs. */
 const NO_ANSWER_MS = 4_000;
 const AT_ONCE_MS = 50;
 
@@ -163,7 +163,7 @@ export class SimulatedApiClient implements ObjectClient {
     return server;
   }
 
-  /** Waits for the delay of one direction, in the process. */
+  /** Waits for the one-way network delay, inside the process. */
   #awaitNetworkDelay(signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {

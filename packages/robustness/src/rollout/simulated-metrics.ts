@@ -1,6 +1,7 @@
 /**
- * The resource usage of pods, as metrics-server would report it. The ready pods of an app share the
- * load in an annotation of its Deployment. Pods on a node without an agent have no metrics.
+ * Pod resource usage, as metrics-server would report it. An annotation on the Deployment sets an
+ * app's load, and the app's ready pods share that load. Pods on a node without an agent have no
+ * metrics.
  */
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -15,7 +16,7 @@ export const LOAD_ANNOTATION = "simulation/load-milli";
 const WINDOW = "15s";
 const NANOS_PER_MILLI = 1_000_000;
 
-/** `measured`: pods with a running process on a node that responds. */
+/** `measured` lists the pods that have a running process on a responsive node. */
 export function metricsOf(
   store: SimulatedStore,
   { measured, nowMs }: { readonly measured: readonly Pod[]; readonly nowMs: number },

@@ -19,7 +19,7 @@ import {
   RUN_MS_ANNOTATION,
 } from "./workloads/pod-template.js";
 
-/** Time for which a container runs before it crashes, and for which it then waits. */
+/** A container runs for this long before it crashes, and then waits equally long. */
 const CRASH_MS = 1_500;
 const STOP_MAX_MS = 2_000;
 const FINISH_RETRY_MS = 1_000;
@@ -31,7 +31,7 @@ interface Container {
   pod: Stored<Pod>;
   isReady: boolean;
   restarts: number;
-  /** Seconds since the epoch as text, at the last change of readiness. */
+  /** Time of the last readiness change, in seconds since the epoch, as text. */
   changedAt: string;
   timer: Timer | undefined;
   isStopping: boolean;
@@ -103,7 +103,7 @@ export class SimulatedNode {
     for (const container of this.#containers.values()) this.#schedule(agent, container);
   }
 
-  /** kill -9 for the agent; with `power` the machine loses its power. */
+  /** Kills the agent with kill -9. With `power`, the machine loses power too. */
   kill(power: boolean): void {
     this.#agent?.process.kill();
     this.#agent = undefined;
@@ -119,8 +119,8 @@ export class SimulatedNode {
   }
 
   /**
-   * From now on pods that end by themselves succeed: after a few failures a job waits for minutes
-   * before the next attempt.
+   * From now on, pods that exit by themselves succeed. Otherwise a job would wait for minutes
+   * between attempts after a few failures.
    */
   heal(): void {
     this.#isHealed = true;

@@ -1,8 +1,8 @@
 /**
- * The one store behind all API servers, in memory (this implementation passes the same test suite
- * as the real store). Listeners are told of each change at once. Each API server reaches it through
- * its own `StoreLink`, which takes time: others may write between a server's read and its write,
- * and its watches may be seconds behind.
+ * The in-memory store that all API servers share. It passes the same test suite as the real store.
+ * Listeners are notified of each change at once. Each API server reaches the store through its own
+ * `StoreLink`, which adds delay. Another server may therefore write between a server's read and its
+ * write, and watches may be seconds behind.
  */
 import type { KubeObject } from "@sagong/api";
 import {
@@ -89,7 +89,7 @@ export interface StoreLinkOptions {
   readonly store: SimulatedStore;
   /** The process of the API server. */
   readonly process: SimulatedProcess;
-  /** Delay of one direction between server and store; 0 means none. */
+  /** One-way delay between server and store; 0 means no delay. */
   readonly delayMs: () => number;
   /** Time until which events of watches are held back, so that the server's caches are stale. */
   readonly heldUntilMs: () => number;

@@ -139,8 +139,8 @@ export class SimulatedUser {
     try {
       await this.#client.createSubresource(PODS, { namespace, name }, "eviction", eviction);
     } catch (error) {
-      // A budget refused it, the pod is gone, or the result is unknown. The next list of pods will
-      // tell.
+      // A disruption budget refused the eviction, the pod is gone, or the result is unknown. The
+      // next pod list will tell.
       if (!isApiError(error)) throw error;
     }
   }
@@ -158,7 +158,7 @@ export class SimulatedUser {
     await this.#bindSomething();
   }
 
-  /** Binds a random pod, like another scheduler that does not know of ours. */
+  /** Binds a random pod, as a second scheduler would that is unaware of ours. */
   async #bindSomething(): Promise<void> {
     const { random } = this.#process;
     const { items: pods } = await this.#client.list(PODS, { namespace: NAMESPACE });
@@ -189,8 +189,8 @@ export class SimulatedUser {
       try {
         return await act();
       } catch (error) {
-        // An earlier attempt whose answer was lost has done it, or the object is gone.
-        // Only writes get these errors.
+        // An earlier attempt succeeded but its answer was lost, or the object is gone. Only writes
+        // get these errors.
         if (isApiError(error, "AlreadyExists", "NotFound")) return undefined as T;
         if (!isApiError(error, "ServiceUnavailable", "Timeout", "Conflict")) throw error;
         await delay(this.#process.clock, RETRY_MS);
@@ -216,7 +216,7 @@ function isOfDaemonSet({ metadata }: Pod): boolean {
 function describeMissingField(got: unknown, asked: unknown, path: string): string | undefined {
   if (typeof asked !== "object" || asked === null) {
     if ((got ?? null) === asked) return undefined;
-    // Go's omitempty: these values cannot be distinguished from missing ones.
+    // With Go's omitempty, these values look the same as missing values.
     if (got === undefined && (asked === false || asked === 0) && !KEPT_FIELDS.has(path))
       return undefined;
     return `${path} is ${JSON.stringify(got)}, expected ${JSON.stringify(asked)}`;

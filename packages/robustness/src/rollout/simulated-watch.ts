@@ -9,7 +9,7 @@ import type { SimulatedProcess } from "./simulated-process.js";
 /** The kind of a program's request. `change` is an update or a patch, `scale` only changes the size. */
 export type Verb = "create" | "change" | "scale" | "delete" | "evict";
 
-/** The data that both directions of a link need. */
+/** The context that both directions of a link share. */
 export interface LinkContext {
   readonly world: World;
   readonly process: SimulatedProcess;
@@ -19,14 +19,14 @@ export interface LinkContext {
 
 /** The current state of a program's network. Faults change it. */
 export class NetworkState {
-  /** Maximum delay of one direction. */
+  /** Maximum one-way delay. */
   delayMs = 5;
   /** Maximum additional delay of watches. Not a fault, so healing does not change it. */
   readonly watchDelayMs: number;
   loseRequestShare = 0;
   loseAnswerShare = 0;
   isCut = false;
-  /** By resource, or "*": the time until which watches show nothing. */
+  /** The time until which watches deliver nothing, keyed by resource or "*". */
   readonly heldUntilMs: Map<string, number> = new Map<string, number>();
   readonly watches: Set<() => void> = new Set<() => void>();
 
@@ -47,7 +47,7 @@ export class NetworkState {
   }
 }
 
-/** Reports a program's requests and its knowledge to the checker. */
+/** Tells the checker which requests a program sends and which objects it has seen. */
 export interface RequestObserver {
   /** Called when a program sends a write. */
   onWrite(process: SimulatedProcess, verb: Verb, key: string): void;

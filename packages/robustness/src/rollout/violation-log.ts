@@ -3,7 +3,10 @@ import type { Violation } from "../history/history.js";
 import type { World } from "../world/world.js";
 import type { RolloutGuarantee } from "./rollout-guarantees.js";
 
-/** Maximum number of stored violations. The first ones usually show every fault, and each takes memory. */
+/**
+ * Maximum number of stored violations. The first few usually reveal every bug, and each one takes
+ * memory.
+ */
 const VIOLATIONS_MAX = 20;
 
 export class ViolationLog {

@@ -52,7 +52,9 @@ export interface WorkloadPlan {
   /** Objects that are created before anything else runs. */
   readonly begin: readonly UserAction[];
   readonly steps: readonly (UserStep | FaultStep)[];
-  /** The user's final changes after the end of all faults. With them everything can finish. */
+  /**
+   * The user's final changes after all faults have ended. These changes allow everything to finish.
+   */
   readonly settle: readonly UserAction[];
 }
 
@@ -61,7 +63,10 @@ export interface CheckerContext {
   readonly world: World;
   readonly store: SimulatedStore;
   readonly violationLog: ViolationLog;
-  /** The program that last requested such a write of `resource/name`, and the time. */
+  /**
+   * Returns the program that last requested this verb on `resource/name`, and the time of the
+   * request.
+   */
   readonly askedBy: (verb: Verb, key: string) => RequestOrigin | undefined;
   /** Pods with running containers, on any machine. */
   readonly running: () => readonly Stored<Pod>[];
@@ -75,7 +80,10 @@ export interface RequestOrigin {
 export interface WorkloadChecker extends Partial<RequestObserver> {
   /** Called for each change of the store, when it happens. */
   onChange(change: StoreChange): void;
-  /** Called after the end of all faults. Returns the first missing part of the final state, for people. */
+  /**
+   * Called after all faults have ended. Describes the first thing that is missing from the final
+   * state.
+   */
   describeMissing(): string | undefined;
 }
 
@@ -86,7 +94,7 @@ export interface Workload {
   readonly resources: readonly string[];
   /** End of the changes and faults, for workloads that need more time than the default. */
   readonly safetyMs?: number;
-  /** Default: all kinds of faults. `own`: only those in the workload's own plan. */
+  /** Default: all kinds of faults. "own" allows only the faults in the workload's own plan. */
   readonly faults?: "not on nodes" | "own";
   readonly plan: (
     random: Random,

@@ -79,7 +79,7 @@ describe("runSimulate()", () => {
     const folder = mkdtempSync(join(tmpdir(), "sagong-schedule-"));
     const file = join(folder, "faults.json");
     try {
-      // Nothing is guaranteed with these two faults. The run fails because it is refused.
+      // Nothing is guaranteed with these two faults, so the run is refused and fails.
       const schedule = [0, 1].map((member) => {
         return { fault: "bit-flip-log", atMs: 3_000, durationMs: 500, parameters: { member } };
       });

@@ -1,8 +1,10 @@
-/** Counts the faults that clients noticed: without requests a fault shows little. */
+/** Counts the faults that clients noticed. A fault reveals little if no requests are running. */
 import type { ScheduledFault } from "../faults/fault.js";
 import type { Operation } from "../history/history.js";
 
-/** Minimum time in which the effects of a short fault are visible: that of an election. */
+/**
+ * A short fault's effects are visible for at least this long, which is the duration of an election.
+ */
 const AFTERMATH_MS = 1_000;
 
 /** The number of faults during which, or shortly after which, an operation was in progress. */

@@ -7,13 +7,18 @@ import { leaseBounds, type LeaseBounds } from "../check/lease-bounds.js";
 import { callStore } from "../history/call-store.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
 
-/** Share by which a fault may speed up a member's clock: 2 %, and a reserve for its beginning. */
+/**
+ * Fraction by which a fault may speed up a member's clock: 2 %, plus a margin for the start of the
+ * fault.
+ */
 const DRIFT_SHARE = 0.03;
 /** The longest election timeout with which members are started (faults/version-faults.ts). */
 const ELECTION_MS_MAX = 3_000;
 const READ_TIMEOUT_MS = 5_000;
 
-/** Periods without a leader that can commit, for the bounds of leases. */
+/**
+ * Tracks periods in which no leader can commit. The time limits for leases depend on these periods.
+ */
 export class LeaderlessTimes {
   readonly #times: { readonly fromMs: number; readonly toMs: number }[] = [];
 

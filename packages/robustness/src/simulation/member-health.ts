@@ -1,7 +1,7 @@
 /**
- * Judges the health of members from the simulated machines, and never from what the store
- * answers. A healthy majority consists of voters without troubles, with good links in both
- * directions between each two of them.
+ * Judges the health of members from the simulated machines, never from the store's answers. A
+ * healthy majority consists of trouble-free voters that all have good links to each other in both
+ * directions.
  */
 import { STORE_DEFAULTS } from "@sagong/kv";
 import { majorityOf } from "@sagong/raft";
@@ -33,7 +33,10 @@ export class MemberHealth {
     return network.isPoor(a.name, b.name) || network.isPoor(b.name, a.name) ? "poor" : "good";
   }
 
-  /** All healthy majorities of the smallest size. The voters are those of the member that has applied most. */
+  /**
+   * All healthy majorities of the smallest size. The voter list comes from the member that has
+   * applied the most entries.
+   */
   majorities(): (readonly Machine[])[] {
     const { members } = this.#cluster;
     const views = members.flatMap((member) => member.raftView() ?? []);

@@ -23,7 +23,7 @@ export class MemberMonitor {
   readonly #trace: Trace;
   readonly #seen: readonly ObservedMember[];
   readonly #rebuilt: RebuiltStates;
-  /** A violation by a state that has not been reported yet. */
+  /** A state violation that has not been reported yet. */
   #stateViolation: Violation | undefined;
   #onLeader: () => void = () => {};
 

@@ -26,7 +26,7 @@ const ELECTION_TIMEOUTS = 3;
 const LOOK_MS = 50;
 /** A request to a former leader may be lost, so a client repeats it. */
 const RETRY_MS = 200;
-/** Minimum pause after an answer: if the machines have changed, and if they have not. */
+/** Minimum pause after an answer. The pause is shorter if the machines have changed. */
 const PAUSE_MS = { changed: 400, same: 2_000 } as const;
 /** Members measure their space every second, and then clear their alarms. */
 const ALARM_MS = 5_000;
@@ -54,7 +54,7 @@ interface Probe {
 export class ProgressChecker {
   readonly #options: ProgressCheckerOptions;
   readonly #probes: readonly Probe[];
-  /** The start of each healthy majority, by the names of its members. */
+  /** The time since which each majority has been healthy, keyed by its members' names. */
   #healthySinceMs = new Map<string, number>();
   /** The troubles that leaders have had, with their terms. */
   readonly #leaderTroubles = new Set<string>();
@@ -163,7 +163,7 @@ export class ProgressChecker {
     if (!isInMajority && others.some((other) => health.linkOf(leader, other) === "poor")) {
       return true; // Exception E2 of the file comment.
     }
-    // E1. A leader in a healthy majority is checked itself.
+    // E1. A leader that is in a healthy majority is probed directly.
     const isAnswered = ({ member: other, answeredMs, waitingSinceMs }: Probe): boolean =>
       other !== member && waitingSinceMs === undefined && answeredMs > this.#leaderStruckMs;
     return link === "cut" && (isInMajority || this.#probes.some(isAnswered));

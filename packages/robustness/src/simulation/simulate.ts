@@ -39,9 +39,12 @@ import type { SimulateOptions, SimulationResult } from "./simulation.js";
 /** Most of this time is quiet: see traffic/busy-periods.ts. */
 const SAFETY_MS = 240_000;
 const START_MS = 10_000;
-/** The sizes of clusters. Most have the most common size. */
+/** Cluster sizes to pick from. Most runs get three members. */
 const SIZES = [1, 3, 3, 3, 3, 3, 3, 3, 3, 5] as const;
-/** Time for the restarts with which faults end: one after the other, each within ten seconds. */
+/**
+ * Time for the restarts that end faults. Members restart one after the other, each within ten
+ * seconds.
+ */
 const REST_MS = 60_000;
 /** Time for the clients to finish and to receive everything. */
 const FINISH_MS = 40_000;
@@ -60,7 +63,10 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   return run.result();
 }
 
-/** Flags for all members. They determine how much the log keeps, so that members need snapshots in many runs. */
+/**
+ * Picks flags for all members. The flags limit how much the log keeps, so that members need
+ * snapshots in many runs.
+ */
 function chooseFlags(random: Random): MemberFlags {
   const snapshotCount = oneOf(random, [20, 100, 500, 10_000]);
   return {
@@ -200,7 +206,7 @@ class Run {
     const late = traffic.finish({ withinMs: FINISH_MS });
     for (const violation of await this.#world.settle(late, 3 * FINISH_MS)) this.#add(violation);
     if (!this.#add(await liveness.becomeEqual())) return;
-    // A member that still waits to be filled has no data, and reports that.
+    // A member that is still waiting for its data has none, and reports that.
     const members = this.#cluster.members.filter(
       (member) => !injector.wasEmptied(member) || liveness.members.includes(member),
     );
@@ -246,9 +252,8 @@ class Run {
 }
 
 /**
- * Adds the parts of a history to the run's digest that the messages do not contain: the order of
- * calls and answers, and their outcomes. The messages themselves are already included
- * (network/network.ts). Formatting all of them again took a twentieth of a run's time.
+ * Adds the order of calls and answers, and their outcomes, to the run's digest. The messages are
+ * already in the digest (network/network.ts). Formatting them all again took 5 % of a run's time.
  */
 function digestHistory(digest: Digest, { operations, watches, leases }: History): void {
   for (const { calledAt, returnedAt = 0, returnedMs = 0, outcome } of operations) {

@@ -8,17 +8,17 @@ import type { MeasuredResult, SimulateOptions } from "./simulation.js";
 const PROGRAM = fileURLToPath(new URL("../../dist/simulation/worker-main.js", import.meta.url));
 const MIB = 1_048_576;
 /**
- * Sizes of the young generation. A run allocates about 200 MB and keeps little of it, so a young
- * generation that holds a whole run finds almost everything dead. With 128 MB a run takes a tenth
- * longer, and with 512 MB it is not faster. A process may need three times this size, so smaller
- * ones are used if memory is short.
+ * Candidate sizes for V8's young generation. A run allocates about 200 MB and keeps little of it.
+ * If the young generation holds a whole run, a collection finds almost everything dead. With 128 MB
+ * a run takes 10 % longer, and 512 MB brings no gain. A process may need three times this size, so
+ * smaller sizes are used when memory is short.
  */
 const NURSERY_MIB: readonly number[] = [256, 128, 64];
 const NURSERY_MIB_MIN = 32;
 /** Growth of the old generation for a worker with a large share of the memory. V8 itself allows at most 300. */
 const OLD_GROWTH_PERCENT = 1_000;
 const OLD_GROWTH_SHARE_MIB = 2_048;
-/** The maximum size of the young generation, as a part of the worker's share of the memory. */
+/** Maximum size of the young generation, as a fraction of the worker's memory share. */
 const NURSERY_SHARE = 1 / 6;
 
 export interface SimulationWorkerOptions {

@@ -13,13 +13,13 @@ export interface SimulateOptions {
   readonly safetyMs?: number;
   /** Names of faults or groups in the catalogue. Default: all that are covered. */
   readonly faults?: readonly string[];
-  /** Replaces the schedule that follows from the seed, to replay or reduce one. */
+  /** Replaces the schedule derived from the seed, to replay or shrink a schedule. */
   readonly schedule?: readonly ScheduledFault[];
-  /** The behaviour of the clients. Default: it follows from the seed. */
+  /** The behaviour of the clients. By default it is derived from the seed. */
   readonly profile?: TrafficProfile;
-  /** Flags for all members. Default: they follow from the seed. */
+  /** Flags for all members. By default they are derived from the seed. */
   readonly flags?: MemberFlags;
-  /** Number of events at the end that are kept. The digest includes all of them. */
+  /** Number of final events to keep. The digest still covers all events. */
   readonly keepEvents?: number;
 }
 

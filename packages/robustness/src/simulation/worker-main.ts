@@ -1,6 +1,6 @@
 /**
- * The program of `SimulationWorker`: a process that runs simulations for another one, one at a
- * time. No other file imports it. A mutant's loader hook may run before it.
+ * The entry point of a `SimulationWorker` process, which runs simulations for its parent, one at a
+ * time. No other file imports it. A mutant's loader hook may run first.
  */
 import type { MeasuredResult, SimulateOptions } from "./simulation.js";
 import { simulate } from "./simulate.js";

@@ -1,8 +1,8 @@
 /**
- * The trace of one simulated run. The digest does not depend on whether events are kept. It
- * includes an event's kind, its member and its phase, but not the text, which is for people and
- * only created if it is kept. The information in the text reaches the digest in other ways: the
- * world adds the time and order of every event, and the network the bytes of every message.
+ * The trace of one simulated run. The digest does not depend on whether events are kept. It covers
+ * an event's kind, member and phase, but not its text. The text is for people, and is only built
+ * for kept events. The same information reaches the digest in other ways: the world adds the time
+ * and order of every event, and the network adds the bytes of every message.
  */
 import { type Digest, hashText } from "./digest.js";
 import type { Trace, TraceEvent } from "./trace.js";
@@ -49,16 +49,15 @@ export class RunTrace implements Trace {
   }
 
   /**
-   * Adds an event that is only for people, and not part of the digest. Used for texts that are only
-   * created if they are kept (log lines, descriptions of messages), so that keeping them does not
+   * Adds an event for people only; it is not part of the digest. Use it for texts that are only
+   * built when events are kept (log lines, message descriptions), so that keeping them does not
    * change the run.
    */
   note(event: NewEvent): void {
     if (this.#keepEvents === 0) return;
     const text = typeof event.text === "string" ? event.text : event.text();
     this.#events.push({ ...event, atMs: this.#nowMs(), text });
-    // Wait until there are twice as many, so that old events are removed in blocks and not one by
-    // one.
+    // Trim only at twice the limit, so that old events are removed in blocks and not one by one.
     if (this.#events.length >= 2 * this.#keepEvents) {
       this.#events = this.#events.slice(-this.#keepEvents);
     }

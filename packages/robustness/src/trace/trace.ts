@@ -31,9 +31,9 @@ export interface TraceEvent {
   /** One line for people. The same seed always gives the same text. */
   readonly text: string;
   /**
-   * For events with a duration (a fault, a message in transit, a client's call, the life of a
-   * process): whether this is the beginning or the end. `lost` is the end of a message that never
-   * arrived. Undefined for events without a duration.
+   * Marks the beginning or the end of an event that has a duration: a fault, a message in transit,
+   * a client's call, or the life of a process. `lost` ends a message that never arrived. Undefined
+   * for events without a duration.
    */
   readonly phase?: "begin" | "end" | "lost";
   /**

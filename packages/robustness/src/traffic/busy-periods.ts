@@ -1,10 +1,10 @@
 /**
- * The periods in which the clients of a run are busy: bursts, with quiet periods between them. In
- * quiet periods only things that depend on time happen (leases end, keepalives, elections, watches
- * without events). A real cluster is quiet for hours, and this needs hardly any CPU time in a
- * simulation. The cost of a run depends on its operations, so these happen during the faults.
+ * The periods in which a run's clients are busy: bursts, separated by quiet periods. In quiet
+ * periods only time-driven things happen (lease expiry, keepalives, elections, idle watches). A
+ * real cluster is quiet for hours, and simulating that takes hardly any CPU time. Operations
+ * determine the cost of a run, so they are concentrated around the faults.
  *
- * The plan is made before the run, so that faults can be planned accordingly.
+ * The periods are planned before the run, so that faults can be planned to match.
  */
 import { type Random, randomFraction } from "@sagong/base";
 import { randomBetween } from "./random-choices.js";
@@ -15,12 +15,15 @@ export interface BusyTime {
   readonly toMs: number;
 }
 
-/** From two to ten times the duration of an election: long enough for a fault to begin, be noticed and end. */
+/**
+ * A burst lasts two to ten times as long as an election. That is enough for a fault to begin, be
+ * noticed and end.
+ */
 const BURST_MS: readonly [number, number] = [3_000, 10_000];
 /** Clients are busy for this time, or for `BUSY_SHARE` of the run if that is longer. */
 const BUSY_MS = 24_000;
 const BUSY_SHARE = 0.1;
-/** Minimum length of a quiet period. Leases of the clients end within it. */
+/** Minimum length of a quiet period. Client leases expire within this time. */
 const QUIET_MS_MIN = 2_000;
 
 export class BusyPeriods {
@@ -51,8 +54,7 @@ export function planBusyPeriods(
   const quietMs = phaseMs - sum(lengths);
   if (quietMs < QUIET_MS_MIN || lengths.length < 2)
     return new BusyPeriods([{ fromMs, toMs: untilMs }]);
-  // Random lengths like those between independent events: some periods last seconds, others
-  // minutes.
+  // Exponentially distributed lengths: some periods last seconds, others minutes.
   const weights = lengths.slice(1).map(() => -Math.log(1 - randomFraction(random)));
   const perWeight = quietMs / Math.max(sum(weights), Number.MIN_VALUE);
   let atMs = fromMs;

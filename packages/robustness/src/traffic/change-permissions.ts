@@ -1,13 +1,14 @@
 /**
- * Authentication while all clients work (the fault "auth-change"). An administrator grants a guest
- * a range of keys and revokes it again, in three ways, while guests use it constantly. All other
- * clients are root and are not affected.
+ * Changes permissions while all clients work (the fault "auth-change"). An administrator grants a
+ * guest a key range and revokes it again, in three different ways. Guests use the range constantly.
+ * All other clients are root and are not affected.
  *
- * Verified: no request of a guest succeeds if it began and ended while the guest had no permission.
- * No write of a guest is applied between two writes of the administrator from such a period,
- * regardless of when it was requested. No write that was requested before a user was deleted is
- * applied for a new user with the same name (etcd: "revision of auth store is old"). Not verified:
- * answers to serializable reads from a member that is behind.
+ * Verified: (1) A guest request never succeeds if it began and ended while the guest had no
+ * permission. (2) A guest write is never applied between two administrator writes from such a
+ * period, whenever it was requested. (3) A write that was requested before a user was deleted is
+ * never applied for a new user with the same name (etcd: "revision of auth store is old").
+ *
+ * Not verified: serializable reads from a lagging member.
  */
 import { encodeUtf8 } from "@sagong/base";
 import {
@@ -45,7 +46,7 @@ interface GuestRequest {
 }
 
 /**
- * A period in which the guest had no permission. Times and revisions are those of the
+ * A period in which the guest had no permission. The times and revisions come from the
  * administrator's own requests.
  */
 interface RevokedPeriod {
@@ -55,7 +56,10 @@ interface RevokedPeriod {
   readonly toRevision: number;
 }
 
-/** The deletion of the guest. Earlier requests belong to another user than those applied after this revision. */
+/**
+ * The deletion of the guest user. Requests made before it belong to the old user; requests applied
+ * after this revision belong to the new user.
+ */
 interface GuestDeletion {
   readonly atMs: number;
   readonly revision: number;
@@ -128,7 +132,7 @@ async function visit(
 class Administrator {
   readonly deleted: GuestDeletion[] = [];
   readonly #client: TrafficClient;
-  /** Until this time a request that grants a permission may still be in progress, and be executed late. */
+  /** Until this time, a pending request to grant a permission may still be executed. */
   #doubtUntilMs = 0;
 
   constructor(client: TrafficClient) {
@@ -221,9 +225,7 @@ class Administrator {
   }
 }
 
-/**
- * Errors that mean that an earlier attempt has already made the change, but its answer was lost.
- */
+/** These errors mean that an earlier attempt made the change, but its answer was lost. */
 const IS_SO = [
   "already exists",
   "user name not found",

@@ -1,8 +1,8 @@
 /**
- * Compacts from time to time, like Kubernetes' API server: usually at an old revision, sometimes at
- * the newest one that the observer has. Never beyond that, because the observer's events are the
- * full history for the checkers. Also sends requests that must be refused: the same revision twice,
- * and a future one.
+ * Compacts from time to time, like the Kubernetes API server. Usually picks an old revision, and
+ * sometimes the newest revision that the observer has seen. Never goes beyond that, because the
+ * checkers use the observer's events as the full history. Also sends compactions that must be
+ * refused: a repeated revision and a future revision.
  */
 import type { Outcome } from "../history/history.js";
 import { randomBetween, randomChance, pickWeighted } from "./random-choices.js";
@@ -10,12 +10,15 @@ import { kvKey } from "./kv-request.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
 
-/** Pause while no client writes. There is little to compact then, but such a compaction must work, too. */
+/**
+ * Pause between compactions while no client writes. There is little to compact then, but compaction
+ * must still work.
+ */
 const QUIET_MEAN_MS = 20_000;
 const FUTURE_REVISIONS = 1_000_000;
 /** Keys that exist in every profile. */
 const DELETED_KEYS: readonly [number, number] = [0, 1];
-/** For compactions at a deletion: the share in which the key is written again afterwards. */
+/** Fraction of compactions at a deletion after which the key is written again. */
 const WRITTEN_AGAIN_SHARE = 0.5;
 /** Without faults the observer is not far behind. */
 const OBSERVED_WITHIN_MS = 1_000;

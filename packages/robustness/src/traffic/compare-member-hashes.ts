@@ -14,7 +14,7 @@ import type { TrafficRun } from "./traffic-run.js";
 
 const AUDIT_MS = 2_500;
 const TIMEOUT_MS = 3_000;
-/** Distance to the newest revision, because not all members have that one yet. */
+/** Distance behind the newest revision, which not all members have yet. */
 const BACK_REVISIONS: readonly [number, number] = [0, 8];
 /** The share of audits that make a compaction themselves. */
 const COMPACTION_SHARE = 0.2;

@@ -1,6 +1,6 @@
 /**
- * A client of keys and values. Sends one request after the other with pauses, over a single channel
- * or with the store's client.
+ * A key-value client. Sends requests one at a time, with pauses. Uses either a single channel or
+ * the store's own client.
  */
 import type { KvPair, KvRequest, KvResponse, Outcome } from "../history/history.js";
 import { FailoverCaller } from "./failover-caller.js";

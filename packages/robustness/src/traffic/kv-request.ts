@@ -1,6 +1,5 @@
 /**
- * Selects the next request of a client of keys and values. Pure, except for random numbers and the
- * counter of values.
+ * Selects a key-value client's next request. Pure, except for random numbers and the value counter.
  */
 import type { KvRequest, RangeOp, TxnCompare, TxnOp, TxnStep } from "../history/history.js";
 import { randomBetween, randomChance, oneOf, shuffle, pickWeighted } from "./random-choices.js";

@@ -1,4 +1,7 @@
-/** The calls of lease owners, with recording. An unknown outcome is returned as undefined. */
+/**
+ * The calls that lease owners make. Each call is recorded. An unknown outcome is returned as
+ * undefined.
+ */
 import {
   LeaseGrantRequest,
   LeaseKeepAliveRequest,
@@ -22,8 +25,8 @@ const MS_PER_SECOND = 1_000;
 const RENEWAL_TIMEOUT_MS = 1_000;
 const LEASES_LOOK_MS = 500;
 /**
- * A small delay that shows the checkers that a call comes after an answer. The checkers compare
- * lease operations by time.
+ * A small delay that makes a call visibly later than the previous answer. The checkers order lease
+ * operations by time.
  */
 const LATER_MS = 0.001;
 
@@ -104,8 +107,8 @@ export class OwnedLease {
   }
 
   /**
-   * Asks all members about the lease at once, each in one of the three ways. This also reaches a
-   * former leader, which other clients have left.
+   * Asks all members about the lease at once, using one of three kinds of request for each. This
+   * also reaches a former leader that other clients no longer use.
    */
   async askEveryMember(): Promise<void> {
     const { run, random } = this.#client;

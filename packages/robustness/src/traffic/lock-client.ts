@@ -1,8 +1,8 @@
 /**
- * Clients that take a lock, like etcd's concurrency package and npm's etcd3: they grant a lease,
- * and write the lock's key with it in a transaction that requires that the key does not exist
- * (create revision 0). The holder renews the lease, and protects its writes with a transaction that
- * compares the lock's create revision. It releases the lock by deleting the key, revoking the
+ * Clients that take a lock, like etcd's concurrency package and npm's etcd3. A client grants a
+ * lease. It then writes the lock key with that lease, in a transaction that requires the key to be
+ * absent (create revision 0). The holder renews the lease, and guards its writes with a transaction
+ * that compares the lock's create revision. It releases the lock by deleting the key, revoking the
  * lease, or dying.
  */
 import type { KvResponse } from "../history/history.js";

@@ -1,4 +1,4 @@
-/** The clients' part in the faults of the group "service": many, large or slow requests. */
+/** Generates the client load for faults in the "service" group: many, large or slow requests. */
 import { encodeUtf8 } from "@sagong/base";
 import { WatchCreateRequest } from "@sagong/kv/testing";
 import { randomBetween, randomChance } from "./random-choices.js";
@@ -14,7 +14,7 @@ const KEYS = 20;
 const KIB = 1024;
 /**
  * Sizes of large values. Most need a few packets. Some are close to etcd's limit of 1.5 MiB, and
- * some of those are refused.
+ * may be refused.
  */
 const LARGE_KIB: readonly [number, number] = [50, 300];
 const HUGE_KIB: readonly [number, number] = [1_300, 1_700];
@@ -77,7 +77,7 @@ export async function sendLargeRequests(
     await client.perform({ kind: "put", key: `large/${i % 2}`, value });
     await client.pause(LARGE_PAUSE_MS);
   }
-  // Otherwise they would enlarge every later snapshot and read of the run.
+  // Delete the large values, or they would enlarge every later snapshot and read in the run.
   await client.perform({ kind: "delete", key: "large/", rangeEnd: "large0" });
   await client.close();
 }
@@ -86,7 +86,10 @@ function largeKib({ random }: TrafficClient): number {
   return randomBetween(random, randomChance(random, HUGE_SHARE) ? HUGE_KIB : LARGE_KIB);
 }
 
-/** Opens `count` watches at once, a tenth of them for many keys, and closes them after `durationMs`. */
+/**
+ * Opens `count` watches at once, and closes them after `durationMs`. One watch in ten covers many
+ * keys.
+ */
 export async function manyWatchers(
   run: TrafficRun,
   options: { readonly name: string; readonly count: number; readonly durationMs: number },

@@ -79,7 +79,10 @@ export class TrafficClient {
     }
   }
 
-  /** Waits between two activities of the client's own choice. Includes the quiet periods of all clients. */
+  /**
+   * Waits between two actions that the client starts by itself. Also waits out the quiet periods
+   * that all clients share.
+   */
   async pauseBetweenActions(meanMs: number): Promise<void> {
     await this.pause(meanMs);
     const { quietMs } = this.run;

@@ -6,7 +6,7 @@
 import type { Random } from "@sagong/base";
 import { randomBetween, randomChance, oneOf } from "./random-choices.js";
 
-/** The relative frequency of each request of a client of keys and values. */
+/** The relative frequency of each kind of request from a key-value client. */
 export type KvWeights = Readonly<Record<KvAction, number>>;
 
 export type KvAction =
@@ -25,22 +25,25 @@ export type KvAction =
 export interface TrafficProfile {
   readonly name: string;
   readonly kvClients: number;
-  /** Number of these clients that use the store's own client with failover instead of a single channel. */
+  /**
+   * Number of key-value clients that use the store's own client with failover instead of a single
+   * channel.
+   */
   readonly failoverClients: number;
   /** Mean pause of a client between two requests. */
   readonly thinkMs: number;
   readonly keys: number;
   readonly weights: KvWeights;
   readonly watchClients: number;
-  /** Number of these clients that read slowly. */
+  /** Number of watch clients that read slowly. */
   readonly slowWatchClients: number;
   readonly leaseClients: number;
-  /** The longest TTL of their leases. */
+  /** The longest TTL that lease clients request. */
   readonly leaseSecondsMax: number;
   readonly lockClients: number;
   /** Number of clients that send open ranges, nested transactions and the like. */
   readonly unusualClients: number;
-  /** Length of their longest keys. */
+  /** Length of the longest keys that the unusual clients use. */
   readonly longKeyBytes: number;
   /** Mean pause between two compactions; undefined means no compactions. */
   readonly compactionMs: number | undefined;

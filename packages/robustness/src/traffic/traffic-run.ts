@@ -16,14 +16,17 @@ export interface TrafficDependencies {
   /** Returns a separate stream of random numbers for each name. */
   readonly chance: (name: string) => Random;
   readonly members: readonly string[];
-  /** Opens a client's connection to a member. Called once for each, and closed at the end. */
+  /**
+   * Opens a client's connection to a member. Called once per client and member. The connection is
+   * closed at the end.
+   */
   readonly connect: (client: string, member: string) => Channel;
 }
 
 export class TrafficRun {
   readonly surroundings: TrafficDependencies;
   readonly recorder: HistoryRecorder;
-  /** Violations that clients notice immediately, without the histories of others. */
+  /** Violations that a client notices immediately, without needing other clients' histories. */
   readonly violations: Violation[] = [];
   /** The highest revision in any answer. An empty store has revision 1. */
   newestRevision = 1;
@@ -48,7 +51,7 @@ export class TrafficRun {
   readonly #rhythm: BusyPeriods | undefined;
   #values = 0;
 
-  /** Without a rhythm the clients are always busy. */
+  /** Without `rhythm`, the clients are always busy. */
   constructor(surroundings: TrafficDependencies, recorder: HistoryRecorder, rhythm?: BusyPeriods) {
     this.surroundings = surroundings;
     this.recorder = recorder;
@@ -90,5 +93,5 @@ export class TrafficRun {
   }
 }
 
-/** Precise enough for an end that takes seconds. */
+/** Precise enough, because ending a run takes seconds. */
 const POLL_MS = 100;

@@ -1,10 +1,10 @@
 /**
- * All clients of one run. They are started together, disturbed by faults, and stopped in a way that
- * allows a check: no new calls, a last write that all watches must deliver, and a wait for every
- * watch.
+ * All clients of one run. They start together and are disturbed by faults. They stop in three steps
+ * that make the history checkable: start no new calls, make a last write, and wait until every
+ * watch has delivered it.
  *
  * Works for simulated and real members: time, random numbers and channels are parameters
- * (`TrafficDependencies`). The history uses the types of history.ts, and is checked elsewhere
+ * (`TrafficDependencies`). The history uses the types in history.ts, and is checked elsewhere
  * (check/).
  */
 import { TaskGroup } from "@sagong/base";
@@ -177,11 +177,11 @@ export class Traffic implements TrafficSurges {
   }
 
   /**
-   * Ends all clients. Must be called after the end of all faults. Within `withinMs` a healthy store
-   * must finish every call, end the leases that nobody renews (otherwise nobody would see their
-   * deletions), accept a write, and deliver it to every watch. Returns the parts that failed.
-   * Rejects if a client failed for another reason than an answer of the store, because that is a
-   * bug in the client.
+   * Stops all clients. Must be called after all faults have ended. Within `withinMs`, a healthy
+   * store must finish every call, expire unrenewed leases (so that their deletions are seen),
+   * accept a write, and deliver that write to every watch. Returns the steps that failed. Rejects
+   * if a client failed for any reason other than a store response, because that is a bug in the
+   * client.
    */
   async finish({ withinMs }: FinishOptions): Promise<readonly Violation[]> {
     const run = this.#run;
@@ -206,9 +206,9 @@ export class Traffic implements TrafficSurges {
   }
 
   /**
-   * Makes a last write and waits until every watch has delivered it. If that takes long, makes
-   * another one: a member that stopped in the meantime may have left watches that start after the
-   * first write, and these get no progress notifications.
+   * Makes a last write and waits until every watch has delivered it. Writes again if that takes
+   * long. A member that stopped in the meantime may have left watches that start after the first
+   * write, and such watches get no progress notifications.
    */
   async #showLast(leftMs: () => number): Promise<readonly string[]> {
     for (;;) {
@@ -220,9 +220,9 @@ export class Traffic implements TrafficSurges {
   }
 
   /**
-   * Makes a write with a higher revision than all that a watch was requested from, and all that any
-   * client has received. (The members' states are compared separately, in case the store has lost
-   * revisions.) Returns undefined if it takes too long.
+   * Makes a write whose revision is above every watch's start revision and every revision that a
+   * client has received. (Member states are compared separately, in case the store has lost
+   * revisions.) Returns undefined on timeout.
    */
   async #writeLast(withinMs: number): Promise<number | undefined> {
     const run = this.#run;

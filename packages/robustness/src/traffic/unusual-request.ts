@@ -1,15 +1,15 @@
 /**
- * Generates the requests that validation accepts and that programs rarely send: open and empty
- * ranges, nested transactions, comparisons of ranges, and unusual keys. An open deletion conflicts
- * with no put, and a nested deletion with no earlier nested put. So a transaction may change a key
- * up to three times. The generator does not know the rules of validation: the store refuses some of
- * its transactions, and these must have no effect.
+ * Generates requests that validation accepts but programs rarely send: open and empty ranges,
+ * nested transactions, range comparisons, and unusual keys. An open-ended deletion never conflicts
+ * with a put, and a nested deletion never conflicts with an earlier nested put. A transaction may
+ * therefore change a key up to three times. The generator does not know the validation rules: the
+ * store refuses some of its transactions, and those must have no effect.
  */
 import type { Random } from "@sagong/base";
 import type { PutOp, TxnCompare, TxnOp, TxnStep } from "../history/history.js";
 import { randomBetween, randomChance, oneOf, shuffle, pickWeighted } from "./random-choices.js";
 
-/** The prefix of these requests' keys. It is the last one, so open ranges meet no other keys. */
+/** The key prefix for these requests. It sorts last, so open ranges contain no other keys. */
 export const UNUSUAL_PREFIX = "z";
 /** The `range_end` that means "to the end of all keys". */
 export const TO_THE_END = "\0";

@@ -1,7 +1,8 @@
 /**
- * Watches everything from the first to the last revision, with previous values, and switches
- * members if necessary. Its events are the full history with which other clients are checked.
- * Compactions wait for it (compaction-client.ts), so that it can always continue where it stopped.
+ * Watches all keys from the first revision to the last, with previous values, and switches members
+ * if necessary. Other clients are checked against this watcher's events, which form the full
+ * history. Compactions wait for this watcher (compaction-client.ts), so it can always resume where
+ * it stopped.
  */
 import { encodeUtf8 } from "@sagong/base";
 import type { WatchResponse } from "@sagong/kv/client";

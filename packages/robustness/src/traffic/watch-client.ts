@@ -1,7 +1,7 @@
 /**
- * A client that watches. It opens one to three watches of any kind on a stream, and opens other
- * ones after a while. If the stream breaks, it continues on another member where it stopped: after
- * the last event, or after the last bookmark, because both must work. Sometimes it reads slowly.
+ * A watch client. It opens one to three watches of any kind on a stream, and replaces them after a
+ * while. If the stream breaks, the client resumes on another member, either after the last event or
+ * after the last bookmark. Both ways must work. Sometimes the client reads slowly.
  */
 import { encodeUtf8 } from "@sagong/base";
 import { FilterType, WatchCreateRequest } from "@sagong/kv/testing";
@@ -67,7 +67,10 @@ function giveUp({ random }: TrafficClient, stream: WatchStream): void {
   for (const watch of stream.watches) stream.cancel(watch);
 }
 
-/** The requests with which the live watches continue. Cancelled ones (compacted) are given up. */
+/**
+ * Builds the requests that resume the live watches. Watches that were cancelled by a compaction are
+ * dropped.
+ */
 function resumeRequests({ random }: TrafficClient, stream: WatchStream): WatchCreateRequest[] {
   return stream.watches
     .filter(({ isCanceled }) => !isCanceled)
@@ -81,7 +84,7 @@ function nextRevision(watch: OpenWatch, random: TrafficClient["random"]): number
   if (Math.max(seen, byBookmark) > 0) {
     return Math.max(seen + 1, byBookmark + 1, request.startRevision);
   }
-  // There were no events: continue from the revision of its creation, if it was to start there.
+  // There were no events. A watch that started "from now" resumes from its creation revision.
   if (request.startRevision > 0 || createdRevision === undefined) return request.startRevision;
   return createdRevision + 1;
 }

@@ -29,7 +29,7 @@ export interface OpenWatch {
   readonly request: WatchCreateRequest;
   readonly record: RecordedWatch;
   id: number | undefined;
-  /** The revision in the header of its creation; undefined before that. */
+  /** The revision in the header of the create response. Undefined until that response arrives. */
   createdRevision: number | undefined;
   /** The revision of the last bookmark: everything up to it was delivered. */
   bookmarkRevision: number;
@@ -39,8 +39,8 @@ export interface OpenWatch {
 /** Time without a response after which the stream ends. Longer than an election and a pause. */
 const SILENCE_MS = 8_000;
 /**
- * Interval of requests for progress while clients are quiet. Shorter than `SILENCE_MS`, because
- * there are no other responses.
+ * Interval between progress requests while clients are quiet. Must be shorter than `SILENCE_MS`,
+ * because no other responses arrive then.
  */
 const QUIET_PROGRESS_MS = 6_000;
 /** Time that every reader needs per response while readers are slow. */

@@ -1,11 +1,14 @@
 /**
- * Events ordered by time and then by scheduling. Uses a binary heap, and a list for events at the
- * present moment, which are most of them. Cancelled events stay until they are reached, or until
- * most of the heap is cancelled: there are many timeouts, and hardly any of them fires.
+ * A queue of events, ordered by time and then by scheduling order. Most events are due immediately
+ * and go into a list; the rest go into a binary heap. Cancelled events stay until they are reached,
+ * or until most of the heap is cancelled. This suits timeouts, which are many and hardly ever fire.
  */
 import { MinHeap, type Timer } from "@sagong/base";
 
-/** An event and the timer that cancels it. Both are one object, because there are millions of them. */
+/**
+ * An event that is also its own cancellable timer. One object serves both purposes, because there
+ * are millions of events.
+ */
 class QueuedEvent implements Timer {
   readonly atMs: number;
   readonly order: number;
@@ -27,7 +30,7 @@ class QueuedEvent implements Timer {
   }
 }
 
-/** Minimum size of a heap that is cleaned. */
+/** Smaller heaps are never purged of cancelled events. */
 const CLEAN_MIN = 256;
 
 export class EventQueue {

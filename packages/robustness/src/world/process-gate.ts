@@ -46,7 +46,9 @@ export class ProcessGate {
     if (!this.#isDead) this.#waiting.push(callback);
   }
 
-  /** Number of entered events. If it has not changed, the process has not either (G1). */
+  /**
+   * Number of events that have passed the gate. If the number is unchanged, so is the process (G1).
+   */
   get entered(): number {
     return this.#entered;
   }
@@ -75,7 +77,10 @@ export class ProcessGate {
     this.#waiting = [];
   }
 
-  /** Lets in one waiting callback per event. Later arrivals follow, because the waiting ones are deferred first. */
+  /**
+   * Lets in one waiting callback per event. Later arrivals run afterwards, because the waiting
+   * callbacks are deferred first.
+   */
   #letIn(): void {
     const waiting = this.#waiting;
     this.#waiting = [];

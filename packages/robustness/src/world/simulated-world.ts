@@ -32,7 +32,7 @@ export class SimulatedWorld implements World {
   readonly seed: number;
   readonly trace: RunTrace;
   readonly digest: Digest = new Digest();
-  /** True time, for code that does not need a wrong clock. */
+  /** The true time, for code that needs no drift or skew. */
   readonly clock: Clock = {
     wallMs: () => EPOCH_MS + this.#nowMs,
     monotonicMs: () => this.#nowMs,
@@ -47,7 +47,9 @@ export class SimulatedWorld implements World {
   #isRunning = false;
   #settled: (() => void) | undefined;
 
-  /** `seed` must be a safe integer. `keepEvents` is the number of events at the end that the trace keeps. */
+  /**
+   * `seed` must be a safe integer. `keepEvents` is the number of final events that the trace keeps.
+   */
   constructor(seed: number, { keepEvents = 0 }: { readonly keepEvents?: number } = {}) {
     assert(Number.isSafeInteger(seed), `the seed ${seed} is no safe integer`);
     this.seed = seed;

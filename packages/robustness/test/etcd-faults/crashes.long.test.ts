@@ -1,14 +1,16 @@
-/** Faults that etcd had when a member crashed or received a snapshot. */
+/** Regression tests for etcd bugs that occurred when a member crashed or received a snapshot. */
 import { describe, expect, it } from "vitest";
 import { Scenario } from "./scenario.js";
 
-/** Times of a crash after the start of some work. The database collects its writes for 50 ms. */
+/**
+ * Delays between the start of some work and the crash. The database batches its writes for 50 ms.
+ */
 const CRASH_AFTER_MS = [0, 2, 5, 10, 20, 45, 55, 80, 130];
 /** A few of these fill the write buffer of a simulated database. */
 const LARGE_VALUE = "x".repeat(4_000);
 
 describe("a member that crashes", () => {
-  it("under load skips no entry after its restart (etcd #13766)", async () => {
+  it("skips no entry after a restart under load (etcd #13766)", async () => {
     const scenario = await Scenario.start(3, { snapshotCatchUpEntries: 1_000 });
     const { follower } = scenario;
     let revision = 1;
@@ -72,7 +74,7 @@ describe("a member that crashes", () => {
 });
 
 describe("a member that installs a snapshot", () => {
-  it("accepts a second one that arrives before the first is installed (etcd #18055)", async () => {
+  it("accepts a second snapshot that arrives before the first is installed (etcd #18055)", async () => {
     const scenario = await Scenario.start(3);
     const { follower, world } = scenario;
     scenario.isolate(follower);

@@ -1,4 +1,4 @@
-/** Faults that etcd had when its members judged the same request differently. */
+/** Regression tests for etcd bugs in which members judged the same request differently. */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import {
   AuthService,
@@ -43,7 +43,7 @@ describe("all members", () => {
       { request: { kind: "requestPut", value: put } } as const,
       { request: { kind: "requestRange", value: range } } as const,
     ];
-    // Only the member that has the client needs the result of the read.
+    // Only the member that serves the client needs the result of the read.
     for (const member of scenario.cluster.members) {
       const refused = scenario.run(scenario.client(member).txn({ success }));
       await expect(refused).rejects.toThrow("required revision has been compacted");

@@ -1,6 +1,7 @@
 /**
- * Real members in virtual time, and the steps that the scenarios share. Each scenario recreates the
- * circumstances of one fault that etcd once had (the table in etcd's tests/robustness/README.md).
+ * Runs real members in virtual time, and provides the steps that scenarios share. Each scenario
+ * recreates the circumstances of one past etcd bug (see the table in etcd's
+ * tests/robustness/README.md).
  */
 import { deepStrictEqual } from "node:assert";
 import { decodeUtf8, delay, encodeUtf8 } from "@sagong/base";
@@ -11,7 +12,7 @@ import type { Machine } from "../../src/member/machine.js";
 import type { Loss, MemberFlags } from "../../src/member/simulated-member.js";
 import { SimulatedWorld } from "../../src/world/simulated-world.js";
 
-/** Limit of each step, in virtual time. */
+/** Timeout for each step, in virtual time. */
 const STEP_LIMIT_MS = 60_000;
 /** The logs keep few entries, so that a member that misses `LOG_OVERRUN` writes needs a snapshot. */
 const SHORT_LOG: MemberFlags = { snapshotCount: 10, snapshotCatchUpEntries: 5 };
@@ -101,7 +102,10 @@ export class Scenario {
     return this.client(member).call(defragment, DefragmentRequest.create());
   }
 
-  /** Writes through the leader, one key after the other. The result stops the writes, and returns their number. */
+  /**
+   * Writes keys through the leader, one after the other. The returned function stops the writes and
+   * returns their number.
+   */
   startLoad(value = "value"): () => Promise<number> {
     const client = this.client();
     const stop = new AbortController();
@@ -128,7 +132,10 @@ export class Scenario {
     await this.until("a leader is elected", () => this.cluster.leader !== undefined);
   }
 
-  /** Cuts the member off from its peers, and drops the messages on the way. Clients still reach it. */
+  /**
+   * Cuts the member off from its peers, and drops messages in flight. Clients can still reach the
+   * member.
+   */
   isolate(member: Machine): void {
     const { network, members } = this.cluster;
     for (const { name } of members.filter((other) => other !== member)) {
@@ -139,8 +146,8 @@ export class Scenario {
   }
 
   /**
-   * Writes more than the logs keep, and reconnects the isolated member. Resolves with the revisions of
-   * the writes when the member has begun to receive a snapshot.
+   * Writes more entries than the logs keep, and reconnects the isolated member. Resolves with the
+   * written revisions once the member starts receiving a snapshot.
    */
   async rejoinBySnapshot(member: Machine): Promise<readonly number[]> {
     const before = this.#countSnapshots(member);
@@ -154,7 +161,7 @@ export class Scenario {
 
   // ── Checks ───────────────────────────────────────────────────────────────────────────────────
 
-  /** All members run, serve this revision, and have the same versions of all keys. */
+  /** Asserts that all members run, serve this revision, and have the same versions of all keys. */
   async expectMembersAt(revision: number): Promise<void> {
     const { members } = this.cluster;
     await this.until("all members have applied the same entries", () => {

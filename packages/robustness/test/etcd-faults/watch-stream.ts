@@ -11,7 +11,7 @@ export class WatchStream {
   failure: unknown;
   readonly #call: DuplexCall<WatchRequest, WatchResponse>;
 
-  /** Responses stay on the way until `read()` is called. */
+  /** Responses stay in flight until `read()` is called. */
   constructor(member: Machine) {
     this.#call = member.channel("watcher").duplex(WatchService.methods.watch);
   }

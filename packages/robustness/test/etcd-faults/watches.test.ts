@@ -1,4 +1,4 @@
-/** Faults that etcd had in the events and progress notifications of watches. */
+/** Regression tests for etcd bugs in watch events and progress notifications. */
 import { encodeUtf8 } from "@sagong/base";
 import { PutRequest } from "@sagong/kv/client";
 import { describe, expect, it } from "vitest";
@@ -9,7 +9,7 @@ import { isProgress, putEvents, WatchStream } from "./watch-stream.js";
 const QUIET_MS = 1_000;
 
 describe("a watch", () => {
-  it("gets no progress notification before the events up to it (etcd #15220)", async () => {
+  it("gets no progress notification before all events up to that revision (etcd #15220)", async () => {
     const scenario = await Scenario.start(1);
     const written = await scenario.putMany(50);
     const stream = new WatchStream(scenario.leader).read();
@@ -26,7 +26,7 @@ describe("a watch", () => {
     expect(stream.responses.findIndex(isProgress)).toBeGreaterThan(lastEvents);
   });
 
-  it("does not go back when its member installs a snapshot (etcd #15271)", async () => {
+  it("does not return to older revisions when its member installs a snapshot (etcd #15271)", async () => {
     const scenario = await Scenario.start(3);
     const { follower } = scenario;
     const stream = new WatchStream(follower).read();
@@ -50,7 +50,7 @@ describe("a watch", () => {
     });
     const written: number[] = [];
     const ids = Array.from({ length: 30 }, (_, id) => id);
-    // Each new watch reads the history at another moment between two writes of the database.
+    // Each new watch reads the history at a different moment between two database writes.
     for (const _ of ids) {
       const { header } = await scenario.run(scenario.client().txn({ success }));
       written.push(...success.map(() => header?.revision ?? 0));
@@ -87,7 +87,7 @@ describe("a watch", () => {
 });
 
 describe("a watch that starts at the revision of a compaction", () => {
-  it("gets a deletion there if the key was written again (etcd #18089)", async () => {
+  it("gets a deletion at that revision if the key was written again (etcd #18089)", async () => {
     const scenario = await Scenario.start(1);
     await scenario.put("key");
     const deleted = await scenario.delete("key");
@@ -96,7 +96,7 @@ describe("a watch that starts at the revision of a compaction", () => {
     expect(await readFrom(scenario, deleted)).toEqual([`delete ${deleted}`, `put ${written}`]);
   });
 
-  it("gets a deletion there if the key stays deleted, also after a crash (etcd #19179)", async () => {
+  it("gets a deletion at that revision if the key stays deleted, also after a crash (etcd #19179)", async () => {
     const scenario = await Scenario.start(1);
     await scenario.putMany(2);
     await scenario.delete("key-0");
@@ -108,7 +108,7 @@ describe("a watch that starts at the revision of a compaction", () => {
   });
 });
 
-// A client continues its watch on a member that is behind the one that it used before.
+// A client resumes its watch on a member that lags behind its previous member.
 describe("a watch that starts after the revision of its member", () => {
   it("gets no progress notification before its start (etcd #20221, first)", async () => {
     const scenario = await Scenario.start(3, { watchProgressNotifyIntervalMs: 100 });

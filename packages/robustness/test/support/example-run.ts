@@ -72,7 +72,7 @@ function story(): TraceEvent[] {
   ];
 }
 
-/** Returns the leader's heartbeats, one every 100 ms. The cut drops those that cross it. */
+/** Returns the leader's heartbeats, one every 100 ms. Heartbeats that cross the cut are dropped. */
 function messages(): TraceEvent[] {
   const found: TraceEvent[] = [];
   for (let atMs = 1_400, pair = 0; atMs < DURATION_MS; atMs += 100) {

@@ -246,7 +246,10 @@ class GrpcJsChannel implements Channel {
     return signal?.aborted ? cancelledError(signal) : undefined;
   }
 
-  /** Ends the call with its signal or its channel. Returns a function that must be called when the call is over. */
+  /**
+   * Cancels the call when its signal aborts or its channel closes. Returns a function that must be
+   * called when the call is over.
+   */
   #track(call: Cancellable, { signal }: CallOptions): () => void {
     const cancel = (): void => call.cancel();
     this.#open.add(call);
@@ -288,8 +291,8 @@ class GrpcJsDuplexCall<Request, Response> implements DuplexCall<Request, Respons
   ) {
     this.#call = call;
     this.#refusal = refusal;
-    // The reader gets errors through the iteration. This listener keeps them from being unhandled
-    // before that.
+    // The reader gets errors by iterating. This listener prevents unhandled errors before the
+    // iteration starts.
     call.on("error", () => {
       this.#ended = true;
       done();
@@ -373,7 +376,7 @@ function encoder<T>(type: MessageType<T>): (message: T | EncodedMessage) => Buff
 }
 
 function grpcOptions({ timeoutMs }: CallOptions): GrpcCallOptions {
-  // grpc-js expects a time of its own clock, which is the wall clock.
+  // grpc-js expects the deadline as a wall-clock time.
   return timeoutMs === undefined ? {} : { deadline: new Date(performanceNow() + timeoutMs) };
 }
 

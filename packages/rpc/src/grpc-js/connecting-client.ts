@@ -1,10 +1,11 @@
 /**
- * The grpc-js client of a channel. The client is replaced if it cannot connect, because grpc-js has
- * no timeout for the HTTP/2 handshake. If a server disappears right after it has accepted a
- * connection, and the reset is lost, grpc-js waits for it forever, together with all calls. grpc-js
- * does not report when an attempt began either. So the time is measured from the first call that
- * finds no connection, and an attempt that began later may be cut short. The caller then retries,
- * on a client that has the full time.
+ * Holds a channel's grpc-js client, and replaces the client if it cannot connect. grpc-js has no
+ * timeout for the HTTP/2 handshake: if a server disappears right after accepting a connection and
+ * the reset is lost, all calls wait forever.
+ *
+ * grpc-js does not report when an attempt began either. The timeout therefore starts at the first
+ * call that finds no connection, and may cut a later attempt short. The caller then retries on a
+ * new client, which gets the full timeout.
  */
 import type { Client, connectivityState } from "@grpc/grpc-js";
 import type { Clock, Timer } from "@sagong/base";

@@ -1,7 +1,7 @@
 /**
- * Loads @grpc/grpc-js on first use: its 60 modules take a tenth of a second, which programs on the
- * default transport save. Other files of this folder import only its types. The package `sagong`
- * does not depend on it: users who choose this transport install it themselves.
+ * Loads @grpc/grpc-js on first use. Loading its 60 modules takes 0.1 s, which programs on the
+ * default transport avoid. Other files in this folder import only its types. The package `sagong`
+ * does not depend on grpc-js: users who choose this transport install it themselves.
  */
 import { createRequire } from "node:module";
 import { hasCode } from "@sagong/base";

@@ -27,7 +27,7 @@ type AnyCall =
   | ServerWritableStream<Buffer, unknown>
   | ServerDuplexStream<Buffer, unknown>;
 
-/** A call that creates its signal and metadata only on request: most unary handlers need neither. */
+/** A call that creates its signal and metadata lazily, because most unary handlers need neither. */
 class LazyServerCall implements ServerCall {
   readonly #call: AnyCall;
   #abort: AbortController | undefined;
@@ -167,8 +167,8 @@ async function respond(
     }
     call.end();
   } catch (error) {
-    // Tell the handler to clean up. It may be in an await that ends later. If it has thrown, it has
-    // already ended.
+    // Tell the handler to clean up. It may still be in an `await`, and finish later. A handler that
+    // threw has already ended.
     void iterator?.return?.().catch(() => {});
     if (signal.aborted) return;
     const { code, message, trailers } = toRpcError(error);

@@ -31,10 +31,10 @@ export interface HttpRequest {
   /** Aborted when the exchange is over: answered completely, or cancelled by either side. */
   readonly signal: AbortSignal;
   /**
-   * Takes the connection out of HTTP, together with data that was already received. Set if the
-   * client asks for another protocol on its connection (RFC 9110 §7.8, HTTP/1.1 only) and the
-   * server allows it. From then on the response has no effect, and `signal` is aborted when the
-   * connection closes. The new owner answers and ends the connection.
+   * Detaches the connection from HTTP, together with data that was already received. Set only if
+   * the client requests a protocol upgrade (RFC 9110 §7.8, HTTP/1.1 only) and the server allows
+   * upgrades. Afterwards the response object has no effect, and `signal` is aborted when the
+   * connection closes. The new owner must answer and end the connection.
    */
   readonly takeConnection?: (() => Duplex) | undefined;
 }

@@ -192,7 +192,7 @@ interface Sent {
   readonly method?: string;
   readonly path: string;
   readonly body?: string;
-  /** The body does not end. */
+  /** Whether the request body stays open. */
   readonly isOpen?: boolean;
 }
 
@@ -232,7 +232,7 @@ async function collect(
   return { status: Number(head[":status"]), headers: head, text };
 }
 
-/** A request whose body has begun, and whose answer nobody reads yet. */
+/** Starts a request and its body. Nobody reads the response yet. */
 async function begin(
   port: number,
   http: 1 | 2,

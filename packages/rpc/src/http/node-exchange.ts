@@ -19,7 +19,7 @@ const INTERNAL_ERROR = 0x2;
 export type NodeRequest = IncomingMessage | Http2ServerRequest;
 export type NodeResponse = ServerResponse | Http2ServerResponse;
 
-/** Time for which a client may continue to send after it was answered. Then the connection is closed. */
+/** A client may keep sending for this long after it was answered. The connection is then closed. */
 const ABANDONED_BODY_MS = 5_000;
 
 /** Adapts a handler to Node's requests. */
@@ -137,7 +137,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
   }
 
   get #tlsSocket(): TLSSocket | undefined {
-    // An HTTP/2 request has a proxy for its socket that hides the TLS data.
+    // On an HTTP/2 request, `socket` is a proxy that hides the TLS data.
     const { socket } = this.#stream?.session ?? this.#request;
     return socket instanceof TLSSocket ? socket : undefined;
   }

@@ -11,7 +11,7 @@ import { type Clock, MinHeap, type Timer } from "@sagong/base";
 /** Deadlines are up to this many milliseconds late, and never early. */
 const SLOT_MS = 5;
 
-/** The links of a call in its slot's list. Only `DeadlineTimer` uses these fields. */
+/** A call's links in its slot's linked list. Only `DeadlineTimer` uses these fields. */
 export abstract class DeadlineHolder {
   deadlineSlot: DeadlineSlot | undefined = undefined;
   deadlineBefore: DeadlineHolder | undefined = undefined;

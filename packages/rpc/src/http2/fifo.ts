@@ -1,6 +1,9 @@
 /** A queue whose cost per item does not grow with its length. `Array.shift` would move all remaining items. */
 
-/** Minimum number of free slots at the front before the array is moved. At least half of it must be free, too. */
+/**
+ * The array is compacted once this many slots at its front are free, provided that they make up at
+ * least half of the array.
+ */
 const GONE_MIN = 256;
 
 export class Fifo<T> {

@@ -20,7 +20,7 @@ import { jsonObjects } from "./json-values.js";
 import { MessageSchemas } from "./message-schemas.js";
 
 export interface JsonGatewayOptions {
-  /** Called with the first request, because many servers never get one. */
+  /** Called on the first request, because many servers never get a request. */
   readonly files: () => readonly FileDescriptorProto[];
   readonly channel: LocalChannel;
   /** Maximum size of one JSON object. A larger one is refused. */
@@ -158,7 +158,7 @@ async function* callDuplex(
   try {
     yield* call.responses;
   } catch (error) {
-    // An error in the requests explains more than the cancellation that followed it.
+    // An error in the request stream is more informative than the cancellation that followed it.
     throw fault ?? error;
   } finally {
     call.cancel();

@@ -24,8 +24,8 @@ export class JsonFieldError extends Error {
 }
 
 /**
- * Maximum nesting depth, as in protobuf's own decoders. The client chooses the depth, but our stack
- * has to hold it.
+ * Maximum nesting depth, as in protobuf's own decoders. Without a limit, a client could overflow
+ * our stack.
  */
 const MAX_DEPTH = 100;
 /** Maximum length of a refused value in an error message. */

@@ -76,7 +76,10 @@ function parse(parts: readonly Uint8Array[]): JsonObject {
   }
 }
 
-/** Converts numbers that JSON.parse would round, such as lease ids, to text. Both forms mean the same here. */
+/**
+ * Converts numbers that JSON.parse would round, such as lease ids, to strings. ProtoJSON treats
+ * numbers and numeric strings alike.
+ */
 function withWholeNumbers(text: string): string {
   if (!/[^\d"]\d{16}/.test(text)) return text;
   return text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/gs, (found) =>

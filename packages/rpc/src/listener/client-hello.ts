@@ -1,6 +1,6 @@
 /**
- * Reads the first message of a TLS client before the handshake (RFC 8446 §4.1.2), to find out
- * whether it names the server that it wants. Pure.
+ * Reads a TLS client's first message before the handshake (RFC 8446 §4.1.2), to find out whether
+ * the message contains a server name. Pure.
  */
 
 const HANDSHAKE_RECORD = 0x16;
@@ -12,7 +12,7 @@ const RECORD_HEAD_BYTES = 5;
 const MESSAGE_HEAD_BYTES = 4;
 /** The size of the ClientHello's fields `version` and `random`. */
 const FIXED_BYTES = 34;
-/** Maximum size of the message. With keys that resist quantum computers it has about two thousand bytes. */
+/** Maximum size of a ClientHello. With post-quantum keys, it has about 2,000 bytes. */
 const BYTES_MAX = 16 * 1024;
 
 /**
@@ -30,7 +30,10 @@ export function namesServer(bytes: Buffer): boolean | undefined {
   }
 }
 
-/** The message, assembled from its records. Undefined if more bytes are needed, empty if it is another message. */
+/**
+ * Assembles the ClientHello from its records. Returns undefined if more bytes are needed, and an
+ * empty buffer for any other kind of message.
+ */
 function messageIn(bytes: Buffer): Buffer | undefined {
   const parts: Buffer[] = [];
   for (let at = 0; at + RECORD_HEAD_BYTES <= bytes.length;) {

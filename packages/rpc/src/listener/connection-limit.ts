@@ -1,7 +1,7 @@
 /**
- * Limits the number of a listener's connections. If the limit is reached, a new connection replaces
- * the one that has been silent for the longest time. So a client that opens thousands of silent
- * connections cannot keep others out.
+ * Limits a listener's number of connections. At the limit, a new connection replaces the connection
+ * that has been silent longest. A client that opens thousands of silent connections therefore
+ * cannot lock other clients out.
  */
 import type { Socket } from "node:net";
 
@@ -15,7 +15,7 @@ export class ConnectionLimit {
     this.#max = max;
   }
 
-  /** Reserves a place. Returns false if there is none for `socket`. */
+  /** Reserves a connection slot. Returns false if no slot is available for `socket`. */
   take(socket: Socket): boolean {
     const isFull = this.#taken >= this.#max;
     if (isFull && !this.#evictSilent()) return false;
@@ -34,8 +34,8 @@ export class ConnectionLimit {
   }
 
   /**
-   * Marks the connection as not silent. `socket` may be the TLS socket, which is another object
-   * than the one that reserved the place.
+   * Marks the connection as no longer silent. `socket` may be the TLS socket, which is a different
+   * object from the socket that reserved the slot.
    */
   hasSpoken(socket: Socket): void {
     this.#silent.delete(nameOf(socket));

@@ -41,7 +41,7 @@ afterEach(async () => {
 
 interface TestServer {
   readonly port: number;
-  /** The identity in the last call. */
+  /** The peer identity seen in the last call. */
   readonly identity: () => PeerIdentity | undefined;
 }
 

@@ -1,11 +1,10 @@
 /**
- * Accepts connections, with or without TLS or both on one port, and passes them on: HTTP/1.1 to
- * node:http, HTTP/2 to its own server. With TLS the client selects the protocol by ALPN. Without
- * ALPN the first bytes decide, because all HTTP/2 connections begin with the same bytes, and so do
- * all TLS connections.
+ * Accepts plain and TLS connections, optionally on the same port, and hands them on: HTTP/1.1 goes
+ * to node:http, and HTTP/2 goes to the HTTP/2 server. With TLS, the client selects the protocol by
+ * ALPN. Without ALPN the first bytes decide, because HTTP/2 and TLS each begin with fixed bytes.
  *
- * The listener owns sockets until it has passed them on. It limits their number and the time until
- * then, and closes them when the server closes. It does not handle requests.
+ * The listener owns a socket until it hands the socket on. It limits the number of sockets and the
+ * time until the handover, and closes them when the server closes. It does not handle requests.
  */
 import { once } from "node:events";
 import {
@@ -36,22 +35,23 @@ const TLS_HANDSHAKE = 0x16;
  */
 const IDLE_TIMEOUT_MS = 90_000;
 /**
- * Timeouts for connections whose client has closed its side. Such a client may still wait for a
- * response, or may be gone. `asked`: silence before the response. `answering`: silence during the
- * response.
+ * Timeouts for connections that the client has half-closed. Such a client may still wait for a
+ * response, or may be gone. `asked` limits silence before the response, and `answering` limits
+ * silence during the response.
  */
 const HALF_OPEN_MS = { asked: 10_000, answering: 1_000 } as const;
 /**
- * Time for which a closing server still takes requests on open HTTP/1.1 connections. A client that sends
- * one request after the other then gets an answer with `connection: close`. Without this time, its next
- * request would meet a closed connection, and it could not know whether the server has handled it.
+ * A closing server still accepts requests on open HTTP/1.1 connections for this long. A client that
+ * sends requests back to back then gets an answer with `connection: close`. Otherwise its next
+ * request would hit a closed connection, and the client could not know whether that request was
+ * handled.
  */
 const LAST_REQUEST_MS = 100;
 /** Default limit of open connections. Each socket takes about ten kilobytes. */
 const CONNECTIONS_MAX = 50_000;
 /**
- * Number of files that are reserved for other uses, as in etcd. Otherwise connections could use
- * them all, and nothing could be stored.
+ * Number of file descriptors reserved for other uses, as in etcd. Otherwise connections could use
+ * up all descriptors, and nothing could be stored.
  */
 const OTHER_FILES = 150;
 
@@ -145,8 +145,8 @@ export class ConnectionListener {
         this.#http.emit("connection", socket);
       });
     }
-    // The HTTP server never listens itself, but only enforces request timeouts if it believes that
-    // it does.
+    // The HTTP server never listens itself. Emit the event anyway, because the server only enforces
+    // request timeouts after "listening".
     this.#http.emit("listening");
   }
 
@@ -195,8 +195,8 @@ export class ConnectionListener {
   }
 
   /**
-   * Accepts no more connections, waits up to `graceMs` for the open ones to end, and then closes
-   * them. The owners of HTTP/2 connections announce the end themselves.
+   * Stops accepting connections, waits up to `graceMs` for open connections to end, and then closes
+   * them. The owners of HTTP/2 connections must announce the shutdown themselves.
    */
   async close(graceMs: number): Promise<void> {
     this.#isClosing = true;
@@ -220,7 +220,7 @@ export class ConnectionListener {
     await Promise.all(closed);
   }
 
-  /** Closes HTTP/1.1 connections without a request, after the time for a last one. */
+  /** Closes idle HTTP/1.1 connections, after the grace period for a last request. */
   #closeIdle(): void {
     this.#clock.schedule(this.#lastRequestMs, () => this.#http.closeIdleConnections());
   }
@@ -336,7 +336,10 @@ function withSocket({ receivedBytes, sentBytes }: Traffic, socket: Socket): Traf
   };
 }
 
-/** The protocol that begins with `bytes`; undefined while several are possible. */
+/**
+ * Detects the protocol from the first `bytes`. Undefined while several protocols are still
+ * possible.
+ */
 function protocolOf(bytes: Buffer): "HTTP/1.1" | "HTTP/2" | "TLS" | undefined {
   const start = bytes.subarray(0, HTTP2_PREFACE.length).toString("latin1");
   if (HTTP2_PREFACE.startsWith(start)) {

@@ -30,7 +30,7 @@ export function peerIdentityOf(socket: TLSSocket): PeerIdentity | undefined {
   return identity;
 }
 
-/** Caches one object per connection, so that callers can cache data for it, too. */
+/** Caches one identity object per connection, so that callers can use the object as a cache key. */
 const identities = new WeakMap<TLSSocket, PeerIdentity>();
 
 /** The subject of a verified certificate. */
@@ -44,7 +44,7 @@ export function subjectOf(
   if (!subject) return undefined;
   const organizations: string | string[] = subject.O ?? [];
   return {
-    // The last common name, like Go: etcd and Kubernetes use it as the user's name.
+    // Use the last common name, as Go does. etcd and Kubernetes use that name as the user name.
     commonName: [subject.CN ?? ""].flat().at(-1) ?? "",
     organizations: typeof organizations === "string" ? [organizations] : organizations,
     serialNumber: certificate.serialNumber,

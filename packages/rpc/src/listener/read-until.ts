@@ -4,7 +4,7 @@ import type { Clock } from "@sagong/base";
 /** Time after which a connection is closed if its protocol or the requested server is still unknown. */
 const FIRST_BYTES_TIMEOUT_MS = 30_000;
 
-/** Reads until `tell` returns a result, and passes the result on, together with the bytes that were read. */
+/** Reads until `tell` returns a result. Passes on that result and the bytes that were read. */
 export function readUntil<T>(
   socket: Socket,
   {

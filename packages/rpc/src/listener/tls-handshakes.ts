@@ -1,7 +1,7 @@
 /**
- * Performs the TLS handshakes of a listener. Each handshake uses the certificate, the authority and
- * the rules that are current when it begins. Owns the connections until they are secure and their
- * clients are accepted, and limits this time.
+ * Performs a listener's TLS handshakes. Each handshake uses the certificate, authority and rules
+ * that are current when it begins. Owns each connection until it is secure and its client is
+ * accepted, and enforces a timeout for that.
  */
 import { Socket } from "node:net";
 import {
@@ -17,7 +17,10 @@ import type { CertificateHolder, Refusal, ServerTls } from "../server.js";
 import { namesServer } from "./client-hello.js";
 import { readUntil } from "./read-until.js";
 
-/** Default time for the handshake and for the decision about the client. After it the connection is closed. */
+/**
+ * Default timeout for the handshake and the decision whether to accept the client. The connection
+ * is closed when it expires.
+ */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const PROTOCOLS: readonly string[] = ["h2", "http/1.1"];
 
@@ -31,7 +34,7 @@ export interface HandshakeOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-/** TLS options without a certificate, for clients that get one by server name. */
+/** TLS options without a certificate, for clients whose certificate is selected by server name. */
 type CurrentTls = Omit<ServerTls, "cert" | "key"> & Partial<Pick<ServerTls, "cert" | "key">>;
 
 export function createHandshake(options: HandshakeOptions): Handshake {
@@ -57,9 +60,9 @@ export function createHandshake(options: HandshakeOptions): Handshake {
   let context: SecureContext | undefined;
   const now = (): ServerTls => ({ ...tls, ...shown, clientCa: shown?.ca ?? tls.clientCa });
   const own = (): SecureContext => (context ??= createSecureContext(contextOptions(now())));
-  // Node offers the certificate for a name in addition to the server's own, and the client selects
-  // its preferred type of key. So clients that name a server get a TLS server that has no other
-  // certificate.
+  // Node offers the certificate for a server name in addition to the default certificate, and the
+  // client picks its preferred key type. Clients that name a server therefore get a TLS server
+  // without a default certificate.
   const named =
     contextOf &&
     createOne(withoutPair(tls), (name, done) => done(null, withAlpn(contextOf(name) ?? own())));
@@ -87,9 +90,9 @@ export function createHandshake(options: HandshakeOptions): Handshake {
 const contextsWithAlpn = new WeakSet<SecureContext>();
 
 /**
- * Lets a context select the protocol. A second ClientHello (RFC 8446, HelloRetryRequest) is handled
- * by the context for the server name. Node enables ALPN only in contexts with which a server socket
- * was created, so without this the client would lose HTTP/2.
+ * Enables ALPN on a secure context. The context for the server name handles a second ClientHello
+ * (RFC 8446, HelloRetryRequest). Node enables ALPN only on contexts that a server socket was
+ * created with, so the client would otherwise lose HTTP/2.
  */
 function withAlpn(secureContext: SecureContext): SecureContext {
   if (contextsWithAlpn.has(secureContext)) return secureContext;
@@ -134,7 +137,10 @@ function reportFailure({ onRefused }: ServerTls, error: Error, socket: TLSSocket
   onRefused?.({ address: addressOf(socket), reason: errorText(why || reason) });
 }
 
-/** The client's address. An IPv4 address is returned as such, even if an IPv6 socket accepted it. */
+/**
+ * The client's address. An IPv4 address is returned in IPv4 form, even if an IPv6 socket accepted
+ * the connection.
+ */
 function addressOf({ remoteAddress }: TLSSocket): string | undefined {
   return remoteAddress?.replace(/^::ffff:(?=\d+\.)/i, "");
 }

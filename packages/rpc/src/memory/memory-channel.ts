@@ -24,11 +24,17 @@ import { Pipe } from "./pipe.js";
 /** Maximum number of requests of a duplex call that wait for the handler. */
 const PIPE_MESSAGES = 16;
 
-/** The original caller of a service that makes calls of its own. These calls have the caller's rights. */
+/**
+ * The original caller, when a service makes calls of its own. The service's calls then have that
+ * caller's rights.
+ */
 export type CallerInfo = Pick<ServerCall, "metadata" | "peer" | "isInProcess" | "peerIdentity">;
 
 export interface LocalChannel extends Channel {
-  /** A channel to the same services that acts on behalf of `caller`. Calls without metadata use that of `caller`. */
+  /**
+   * Returns a channel to the same services that acts on behalf of `caller`. Calls without metadata
+   * use the caller's metadata.
+   */
   actingFor(caller: CallerInfo): Channel;
 }
 
@@ -139,7 +145,7 @@ class MemoryChannel implements LocalChannel {
       return copy(own.response, await Promise.race([answer, open.cut]), method.response);
     } catch (error) {
       const failure = toRpcError(error);
-      // An error of the requests themselves, or of the handler, which has then ended.
+      // The error comes from the request stream, or from the handler, which has then already ended.
       open.abort(failure);
       throw failure;
     } finally {
@@ -153,7 +159,7 @@ class MemoryChannel implements LocalChannel {
   ): DuplexCall<Request, Response> {
     const open = this.#begin(options);
     const pipe = new Pipe<Request>(PIPE_MESSAGES);
-    // If the method is missing, its responses report that.
+    // If the method is missing, the error is reported through the response stream.
     const own = this.#served.get(method.path)?.method ?? method;
     const { signal } = open.call;
     if (signal.aborted) pipe.fail(signal.reason);
@@ -220,8 +226,8 @@ class MemoryChannel implements LocalChannel {
       }
     } finally {
       signal.removeEventListener("abort", interrupt);
-      // Has no effect after a normal end. The handler cleans up; it may be in an await that ends
-      // later.
+      // Has no effect after a normal end. The handler cleans up; it may still be in an `await`, and
+      // finish later.
       open.abort(new RpcError(StatusCode.cancelled, "the client cancelled the call"));
       void iterator.return?.().catch(() => {});
     }

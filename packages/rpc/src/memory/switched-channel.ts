@@ -1,14 +1,15 @@
 /**
  * A channel whose server may come and go, like the process behind a socket. Each call uses the
- * channel that is available when it begins, or fails with the reason why there is none.
+ * target channel that is available when the call begins. If there is no target, the call fails with
+ * the reason.
  */
 import type { Channel } from "../channel.js";
 import { refusedCall } from "../refused-call.js";
 import { RpcError, StatusCode } from "../status.js";
 
 /**
- * Closing this channel also closes the one that is available at that time. Other channels must be
- * closed by their creator.
+ * Closing this channel also closes its current target. Earlier targets must be closed by their
+ * creator.
  */
 export function createSwitchedChannel(behind: () => Channel | RpcError): Channel {
   let closed: RpcError | undefined;

@@ -7,7 +7,10 @@ import { describe, expect, it } from "vitest";
 import { Reader } from "./reader.js";
 import { Writer } from "./writer.js";
 
-/** Generates both arbitrary numbers and a few whose halves collide in every way. */
+/**
+ * Generates arbitrary numbers, plus a few numbers that share their low or high halves in every
+ * combination.
+ */
 const bigs = fc.oneof(
   fc
     .tuple(fc.integer({ min: 0, max: 3 }), fc.integer({ min: 0, max: 3 }))

@@ -16,8 +16,8 @@ export class EncodedMessage {
   /** The framed message, cached by a transport. It is the same for all streams. */
   framed: Uint8Array | undefined;
   /**
-   * For a message that is sent once and whose creator reuses its memory. A transport may call this
-   * when the parts are no longer needed, but does not have to.
+   * Lets the creator of a send-once message reuse its memory. A transport may call this when the
+   * parts are no longer needed, but does not have to.
    */
   readonly onSent: (() => void) | undefined;
 

@@ -10,13 +10,13 @@ import { MessageDecodeError } from "./decode-error.js";
 import type { Uint64Halves } from "./halves.js";
 import type { MessageType } from "./message-type.js";
 
-/** Maximum nesting depth. The sender chooses the depth of the recursion, but our stack has to hold it. */
+/** Maximum nesting depth. Without a limit, a sender could overflow our stack. */
 const MAX_DEPTH = 100;
 const TWO_32 = 2 ** 32;
 /**
- * A cache of the last bigints by their halves, with one value per slot. Creating a bigint costs
- * more than the rest of a short message, and the ids of the cluster and its members repeat. The
- * size is a power of two.
+ * Number of recent bigints that are cached by their 32-bit halves, one per slot. Must be a power of
+ * two. Creating a bigint costs more than decoding the rest of a short message, and cluster and
+ * member ids repeat.
  */
 const KNOWN_BIGS = 16;
 const knownBigs: (Uint64Halves | undefined)[] = Array.from({ length: KNOWN_BIGS });

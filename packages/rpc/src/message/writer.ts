@@ -1,16 +1,19 @@
 /**
- * Writes protobuf's encoding into one growing array. A nested message is written in place: one byte
- * is reserved for its length, and its bytes are moved in the rare case that the length needs more.
+ * Writes protobuf's encoding into one growing array. A nested message is written in place. One byte
+ * is reserved for its length, and the message is moved in the rare case that the length needs more
+ * bytes.
  *
- * Small messages are cut from a shared slab. A separate array buffer for each would cost more, in
- * allocation and garbage collection, than all the writing (a sixth of a store's put).
+ * Small messages are cut from a shared slab. Allocating and collecting a separate array buffer for
+ * each message would cost more than all the writing (a sixth of the time of a store put).
  */
 import { encodeUtf8 } from "@sagong/base";
 import { type Uint64Halves, halvesOf } from "./halves.js";
 import type { MessageType } from "./message-type.js";
 
 const SLAB_BYTES = 65_536;
-/** Minimum free space in a slab. A slab with less is replaced, because most messages need up to this much. */
+/**
+ * A slab is replaced when it has less free space than this. Most messages fit into this many bytes.
+ */
 const SLAB_LEFT_MIN_BYTES = 1_024;
 /** Number of cached ids: three members, each as sender or receiver, and the cluster. */
 const KNOWN_BIGS = 4;
@@ -36,9 +39,9 @@ export class Writer {
   #hasSlab: boolean;
 
   /**
-   * `expectedBytes`: the approximate size of a large message, so that it is not moved while it
-   * grows. `scratch`: memory of the caller, which is used if it is large enough. The result is then
-   * valid until the caller reuses the memory.
+   * `expectedBytes` is the approximate size of a large message; it avoids moving the message as it
+   * grows. `scratch` is memory from the caller, and is used if it is large enough. The result is
+   * then only valid until the caller reuses that memory.
    */
   constructor(expectedBytes = 0, scratch?: Uint8Array) {
     if (scratch !== undefined && expectedBytes <= scratch.length) {
@@ -170,7 +173,7 @@ export class Writer {
     this.#close(before);
   }
 
-  /** Inserts the length before the bytes that were written after the first `before` bytes. */
+  /** Inserts the length prefix for everything that was written after the first `before` bytes. */
   #close(before: number): void {
     const length = this.#length - this.#start - before;
     if (length < 0x80) {

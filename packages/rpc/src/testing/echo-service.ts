@@ -177,7 +177,10 @@ async function* count(
   }
 }
 
-/** Sends the number of messages in `service`, three at a time while there is room. Then ends or fails. */
+/**
+ * Sends as many messages as `service` specifies, three at a time while there is room. Then ends or
+ * fails.
+ */
 function push(service: string, seen: EchoLog): Outbox<HealthCheckResponse> {
   const [amount, failure] = service.split(" ");
   const sendSome = (): void => {

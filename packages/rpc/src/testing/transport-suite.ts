@@ -1,4 +1,6 @@
-/** The tests that the channel of every socket transport must pass, in addition to those for all channels. */
+/**
+ * Tests that every socket transport's channel must pass, in addition to the tests for all channels.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,7 +28,10 @@ const healthService = implement(HealthService, {
   },
 });
 
-/** Tests a channel over `client` with servers over each transport, with and without TLS. */
+/**
+ * Tests a channel that uses the `client` transport against servers of every transport, with and
+ * without TLS.
+ */
 export function transportSuite(client: Transport): void {
   for (const transport of TRANSPORTS) {
     const pair = `a channel over ${client} to a server over ${transport}`;
@@ -110,7 +115,7 @@ async function expectReconnect(client: Transport, transport: Transport): Promise
   const options = { services: [healthService], transport };
   const first = createServer(options);
   const { port } = await first.listen({ host: "127.0.0.1", port: 0 });
-  // The name has several addresses, and later none of them answers.
+  // The host name has several addresses. Later in the test, none of the addresses answers.
   const channel = createChannel({ endpoint: `http://localhost:${port}`, transport: client });
   const responses = channel.serverStream(watch, REQUEST)[Symbol.asyncIterator]();
   await responses.next();

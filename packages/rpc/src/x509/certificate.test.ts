@@ -70,7 +70,7 @@ describe("writeCertificate()", () => {
   );
 });
 
-it("subjectName() and subjectKeyId() give what was written", () => {
+it("subjectName() and subjectKeyId() return the values that were written", () => {
   const certificate = write();
   expect(Buffer.from(subjectName(certificate))).toEqual(Buffer.from(encodeName(SUBJECT)));
   expect(Buffer.from(subjectKeyId(certificate) ?? [])).toEqual(keyIdentifier(publicKey));

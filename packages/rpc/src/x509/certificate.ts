@@ -38,7 +38,7 @@ export interface Subject {
 }
 
 export interface CertificateContent {
-  /** Bytes are a subject in DER format, which is copied unchanged. */
+  /** A byte array is taken as a subject in DER format, and is copied unchanged. */
   readonly subject: Subject | Uint8Array;
   readonly publicKey: KeyObject;
   /** Default: a hash of the key. */
@@ -47,7 +47,7 @@ export interface CertificateContent {
   readonly notAfterMs: number;
   /** Whether the certificate may sign others. */
   readonly isAuthority: boolean;
-  /** The allowed uses of the key. Default: those of a server and a client. */
+  /** The allowed uses of the key. Default: the uses that a server and a client need. */
   readonly usages?: KeyUsages | undefined;
   readonly names: readonly string[];
   /** IPv4 and IPv6 addresses. */
@@ -191,7 +191,7 @@ function extension(id: string, value: ASN1Encodable, isCritical = false): ASN1En
 
 const ECDSA_WITH_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
 const RSA_WITH_SHA256 = sequence(oid("1.2.840.113549.1.1.11"), new ASN1Null());
-/** Bit 0 allows digital signatures, and bit 5 signatures of certificates. */
+/** Bit 0 allows digital signatures, and bit 5 allows signing certificates. */
 const AUTHORITY_USAGES: KeyUsages = { bits: [0, 5], purposes: [] };
 const LEAF_USAGES: KeyUsages = {
   bits: [0],

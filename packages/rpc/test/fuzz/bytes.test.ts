@@ -176,8 +176,8 @@ describe("input split at any position", () => {
 
   it("produces the same events and output when split in two at any byte", () => {
     for (let place = 0; place <= whole.length; place++) {
-      // Input in one chunk is answered together: the events are the same, and so is the total
-      // output.
+      // The endpoint answers each chunk as a whole. The events and the total output are still the
+      // same.
       const cut = course([whole.slice(0, place), whole.slice(place)]);
       expect(cut.events).toEqual(expected.events);
     }

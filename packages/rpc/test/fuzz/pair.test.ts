@@ -24,7 +24,7 @@ const TRAILERS = [{ name: "done", value: "yes" }];
 const IDLE_ROUNDS_MAX = 2_000;
 
 /**
- * One direction of one call: the data that its sender has yet to send, and the data that its
+ * One direction of one call. Holds the data that the sender has yet to send, and the data that the
  * receiver got.
  */
 interface Direction {
@@ -165,7 +165,7 @@ class Conversation {
     return true;
   }
 
-  /** Both sides of a call send, consume and reset a little. */
+  /** Lets both sides of a call send and consume a little data, and sometimes reset the call. */
   #speak(call: Call): boolean {
     if (call.isReset) return false;
     const { dice, client, server } = this;

@@ -296,7 +296,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect(errorOfReset(reset).code).toBe(code);
     });
 
-    it("ends a call both before and during its response", async () => {
+    it("a reset ends a call, whether it comes before or during the response", async () => {
       expect(await codeOf({ reset: 8 })).toBe(cancelled);
       expect(await codeOf({ body: OK_MESSAGE.subarray(0, 6), reset: 2 })).toBe(internal);
     });

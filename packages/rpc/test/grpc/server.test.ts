@@ -173,8 +173,8 @@ describe("gRPC over HTTP/2, as a server", () => {
       let isAnswered = false;
       stream.on("response", () => (isAnswered = true));
       stream.end(addMessagePrefix(message("")));
-      // When this second call has timed out, a wrongly short timeout would have ended the first
-      // one, too.
+      // Wait for this second call to time out. If the first call's timeout had been misread as
+      // short, it would have expired by then too.
       const second = { ":path": "/test.Raw/hang", "grpc-timeout": "50m" };
       await caller.call(second, addMessagePrefix(message("")));
       expect([isAnswered, aborted]).toEqual([false, before + 1]);

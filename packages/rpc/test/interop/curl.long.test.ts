@@ -1,4 +1,7 @@
-/** curl (nghttp2 and OpenSSL) against our server: every way to speak HTTP/2, and HTTP/1.1. */
+/**
+ * Tests curl (nghttp2 and OpenSSL) against our server, with HTTP/1.1 and every way of starting
+ * HTTP/2.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

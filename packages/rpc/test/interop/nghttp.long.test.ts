@@ -1,4 +1,4 @@
-/** nghttp and h2load (nghttp2's own) against our server, plain and over TLS. */
+/** Tests nghttp and h2load (nghttp2's own tools) against our server, with and without TLS. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

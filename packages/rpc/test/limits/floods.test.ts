@@ -1,7 +1,7 @@
 /**
- * Floods both client and server. Whatever a peer repeats without end, the connection eventually
- * answers ENHANCE_YOUR_CALM. Until then, it sends no more than it received. Floods that only affect
- * servers (rapid reset, endless streams) are in `connection/floods.test.ts`.
+ * Floods both client and server. If a peer repeats anything without end, the connection eventually
+ * answers ENHANCE_YOUR_CALM. Until then, the connection sends no more than it received. Floods that
+ * only affect servers (rapid reset, endless streams) are in `connection/floods.test.ts`.
  */
 import { concatBytes } from "@sagong/base";
 import { describe, expect, it } from "vitest";

@@ -28,7 +28,7 @@ describe("a connection's window that opens byte by byte", () => {
     const turns = servedStreamIds(client);
     const streams = new Set(turns);
     expect(streams.size).toBeGreaterThanOrEqual(16); // Some had all their data sent before.
-    // Each round has every stream once.
+    // Each round serves every stream once.
     for (let i = streams.size; i < turns.length; i++) {
       expect(turns[i]).toBe(turns[i - streams.size]);
     }

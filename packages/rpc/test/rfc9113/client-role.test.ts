@@ -125,7 +125,7 @@ describe("RFC 9113 §6.8, §8.7 unprocessed streams, as a client", () => {
     expect(server.eventKinds).toEqual(["response", "closed"]);
   });
 
-  it("§6.8: a GOAWAY with 2^31-1 keeps all streams; the final one marks the unprocessed", () => {
+  it("§6.8: a GOAWAY with 2^31-1 keeps all streams; the final GOAWAY marks unprocessed streams", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
     server.forget().send(goaway(2 ** 31 - 1));

@@ -97,7 +97,7 @@ describeRules("RFC 9113 §4.2 frame size", [
   {
     name: "§4.2: MUST take payloads of 16,384 bytes: HEADERS",
     send: (talk) => {
-      // A literal of 16,370 octets, padded with whole fields to exactly the size.
+      // A literal of 16,370 octets. Whole fields pad the block to exactly the frame size.
       const field = [0x00, 0x01, 0x61, 0x7f, 0xf3, 0x7e, ...new Uint8Array(16_370).fill(0x62)];
       const fill = MAX - field.length;
       const rest = [0x00, 0x01, 0x63, fill - 4, ...new Uint8Array(fill - 4).fill(0x64)];

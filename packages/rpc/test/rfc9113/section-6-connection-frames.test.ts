@@ -322,7 +322,8 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
     // Padding is consumed at once. Otherwise four of these frames would exceed the window.
     for (let i = 0; i < 10; i++) client.raw(block);
     expect(client.resetOf(1)).toBeUndefined();
-    // Content is not consumed at once, and its padding counts until it is.
+    // Content is not consumed at once. Its padding counts against the window until the content is
+    // consumed.
     const content = frame({
       type: Type.data,
       flags: PADDED,

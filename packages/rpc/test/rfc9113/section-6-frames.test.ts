@@ -23,7 +23,7 @@ import { SUBJECTS, reactionOf } from "../support/subject.js";
 const PROTOCOL = "connection: PROTOCOL_ERROR";
 const SIZE = "connection: FRAME_SIZE_ERROR";
 
-/** A frame with a pad length and as many zeros after `content`. */
+/** Builds a frame with a pad length, `content`, and that many padding zeros. */
 function paddedFrame(
   type: number,
   streamId: number,

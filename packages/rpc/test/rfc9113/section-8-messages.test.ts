@@ -53,7 +53,10 @@ const ALLOWED: Lines = [
   ["x-connection", "close"],
 ];
 
-/** The code of the RST_STREAM that answers a request; undefined if it is accepted. `trailers` follow the request. */
+/**
+ * Returns the error code of the RST_STREAM that answers a request, or undefined if the request is
+ * accepted. `trailers` are sent after the request.
+ */
 function ofRequest(lines: Lines, trailers?: Lines): number | undefined {
   const client = new RawClient().open();
   client.request(1, { fields: fieldsOf(lines), endStream: trailers === undefined });
@@ -163,7 +166,7 @@ describe("RFC 9113 §8.3 pseudo-header fields of a request", () => {
     expect(ofRequest([...REQUEST, ["host", "HOST"]])).toBeUndefined();
   });
 
-  it("§8.1, §8.3: trailers MUST NOT have them", () => {
+  it("§8.1, §8.3: trailers MUST NOT have pseudo-header fields", () => {
     for (const line of REQUEST) expect(ofRequest(REQUEST, [line])).toBe(MALFORMED);
   });
 });
@@ -202,7 +205,7 @@ describe("RFC 9113 §8.3.2 the pseudo-header field of a response", () => {
     it(rule, () => expect(ofResponse(lines)).toBe(MALFORMED));
   }
 
-  it("§8.1, §8.3: trailers MUST NOT have it", () => {
+  it("§8.1, §8.3: trailers MUST NOT have :status", () => {
     expect(ofResponse(RESPONSE, [[":status", "200"]])).toBe(MALFORMED);
   });
 });

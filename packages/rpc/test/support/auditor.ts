@@ -63,7 +63,10 @@ export class FrameSplitter {
     return this.#rest;
   }
 
-  /** The received part of an incomplete DATA frame, as a frame of its own: an endpoint may already use it. */
+  /**
+   * Returns the received part of an incomplete DATA frame as a separate frame, because an endpoint
+   * may already use that part.
+   */
   takeData(): RawFrame | undefined {
     const payload = this.#rest.slice(9);
     const header = this.#rest.slice(0, 9);
@@ -85,8 +88,8 @@ interface StreamAccount {
   /** Whether the peer has reset the stream. */
   isGone: boolean;
   /**
-   * The bytes of DATA that the endpoint has received. `granted` counts those that it returned to
-   * the window.
+   * The bytes of DATA that the endpoint has received. `granted` counts the bytes that it gave back
+   * to the window.
    */
   received: number;
   granted: number;
@@ -96,7 +99,9 @@ export class Auditor {
   /** Total bytes of DATA that the endpoint has sent and received. */
   sentBytes = 0;
   receivedBytes = 0;
-  /** Bytes that it returned to the connection's window, without the increase at the start. */
+  /**
+   * Bytes that the endpoint gave back to the connection's window, excluding the initial increase.
+   */
   grantedBytes: number;
   isClosed = false;
   readonly #role: Role;

@@ -67,7 +67,7 @@ export class GrpcCaller {
   }
 }
 
-/** Reads a call's status from its trailers, or from its headers if it has no others. */
+/** Reads a call's status from its trailers, or from its headers if there are no trailers. */
 export function statusOf({ headers, trailers }: RawAnswer): [code: number, message: string] {
   const { "grpc-status": status, "grpc-message": message } = trailers ?? headers;
   return [Number(status), typeof message === "string" ? decodeURIComponent(message) : ""];

@@ -14,7 +14,7 @@ const PART_BYTES = 10_000;
 
 export interface InteropServer {
   readonly port: number;
-  /** The number of requests for /hang that began, and the number that their clients abandoned. */
+  /** Number of /hang requests that began, and how many of them their clients abandoned. */
   readonly hung: { begun: number; left: number };
   close(): Promise<void>;
 }

@@ -3,7 +3,7 @@ import type { HeaderField } from "../../src/http2/hpack/header-field.js";
 import { RawServer as FrameServer } from "../../src/http2/testing/raw-server.js";
 import { settings, SETTINGS_ACK } from "./frame-bytes.js";
 
-/** The server for tests, given frames as bytes. */
+/** A test server that is given its frames as bytes. */
 export class RawServer extends FrameServer {
   /** Like `open`, with settings as pairs. */
   openWith(...list: readonly (readonly [id: number, value: number])[]): this {

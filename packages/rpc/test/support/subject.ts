@@ -175,7 +175,8 @@ export const SERVER: Subject = {
   role: "server",
   toString: () => "server",
   connect: () => new ServerSession(new RawClient().open()),
-  // A server's answer that ends before its request resets the stream: it is never half-closed here.
+  // "half-closed (local)" never occurs on a server: a response that ends before its request resets
+  // the stream.
   states: [
     "open",
     "half-closed (remote)",
@@ -189,7 +190,8 @@ export const CLIENT: Subject = {
   role: "client",
   toString: () => "client",
   connect: () => new ClientSession(new RawServer().open()),
-  // An answer that ends before its request resets the stream: it is never half-closed there.
+  // "half-closed (remote)" never occurs on a client: a response that ends before its request resets
+  // the stream.
   states: [
     "open",
     "half-closed (local)",

@@ -1,6 +1,6 @@
 /**
- * Finds and runs third-party programs for tests. If one is missing, its tests are skipped with a
- * message. In CI they fail.
+ * Finds and runs third-party programs for tests. If a program is missing, its tests are skipped
+ * with a message. In CI, those tests fail instead.
  */
 import { execFile, spawnSync } from "node:child_process";
 

@@ -4,8 +4,8 @@ import type { LeaderElectionConfiguration } from "./configuration.js";
 
 export interface LeaderSettings {
   /**
-   * Whether the scheduler takes part in a leader election. If false, it always schedules, even
-   * beside others.
+   * Whether the scheduler takes part in leader election. If false, it always schedules, even while
+   * other schedulers run.
    */
   readonly elects: boolean;
   readonly leaseNamespace: string;
@@ -19,8 +19,8 @@ export const DEFAULT_LEADER: LeaderSettings = {
 };
 
 /**
- * Fixed times of the leader election. They are the same for all components, because every candidate
- * must know when another one may take over.
+ * Fixed leader election timings. All components use the same timings, because every candidate must
+ * know when another candidate may take over.
  */
 const FIXED = { leaseDuration: "15s", renewDeadline: "10s", retryPeriod: "2s" } as const;
 

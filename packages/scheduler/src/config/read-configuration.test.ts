@@ -8,7 +8,7 @@ const HEADER = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerC
 function read(text: string): SchedulerSettings {
   return readSchedulerConfiguration(HEADER + text, { source: "s.yaml", kubernetes });
 }
-/** The filters and the scores with their weights in the only profile. */
+/** Returns the only profile's filters, and its score plugins with their weights. */
 function pluginsOf(text: string): { readonly filters: string[]; readonly scores: string[] } {
   const [[, plugins] = []] = [...read(`profiles: [{plugins: ${text}}]`).profiles];
   return {

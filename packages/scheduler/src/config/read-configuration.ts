@@ -1,9 +1,10 @@
 /**
- * Reads a KubeSchedulerConfiguration file into the settings of the scheduler. Unknown, invalid and
- * unsupported values are rejected, with the field, its value and the expected one.
+ * Reads a KubeSchedulerConfiguration file into scheduler settings. Unknown, invalid and unsupported
+ * values are rejected. Each error names the field, its value and the expected value.
  *
- * `parallelism`, the tuning in `clientConnection`, `delayCacheUntilActive` and profiling are accepted
- * but have no effect. They tune the implementation of kube-scheduler and do not change where pods run.
+ * `parallelism`, the tuning in `clientConnection`, `delayCacheUntilActive` and profiling are
+ * accepted but have no effect. They tune kube-scheduler's implementation and do not change where
+ * pods run.
  */
 import { checkFields, FieldTypeError } from "@sagong/api/codec";
 import { Schema } from "@sagong/api/schema";
@@ -89,7 +90,7 @@ function documentOf(text: string, source: string): object {
   return Object.keys(metadata).length === 0 ? rest : object;
 }
 
-/** The value without unknown fields. Reports each unknown field. */
+/** Returns the value with unknown fields removed, and reports each unknown field. */
 function checkAgainstType(
   typeName: string,
   value: unknown,
@@ -141,7 +142,7 @@ function profilesOf(
   const given = profiles.length === 0 ? [{}] : profiles;
   for (const [i, profile] of given.entries()) {
     const at = `profiles[${i}]`;
-    // Only a single profile gets the default name.
+    // A profile gets the default name only if it is the only profile.
     const { schedulerName = given.length === 1 ? "default-scheduler" : "" } = profile;
     const before = places.get(schedulerName);
     if (schedulerName === "") errors.required(`${at}.schedulerName`);

@@ -1,7 +1,7 @@
 /**
- * Stores the extenders' answers about the nodes for one pod, and provides them as plugins. The
- * choice of a node therefore stays pure. A node without an answer counts as accepted and is
- * recorded as open. The caller then asks the extenders and repeats the choice. Pure.
+ * Stores the extenders' answers about nodes for one pod, and exposes the answers as plugins. This
+ * keeps node selection pure. A node without an answer counts as accepted and is recorded as open.
+ * The caller then asks the extenders about the open nodes and repeats the selection. Pure.
  */
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
@@ -25,8 +25,8 @@ const ANYTHING: readonly ClusterEvent[] = [
 ];
 const KEPT: Refusal = { reasons: ["extenders keep its pods"], resolvable: false };
 /**
- * Maximum number of nodes whose pods extenders protect. At this limit, the search for victims
- * stops.
+ * Maximum number of nodes on which extenders may veto preemption. At this limit, the search for
+ * victims stops.
  */
 const MAX_KEPT = 100;
 
@@ -65,7 +65,9 @@ export class ExtenderAnswers {
     this.#protectedNodes.add(nodeName);
   }
 
-  /** Plugins for one choice. Resets the open nodes of the previous choice. */
+  /**
+   * Returns the plugins for one node selection. Resets the open nodes from the previous selection.
+   */
   pluginsWith(plugins: Plugins): Plugins {
     this.#openNodes = new Map();
     this.#openScores = [];

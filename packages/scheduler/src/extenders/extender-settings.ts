@@ -40,7 +40,8 @@ export interface ExtenderTls {
 export interface ExtenderSettings {
   readonly url: string;
   /**
-   * URL paths of the requests. An empty one means that the extender does not support the request.
+   * URL path for each kind of request. An empty path means that the extender does not support that
+   * request.
    */
   readonly verbs: {
     readonly filter: string;
@@ -53,8 +54,8 @@ export interface ExtenderSettings {
   /** Whether the extender knows the nodes itself. Requests then only contain node names. */
   readonly knowsNodes: boolean;
   /**
-   * Resources for which the extender is responsible. Pods that request none of them are not sent to
-   * it. Empty: all pods are sent.
+   * Resources that the extender manages. A pod is sent to the extender only if it requests one of
+   * them. If the list is empty, all pods are sent.
    */
   readonly resources: readonly string[];
   /** Whether pods are scheduled without this extender if it does not respond. */

@@ -101,7 +101,7 @@ describe("Extenders", () => {
   it("a pod goes to the node that the extender allows and scores highest", async () => {
     answers = {
       filter: ({ Nodes }) => ({
-        // Lower-case field names, which extenders in other languages than Go may use.
+        // Extenders that are not written in Go may use lower-case field names.
         nodes: { items: Nodes.items.filter(({ metadata }) => metadata.name !== "a") },
         failedNodes: { a: "too far away" },
       }),
@@ -119,7 +119,7 @@ describe("Extenders", () => {
     }
   });
 
-  it("a pod that extenders reject on all nodes gets the reason", async () => {
+  it("a pod reports the reason when extenders reject it on all nodes", async () => {
     answers = {
       filter: () => ({ NodeNames: [], FailedNodes: { a: "no licence", b: "no licence" } }),
     };

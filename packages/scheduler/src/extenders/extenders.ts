@@ -50,7 +50,7 @@ export class Extenders {
     const answers = new ExtenderAnswers({ isScored: scorers.length > 0 });
     for (;;) {
       const plugins = answers.pluginsWith(options.plugins);
-      // The remembered verdicts do not contain the extenders' answers.
+      // Cached verdicts do not include the extenders' answers.
       const choice = chooseNode(pod, cluster, { ...options, plugins, memory: undefined });
       const { openNodes, openScores } = answers;
       if (openNodes.length > 0) {

@@ -1,7 +1,7 @@
 /**
- * Client for one extender, with kube-scheduler's protocol (k8s.io/kube-scheduler/extender/v1). Each
- * question is a POST request whose field names are those of Go. Field names in responses are
- * case-insensitive, as in Go.
+ * Client for one extender, using kube-scheduler's protocol (k8s.io/kube-scheduler/extender/v1).
+ * Each call is a POST request with Go's field names. Field names in responses are case-insensitive,
+ * as in Go.
  */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -92,7 +92,8 @@ export class HttpExtender {
   }
 
   /**
-   * Scores by node name, scaled like those of plugins and multiplied with the extender's weight.
+   * Scores by node name, scaled to the range of plugin scores and multiplied by the extender's
+   * weight.
    */
   async prioritize(pod: Pod, nodes: readonly Node[]): Promise<ReadonlyMap<string, number>> {
     const { verbs, weight } = this.settings;

@@ -24,8 +24,8 @@ export function amountsOf(list: Readonly<Record<string, string>> | undefined): A
 }
 
 /**
- * Adds amounts. An amount of 0 does not add a name, because minus() could not know whether to
- * remove it again.
+ * Adds amounts. An amount of 0 adds no entry, because a later subtraction could not know whether to
+ * remove that entry.
  */
 export function addAmounts(left: Amounts, right: Amounts): Amounts {
   const sum: Record<string, number> = { ...left };

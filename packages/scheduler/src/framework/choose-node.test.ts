@@ -139,8 +139,8 @@ describe("totalScores()", () => {
   it("sums the plugins' scores by weight", () => {
     const soft = { key: "k", effect: "PreferNoSchedule" };
     const nodes = [node("a", { spec: { taints: [soft] } }), node("b")];
-    // Taints: scores 0 and 100, with weight 3. Both empty nodes have the same other scores: 97 for
-    // CPU and 97 for memory. There is no request to balance.
+    // Taint scores are 0 and 100, with weight 3. The other scores are equal on both empty nodes: 97
+    // for CPU and 97 for memory. The pod has no requests to balance.
     expect(
       totalScores(DEFAULT_PLUGINS.scores, podInfo(podOf("p")), {
         cluster: clusterOf(nodes),

@@ -25,8 +25,8 @@ export interface ChooseOptions {
    */
   readonly start: number;
   /**
-   * Earlier verdicts about nodes. Optional; without them all nodes are checked again, with the same
-   * result.
+   * Cached verdicts about nodes. Optional: without the cache, all nodes are checked again, with the
+   * same result.
    */
   readonly memory?: EquivalenceCache | undefined;
 }
@@ -38,8 +38,8 @@ export type Choice =
       /** Message for the FailedScheduling event. */
       readonly message: string;
       /**
-       * Plugins that refused the pod. They know which changes may help it. Empty if there are no
-       * nodes.
+       * Plugins that refused the pod. They know which changes may make the pod schedulable. Empty
+       * if there are no nodes.
        */
       readonly refusedBy: readonly FilterPlugin[];
       readonly examined: number;
@@ -62,8 +62,8 @@ export function chooseNode(pod: PodInfo, cluster: ClusterView, options: ChooseOp
   if (own && asked.includes(own) && fitsOnNode(own, pod, { stages, cluster }))
     return { kind: "node", nodeName: nameOf(own.node), examined: 0 };
   const known = options.memory?.getOrCreate(pod, options.plugins, nodes.length);
-  // On its nominated node, this pod is checked without its own reservation, unlike other pods. The
-  // verdict must therefore not be cached.
+  // On its nominated node, this pod is checked without its own reservation. Other pods do see that
+  // reservation, so the verdict must not be cached.
   if (own) known?.forget(own.slot);
   const choice = chooseAmong(asked, { pod, cluster, stages, known, named }, options);
   if (own) known?.forget(own.slot);
@@ -173,9 +173,9 @@ const ENOUGH_NODES_LEAST = 100;
 const ENOUGH_PERCENT_LEAST = 5;
 
 /**
- * Number of fitting nodes after which the search stops. Up to 100 nodes it is all of them. Above
- * that it is a percentage, which falls from 50 to 5 unless it is configured (kube-scheduler's
- * percentageOfNodesToScore).
+ * The search stops after finding this many fitting nodes. Clusters of up to 100 nodes are searched
+ * fully. Larger clusters use a percentage, which by default falls from 50 to 5 as the cluster grows
+ * (kube-scheduler's percentageOfNodesToScore).
  */
 export function numFeasibleNodesToFind(nodeCount: number, percentage = 0): number {
   if (nodeCount < ENOUGH_NODES_LEAST) return nodeCount;

@@ -105,7 +105,8 @@ export class ClusterCache implements ClusterView {
     const isNew = before === undefined;
     const isGone = node === undefined;
     if (isNew === !isGone) this.#candidates = undefined;
-    // Removed before the node is cleared, because its labels are needed to find its domains.
+    // Remove the node from the domain counts before clearing it, because its labels determine its
+    // domains.
     if (isGone && !isNew) this.nodeDomains.add(name, -1);
     const { images } = info;
     info.node = node;
@@ -118,8 +119,8 @@ export class ClusterCache implements ClusterView {
   }
 
   /**
-   * Adds or updates a pod that is bound or assumed to be bound. `known`: the parsed pod, if it
-   * exists already.
+   * Adds or updates a pod that is bound or assumed to be bound. Pass the parsed pod as `known` if
+   * it is already available.
    */
   setPod(pod: Pod, nodeName: string, known?: PodInfo): void {
     const key = podKey(pod);
@@ -180,7 +181,9 @@ export class ClusterCache implements ClusterView {
     return info;
   }
 
-  /** Drops the remembered verdicts about a node. Without the node list there are none. */
+  /**
+   * Drops the cached verdicts about a node. No verdicts are cached until the node list is built.
+   */
   #invalidate(info: NodeInfo): void {
     if (this.#candidates && info.node) this.memory.forget(info.slot);
   }
@@ -206,8 +209,8 @@ function sameLabels(left: Node | undefined, right: Node | undefined): boolean {
 }
 
 /**
- * Whether both versions of a pod count the same for scheduling. The generation changes with the
- * spec.
+ * Whether two versions of a pod are equivalent for scheduling. A spec change shows up as a new
+ * generation.
  */
 function isSameForScheduling({ pod: before, classKey }: PodInfo, pod: Pod): boolean {
   if (isBeingResized(before) || isBeingResized(pod)) return false;

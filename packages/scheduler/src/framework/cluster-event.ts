@@ -17,29 +17,32 @@ export type ClusterEvent =
   | "node-labels"
   | "node-taints"
   | "node-unschedulable"
-  /** A node was removed. With one domain less, a pod may satisfy its spread constraints. */
+  /** A node was removed. With one domain fewer, a pod may satisfy its spread constraints. */
   | "node-removed"
   | "pod-added"
-  /** The labels of a pod with a node changed. */
+  /** The labels of an assigned pod changed. */
   | "pod-labels"
-  /** A pod left its node, or requests less there. */
+  /** A pod left its node, or lowered its requests. */
   | "pod-removed"
   /** A claim, a volume or a storage class changed. */
   | "storage-changed"
-  /** A resource claim, a device class or a driver's offer of devices changed. */
+  /** A resource claim, a device class or a driver's device list changed. */
   | "devices-changed";
 
 /**
- * An event with the objects that it concerns, if they are known. Plugins use them to decide which
- * pods it may help.
+ * An event and the objects that it concerns, if they are known. Plugins use these objects to decide
+ * which pods the event may help.
  */
 export interface ClusterChange {
   readonly event: ClusterEvent;
-  /** The node after the change. For changes of a pod, the pod's node. Undefined if it is gone. */
+  /**
+   * The node after the change. For a pod change, this is the pod's node. Undefined if the node is
+   * gone.
+   */
   readonly node?: CandidateNode | undefined;
   /** The node before the change. Undefined if the node is new or did not change. */
   readonly nodeBefore?: Node | undefined;
-  /** Returns the pods for which another pod must leave room on the node. */
+  /** Returns the nominated pods for which the given pod must leave room on the node. */
   readonly waiting?: ((pod: PodInfo) => readonly PodInfo[]) | undefined;
   /** The pod that was added, changed or removed. */
   readonly pod?: PodInfo | undefined;
@@ -48,7 +51,7 @@ export interface ClusterChange {
   readonly namespaceLabels?: NamespaceLabels | undefined;
 }
 
-/** The events of a node's change that may help a waiting pod. */
+/** Lists the events in a node change that may help a waiting pod. */
 export function nodeEvents(now: Node | undefined, before: Node | undefined): ClusterEvent[] {
   if (!now) return ["node-removed"];
   if (!before || before.metadata.uid !== now.metadata.uid) return ["node-added"];
@@ -63,7 +66,7 @@ export function nodeEvents(now: Node | undefined, before: Node | undefined): Clu
   return events;
 }
 
-/** The events of an assigned pod's change that may help other pods. */
+/** Lists the events in a change to an assigned pod that may help other pods. */
 export function podEvents(now: Pod, before: Pod | undefined): ClusterEvent[] {
   if (!before?.spec?.nodeName) return ["pod-added"];
   const events: ClusterEvent[] = [];
@@ -74,8 +77,8 @@ export function podEvents(now: Pod, before: Pod | undefined): ClusterEvent[] {
 }
 
 /**
- * Compares by JSON text. The same writer keeps the order of fields. A false difference only costs
- * one more attempt.
+ * Compares the JSON text. The same writer always produces the same field order. A false difference
+ * only costs one more scheduling attempt.
  */
 function differs(left: unknown, right: unknown): boolean {
   return writeJson(left) !== writeJson(right);

@@ -21,7 +21,7 @@ export interface ClusterView {
   /** Number of existing nodes in each topology domain. */
   readonly nodeDomains: DomainTally;
   readonly namespaceLabels: NamespaceLabels;
-  /** Selector for the pods of the same services and controller. */
+  /** Selects the pods that belong to the same services and controller as this pod. */
   siblingSelector(pod: Pod): LabelSelector | undefined;
   readonly storage: StorageView;
   readonly devices: DeviceView;

@@ -1,6 +1,7 @@
 /**
- * Selectors for a pod and its siblings: those of its services and of its controller
- * (kube-scheduler's DefaultSelector). Pods without spread constraints are spread by them. Pure.
+ * Builds selectors that match a pod's siblings, from the selectors of its services and its
+ * controller (kube-scheduler's DefaultSelector). These selectors spread pods that have no spread
+ * constraints. Pure.
  */
 import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";

@@ -1,6 +1,6 @@
 /**
- * Adds up pods or their weights by topology domain, which is a topology key with a node's value for
- * it. Pure.
+ * Adds up pods or their weights by topology domain. A domain is a topology key plus a node's value
+ * for that key. Pure.
  */
 import { LayeredCounts } from "./layered-counts.js";
 import type { CandidateNode } from "./plugin.js";

@@ -18,7 +18,9 @@ export interface Domains {
   readonly total: number;
 }
 
-/** Maximum number of topology keys with stored counts. One more clears them all. */
+/**
+ * Maximum number of topology keys with cached counts. Exceeding the limit clears the whole cache.
+ */
 const MAX_KEYS = 16;
 
 interface KeyCounts {

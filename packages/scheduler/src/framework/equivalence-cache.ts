@@ -1,11 +1,11 @@
 /**
- * Caches the filter results and scores of nodes for the next equivalent pod. The pods of a workload
- * only differ in their names, and between two of them usually one node has changed. Only plugins
- * that can sign a pod and judge by the node alone are remembered (see `PodSignature`). The others are
- * asked every time. Nodes are identified by their index in the cluster's list, so that a decision
- * reads consecutive numbers. Pure.
+ * Caches each node's filter results and scores for the next equivalent pod. A workload's pods
+ * differ only in their names, and usually only one node changes between two such pods. A plugin is
+ * cached only if it can compute a pod signature and judges by the node alone (see `PodSignature`).
+ * Other plugins run every time. Nodes are identified by their index in the cluster's list, so that
+ * a decision reads consecutive numbers. Pure.
  *
- * NM1 Nothing is remembered about a node after a change of the node, its pods or its nominations.
+ * NM1 Nothing stays cached for a node after the node, its pods or its nominations change.
  */
 import type { Verdict } from "./run-filters.js";
 import type { CandidateNode, NodeScorer, Plugins, Refusal, PodSignature } from "./plugin.js";
@@ -14,7 +14,7 @@ import type { Victims } from "./preemption/victims.js";
 import { ReasonCounts, VerdictCounts } from "./refusals.js";
 
 /**
- * Maximum number of remembered kinds of pods. The least recently used one is dropped. Each takes
+ * Maximum number of cached pod kinds. The least recently used kind is dropped. Each kind takes
  * about 50 bytes per node.
  */
 const MAX_KINDS = 32;
@@ -24,7 +24,7 @@ export class EquivalenceCache {
   readonly #profiles = new WeakMap<Plugins, Signer>();
   #profileCount = 0;
 
-  /** The remembered verdicts for pods of this kind. */
+  /** Returns the cached verdicts for pods of this kind. */
   getOrCreate(pod: PodInfo, plugins: Plugins, nodeCount: number): KnownNodes {
     const sign = this.#profiles.get(plugins) ?? signerOf(plugins, ++this.#profileCount);
     this.#profiles.set(plugins, sign);
@@ -66,11 +66,11 @@ interface VictimSearch {
 export class KnownNodes {
   readonly #states: Uint8Array;
   readonly #verdicts: (Verdict | undefined)[] = [];
-  /** Counted refusals of all remembered nodes. */
+  /** Refusal counts over all cached nodes. */
   readonly refused: VerdictCounts = new VerdictCounts();
   readonly #victims: (Victims | Refusal | undefined)[] = [];
   #budgetsVersion = 0;
-  /** Reasons why preemption does not help, counted over the nodes for which this is known. */
+  /** Counts of the reasons why preemption does not help, over the nodes where that is known. */
   readonly hopeless: ReasonCounts = new ReasonCounts();
   /** Sums of the scores that do not depend on other nodes. NaN if unknown. */
   readonly #sums: Float64Array;
@@ -204,8 +204,9 @@ export function isCacheable<P extends PodSignature>(
 type Signer = (pod: PodInfo) => string;
 
 /**
- * Creates the signature function of a profile. Two pods have the same signature if the remembered
- * plugins treat them alike and their priority is equal, so that they can evict the same pods.
+ * Creates a profile's signature function. Two pods have the same signature if the cached plugins
+ * treat them alike and their priorities are equal. Equal priority means that they can evict the
+ * same pods.
  */
 function signerOf({ filters, scores }: Plugins, profile: number): Signer {
   const signs = new Set(

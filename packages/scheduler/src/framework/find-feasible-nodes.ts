@@ -1,7 +1,7 @@
 /**
- * Finds nodes that accept a pod, from a given start until there are enough (kube-scheduler's
- * findNodesThatFitPod). If all plugins judge by the node alone, earlier verdicts for equal pods are
- * reused. An unchanged node then only costs a look at its stored state. Pure.
+ * Finds nodes that accept a pod. Starts at a given index and stops when it has found enough
+ * (kube-scheduler's findNodesThatFitPod). If all plugins judge by the node alone, cached verdicts
+ * for equivalent pods are reused. An unchanged node then costs only a cache lookup. Pure.
  */
 import type { ClusterView } from "./cluster-view.js";
 import { runFilters, type Stage, type Verdict } from "./run-filters.js";
@@ -13,7 +13,7 @@ export interface Search {
   readonly pod: PodInfo;
   readonly cluster: ClusterView;
   readonly stages: readonly Stage[];
-  /** Remembered verdicts for equal pods. Undefined: all nodes are checked again. */
+  /** Cached verdicts for equivalent pods. If undefined, all nodes are checked again. */
   readonly known: KnownNodes | undefined;
   /** Nodes to check, in the order of the cluster's list. */
   readonly nodes: readonly CandidateNode[];
@@ -75,8 +75,8 @@ function findWithFilters(
     const at = (start + i) % nodes.length;
     const node = nodes[at];
     if (!node) continue;
-    // For the whole list the index is already known. Reading it from the node would take longer
-    // than everything else here.
+    // When the whole list is searched, the index is already known. Reading it from the node would
+    // take longer than everything else here.
     const slot = isWhole ? at : node.slot;
     const waiting = nominations.size === 0 ? NOBODY : nominations.higherOrEqual(pod, nameOf(node));
     const verdict =
@@ -102,7 +102,7 @@ const NOBODY: readonly PodInfo[] = [];
 const ALONE = { waiting: NOBODY };
 
 /**
- * The refusal of the first plugin in order. `known` is the refusal of the remembered plugins,
+ * Returns the first refusal in plugin order. `known` is the refusal from the cached plugins, and
  * `others` are the remaining plugins.
  */
 function firstRefusal(

@@ -14,15 +14,18 @@ export interface FitFailure {
   readonly refused: CountedReasons;
   /** Plugins that excluded the remaining nodes from the check. */
   readonly excludedBy: readonly string[];
-  /** Problem of the pod itself, which does not depend on the node. */
+  /** A problem with the pod itself, which does not depend on the node. */
   readonly rejection?: string | undefined;
   /** Whether the pod has resource claims. */
   readonly usesClaims?: boolean;
-  /** Reason why preemption does not help. Undefined if it helps, empty if it was not considered. */
+  /**
+   * The reason why preemption does not help. Undefined if preemption helps, and empty if it was not
+   * considered.
+   */
   readonly preemption: string | undefined;
 }
 
-/** Message of DynamicResources, which comes before that of DefaultPreemption. */
+/** The DynamicResources message, which comes before the DefaultPreemption message. */
 const WITHOUT_CLAIMS = "no new claims to deallocate";
 const WITH_CLAIMS = "still not schedulable";
 

@@ -10,8 +10,8 @@ export interface HostPort {
 const ANY_ADDRESS = "0.0.0.0";
 
 /**
- * The host ports of a pod. Of its init containers only sidecars count, because all others have
- * already ended when the pod runs.
+ * Returns a pod's host ports. Among init containers only sidecars count, because the other init
+ * containers have ended when the pod runs.
  */
 export function hostPortsOf({ spec }: Pod): readonly HostPort[] {
   const sidecars = (spec?.initContainers ?? []).filter((one) => one.restartPolicy === "Always");
@@ -26,7 +26,7 @@ function portsOf({ ports = [] }: Container): readonly HostPort[] {
   );
 }
 
-/** Whether both have the same port and protocol at overlapping addresses. */
+/** Whether two host ports have the same number and protocol, and overlapping addresses. */
 export function portsConflict(a: HostPort, b: HostPort): boolean {
   if (a.port !== b.port || a.protocol !== b.protocol) return false;
   return a.ip === b.ip || a.ip === ANY_ADDRESS || b.ip === ANY_ADDRESS;

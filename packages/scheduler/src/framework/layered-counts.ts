@@ -1,14 +1,17 @@
 /**
- * Weighted sum of several counts by the same keys. A few counts are kept separately and read on
- * demand. For a workload with many hosts, copying its counts would take longer than all reads.
- * Pure.
+ * A weighted sum of several count maps with the same keys. Up to a few maps are kept separately and
+ * summed on each read. For a workload on many hosts, copying its map would take longer than all the
+ * reads. Pure.
  */
 interface Layer {
   readonly counts: ReadonlyMap<string, number>;
   readonly weight: number;
 }
 
-/** Maximum number of separate counts. More are merged, because each one slows down every read. */
+/**
+ * Maximum number of separate count maps. Further maps are merged, because each map slows down every
+ * read.
+ */
 const MAX_LAYERS = 4;
 
 export class LayeredCounts {

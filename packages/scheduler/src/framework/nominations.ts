@@ -1,6 +1,6 @@
 /**
- * Nodes on which room was made for a pod (status.nominatedNodeName). Until that pod is bound, pods
- * with lower priority must leave the room free. Pure.
+ * Tracks the nodes on which room was made for a pod (status.nominatedNodeName). Until that pod is
+ * bound, pods with lower priority must leave the room free. Pure.
  */
 import { type PodInfo, priorityOf } from "./pod-info.js";
 
@@ -17,8 +17,8 @@ export class Nominations {
   readonly #onChange: (nodeName: string, left?: Nomination) => void;
 
   /**
-   * `onChange`: called with a node whose nominations have changed, and with the nomination that was
-   * removed, if there is one.
+   * `onChange` is called with a node whose nominations have changed. If a nomination was removed,
+   * it is passed too.
    */
   constructor(onChange: (nodeName: string, left?: Nomination) => void = () => {}) {
     this.#onChange = onChange;
@@ -67,9 +67,9 @@ export class Nominations {
   }
 
   /**
-   * The nominated pods with at least this priority. Includes the pod itself if it is nominated: a
-   * change of that node is reported to the other pods, and the pod itself is tried again when its
-   * room is free.
+   * Returns the nominated pods with at least this pod's priority, including the pod itself if it is
+   * nominated. A change to that node is reported to the other pods. The pod itself is retried when
+   * its room is free.
    */
   atLeastPriorityOf({ pod }: PodInfo, nodeName: string): readonly PodInfo[] {
     const priority = priorityOf(pod);

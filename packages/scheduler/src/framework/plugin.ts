@@ -43,8 +43,8 @@ export type NodeFilter = (node: CandidateNode, change?: PodChange) => Refusal | 
 export interface PodSignature {
   /**
    * Returns everything that the plugin reads from a pod, as text (kube-scheduler's SignPlugin). A
-   * verdict for one pod is then reused for all pods with the same signature. Default: the plugin is
-   * asked for each pod.
+   * verdict for one pod is then reused for all pods with the same signature. Without this function,
+   * the plugin runs for each pod.
    */
   readonly sign?: (pod: PodInfo) => string;
   /**
@@ -79,7 +79,9 @@ export interface FilterPlugin extends PodSignature {
   filter(pod: PodInfo, cluster: ClusterView): NodeFilter | undefined;
 }
 
-/** A filter that only depends on the node. Node agents also use it for the pods that they get. */
+/**
+ * A filter that only depends on the node. Node agents also apply it to the pods assigned to them.
+ */
 export interface NodeLocalFilterPlugin extends FilterPlugin {
   filter(pod: PodInfo): NodeFilter | undefined;
 }
@@ -108,13 +110,13 @@ export interface Plugins {
   /** Limits of the search for victims. Undefined: preemption is disabled. */
   readonly preemption: PreemptionLimits | undefined;
   /**
-   * Percentage of nodes that must fit before the search ends. 0: depends on the size of the
-   * cluster.
+   * Percentage of nodes that must fit before the search ends. With 0, the percentage depends on the
+   * cluster size.
    */
   readonly percentageOfNodesToScore: number;
 }
 
-/** DefaultPreemptionArgs: limits the number of nodes with victims that are compared. */
+/** DefaultPreemptionArgs. Limits how many candidate nodes are compared during preemption. */
 export interface PreemptionLimits {
   readonly minCandidateNodesPercentage: number;
   readonly minCandidateNodesAbsolute: number;

@@ -1,8 +1,8 @@
 /**
- * Groups the pods on nodes, so that a decision reads each group once and not each pod. Pods in the
- * same class cannot be distinguished by any selector; usually they are the pods of one workload.
- * Pods in the same circle have the same affinity terms. Pods with individual labels, for example of
- * a stateful set, still share a circle. Pure.
+ * Groups assigned pods, so that a decision reads each group once instead of each pod. A "class"
+ * holds pods that no selector can distinguish, usually the pods of one workload. A "circle" holds
+ * pods with the same affinity terms. Pods with individual labels, as in a stateful set, still share
+ * a circle. Pure.
  *
  * PC1 A pod is counted in the groups and on the node that it had when it was added.
  */

@@ -36,7 +36,9 @@ export function podInfoOf(pod: Pod): PodInfo {
   };
 }
 
-/** Key of a pod: its UID, because a new pod with the same name is a different one. */
+/**
+ * Returns a pod's key. The key is the UID, because a new pod with the same name is a different pod.
+ */
 export function podKey(pod: Pod): string {
   return pod.metadata.uid ?? keyText(keyOf(pod));
 }

@@ -9,16 +9,16 @@ import type { ResourceList } from "@sagong/api/types";
 import { type Amounts, amountsOf, maxAmounts, addAmounts } from "./amounts.js";
 
 /**
- * Assumed requests of a container without requests, so that such pods are still spread. Values of
- * kube-scheduler.
+ * The requests assumed for a container without requests, so that such pods are still spread.
+ * kube-scheduler uses the same values.
  */
 const NON_ZERO: Amounts = { cpu: 100, memory: 200 * 1024 * 1024 };
 
 /**
- * The resources that the pod needs from its node: the larger of what all containers need together
- * and what any moment of the initialization needs. An init container that always restarts (a
- * sidecar, KEP-753) runs beside all later containers. Requests of the pod as a whole (KEP-2837)
- * replace this sum. The overhead is added in both cases.
+ * Returns the resources that the pod needs from its node. That is the larger of two amounts: the
+ * sum over all containers, and the peak during initialization. A sidecar (an init container that
+ * always restarts, KEP-753) runs beside all later containers. Pod-level requests (KEP-2837) replace
+ * this result. The overhead is added in both cases.
  */
 export function podRequests({ spec, status }: Pod): Amounts {
   const requests = { ...total(spec, requestsWith(status)), ...podLevelRequests(spec, status) };
@@ -39,7 +39,7 @@ export function podNonZeroRequests({ spec, status }: Pod): Amounts {
   return { cpu, memory };
 }
 
-/** Whether the node reports other resources for the pod than the pod requests. */
+/** Whether the resources that the node reports for the pod differ from the pod's requests. */
 export function isBeingResized({ spec, status }: Pod): boolean {
   const { requests } = spec?.resources ?? {};
   const given = status?.resources && [status.allocatedResources, status.resources.requests];
@@ -58,8 +58,8 @@ export function isBeingResized({ spec, status }: Pod): boolean {
 }
 
 /**
- * Returns a function for the requests of a container. During a resize that the node can never
- * fulfil, the requested resources do not count.
+ * Returns a function that computes a container's requests. If a resize is infeasible, the desired
+ * resources do not count.
  */
 function requestsWith(status: Pod["status"]): (container: Container) => Amounts {
   const statuses = [

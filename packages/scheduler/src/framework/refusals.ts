@@ -1,11 +1,11 @@
 /**
  * Counts the reasons why nodes refuse a pod. The counts are updated with each verdict, because
- * there may be thousands of nodes and the next equal pod gets the same message. Pure.
+ * there may be thousands of nodes and the next equivalent pod gets the same message. Pure.
  */
 import type { Verdict } from "./run-filters.js";
 import type { FilterPlugin, Refusal } from "./plugin.js";
 
-/** Number of nodes, and for each reason the number of nodes to which it applies. */
+/** The total number of nodes, and the number of nodes for each reason. */
 export interface CountedReasons {
   readonly nodeCount: number;
   readonly reasons: ReadonlyMap<string, number>;

@@ -26,7 +26,7 @@ export interface ScoringStrategy {
   readonly shape: readonly ShapePoint[];
 }
 
-/** Returns the score of a resource if `requested` of `all` is used. */
+/** Scores a resource, given the `requested` amount and the total amount `all`. */
 type Rate = (requested: number, all: number) => number;
 
 function rateOf({ type, shape }: ScoringStrategy): Rate {
@@ -35,7 +35,7 @@ function rateOf({ type, shape }: ScoringStrategy): Rate {
       return (requested, all) =>
         requested > all ? 0 : Math.floor(((all - requested) * MAX_SCORE) / all);
     case "MostAllocated":
-      // The default requests of pods without requests can add up to more than the node has.
+      // The default amounts assumed for pods without requests can add up to more than the node has.
       return (requested, all) => Math.floor((Math.min(requested, all) * MAX_SCORE) / all);
     case "RequestedToCapacityRatio":
       return (requested, all) =>

@@ -111,7 +111,7 @@ describe("configuredNodeAffinity()", () => {
     ]);
   });
 
-  it("adds its preferences to the pod's own", () => {
+  it("adds the scheduler's configured preferences to the pod's own", () => {
     const prefer = (weight: number, key: string) => ({
       preferredDuringSchedulingIgnoredDuringExecution: [{ weight, preference: match(key) }],
     });

@@ -1,7 +1,7 @@
 import type { Plugins } from "../framework/plugin.js";
 import { DEFAULT_PREEMPTION, PLUGINS } from "./plugin-definitions.js";
 
-/** Plugins of the scheduler without a configuration. */
+/** The plugins that the scheduler uses when there is no configuration. */
 export const DEFAULT_PLUGINS: Plugins = {
   filters: [...PLUGINS.values()].flatMap(({ filter }) => filter?.({}) ?? []),
   scores: [...PLUGINS.values()].flatMap(({ score, weight = 1 }) =>

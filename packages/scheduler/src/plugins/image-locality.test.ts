@@ -25,12 +25,12 @@ describe("ImageLocality", () => {
       node("b", { "web:1": 500 }),
       node("c"),
     ];
-    // Two containers count up to 2000 MB. Node a: 500 MB by 2/3 plus 500 MB by 1/3, minus the
-    // minimum of 23 MB.
+    // With two containers, the maximum is 2000 MB. Node a gets 500 MB × 2/3 plus 500 MB × 1/3,
+    // minus the minimum of 23 MB.
     expect(scores(["web:1", "db:1"], ...nodes)).toEqual({ a: 24, b: 15, c: 0 });
   });
 
-  it("caps the score for large images, and gives none for small ones", () => {
+  it("caps the score for large images, and gives small images a score of 0", () => {
     expect(scores(["big:1"], node("a", { "big:1": 9_000 }))).toEqual({ a: 100 });
     expect(scores(["tiny:1"], node("a", { "tiny:1": 20 }))).toEqual({ a: 0 });
   });

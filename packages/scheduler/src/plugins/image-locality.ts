@@ -8,9 +8,8 @@ const LEAST = 23 * MB;
 const MOST = 1_000 * MB;
 
 /**
- * Prefers nodes that already have the pod's images, and larger images count more. An image counts
- * less if fewer nodes have it. Otherwise all pods would go to the first node that has downloaded
- * it.
+ * Prefers nodes that already have the pod's images. Larger images count more. An image counts less
+ * if fewer nodes have it; otherwise all pods would go to the first node that downloaded the image.
  */
 export const imageLocality: ScorePlugin = {
   name: "ImageLocality",

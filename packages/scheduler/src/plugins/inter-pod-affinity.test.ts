@@ -74,7 +74,7 @@ describe("InterPodAffinity filter()", () => {
     expect(reasons(pod("web", both), nodes)).toEqual([NO_FRIENDS]);
   });
 
-  it("places the first pod of a self-affine group on a node with the topology key", () => {
+  it("places the first pod of a group with affinity to itself on a node with the topology key", () => {
     const nodes = [node("a", "1", pod("other")), node("b", undefined)];
     expect(reasons(pod("web", podAffinityWith(term("web"))), nodes)).toEqual([
       undefined,

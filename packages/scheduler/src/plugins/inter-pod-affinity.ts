@@ -33,7 +33,10 @@ const UNWANTED: Refusal = {
 };
 
 interface Neighbours {
-  /** Existing pods, grouped by labels, for the terms of the new pod. Empty if it has no terms. */
+  /**
+   * Existing pods grouped by labels, to match against the new pod's terms. Empty if the new pod has
+   * no terms.
+   */
   readonly classes: Iterable<PodGroup & PodIdentity>;
   /** Existing pods, grouped by their own terms. */
   readonly circles: Iterable<AffinityGroup>;
@@ -43,7 +46,7 @@ interface Neighbours {
 interface Neighbourhood {
   /** Pods that match all affinity terms of the new pod. */
   readonly friends: DomainCounts;
-  /** Pods that match one of its anti-affinity terms. */
+  /** Pods that match one of the new pod's anti-affinity terms. */
   readonly foes: DomainCounts;
   /** Pods whose own anti-affinity matches the new pod. */
   readonly repelling: DomainCounts;
@@ -120,8 +123,8 @@ function mayChangeHelp(
     antiAffinity.some((term) => term.matches(one, namespaceLabels)) ||
     one.terms.antiAffinity.some((term) => term.matches(pod, namespaceLabels));
   if (event === "pod-added") return isFriend(now);
-  // Removing a pod that matches the affinity also counts: after the last one is gone, the first pod
-  // of a group may use any node.
+  // Removing a pod that matches the affinity can help too. Once no matching pod is left, a group's
+  // first pod may use any node.
   if (event === "pod-removed") return isFoe(now) || isFriend(now);
   return isFriend(now) || !podBefore || isFoe(podBefore) || isFriend(podBefore);
 }

@@ -13,7 +13,10 @@ interface Case {
   readonly attached?: readonly string[];
 }
 
-/** Claims d1 … d9 each have a disk. The claim `new` will get one, `folder` is not a disk. */
+/**
+ * Claims d1 … d9 each have a disk. The claim `new` will get a disk. The claim `folder` is not a
+ * disk.
+ */
 function refusal(incoming: Pod, { there = [], limit, attached = [] }: Case): string | undefined {
   const disks = Array.from({ length: 9 }, (_, i) => `d${i + 1}`);
   const csi = (name: string) => ({ spec: { csi: { driver: DRIVER, volumeHandle: name } } });

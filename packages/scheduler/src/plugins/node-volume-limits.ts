@@ -12,8 +12,8 @@ import type { FilterPlugin, Refusal } from "../framework/plugin.js";
 const FULL: Refusal = { reasons: ["node(s) exceed max volume count"], resolvable: true };
 
 /**
- * The driver of each volume, by driver and volume handle. A volume that several pods share is
- * attached only once.
+ * Each volume's driver name. The key combines the driver and the volume handle. A volume that
+ * several pods share is attached only once.
  */
 type AttachedVolumes = ReadonlyMap<string, string>;
 

@@ -30,7 +30,7 @@ import { volumeBinding } from "./volume-binding/volume-binding.js";
 import { volumeRestrictions } from "./volume-restrictions.js";
 import { volumeZone } from "./volume-zone.js";
 
-/** Settings from the configuration. Default: those of kube-scheduler. */
+/** Settings from the configuration. The defaults are the same as in kube-scheduler. */
 export interface PluginSettings {
   readonly fit?: FitSettings;
   readonly balancedResources?: readonly string[];
@@ -65,7 +65,7 @@ export interface PluginDefinition {
   readonly points: readonly ExtensionPoint[];
   /** Weight of the plugin's score. Default: 1. */
   readonly weight?: number;
-  /** Whether the scheduler always does this itself, so that the plugin cannot be disabled. */
+  /** Whether the behaviour is built into the scheduler, so that the plugin cannot be disabled. */
   readonly isFixed?: true;
   readonly filter?: (settings: PluginSettings) => FilterPlugin;
   readonly score?: (settings: PluginSettings) => ScorePlugin;

@@ -54,7 +54,7 @@ function countUses(pods: Iterable<PodInfo>, { metadata }: Pod, names: ReadonlySe
 
 interface Disk {
   /**
-   * Names of the disk. Two volumes with a common name are the same disk. A Ceph image has one name
+   * The disk's names. Two volumes that share a name are the same disk. A Ceph image has one name
    * per monitor.
    */
   readonly names: readonly string[];

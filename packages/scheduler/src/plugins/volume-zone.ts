@@ -12,7 +12,10 @@ const ELSEWHERE: Refusal = {
   resolvable: false,
 };
 
-/** Newer names of older labels. A volume may have the older name and a node the newer one. */
+/**
+ * Maps old label names to their new names. A volume may use the old name while a node uses the new
+ * one.
+ */
 const NEWER: ReadonlyMap<string, string> = new Map([
   ["failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone"],
   ["failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"],

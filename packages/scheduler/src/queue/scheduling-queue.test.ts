@@ -180,7 +180,7 @@ describe("SchedulingQueue", () => {
     }
   });
 
-  it("set() requeues an unschedulable pod on a spec or label change, but not on status", async () => {
+  it("set() requeues an unschedulable pod when its spec or labels change, but not its status", async () => {
     queue.set(pod("a"));
     await fail("a", NOTHING);
     queue.set({ ...pod("a"), status: { phase: "Pending" } });

@@ -150,8 +150,8 @@ export class SchedulingQueue {
   }
 
   /**
-   * Returns a pod that fits on no node. `refusers` know which events may help it. An empty list
-   * means that there are no nodes.
+   * Puts a pod back that fits on no node. `refusers` know which events may help the pod. An empty
+   * list means that there are no nodes.
    */
   addUnschedulable(key: string, refusers: readonly RefusingPlugin[]): void {
     const entry = this.#endAttempt(key);
@@ -166,7 +166,7 @@ export class SchedulingQueue {
   }
 
   /**
-   * Returns a pod whose try failed for a reason other than the state of the cluster, for example a
+   * Puts a pod back whose attempt failed for a reason other than the cluster state, such as a
    * refused binding.
    */
   addFailed(key: string): void {
@@ -181,8 +181,8 @@ export class SchedulingQueue {
   }
 
   /**
-   * Activates a pod after room was made for it. The pod keeps its earlier position before pods that
-   * arrived later, and has no backoff.
+   * Activates a pod after room was made for it. The pod stays ahead of pods that arrived later, and
+   * has no backoff.
    */
   resume(key: string): void {
     const entry = this.#entries.get(key);
@@ -190,7 +190,10 @@ export class SchedulingQueue {
       this.#activate(key, entry.turn);
   }
 
-  /** Handles a failed attempt to make room for the pod. It waits as after a refused binding. */
+  /**
+   * Handles a failed attempt to make room for the pod. The pod backs off as it would after a
+   * refused binding.
+   */
   fail(key: string): void {
     const entry = this.#entries.get(key);
     if (entry?.place !== "unschedulable" && entry?.place !== "backoff") return;
@@ -228,7 +231,7 @@ export class SchedulingQueue {
     this.#wake?.();
   }
 
-  /** Removes the pod from its current place. */
+  /** Removes the pod from its current sub-queue. */
   #dequeue(key: string): Entry | undefined {
     this.#active.delete(key);
     this.#backoff.delete(key);
@@ -284,8 +287,8 @@ export class SchedulingQueue {
 }
 
 /**
- * Whether the pod must not be tried yet, because it has scheduling gates (KEP-3521) or lacks claims
- * that are created from templates.
+ * Whether the pod must not be tried yet. It either has scheduling gates (KEP-3521), or waits for
+ * claims to be created from templates.
  */
 function isGated(pod: Pod): boolean {
   return hasGates(pod) || lacksClaims(pod);

@@ -1,7 +1,7 @@
 /**
- * Pods that no node accepts, grouped by the events that may help them. At each event the plugins
- * that have refused the pods are asked, once for all pods that they treat alike (kube-scheduler's
- * QueueingHintFn). Events for which no pod waits cost nothing. Pure.
+ * Pods that no node accepts, grouped by the events that may help them. On each event, the refusing
+ * plugins are asked once per group of equivalent pods (kube-scheduler's QueueingHintFn). Events
+ * that no pod waits for cost nothing. Pure.
  */
 import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js";
 import { type PodInfo, priorityOf } from "../framework/pod-info.js";

@@ -75,8 +75,8 @@ export function clusterOf(nodes: readonly CandidateNode[]): ClusterCache {
 }
 
 /**
- * The refusal of a plugin for a pod on a node. Default: the node is the only one in the cluster.
- * Undefined if the pod fits.
+ * Returns a plugin's refusal of a pod on a node, or undefined if the pod fits. By default, the node
+ * is the only one in the cluster.
  */
 export function refusalBy(
   plugin: FilterPlugin,

@@ -61,7 +61,7 @@ function planAutoscaler(random: Random, { safetyMs }: { readonly safetyMs: numbe
     typeof HORIZONTAL_POD_AUTOSCALERS,
     string,
   ];
-  // Half values, so that rounding does not affect the expected size.
+  // Loads end in .5, so that rounding does not affect the expected size.
   const someLoad = (): UserAction => load(`${(below(11) + 0.5) * TARGET_MILLI}`);
   const change = (): UserAction => {
     const kind = below(12);
@@ -118,7 +118,7 @@ interface ObservedBounds {
 
 class AutoscalerChecker implements WorkloadChecker {
   readonly #scene: CheckerContext;
-  /** The versions of the autoscaler that each run of a program has seen. The latest is the last. */
+  /** The autoscaler versions that each run of a program has seen, oldest first. */
   readonly #shown = new Map<SimulatedProcess, ObservedBounds[]>();
   /** The program that requested the last change of size. */
   #asked: { readonly process: SimulatedProcess; readonly atMs: number } | undefined;
@@ -217,8 +217,8 @@ class AutoscalerChecker implements WorkloadChecker {
     const milli = Number(deployment?.metadata.annotations?.[LOAD_ANNOTATION]);
     const size = sizeOf(deployment);
     const wanted = Math.min(maxReplicas, Math.max(minReplicas, Math.ceil(milli / TARGET_MILLI)));
-    // A difference of up to a tenth is ignored. Comparing the ratio includes exactly a tenth, which
-    // a difference of fractions would miss.
+    // Differences of up to 10 % are ignored. Comparing the ratio includes exactly 10 %; subtracting
+    // fractions would miss that case.
     const ratio = milli / (size * TARGET_MILLI);
     const isNear = 1 - 0.1 <= ratio && ratio <= 1 + 0.1;
     const isWithin = minReplicas <= size && size <= maxReplicas;

@@ -1,7 +1,7 @@
 /**
- * Jobs whose controllers change every few seconds: each controller manager shuts down in an orderly
- * way while pods are being created, and the next one continues. The guarantees for jobs must still
- * hold (`job.ts`): a manager that starts with old data would create pods twice.
+ * Runs jobs while the leading controller manager changes every few seconds. Each manager shuts down
+ * gracefully while pods are being created, and the next manager takes over. The job guarantees must
+ * still hold (`job.ts`): a manager that starts with stale data would create pods twice.
  */
 import { type Random, randomBelow } from "@sagong/base";
 import type { FaultStep } from "../fault-plan.js";

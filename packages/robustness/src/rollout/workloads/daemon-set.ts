@@ -54,7 +54,7 @@ function planDaemonSets(random: Random, { safetyMs }: { readonly safetyMs: numbe
 
 class DaemonSetChecker implements WorkloadChecker {
   readonly #scene: CheckerContext;
-  /** By a pod's uid: the time of a loss that no update caused. */
+  /** The time at which a pod was lost for a reason other than an update, by pod uid. */
   readonly #lostMs = new Map<string, number>();
 
   constructor(scene: CheckerContext) {

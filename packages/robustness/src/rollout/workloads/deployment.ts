@@ -1,7 +1,6 @@
 /**
- * Deployments with new templates (some of which never work), rollbacks, and changes of size,
- * strategy and pause. One change may happen during another. The guarantees are in
- * `rollout-checker.ts`.
+ * Deployments that get new templates, are rolled back, scaled or paused, and change their strategy.
+ * Some templates never work, and changes may overlap. The guarantees are in `rollout-checker.ts`.
  */
 import { DEPLOYMENTS } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
@@ -62,7 +61,10 @@ function planDeployments(
   };
 }
 
-/** Limits as numbers and percentages, some of which need rounding. The API refuses two zeros. */
+/**
+ * Picks limits as numbers or percentages. Some percentages need rounding. The API refuses two zero
+ * limits.
+ */
 function planStrategy(random: Random): Strategy {
   const below = (limit: number): number => randomBelow(random, limit);
   if (below(10) === 0) return "Recreate";
@@ -98,7 +100,7 @@ function planChanges(random: Random, name: string, safetyMs: number): UserStep[]
     if (kind < 15) return { kind: "meddle", request: { verb: "meddle", name } };
     return { kind: "delete-pod", request: { verb: "delete-pod" } };
   };
-  // Some changes follow each other quickly, so that one happens during the rollout of another.
+  // Some changes come in quick succession, so that they interrupt the previous rollout.
   let atMs = FIRST_CHANGE_MS + below(3_000);
   const steps: UserStep[] = [];
   while (atMs < safetyMs) {

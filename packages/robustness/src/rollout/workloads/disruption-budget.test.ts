@@ -19,8 +19,8 @@ const MARKED: Pod = {
 };
 
 /**
- * Deletes the only pod under a budget of one, and returns the violations. `asked` lists the
- * requests for that pod.
+ * Deletes the only pod, whose disruption budget requires one pod, and returns the violations.
+ * `asked` lists the requests for that pod.
  */
 async function violationsWhere(pod: Pod, asked: readonly Verb[]): Promise<readonly string[]> {
   const world = new SimulatedWorld(1);
@@ -42,7 +42,7 @@ async function violationsWhere(pod: Pod, asked: readonly Verb[]): Promise<readon
 }
 
 describe("the disruption budget checker", () => {
-  it("detects an eviction below the budget, even of a pod that a user wants to delete", async () => {
+  it("detects an eviction that violates the budget, even if a user also asked to delete the pod", async () => {
     expect(await violationsWhere(POD, ["evict"])).toEqual(["budget-kept"]);
     expect(await violationsWhere(MARKED, ["evict", "delete"])).toEqual(["budget-kept"]);
   });

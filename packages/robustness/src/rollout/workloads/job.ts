@@ -65,7 +65,10 @@ type Outcome = "succeeded" | "failed";
 
 class JobChecker implements WorkloadChecker {
   readonly #scene: CheckerContext;
-  /** By a job's uid: uids of the pods that have ended this way, or were deleted before they ended. */
+  /**
+   * The uids of pods with each outcome, by job uid. Includes pods that were deleted before they
+   * ended.
+   */
   readonly #ended = new Map<string, Record<Outcome, Set<string>>>();
   readonly #parallelism = new Map<string, number>();
 

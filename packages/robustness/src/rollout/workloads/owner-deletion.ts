@@ -75,7 +75,7 @@ function deployment(name: string, namespace: string = NAMESPACE): Deployment {
 
 class OwnershipChecker implements WorkloadChecker {
   readonly #scene: CheckerContext;
-  /** By uid: the time at which the deletion began. */
+  /** Start time of each deletion, by uid. */
   readonly #goingMs = new Map<string, number>();
 
   constructor(scene: CheckerContext) {
@@ -91,7 +91,8 @@ class OwnershipChecker implements WorkloadChecker {
       if (isGoing) this.#goingMs.set(uid, world.nowMs);
       return;
     }
-    // The user has deleted it again in another way, which then applies.
+    // The user has deleted the object again with another propagation policy, and the new policy
+    // applies.
     const askedMs = askedBy("delete", `deployments/${name}`)?.atMs ?? 0;
     if (askedMs > (this.#goingMs.get(uid) ?? 0)) return;
     // The cast is safe, because the key prefix determines the type.

@@ -11,7 +11,7 @@ export interface SimulatedPodBehavior {
   readonly crashes?: number;
   /** Time after which the pod ends by itself. */
   readonly runMs?: number;
-  /** Percentage of these ends that are failures. */
+  /** Percentage of these exits that are failures. */
   readonly failPercent?: number;
 }
 

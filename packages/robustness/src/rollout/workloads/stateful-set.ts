@@ -69,9 +69,9 @@ function planStatefulSets(
 
 class StatefulSetChecker implements WorkloadChecker {
   readonly #scene: CheckerContext;
-  /** By ordinal: the last time at which its pod was ready. */
+  /** The last time at which each ordinal's pod was ready. */
   readonly #readyMs = new Map<number, number>();
-  /** Earlier versions of the set, and the times until which they were current. The latest is the last. */
+  /** Earlier versions of the set, oldest first, each with the time until which it was current. */
   readonly #versions: { readonly set: StatefulSet; readonly untilMs: number }[] = [];
 
   constructor(scene: CheckerContext) {
@@ -150,9 +150,9 @@ class StatefulSetChecker implements WorkloadChecker {
   }
 
   /**
-   * Checks a pod that was deleted because of the set's size: all higher pods must be gone. A pod
-   * with an old template may have been deleted for an update instead, with the set's settings at
-   * that time.
+   * Checks a pod that was deleted by a scale-down: all pods with higher ordinals must be gone. A
+   * pod with an old template may instead have been deleted for an update, under the set's settings
+   * at that time.
    */
   #checkTaken(pod: Pod, set: StatefulSet): void {
     const { world, violationLog } = this.#scene;

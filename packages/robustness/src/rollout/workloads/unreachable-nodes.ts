@@ -13,9 +13,9 @@ import { create } from "./user-actions.js";
 
 const SAFETY_MS = 200_000;
 /**
- * Longer than the time until all nodes are known to be silent. Before that, a fault of the network
- * looks like one of a node: heartbeats are 10 s apart, and caches may be more than 6 s late.
- * Kubernetes relies on its default of 300 s.
+ * Longer than it takes to notice that all nodes are silent. Until then, a network fault looks like
+ * a node fault: heartbeats are 10 s apart, and caches may lag by more than 6 s. Kubernetes relies
+ * on its default of 300 s.
  */
 const TOLERATION_SECONDS = 20;
 

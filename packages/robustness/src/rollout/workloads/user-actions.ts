@@ -1,4 +1,4 @@
-/** Short functions for the actions of workloads' users. */
+/** Shorthands for the actions of a workload's user. */
 import type { KubeObject, Resource } from "@sagong/api";
 import { type Random, randomBelow } from "@sagong/base";
 import type { UserAction, UserStep } from "../workload.js";
@@ -19,7 +19,7 @@ export const patch = (kind: string, of: [Resource, string], spec: object): UserA
 
 export const deletePod: UserAction = { kind: "delete-pod", request: { verb: "delete-pod" } };
 
-/** Schedules one action after the other until the safety phase ends. Some happen during another one. */
+/** Schedules actions one after the other until the safety phase ends. Some actions overlap. */
 export function scheduleActions(
   random: Random,
   safetyMs: number,

@@ -132,7 +132,9 @@ export abstract class ClientCall extends DeadlineHolder {
     this.#isGzip = isGzip;
   }
 
-  /** Handles received content. `consumed` returns it to the stream's window. */
+  /**
+   * Handles received content. `consumed` gives the bytes back to the stream's flow-control window.
+   */
   onData(data: Uint8Array): void {
     const { responseBytesMax: messageBytesMax } = this.host;
     try {

@@ -58,7 +58,10 @@ export class ClientSocket {
   #lastReadMs = 0;
   #isPinged = false;
 
-  /** `socket` is still connecting. `connected` is the name of the event that it emits when it is connected. */
+  /**
+   * `socket` is still connecting. `connected` names the event that the socket emits once it is
+   * connected.
+   */
   constructor(
     socket: Socket,
     {
@@ -189,8 +192,8 @@ export class ClientSocket {
     this.#lastReadMs = this.#clock.monotonicMs();
     this.#connection.receive(chunk);
     this.#handleEvents();
-    // Run after the promises of this turn, so that new requests of their callers are sent in the
-    // same write.
+    // Run after this turn's promises, so that requests made by their callers go out in the same
+    // write.
     if (this.#connection.hasOutput) queueMicrotask(() => this.wake());
   }
 
@@ -308,8 +311,8 @@ export class ClientSocket {
 }
 
 /**
- * The text of a connection error. A name with several addresses fails with one error per address,
- * and no text of its own.
+ * Returns the message of a connection error. A host name with several addresses fails with one
+ * error per address, and the combined error has no message.
  */
 function reasonOf(error: Error): string {
   const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];

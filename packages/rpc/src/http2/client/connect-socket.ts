@@ -32,7 +32,10 @@ export function secureContextOf(tls: ChannelOptions["tls"]): SecureContext {
   });
 }
 
-/** The reason why a server with a valid certificate is not the expected one. For Node's `checkServerIdentity`. */
+/**
+ * Explains why a server with a valid certificate is not the expected server. Used for Node's
+ * `checkServerIdentity`.
+ */
 export function faultOfServer(
   host: string,
   certificate: PeerCertificate,
@@ -45,7 +48,10 @@ export function faultOfServer(
   return refusal === undefined ? undefined : new Error(refusal);
 }
 
-/** Opens a connection. `events` are only called after this returns. Failures are the socket's event `error`. */
+/**
+ * Opens a connection. `events` are only called after this returns. The socket reports failures
+ * through its `error` event.
+ */
 export function connectSocket(
   { isTls, host, port, serverName, path }: Endpoint,
   { secureContext, tls }: SocketSecurity,

@@ -67,7 +67,7 @@ describe("Http2Channel: broken servers", () => {
     const trying = channel.unary(check, REQUEST).catch(() => {
       isSettled = true;
     });
-    // The attempt is made by the system, which answers in a later turn.
+    // The operating system makes the connection attempt, and reports the result in a later turn.
     await Promise.resolve();
     expect(isSettled).toBe(false);
     await trying;

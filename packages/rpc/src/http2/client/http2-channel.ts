@@ -262,8 +262,8 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   }
 
   /**
-   * Uses the same message as grpc-js. Callers that retry writes recognize by it that a call was
-   * certainly not sent.
+   * Uses the same message as grpc-js. Callers that retry writes rely on this message to know that a
+   * call was never sent.
    */
   #noConnectionError(): RpcError {
     const text = `No connection established. Last error: ${this.#lastFailure}`;

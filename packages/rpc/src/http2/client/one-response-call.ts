@@ -152,7 +152,7 @@ export class ClientStreamCall extends OneResponseCall {
       }
       this.#sender.end();
     } catch (error) {
-      // If the call is already over, that is what interrupted this loop.
+      // If the call is already over, its end caused this error.
       if (!this.isOver) this.finish(toRpcError(error, StatusCode.unknown));
       void iterator?.return?.().catch(() => {}); // Errors from the iterator no longer matter.
     }

@@ -4,7 +4,10 @@ import { type Metadata, RpcError, StatusCode } from "../../status.js";
 import { checkTrailerFields } from "../connection/message-fields.js";
 import type { HeaderField } from "../hpack/header-field.js";
 
-/** Maximum number of cached heads and timeouts. A program has fewer methods, and reuses its timeouts. */
+/**
+ * Maximum number of cached header lists and timeouts. Programs have fewer methods than this, and
+ * reuse their timeouts.
+ */
 const KEPT_MAX = 256;
 /** The specification allows eight digits. */
 const TIMEOUT_DIGITS_MAX = 99_999_999;

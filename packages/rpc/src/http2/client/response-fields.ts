@@ -11,7 +11,7 @@ import type { HeaderField } from "../hpack/header-field.js";
 export interface ResponseHead {
   /** Whether messages may be compressed with gzip, the only encoding that the client accepts. */
   readonly isGzip: boolean;
-  /** Set if this is not a gRPC response, or one that the client cannot read. */
+  /** Set if the response is not gRPC, or if the client cannot read it. */
   readonly error: RpcError | undefined;
 }
 
@@ -47,7 +47,7 @@ const RESET_CODES: ReadonlyMap<number, StatusCode> = new Map<number, StatusCode>
   [ErrorCode.streamClosed, StatusCode.unknown],
 ]);
 
-/** Parses the head of a response that continues. */
+/** Parses the headers of a response that has more frames to come. */
 export function parseResponseHead(fields: readonly HeaderField[]): ResponseHead {
   let [status, contentType, encoding] = ["", "", "identity"];
   for (const { name, value } of fields) {

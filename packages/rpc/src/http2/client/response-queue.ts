@@ -1,6 +1,6 @@
 /**
- * The received responses of one call, until the caller reads them. They wait as bytes. While they
- * exceed a limit the stream's window stays closed, so that the server waits, too.
+ * Queues one call's responses as bytes until the caller reads them. While the queue is over its
+ * limit, the stream's window stays closed, so the server has to wait.
  */
 import { Fifo } from "../fifo.js";
 

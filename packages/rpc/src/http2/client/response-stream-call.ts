@@ -1,7 +1,7 @@
 /**
- * Calls with a stream of responses. The call is also the iterator that the caller reads. Responses
- * are decoded when they are read. If the server ends the call, the caller first reads the responses
- * that have arrived. If this side ends the call, they are dropped.
+ * Calls with a response stream. The call is also the iterator that the caller reads. Responses are
+ * decoded when they are read. If the server ends the call, the caller can still read the responses
+ * that have arrived. If the client ends the call, unread responses are dropped.
  */
 import type { CallOptions, DuplexCall } from "../../channel.js";
 import type { AnyMethod } from "../../message/method.js";
@@ -26,7 +26,7 @@ abstract class ResponseStreamCall extends ClientCall implements AsyncIterableIte
   readonly #queue = new ResponseQueue((bytes) => this.consumed(bytes));
   /** Waiting readers. There is only one if the stream is read by `for await`. */
   #readers: Reader[] = [];
-  /** Set when the call is over: its result, for later reads. */
+  /** The call's result, kept for later reads. Set when the call is over. */
   #end: { readonly error: RpcError | undefined } | undefined;
 
   [Symbol.asyncIterator](): this {

@@ -29,17 +29,17 @@ export class ClientConnection extends Connection<ClientState> {
   }
 
   /**
-   * Whether a request can be sent now. If not, the event `openable` tells when to check again. That
-   * event is never emitted after `draining`.
+   * Whether a request can be sent now. If not, check again on the `openable` event. That event is
+   * never emitted after `draining`.
    */
   get canOpen(): boolean {
     return this.state.canOpen;
   }
 
   /**
-   * Opens a stream with the head of a request, and returns its number. `canOpen` must be true.
-   * `fields` must be a list that never changes: when the server knows it, later requests only copy
-   * bytes.
+   * Opens a stream with a request's headers, and returns the stream number. `canOpen` must be true.
+   * The `fields` list must never change: once the server knows the fields, later requests only copy
+   * the encoded bytes.
    */
   request(fields: readonly HeaderField[], { endStream, ownFields }: RequestOptions): number {
     const stream = this.state.open();
@@ -47,7 +47,7 @@ export class ClientConnection extends Connection<ClientState> {
     return stream.id;
   }
 
-  /** Ends the connection when all open streams have ended. The caller limits the time. */
+  /** Ends the connection when all open streams have ended. The caller must enforce a timeout. */
   shutdown(): void {
     this.state.drain();
     this.state.closeIfDrained();

@@ -1,6 +1,7 @@
 /**
- * The client's state of a connection: the streams that it opens, up to the server's limit, and the
- * server's messages about them (RFC 9113 §5.1.1, §5.1.2, §6.8, §8.1, §8.7).
+ * The client-side state of a connection. Tracks the streams that the client opens, up to the
+ * server's limit, and handles the server's messages about them (RFC 9113 §5.1.1, §5.1.2, §6.8,
+ * §8.1, §8.7).
  */
 import { assert } from "@sagong/base";
 import { ConnectionError, ErrorCode } from "../frames/error-code.js";
@@ -26,7 +27,7 @@ export class ClientState extends ConnectionState<ClientEvent> {
     return 0;
   }
 
-  /** Whether a stream can be opened now. If not, the event `openable` tells when to check again. */
+  /** Whether a stream can be opened now. If not, check again on the `openable` event. */
   get canOpen(): boolean {
     if (this.phase !== "open") return false;
     if (this.streams.size < this.#peerStreamsMax) return true;
@@ -50,7 +51,7 @@ export class ClientState extends ConnectionState<ClientEvent> {
     return stream;
   }
 
-  /** Opens no more streams. The connection closes with the last open one. */
+  /** Stops opening streams. The connection closes when the last open stream ends. */
   drain(): void {
     if (this.phase !== "open") return;
     this.phase = "draining";

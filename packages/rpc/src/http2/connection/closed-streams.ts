@@ -1,7 +1,7 @@
 /**
- * Remembers how recent streams ended, in a few kilobytes. The meaning of a frame on a closed stream
- * depends on this (RFC 9113 §5.1, "closed"). All streams whose numbers have the same low bits share
- * a slot, which belongs to the latest of them.
+ * Remembers how recent streams ended, in a few kilobytes. That determines how to treat a frame on a
+ * closed stream (RFC 9113 §5.1, "closed"). Streams whose numbers have the same low bits share a
+ * slot, and the latest stream wins.
  */
 
 /** Number of slots per connection. Frames are in flight for one round trip, not for a thousand streams. */
@@ -12,8 +12,8 @@ export class ClosedStreams {
   readonly #slots = new Uint32Array(SLOTS);
 
   /**
-   * Stores how a stream ended. `reset`: by our RST_STREAM, so frames that the peer had already sent
-   * may still arrive.
+   * Stores how a stream ended. `reset` means that we sent RST_STREAM, so frames that the peer had
+   * already sent may still arrive.
    */
   remember(streamId: number, how: "ended" | "reset"): void {
     this.#slots[slotOf(streamId)] = how === "reset" ? (streamId | BY_US) >>> 0 : streamId;

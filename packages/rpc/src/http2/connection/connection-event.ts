@@ -46,7 +46,10 @@ export type ClientEvent =
     }
   /** The server has certainly not processed this request (§8.7). The request can be sent again. */
   | { readonly kind: "unprocessed"; readonly streamId: number; readonly message: string }
-  /** The server's SETTINGS have arrived, and `canOpen` may have changed. The first ones end its preface. */
+  /**
+   * The server's SETTINGS have arrived, and `canOpen` may have changed. The first SETTINGS frame
+   * completes the server's preface.
+   */
   | { readonly kind: "settings" }
   /** Streams can be opened again, after `canOpen` was false. */
   | { readonly kind: "openable" }

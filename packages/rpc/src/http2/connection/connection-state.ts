@@ -34,9 +34,10 @@ export interface ConnectionStateOptions {
   readonly limits: ConnectionLimits;
   readonly clock: Pick<Clock, "monotonicMs">;
   /**
-   * Decides when received content is returned to the connection's window. True: after it is consumed, which
-   * limits the memory for all streams of a peer. False: on arrival, so that unread streams do not
-   * block the others. The latter is for a side that opens all streams itself.
+   * Decides when received content is returned to the connection's window. If true, that happens
+   * after the content is consumed, which limits the memory for all of a peer's streams. If false,
+   * it happens on arrival, so that unread streams do not block other streams. Use false on a side
+   * that opens all streams itself.
    */
   readonly holdsConnectionWindow: boolean;
 }
@@ -80,7 +81,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     });
   }
 
-  /** The highest stream of the peer that may have been processed. GOAWAY contains it (§6.8). */
+  /** The highest peer-opened stream that may have been processed. Sent in GOAWAY (§6.8). */
   abstract readonly lastPeerStreamId: number;
   /** Whether the stream was never open (§5.1). */
   abstract isIdle(streamId: number): boolean;
@@ -155,7 +156,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     return stream;
   }
 
-  /** Applies a setting that means the same to both sides, and passes the others on. */
+  /** Applies a setting that means the same on both sides. Passes other settings to the subclass. */
   apply(setting: Setting): void {
     const { id, value } = setting;
     switch (id) {
@@ -183,7 +184,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     this.remove(stream, "reset");
   }
 
-  /** Resets a stream after an error of the peer on it (§5.4.2). */
+  /** Resets a stream after the peer has made an error on that stream (§5.4.2). */
   fault(stream: Stream, code: ErrorCode): void {
     this.emitShared({ kind: "reset", streamId: stream.id, errorCode: code });
     this.reset(stream, code);

@@ -141,10 +141,13 @@ export abstract class Connection<State extends AnyState> {
     this.state.close(code, message);
   }
 
-  /** Removes the peer's preface, as far as it is not a frame, and returns the rest. */
+  /** Strips the non-frame part of the peer's preface, and returns the remaining bytes. */
   protected abstract readPreface(bytes: Uint8Array): Uint8Array;
 
-  /** The stream on which our message has begun and not ended; undefined if it is gone. */
+  /**
+   * Returns the stream if our message on it has begun and not ended. Undefined if the stream is
+   * gone.
+   */
   protected sendingStream(streamId: number): Stream | undefined {
     const stream = this.state.streams.get(streamId);
     if (stream === undefined) return undefined;

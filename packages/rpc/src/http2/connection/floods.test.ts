@@ -10,7 +10,7 @@ import { DEFAULT_LIMITS, pauseBetweenPings } from "./limits.js";
 const PING = new Uint8Array(8);
 const { resets, settings, idleFrames, fieldBlockBytesMax, continuationFramesMax } = DEFAULT_LIMITS;
 
-/** Number of equal frames until the connection answers ENHANCE_YOUR_CALM. */
+/** Counts how many identical frames it takes until the connection answers ENHANCE_YOUR_CALM. */
 function framesUntilCalm(client: RawClient, write: (writer: FrameWriter) => void): number {
   for (let frames = 1; frames < 100_000; frames++) {
     client.write(write);
@@ -74,7 +74,7 @@ describe("ServerConnection under attack", () => {
     expect(framesUntilCalm(client, (writer) => writer.settings([]))).toBe(settings.burst);
   });
 
-  it("WINDOW_UPDATE, PRIORITY and empty DATA floods end it (CVE-2019-9511, -9513, -9518)", () => {
+  it("WINDOW_UPDATE, PRIORITY and empty DATA floods disconnect (CVE-2019-9511, -9513, -9518)", () => {
     const priority = Uint8Array.of(0, 0, 5, 2, 0, 0, 0, 0, 1, 0, 0, 0, 0, 16);
     const floods: ((writer: FrameWriter) => void)[] = [
       (writer) => writer.windowUpdate(0, 1),

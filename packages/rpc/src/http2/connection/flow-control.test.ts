@@ -94,7 +94,8 @@ describe("ServerConnection: sending", () => {
       new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]),
     );
     expect(client.connection.send(1, new Uint8Array(queuedBytesMax))).toBe(false);
-    // The queue is now below the limit that starts backpressure, but above the one that ends it.
+    // The queue is now below the threshold that starts backpressure, but above the threshold that
+    // ends it.
     client.write((writer) => writer.windowUpdate(1, queuedBytesMax / 4));
     expect(client.eventKinds).toEqual([]);
     expect(client.connection.send(1, new Uint8Array(1))).toBe(false);

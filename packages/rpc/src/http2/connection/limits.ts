@@ -41,9 +41,9 @@ export interface ConnectionLimits {
   /** Bytes that one stream may have queued before its writer is told to wait. */
   readonly queuedBytesMax: number;
   /**
-   * Streams that end by RST_STREAM before their answer: reset by the client (rapid reset,
-   * CVE-2023-44487), or by us because of the client's errors (CVE-2025-8671). The limit is high,
-   * because calls whose deadline has passed are reset, too.
+   * Limits streams that end with RST_STREAM before they are answered. Counts resets by the client
+   * (rapid reset, CVE-2023-44487), and our resets after client errors (CVE-2025-8671). The limit is
+   * high, because calls that miss their deadline are reset too.
    */
   readonly resets: AllowanceLimits;
   /** SETTINGS frames. Each one affects every open stream (CVE-2019-9515). */

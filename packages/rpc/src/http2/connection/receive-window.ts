@@ -4,7 +4,7 @@ export class ReceiveWindow {
   #available: number;
   #consumed = 0;
 
-  /** `knownSize` is smaller than `size` if the peer may not have learnt yet that the window is larger. */
+  /** `knownSize` is smaller than `size` while the peer may not yet know about the larger window. */
   constructor(size: number, knownSize: number = size) {
     this.#knownSize = knownSize;
     this.#available = size;

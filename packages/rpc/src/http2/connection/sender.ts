@@ -40,7 +40,10 @@ export interface HeaderOptions {
 }
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/** Number of unused slots at the front of the array before its items are moved. Keeps the cost per turn constant. */
+/**
+ * The array is compacted after this many slots at its front are unused. Keeps the cost per turn
+ * constant.
+ */
 const GONE_MAX = 256;
 
 export class Sender {

@@ -32,7 +32,7 @@ describe("ServerConnection: preface and SETTINGS", () => {
     expect(client.goaway).toBe(ErrorCode.protocolError);
   });
 
-  it("§6.5.3: SETTINGS MUST be acknowledged at once, but a SETTINGS ACK is not", () => {
+  it("§6.5.3: SETTINGS MUST be acknowledged at once, but a SETTINGS ACK gets no reply", () => {
     const client = new RawClient().open();
     client.write((writer) => writer.settings([{ id: 0x99, value: 1 }]));
     expect(client.kinds).toEqual(["settings-ack"]);
@@ -238,7 +238,7 @@ describe("ServerConnection: stream states", () => {
     expect(client.read().kinds).toEqual([]);
   });
 
-  it("§6.3: a wrong-sized PRIORITY is a stream error, or a connection error if idle", () => {
+  it("§6.3: a wrong-sized PRIORITY is a stream error, or a connection error on an idle stream", () => {
     const bad = Uint8Array.of(0, 0, 4, 2, 0, 0, 0, 0, 1, 0, 0, 0, 0);
     expect(new RawClient().open().raw(bad).goaway).toBe(ErrorCode.frameSizeError);
     expect(new RawClient().open().request(1).raw(bad).resetOf(1)).toBe(ErrorCode.frameSizeError);
@@ -259,7 +259,7 @@ describe("ServerConnection: field blocks", () => {
     expect(client.events).toMatchObject([{ kind: "request", fields: GET }]);
   });
 
-  it("§6.2, §6.10: anything else within a block MUST be a PROTOCOL_ERROR", () => {
+  it("§6.2, §6.10: any other frame within a field block MUST be a PROTOCOL_ERROR", () => {
     const within = (bytes: Uint8Array): number | undefined => {
       const client = new RawClient().open();
       return client.raw(Uint8Array.of(0, 0, 1, 1, 0, 0, 0, 0, 1, 0x82)).raw(bytes).goaway;

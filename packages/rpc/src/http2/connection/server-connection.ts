@@ -66,8 +66,8 @@ export class ServerConnection extends Connection<ServerState> {
   }
 
   /**
-   * Ends the connection after all streams that are open, or that the client has just opened, have
-   * ended (§6.8). The caller limits the time.
+   * Ends the connection after all open streams have ended, including streams that the client has
+   * only just opened (§6.8). The caller must enforce a timeout.
    */
   shutdown(): void {
     this.state.shutdown();

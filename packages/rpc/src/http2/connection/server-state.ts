@@ -17,7 +17,7 @@ const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export class ServerState extends ConnectionState<ServerEvent> {
   readonly #checks = new WeakMap<readonly HeaderField[], MessageCheck>();
-  /** The highest stream that the client has opened, and the highest one that was not ignored. */
+  /** The highest stream that the client has opened, and the highest stream that was not ignored. */
   #lastPeerStreamId = 0;
   #lastServedStreamId = 0;
 
@@ -77,7 +77,10 @@ export class ServerState extends ConnectionState<ServerEvent> {
     stream.isRemoteEnded = true;
   }
 
-  /** Starts the shutdown. Streams that are open, or that the client has just opened, may end (§6.8). */
+  /**
+   * Starts the shutdown. Open streams may finish, including streams that the client has only just
+   * opened (§6.8).
+   */
   shutdown(): void {
     if (this.phase !== "open") return;
     this.phase = "announced";

@@ -4,7 +4,7 @@ import { StreamMap } from "./stream-map.js";
 
 describe("StreamMap", () => {
   it("behaves like a Map through random inserts and deletes", () => {
-    // Some ids stay for long, and others collide with their slots.
+    // Some ids stay in the map for a long time, and other ids collide with their slots.
     const id = fc.oneof(
       fc.nat(200).map((n) => 2 * n + 1),
       fc.nat(60).map((n) => 2 * 32 * n + 1),

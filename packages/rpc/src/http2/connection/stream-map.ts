@@ -1,10 +1,9 @@
 /**
- * A map from the numbers of open streams to their data. Faster than a `Map` if hundreds of
- * thousands of streams are opened and closed.
+ * Maps the numbers of open streams to their data. Faster than a `Map` when hundreds of thousands of
+ * streams are opened and closed.
  *
- * Stream numbers increase, so the streams are stored next to each other in slots, by the low bits
- * of their numbers. If the slot of a new stream is still in use by an older one, the new one is
- * stored in a `Map`.
+ * Stream numbers increase, so the low bits of the number select a slot in an array. If an older
+ * stream still uses that slot, the new stream goes into a `Map`.
  */
 import { BusyMap } from "@sagong/base";
 

@@ -39,7 +39,7 @@ export class Stream {
   readonly receiveWindow: ReceiveWindow;
   /** Bytes that were delivered and not yet consumed. */
   unconsumedBytes = 0;
-  /** Bytes that are missing to reach content-length; undefined without that field. */
+  /** Bytes still expected according to content-length. Undefined without that field. */
   contentBytesLeft: number | undefined;
   /** Data that waits for a window or for the socket, in order. Empty for most streams. */
   readonly queue: Uint8Array[] = [];

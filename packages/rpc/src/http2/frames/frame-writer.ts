@@ -8,7 +8,10 @@ import { Flag, FRAME_HEADER_BYTES, FrameType, type Setting } from "./frame.js";
 
 /** Size of the slabs from which small frames are cut. */
 const SLAB_BYTES = 32_768;
-/** Minimum size of a payload that is not copied: above it, copying costs more than an additional part of a write. */
+/**
+ * Payloads of at least this size are not copied. Copying them would cost more than adding a part to
+ * the write.
+ */
 const PART_BYTES_MIN = 4_096;
 
 export interface FrameEnd {
@@ -17,7 +20,10 @@ export interface FrameEnd {
 
 export class FrameWriter {
   #slab: Uint8Array = new Uint8Array(SLAB_BYTES);
-  /** The used length of the slab, and the start of the written bytes that are not a part yet. */
+  /**
+   * The used length of the slab, and the offset of the written bytes that have not been cut into a
+   * part yet.
+   */
   #length = 0;
   #start = 0;
   #parts: Uint8Array[] = [];

@@ -30,7 +30,7 @@ function fault(given: FrameInput): number | undefined {
 }
 
 describe("parseFrame()", () => {
-  it("§6.1: DATA with padding counts it for flow control and strips it", () => {
+  it("§6.1: padding in DATA counts for flow control and is stripped", () => {
     const frame = parse({
       type: "data",
       flags: Flag.padded | Flag.endStream,
@@ -144,7 +144,7 @@ describe("parseFrame()", () => {
     expect(parse({ type: "ping", streamId: 0, payload })).toMatchObject({ isAck: false });
   });
 
-  it("§6.8: GOAWAY on a stream MUST be a PROTOCOL_ERROR; a short one, a FRAME_SIZE_ERROR", () => {
+  it("§6.8: GOAWAY MUST be a PROTOCOL_ERROR on a stream, and a FRAME_SIZE_ERROR if too short", () => {
     expect(fault({ type: "goaway", payload: "00000000 00000000" })).toBe(ErrorCode.protocolError);
     expect(fault({ type: "goaway", streamId: 0, payload: "00000000" })).toBe(
       ErrorCode.frameSizeError,
@@ -160,7 +160,7 @@ describe("parseFrame()", () => {
     expect(fault({ type: "windowUpdate", payload: "000001" })).toBe(ErrorCode.frameSizeError);
   });
 
-  it("§6.9: an increment of 0 MUST be an error, of the stream or of the connection", () => {
+  it("§6.9: an increment of 0 MUST be a stream error or a connection error", () => {
     expect(parse({ type: "windowUpdate", payload: "80000000" })).toMatchObject({
       kind: "stream-error",
       errorCode: ErrorCode.protocolError,

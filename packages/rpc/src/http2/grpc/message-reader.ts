@@ -26,9 +26,9 @@ export class MessageReader {
   messageBytesMax: number;
   readonly #inflate: MessageReaderOptions["inflate"];
   /**
-   * A copy of the received part of an incomplete message, including its prefix. A single growing
-   * array: a message of one megabyte in one-byte parts would otherwise take two hundred times as
-   * much memory.
+   * A copy of the received part of an incomplete message, including its prefix. It is a single
+   * growing array. With one array per part, a 1 MB message in one-byte parts would take 200 times
+   * as much memory.
    */
   #held: Uint8Array = EMPTY_BYTES;
   #heldBytes = 0;
@@ -51,8 +51,8 @@ export class MessageReader {
   }
 
   /**
-   * Returns the messages that `data` completes. They are views of `data` if it contains them
-   * completely. Throws `RpcError`; the reader must not be used after that.
+   * Returns the messages that `data` completes. A message that lies entirely within `data` is
+   * returned as a view. Throws `RpcError`; the reader must not be used after that.
    */
   push(data: Uint8Array): Uint8Array[] {
     const messages: Uint8Array[] = [];
@@ -128,7 +128,7 @@ export class MessageReader {
 }
 
 /**
- * The message if `data` consists of exactly one, like most requests. A view of `data`. Returns
+ * Returns the message as a view if `data` holds exactly one message, as most requests do. Returns
  * undefined if a `MessageReader` is needed.
  */
 export function onlyMessageOf(data: Uint8Array, messageBytesMax: number): Uint8Array | undefined {

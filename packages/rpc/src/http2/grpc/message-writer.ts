@@ -1,4 +1,7 @@
-/** Encodes messages as the content of a stream: each one follows a prefix with a flag and its length. */
+/**
+ * Encodes messages as stream content. Each message gets a prefix with a flag and the message
+ * length.
+ */
 import { EncodedMessage, encodeMessage } from "../../message/encoded-message.js";
 import type { MessageType } from "../../message/message-type.js";
 import { Writer } from "../../message/writer.js";

@@ -7,12 +7,15 @@ import { huffmanDecode } from "./huffman.js";
 
 /**
  * Maximum number of octets after the prefix. Four octets hold 28 bits, far more than any size in a
- * header block. §5.1 requires limits for the value and for the octets; otherwise a run of 0x80
+ * header block. §5.1 requires limits on both the value and the octet count; otherwise a run of 0x80
  * would never end.
  */
 const INTEGER_OCTETS_MAX = 4;
 const HUFFMAN = 0x80;
-/** Number of arguments that fit on the stack of every engine in one call. */
+/**
+ * Number of arguments that every JavaScript engine can pass in one call without overflowing the
+ * stack.
+ */
 const CHARACTERS_AT_ONCE = 4_096;
 
 export class BlockReader {

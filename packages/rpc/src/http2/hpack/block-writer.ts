@@ -16,8 +16,8 @@ export class BlockWriter {
   }
 
   /**
-   * Writes `value`. Its first octet has `prefixBits` bits for it, and the other bits are those of
-   * `pattern` (§5.1).
+   * Writes `value`. The value starts in the low `prefixBits` bits of the first octet. The other
+   * bits of that octet come from `pattern` (§5.1).
    */
   integer(value: number, prefixBits: number, pattern: number): void {
     const limit = (1 << prefixBits) - 1;

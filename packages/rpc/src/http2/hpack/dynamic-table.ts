@@ -6,7 +6,7 @@
  */
 import { fieldBytes, type HeaderField } from "./header-field.js";
 
-/** Number of unused slots at the front of the array before its items are moved. */
+/** The array is compacted after this many slots at its front are unused. */
 const GONE_MAX = 256;
 
 export class DynamicTable {

@@ -34,7 +34,7 @@ export class FieldNumbers {
     const known = this.#names.get(name);
     if (!known) return;
     if (known.values.get(value) === number) known.values.delete(value);
-    // The oldest field is removed first, so the newest of a name is the last one to go.
+    // Fields are removed oldest first, so a name's newest field is the last to go.
     if (known.newest === number) this.#names.delete(name);
   }
 }

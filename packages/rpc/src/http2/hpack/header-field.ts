@@ -11,11 +11,14 @@ export interface HeaderField {
   readonly name: string;
   /** Octets as characters U+0000 to U+00FF. */
   readonly value: string;
-  /** Default: `without`. A decoder only sets it for fields that were received as `never`. */
+  /** Default: "without". A decoder sets this only for fields that were received as "never". */
   readonly indexing?: HeaderIndexing;
 }
 
-/** The size that every field has in addition to its octets (RFC 7541 §4.1, RFC 9113 §6.5.2). */
+/**
+ * Overhead that counts towards every field's size, on top of its octets (RFC 7541 §4.1, RFC 9113
+ * §6.5.2).
+ */
 const FIELD_OVERHEAD_BYTES = 32;
 
 export function fieldBytes({ name, value }: HeaderField): number {

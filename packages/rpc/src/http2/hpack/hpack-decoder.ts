@@ -19,8 +19,8 @@ import { STATIC_TABLE } from "./static-table.js";
 export const DEFAULT_TABLE_BYTES = 4_096;
 
 /**
- * Maximum number and size of cached blocks. A block that is repeated, as in the requests of one
- * caller, is recognized by its bytes for as long as the table does not change.
+ * Maximum number and size of cached blocks. A repeated block, as in one caller's requests, is
+ * recognized by its bytes until the table changes.
  */
 const KNOWN_BLOCKS_MAX = 8;
 const KNOWN_BLOCK_BYTES_MAX = 256;

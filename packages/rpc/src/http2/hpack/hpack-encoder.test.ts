@@ -83,7 +83,7 @@ describe("HpackEncoder", () => {
     );
   });
 
-  it("limitTable() signals the smallest size of an interval, then the last one (§4.2)", () => {
+  it("limitTable() signals the smallest size since the last block, then the final size (§4.2)", () => {
     const encoder = new HpackEncoder();
     encoder.limitTable(0);
     encoder.limitTable(100);

@@ -24,7 +24,7 @@ interface SharedBlock {
 }
 
 const STATIC_FIELDS = new FieldNumbers();
-// Reversed, because the first row of each name must win, and the last call of `set` does.
+// Iterate in reverse: the first row for each name must win, and the last `set` call wins.
 for (const [i, field] of [...STATIC_TABLE.entries()].toReversed()) STATIC_FIELDS.set(field, i + 1);
 
 export class HpackEncoder {
@@ -60,7 +60,7 @@ export class HpackEncoder {
 
   /** Encodes a list. Throws `RangeError` if a character of a name or value is not an octet. */
   encode(fields: readonly HeaderField[]): Uint8Array {
-    // Check before writing: with half a block the two tables would differ.
+    // Validate before writing: a half-written block would leave the two tables out of sync.
     for (const field of fields) requireOctets(field);
     this.#writeSizeUpdates();
     for (const field of fields) this.#writeField(field);
@@ -68,8 +68,8 @@ export class HpackEncoder {
   }
 
   /**
-   * Like `encode`, for a list that never changes and is encoded often. `own` contains additional
-   * fields, which follow it.
+   * Like `encode`, for a list that never changes and is encoded often. The fields in `own` are
+   * appended after the list.
    */
   encodeShared(fields: readonly HeaderField[], own?: readonly HeaderField[]): Uint8Array {
     if (own !== undefined && own.length > 0) return this.#encodeWith(fields, own);

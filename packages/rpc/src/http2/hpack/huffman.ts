@@ -9,10 +9,10 @@ import { HpackError } from "./hpack-error.js";
 /** End of string. Its code pads the last octet, and must not appear as a symbol. */
 const EOS = 256;
 const SYMBOLS = 257;
-/** Maximum padding. A longer one would contain an unnecessary octet. */
+/** Maximum padding in bits. Longer padding would contain an unnecessary octet. */
 const PADDING_BITS_MAX = 7;
 
-/** For each length in bits, its symbols in hexadecimal: single ones, or first-last. */
+/** The symbols for each code length in bits, as hexadecimal values or first-last ranges. */
 const LENGTHS: readonly (readonly [bits: number, symbols: string])[] = [
   [5, "30-32 61 63 65 69 6f 73-74"],
   [6, "20 25 2d-2f 33-39 3d 41 5f 62 64 66-68 6c-6e 70 72 75"],
@@ -83,7 +83,7 @@ export function huffmanEncode(text: string, into: Uint8Array, offset: number): v
     const symbol = text.charCodeAt(i);
     const bits = bitsOf(symbol);
     const code = CODE_OF[symbol] as number; // bitsOf() has checked the symbol.
-    // In two halves, so that `pending` never has more than 31 bits.
+    // Push the code in two halves, so that `pending` never has more than 31 bits.
     if (bits > 16) push(code >>> 16, bits - 16);
     push(code & 0xffff, Math.min(bits, 16));
   }

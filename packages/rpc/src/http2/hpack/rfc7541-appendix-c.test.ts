@@ -110,7 +110,8 @@ describe("RFC 7541 Appendix C", () => {
     expect(toHex(encoder.encode([]))).toBe("3fe101");
     for (const vector of vectorsOf("C.6")) {
       const block = encoder.encode(vector.fields.map((text) => fieldOf(text)));
-      // "307" takes three octets with or without Huffman coding. The RFC codes it, and we do not.
+      // "307" takes three octets with or without Huffman coding. The RFC uses Huffman coding here,
+      // and we do not.
       expect(toHex(block)).toBe(vector.bytes.replace("4883640eff", "4803333037"));
       expect(tableOf(encoder)).toEqual(vector.entries);
     }

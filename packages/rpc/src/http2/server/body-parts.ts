@@ -1,7 +1,7 @@
 /**
- * Received content that waits to be read, in order. It is copied out of the chunks that it arrived
- * in. Small parts share an array: otherwise a window full of one-byte parts would take two hundred
- * times its size.
+ * An ordered queue of received content that has not been read yet. Content is copied out of the
+ * chunks that it arrived in. Small parts share an array; otherwise a window full of one-byte parts
+ * would take 200 times its size in memory.
  */
 
 /** Parts smaller than this are combined in arrays of this size. */

@@ -71,7 +71,7 @@ describe("TimeoutWatch", () => {
     expect(log).toEqual([]);
   });
 
-  it("disconnects a client that reads no pending output, but not one that reads some", () => {
+  it("disconnects a client that reads no pending output, but keeps a client that reads a little", () => {
     const { clock, log, watch } = createWatchedConnection();
     watch.onStalled();
     clock.advance(59);

@@ -10,14 +10,17 @@
 import type { Clock, Timer } from "@sagong/base";
 
 export interface ConnectionTimeouts {
-  /** From the first byte to the acknowledgement of our SETTINGS (RFC 9113 §6.5.3). */
+  /** Timeout from the first byte until our SETTINGS are acknowledged (RFC 9113 §6.5.3). */
   readonly setupMs: number;
-  /** Silence after which a client is pinged (0: never), and the time for its answer. */
+  /**
+   * A client is pinged after `silenceMs` of silence (0 disables this), and has `answerMs` to
+   * answer.
+   */
   readonly silenceMs: number;
   readonly answerMs: number;
   /** Maximum time between the first and the last frame of a header section. */
   readonly headMs: number;
-  /** Maximum time for which a client may accept none of the data that waits for it. */
+  /** Maximum time that a client may go without reading any of its pending data. */
   readonly stallMs: number;
 }
 

@@ -1,7 +1,7 @@
 /**
- * A plain HTTP request on an HTTP/2 stream, with its response. If the handler does not read the
- * body, the stream's window stays closed. If the client does not read the response, it waits in the
- * connection's queue, and the handler is told.
+ * A plain HTTP request and its response on an HTTP/2 stream. If the handler does not read the body,
+ * the stream's window stays closed. If the client does not read the response, the response waits in
+ * the connection's queue and the handler sees backpressure.
  */
 import type { PeerIdentity } from "../../handler.js";
 import type { PeerCertificateInfo } from "../../listener/peer-identity.js";
@@ -17,11 +17,14 @@ import type { StreamHost, StreamUser } from "./stream-user.js";
 /** Shared by all requests: a stack trace per request would cost more than its headers. */
 const REQUEST_IS_OVER = new Error("the request is over");
 /**
- * Headers with frequently repeated values. They are added to the peer's table, like those that the
- * handler marks as repeated: all responses of a busy server within one second have the same date.
+ * Headers whose values often repeat. For example, all responses within one second have the same
+ * date. These headers are added to the peer's table, like the headers that a handler marks as
+ * repeated.
  */
 const REPEATED: ReadonlySet<string> = new Set(["cache-control", "content-type", "vary"]);
-/** The last field of each of these names. A repeated value does not have to be checked again. */
+/**
+ * The last field seen for each of these header names. A repeated value needs no second validation.
+ */
 const newest = new Map<string, HeaderField>();
 
 export class HttpStream implements StreamUser, HttpRequest, HttpResponse {

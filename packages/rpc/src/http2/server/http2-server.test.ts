@@ -38,7 +38,7 @@ describe("createHttp2Server()", () => {
     await server.close(10);
   });
 
-  it("allows large requests and keeps a connection slot only for admitted clients", async () => {
+  it("only admitted clients may send large requests and keep their connection slot", async () => {
     const service = implement(HealthService, {
       check: (request, call) => {
         if (request.service === "a member") call.admit?.();
@@ -63,7 +63,8 @@ describe("createHttp2Server()", () => {
     for (const stranger of strangers) {
       await expect(stranger.unary(check, large)).rejects.toMatchObject(refusal);
     }
-    // The call uses the same connection. On a new one, the client would be a stranger again.
+    // The call uses the same connection. On a new connection, the client would have to be admitted
+    // again.
     await member?.unary(check, large);
     await Promise.all([member, ...strangers].map((channel) => channel?.close()));
     await server.close(10);

@@ -25,8 +25,8 @@ import { ServerSocket } from "./server-socket.js";
 const DEFAULT_MAX_REQUEST_BYTES = 2 * 1024 * 1024;
 const DEFAULT_GRACE_MS = 5_000;
 /**
- * Limits for incomplete requests, per connection and per server: a minimum in bytes, and a number
- * of maximum-size requests. The larger one applies.
+ * Memory limits for incomplete requests, per connection and per server. Each limit is the larger of
+ * a fixed byte count and a multiple of the maximum request size.
  */
 const CONNECTION_UNFINISHED_BYTES_MIN = 64 * 1024 * 1024;
 const CONNECTION_UNFINISHED_REQUESTS = 2;

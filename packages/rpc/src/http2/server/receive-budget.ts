@@ -21,7 +21,10 @@ export class ReceiveBudget {
     return this.#bytes;
   }
 
-  /** Moves the current and all later bytes to other limits. Throws like `take`. */
+  /**
+   * Moves the bytes taken so far, and all later bytes, to a new parent and limit. Throws like
+   * `take`.
+   */
   moveTo(parent: ReceiveBudget, bytesMax: number): void {
     parent.take(this.#bytes);
     this.#parent?.take(-this.#bytes);
@@ -29,7 +32,10 @@ export class ReceiveBudget {
     this.#bytesMax = bytesMax;
   }
 
-  /** Takes `bytes`, or returns them if negative. Throws `RpcError` if the limit is exceeded. */
+  /**
+   * Takes `bytes` from the budget. A negative value gives bytes back. Throws `RpcError` if the
+   * limit is exceeded.
+   */
   take(bytes: number): void {
     if (this.#bytes + bytes > this.#bytesMax) {
       throw new RpcError(

@@ -34,7 +34,10 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 /** Fields of the protocol itself, which are not metadata. */
 const RESERVED: ReadonlySet<string> = new Set(["content-type", "te", "host", "content-length"]);
 
-/** Parses the fields. A malformed `grpc-timeout` is ignored: the caller watches its own timeout. */
+/**
+ * Parses the fields. A malformed `grpc-timeout` is ignored, because the caller enforces its own
+ * timeout.
+ */
 export function parseRequestHead(fields: readonly HeaderField[]): RequestHead | NonGrpcRequest {
   let [method, path, contentType, timeout] = ["", "", "", ""];
   let [encoding, accepted] = [IDENTITY, ""];

@@ -8,7 +8,7 @@ import { GZIP, IDENTITY, type NonGrpcRequest, parseRequestHead } from "./request
 import type { HeaderField } from "../hpack/header-field.js";
 import type { CallRequest } from "./server-call.js";
 
-/** Number of cached lists. The decoder caches as many blocks. */
+/** Number of cached lists. The decoder caches the same number of blocks. */
 const KNOWN_MAX = 8;
 
 export interface MethodEntry {

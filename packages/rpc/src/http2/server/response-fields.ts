@@ -22,9 +22,8 @@ export const OK_TRAILERS: readonly HeaderField[] = [
 ];
 
 /**
- * The trailers of a failed call. If the error has its own trailers and they are invalid, they are
- * replaced by an internal error: sent unchanged, they would break the connection for all of its
- * calls.
+ * Builds the trailers of a failed call. If the error carries invalid trailers, an internal error is
+ * sent instead. Invalid trailers would break the connection for all of its calls.
  */
 export function errorTrailers({ code, message, trailers }: RpcError): HeaderField[] {
   const own = Object.entries(trailers).map(([name, value]) => ({ name, value }));
@@ -45,7 +44,10 @@ export function trailersOnly(error: RpcError): HeaderField[] {
   return [...RESPONSE_HEAD, ...errorTrailers(error)];
 }
 
-/** Encodes text as UTF-8. Everything except printable ASCII, and the percent sign itself, becomes `%XX`. */
+/**
+ * Percent-encodes text as UTF-8. The percent sign and every byte outside printable ASCII become
+ * `%XX`.
+ */
 export function percentEncode(text: string): string {
   let encoded = "";
   for (const byte of encodeUtf8(text)) {

@@ -1,7 +1,7 @@
 /**
  * Reads responses from a handler's iterator, as fast as the client reads them. Requests one
- * response at a time, without a race against the end of the call. If the call ends, the pump stops,
- * and later responses are ignored.
+ * response at a time, and does not race that request against the end of the call. If the call ends,
+ * the pump stops and ignores later responses.
  */
 
 /** The receiver of the responses. Its methods never throw. */
@@ -50,7 +50,10 @@ export class ResponsePump {
     }
   }
 
-  /** Stops the pump, and tells the handler to clean up. The handler may be in an await that ends later. */
+  /**
+   * Stops the pump, and tells the handler to clean up. The handler may still be in an `await`, and
+   * finish later.
+   */
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;

@@ -30,7 +30,7 @@ import type { ReceiveBudget } from "./receive-budget.js";
 import type { StreamHost, StreamUser } from "./stream-user.js";
 
 const OK_ENDING: StreamEnding = { kind: "trailers", fields: OK_TRAILERS, isShared: true };
-/** The fastest level, because everything else waits during the compression. */
+/** The fastest gzip level, because compression blocks all other work. */
 const GZIP_LEVEL = 1;
 
 /** The data that all calls of one connection share. */
@@ -43,8 +43,8 @@ export interface CallHost extends StreamHost {
   /** See `ServerCall`. */
   admit(): void;
   /**
-   * Calls `then` when the socket has accepted all data of an ended stream. If that never happens,
-   * `then` is not called.
+   * Calls the `then` callback when the socket has accepted all data of an ended stream. If that
+   * never happens, the callback is not called.
    */
   whenSent(streamId: number, then: () => void): void;
 }
@@ -65,7 +65,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   #abort: AbortController | undefined;
   #metadata: Metadata | undefined;
   #hasHead = false;
-  /** The reason why the call ended, if it was not the handler's response. */
+  /** The error that ended the call, unless the handler's response ended it. */
   #error: RpcError | undefined;
   #isOver = false;
   #reader: MessageReader | undefined;
@@ -114,7 +114,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   abstract onEnd(): void;
   abstract onWritable(): void;
   abstract onShutdown(): void;
-  /** Called when the call ended for another reason than its handler. */
+  /** Called when something other than the handler has ended the call. */
   protected abstract interrupted(error: RpcError): void;
 
   onCancel(error: RpcError): void {
@@ -204,7 +204,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     this.host.wake();
   }
 
-  /** Starts the deadline, because the response may come after it. */
+  /** Starts the deadline timer, because the response may come too late. */
   protected watchDeadline(): void {
     const { timeoutMs } = this.request.head;
     if (timeoutMs !== undefined && !this.#isOver) this.host.deadlines.add(this, timeoutMs);

@@ -134,10 +134,7 @@ class RawTcpClient {
     return vi.waitFor(check, { interval: 1 });
   }
 
-  /**
-   * Returns the fields of the stream's trailers, or of its only field section. Call it in the order
-   * of the streams.
-   */
+  /** Returns the stream's trailers, or its only field section. Call this method in stream order. */
   async readTrailers(streamId: number): Promise<Readonly<Record<string, string>>> {
     const isEnd = (frame: Frame): boolean =>
       frame.kind === "headers" && frame.streamId === streamId && frame.endStream;

@@ -251,8 +251,8 @@ export class ServerSocket implements CallHost, WatchedConnection {
     const { connection } = this;
     const socket = this.#socket;
     while (connection.hasOutput && !socket.writableNeedDrain && socket.writable) {
-      // Collect the callbacks before more frames are created. All data of the streams that have
-      // ended is in this output or an earlier one.
+      // Collect the callbacks before more frames are created. At this point, all data of ended
+      // streams is in this output or in earlier output.
       const told = this.#waiting.size > 0 ? this.#takeEnded() : undefined;
       this.#writer.write(connection.takeOutput());
       // The callback runs after all earlier bytes.
@@ -293,8 +293,8 @@ export class ServerSocket implements CallHost, WatchedConnection {
 }
 
 /**
- * Runs the callbacks, unless the socket has failed. In that case the socket may still be reading
- * the data.
+ * Runs the callbacks, unless the socket has failed. A failed socket may still be reading from the
+ * buffers.
  */
 function runSentCallbacks(told: readonly (() => void)[], error: Error | null | undefined): void {
   if (error) return;

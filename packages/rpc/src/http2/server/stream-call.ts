@@ -125,7 +125,8 @@ export class StreamCall extends OpenServerCall {
         try {
           return this.sendMessages(messages);
         } catch (error) {
-          // A message that cannot be encoded ends the call, but does not throw in its sender.
+          // A message that cannot be encoded ends the call. The code that sent the message gets no
+          // exception.
           this.stop(toRpcError(error));
           return true;
         }

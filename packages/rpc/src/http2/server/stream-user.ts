@@ -1,4 +1,4 @@
-/** The interface for code that answers a stream of a connection. It receives the stream's events. */
+/** The interface for code that serves a stream of a connection and receives the stream's events. */
 import type { Clock } from "@sagong/base";
 import type { PeerIdentity } from "../../handler.js";
 import type { PeerCertificateInfo } from "../../listener/peer-identity.js";
@@ -17,7 +17,7 @@ export interface StreamUser {
   onWritable(): void;
   /** The server is shutting down: streams that would never end must end now. */
   onShutdown(): void;
-  /** The client or the end of the connection has ended the stream. Nothing more is sent. */
+  /** The client has cancelled the stream, or the connection has ended. Nothing more is sent. */
   onCancel(error: RpcError): void;
 }
 
@@ -30,6 +30,6 @@ export interface StreamHost {
   readonly shownCertificate: PeerCertificateInfo | undefined;
   /** Must be called after data was passed to the connection. */
   wake(): void;
-  /** Removes the user of a stream that has ended. It gets no more events. */
+  /** Unregisters the user of an ended stream. That user gets no more events. */
   ended(streamId: number): void;
 }

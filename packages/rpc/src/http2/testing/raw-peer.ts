@@ -32,7 +32,7 @@ export abstract class RawPeer<Event extends { readonly kind: string }> {
   /** Everything that came back since the last `forget`. */
   readonly frames: Frame[] = [];
   readonly events: Event[] = [];
-  /** Bytes at the start of the output that are no frames. */
+  /** Number of bytes at the start of the output that are not frames. */
   protected prefaceLeft = 0;
   protected readonly writer: FrameWriter = new FrameWriter();
   readonly #parser = new FrameParser({ frameBytesMax: FRAME_BYTES_LIMIT });

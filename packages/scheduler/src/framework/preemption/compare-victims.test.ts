@@ -4,7 +4,9 @@ import { podInfo, podOf } from "../../testing/cluster-objects.js";
 import { isLess, type Losses, lossesOf } from "./compare-victims.js";
 
 let made = 0;
-/** A pod that started in the given minute. Undefined: it has not started yet. */
+/**
+ * Creates a pod that started in the given minute. Without `minute`, the pod has not started yet.
+ */
 const victim = (priority: number, minute?: number): PodInfo => {
   const pod = podOf(`p${made++}`, { spec: { priority } });
   const startTime = `2026-01-01T00:${String(minute).padStart(2, "0")}:00Z`;

@@ -1,5 +1,5 @@
 /**
- * Compares the loss of victims on different nodes (kube-scheduler's pickOneNodeForPreemption).
+ * Compares nodes by the cost of evicting their victims (kube-scheduler's pickOneNodeForPreemption).
  * Pure.
  */
 import { type PodInfo, priorityOf } from "../pod-info.js";
@@ -14,8 +14,8 @@ export type Losses = readonly number[];
 const PRIORITY_RANGE = 2 ** 31;
 
 /**
- * The loss of these victims. `victims` are sorted by importance; `violations` of them violate a
- * disruption budget.
+ * Returns the cost of evicting these victims. `victims` are sorted by importance. `violations`
+ * counts the victims that violate a disruption budget.
  */
 export function lossesOf(victims: readonly PodInfo[], violations: number): Losses {
   const highest = victims[0] ? priorityOf(victims[0].pod) : 0;

@@ -1,11 +1,11 @@
 /**
  * Finds evictions that would violate a disruption budget (DefaultPreemption's
- * filterPodsWithPDBViolation). A budget's status follows the pods with a delay, in which many pods
- * may be evicted. Therefore the healthy pods are also counted here. Each healthy pod less than in
- * the status reduces the allowed disruptions by one. Pure.
+ * filterPodsWithPDBViolation). A budget's status lags behind its pods, and many pods may be evicted
+ * during that lag. This class therefore counts healthy pods itself. If it counts N fewer than the
+ * status, it allows N fewer disruptions. Pure.
  *
- * DB1 A pod that this scheduler evicts does not count as healthy, whatever its status says until it is
- *     gone.
+ * DB1 A pod that this scheduler evicts does not count as healthy, whatever its status says until it
+ *     is gone.
  */
 import { keyOf, keyText } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -63,7 +63,8 @@ export class DisruptionBudgets {
     }
     this.delete(object);
     const { matchLabels = {}, matchExpressions = [] } = selector ?? {};
-    // An empty selector protects no pods from preemption, unlike from an eviction through the API.
+    // An empty selector protects no pods from preemption. The eviction API differs: there it does
+    // protect pods.
     if (Object.keys(matchLabels).length + matchExpressions.length === 0) return;
     const budget = { object, selects: selectorMatcher(selector), healthy: 0 };
     this.#budgets.set(key, budget);

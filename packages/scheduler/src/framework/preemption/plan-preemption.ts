@@ -25,7 +25,8 @@ export type PreemptionPlan =
   /** The pod may not evict others at all. */
   | { readonly kind: "not-eligible"; readonly reason: string }
   /**
-   * Evictions do not help. `refused`: reasons that remain even without the pods of lower priority.
+   * Evictions do not help. `refused` has the reasons that remain even without the lower-priority
+   * pods.
    */
   | { readonly kind: "not-helpful"; readonly refused: CountedReasons };
 
@@ -88,7 +89,8 @@ function ineligibility(
 }
 
 /**
- * Whether the pod is being evicted by a scheduler: by another one, or by this one before a restart.
+ * Whether another scheduler is evicting the pod, or this scheduler began to evict it before a
+ * restart.
  */
 function isPreempted({ isTerminating, pod }: PodInfo): boolean {
   const target = pod.status?.conditions?.find(({ type }) => type === "DisruptionTarget");
@@ -104,8 +106,8 @@ interface Candidate {
 }
 
 /**
- * The best of a sufficient number of candidates, and the first of equal ones. The search starts at
- * a random node, so that victims are not always taken from the same nodes.
+ * Collects enough candidates and returns the best one. Ties go to the first candidate. The search
+ * starts at a random node, so that victims are not always taken from the same nodes.
  */
 function findCandidate(
   pod: PodInfo,

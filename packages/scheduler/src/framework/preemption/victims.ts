@@ -32,8 +32,9 @@ const NO_VICTIMS: Refusal = {
 };
 
 /**
- * Removes all pods of lower priority, and then keeps each one with which the new pod still fits.
- * Pods protected by a budget are tried first, and more important pods before less important ones.
+ * Removes all lower-priority pods, and then adds each one back if the new pod still fits. Pods
+ * protected by a budget are tried first, and more important pods are tried before less important
+ * pods.
  */
 export function findVictims(
   node: CandidateNode,

@@ -31,15 +31,15 @@ export interface DeviceSupply {
   /** Keys of the devices that are already allocated. */
   readonly taken: ReadonlySet<string>;
   /**
-   * Remaining search steps for the pod, over all nodes. With constraints a search may otherwise try
-   * all permutations.
+   * Remaining search steps for the pod, over all nodes. Without this limit, a search with
+   * constraints might try all permutations.
    */
   readonly budget: { steps: number };
 }
 
 /**
- * Maximum number of steps for one pod, which take less than a second. One device on any of
- * thousands of nodes needs two steps per node.
+ * Maximum number of search steps for one pod. This many steps take less than a second. Finding one
+ * device among thousands of nodes needs two steps per node.
  */
 export const MAX_STEPS = 20_000;
 /** Maximum number of steps for one node. */
@@ -154,12 +154,12 @@ export function allocateDevices(
   return { kind: "allocated", results };
 }
 
-/** The node's devices cannot be used now, but another node's may. */
+/** This node's devices cannot be used now, but another node's devices may be usable. */
 class PoolError extends Error {}
 
 /**
- * Whether the chosen devices satisfy a constraint. The devices of the requests in the constraint
- * must all have the attribute, either with the same value (matchAttribute) or with different values
+ * Whether the chosen devices satisfy a constraint. Every device chosen for the constrained requests
+ * must have the attribute. The values must be equal (matchAttribute) or all different
  * (distinctAttribute).
  */
 function satisfiesConstraint(

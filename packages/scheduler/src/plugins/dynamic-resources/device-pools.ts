@@ -57,8 +57,8 @@ export function sortPools(slices: readonly ResourceSlice[]): PoolsOfNode {
     else if (pool.generation === newest) known?.push(slice);
   }
   /**
-   * Pool names by the only node that can access a slice. Slices for several nodes are under the
-   * empty name.
+   * Pool names, keyed by the one node that can access the pool's slice. Slices that several nodes
+   * can access use the empty key.
    */
   const near = new Map<string, Set<string>>();
   for (const [name, parts] of pools) {
@@ -101,8 +101,8 @@ function isReached({ nodeName, nodeSelector, allNodes }: NodeSelection, node: No
 }
 
 /**
- * Keys of the devices that an allocation blocks for others. Devices with adminAccess are not
- * blocked.
+ * Keys of the devices that an allocation makes unavailable to other claims. Devices with
+ * adminAccess stay available.
  */
 export function devicesIn(allocation: AllocationResult | undefined): readonly string[] {
   const results = allocation?.devices?.results ?? [];

@@ -29,7 +29,7 @@ export interface DeviceRequirement {
   readonly tolerations: readonly DeviceToleration[];
 }
 
-/** For each request of the claim its alternatives, best first. Throws `ClaimError`. */
+/** Returns the alternatives for each of the claim's requests, best first. Throws `ClaimError`. */
 export function wishesOf(
   claim: ResourceClaim,
   classOf: (name: string) => DeviceClass | undefined,

@@ -75,8 +75,8 @@ export function allocateClaimsOnNode(
 }
 
 /**
- * Claims with devices that only some nodes can access, and that no other pod uses. If they are
- * released, the pod may fit on another node.
+ * Finds claims that no other pod uses and whose devices only some nodes can access. Releasing these
+ * claims may let the pod fit on another node.
  */
 export function claimsInTheWay(pod: Pod, devices: DeviceView): readonly ResourceClaim[] {
   const found = claimsOf(pod, devices);
@@ -103,7 +103,7 @@ function isAllocated({ status }: ResourceClaim): boolean {
   return status?.allocation !== undefined;
 }
 
-/** Problem of the claim that excludes all nodes. */
+/** Describes a problem with the claim that rules out all nodes. */
 function problemOf(claim: ResourceClaim, pod: Pod, devices: DeviceView): string | undefined {
   if (isAllocated(claim))
     return canBeReserved(claim) || isReservedFor(claim, pod) ? undefined : "resourceclaim in use";

@@ -20,8 +20,8 @@ export interface Constraint {
   readonly minDomains: number;
   readonly selects: LabelMatcher;
   /**
-   * Whether no pods are counted. True for an empty selector, although it matches the pod itself.
-   * Kubernetes does the same.
+   * Whether the constraint counts no pods. This is true for an empty selector, even though that
+   * selector matches the pod itself. Kubernetes does the same.
    */
   readonly countsNone: boolean;
   /** Whether the node's domain and the pods on the node count. */

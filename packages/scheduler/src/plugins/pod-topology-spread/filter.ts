@@ -59,8 +59,8 @@ export function spreadFilter(pod: PodInfo, cluster: ClusterView): NodeFilter | u
 }
 
 /**
- * Whether a change may affect the skew: the constraints count the changed pod, or the node has all
- * their domains.
+ * Whether a change may affect the skew. It may if the constraints count the changed pod, or if the
+ * node has all their topology labels.
  */
 export function maySpread(
   { pod, namespace }: PodInfo,
@@ -142,10 +142,7 @@ function leastOf(domains: Iterable<string>, counts: LayeredCounts): Spread["leas
   return least;
 }
 
-/**
- * Difference between the pods in the node's domain after `change` and in the cluster. Can be
- * negative.
- */
+/** Returns how much `change` alters the pod count in the node's domain. Can be negative. */
 function difference(
   { namespace }: PodInfo,
   { constraint }: Spread,

@@ -18,11 +18,14 @@ const IGNORED = -1;
 
 interface WeightedConstraint {
   readonly constraint: Constraint;
-  /** Number of pods by node name for hosts, and by label value for other topology keys. */
+  /**
+   * Pod counts. The key is the node name for the host topology, and the label value for other
+   * topologies.
+   */
   readonly counts: Pick<LayeredCounts, "get">;
   /**
-   * Weight of the constraint, which grows with the number of domains. With more domains each has
-   * fewer pods; without a weight such a constraint would hardly matter beside the others.
+   * The constraint's weight, which grows with the number of domains. More domains mean fewer pods
+   * per domain, so an unweighted constraint with many domains would hardly matter.
    */
   readonly weight: number;
 }

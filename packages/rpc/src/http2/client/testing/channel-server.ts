@@ -1,4 +1,4 @@
-/** Servers for tests of the channel, which answer as the test says, and channels to them. */
+/** Scripted servers for channel tests, and channels that connect to them. */
 import { once } from "node:events";
 import {
   createServer as createNodeServer,
@@ -37,7 +37,7 @@ export interface NodeServer {
   readonly endpoint: string;
 }
 
-/** Node's own HTTP/2, which does whatever `answer` says. */
+/** Starts a node:http2 server that responds by calling `answer`. */
 export async function serve(answer: Answer, settings: object = {}): Promise<NodeServer> {
   const server = createNodeServer({ settings });
   const sessions: Http2Session[] = [];
