@@ -136,7 +136,8 @@ function installDebian() {
 }
 
 /**
- * Tests start their own servers. A machine that has a policy already keeps it, as container images do.
+ * Keeps packages from starting services, because tests start their own servers. An existing policy,
+ * as in container images, is left in place.
  *
  * @param {() => unknown} install
  */
@@ -158,10 +159,11 @@ function installKubectl() {
   if (existsSync(`${tools}/kubectl`)) return;
   console.log("Installing kubectl …");
   mkdirSync(tools, { recursive: true });
-  // In `.tools/`, so that one rename installs the program, and a test never sees a part of it.
+  // The folder is in `.tools/`, so that one rename installs the program and no test sees an
+  // incomplete file.
   const folder = mkdtempSync(`${tools}/unpacking-`);
   try {
-    // Without this file, npm would take the clone above the folder for its project.
+    // Without this file, npm would treat the enclosing clone as the project.
     writeFileSync(`${folder}/package.json`, '{ "private": true }\n');
     execFileSync("npm", ["pack", "--silent", KUBECTL_LAYER], {
       cwd: folder,

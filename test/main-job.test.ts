@@ -1,7 +1,7 @@
 /**
- * The main job with real processes: `sagong start` runs three store members, its leader is killed,
- * and a deployment rolls out. It uses only Sagong's own clients. kubernetes/cluster.test.ts goes
- * further with kubectl and etcdctl.
+ * The main job with real processes: `sagong start` runs three store members, the store's leader is
+ * killed, and a deployment rolls out. This test uses only Sagong's own clients.
+ * kubernetes/cluster.test.ts goes further with kubectl and etcdctl.
  */
 import { connectCluster, connectStore, type StoreClient } from "@sagong/orchestrator/client";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";

@@ -35,7 +35,7 @@ it("tests that need root or other programs are in the long suites", () => {
   expect(faults).toEqual([]);
 });
 
-it("the order of the slowest files names only files that exist", () => {
+it("the list of the slowest files names only files that exist", () => {
   const text = readFileSync(join(root, "scripts/test/slowest-first.mjs"), "utf8");
   const listed = text.match(/test\/[\w/-]+\.test\.ts/g) ?? [];
   expect(listed.length).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 /**
- * House rules that no compiler or linter checks, as tests of the tracked files. Each failure names
- * the correct way. Exceptions are listed beside their rule with a reason. Do not add any.
+ * House rules that no compiler or linter checks, as tests of the tracked files. Each failure says
+ * how to fix it. Exceptions are listed beside their rule with a reason. Do not add any.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -83,7 +83,10 @@ const PLATFORM_CALLS: readonly { readonly call: RegExp; readonly instead: string
   { call: /\bprocess\.env\b/, instead: "take the environment as a parameter" },
 ];
 
-/** Ways around the escaping of text and the hiding of secrets, with the files that may use them and why. */
+/**
+ * Ways to bypass text escaping and secret hiding. Each lists the files that may use it, with the
+ * reason.
+ */
 const EXEMPTIONS: readonly {
   readonly use: RegExp;
   readonly files: Readonly<Record<string, string>>;
@@ -124,7 +127,7 @@ const EXEMPTIONS: readonly {
 ];
 
 const WITH_COMMENTS = /\.(?:c|css|js|mjs|proto|tsx?)$/;
-/** The beginning of a comment that readers understand only after reading the code below it. */
+/** Matches comment openings that readers understand only after reading the code below. */
 const UNCLEAR_START =
   /(?:\/\*\*?\s+(?:\* )?|(?<!^ *\/\/.*\n *)\/\/ )((?:who(?:m|se|ever)?|what(?:ever)?|those|others|it|so|as|of|none)\b.*)/gim;
 /**
@@ -336,7 +339,7 @@ describe("tidy", () => {
     expect(names.filter((name) => !known.includes(`\`${name}\``))).toEqual([]);
   });
 
-  it("the package sagong installs the library versions that its parts were built with", () => {
+  it("the package sagong installs the library versions that its workspaces were built with", () => {
     const {
       dependencies,
       peerDependencies,
@@ -354,7 +357,7 @@ describe("tidy", () => {
     );
   });
 
-  it("each package's README names all of its folders, and only files that exist", () => {
+  it("each package's README names all of its folders, and names only files that exist", () => {
     const faults = Object.keys(PACKAGE_IMPORTS).flatMap((name) => {
       const folder = `packages/${name}`;
       const text = read(`${folder}/README.md`);
@@ -382,7 +385,7 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("ARCHITECTURE.md lists the packages in their order, and only files that exist", () => {
+  it("ARCHITECTURE.md lists the packages in order, and names only files that exist", () => {
     const text = read("ARCHITECTURE.md");
     expect(text.match(/(?<=\(packages\/)\w+(?=\/README)/g)).toEqual(Object.keys(PACKAGE_IMPORTS));
     const paths = text.match(/(?<=`)(?:packages|test)\/[\w./-]+(?=`)/g) ?? [];

@@ -44,7 +44,10 @@ const PAGES = ["timeline", `pods/${WATCHED_POD.namespace}/${WATCHED_POD.name}`, 
 const VISIT_MS = 10_000;
 
 const folder = mkdtempSync(`${tmpdir()}/sagong-bench-console-`);
-/** Ends what was started, the latest first. @type {(() => unknown)[]} */
+/**
+ * Cleanup functions for everything that was started. They run in reverse order.
+ * @type {(() => unknown)[]}
+ */
 const endings = [() => rmSync(folder, { recursive: true, force: true })];
 // Remove all processes and the folder, however the program ends.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"]))

@@ -92,7 +92,7 @@ async function day(row, client, cluster) {
   const turns = [];
   let [writes, turnSecond, past] = [0, 0, 0];
   /**
-   * The writes by key, so that the writes of one object keep their order.
+   * Groups the writes by key, so that each object's writes keep their order.
    * @type {Map<string, import("./history/ordinary-day.mjs").Write[]>}
    */
   let byKey = new Map();
@@ -133,7 +133,7 @@ async function day(row, client, cluster) {
 
   /** @param {readonly import("./history/ordinary-day.mjs").Write[]} some */
   async function writeAll(some) {
-    // Lease renewals are most of all writes. They are sent without waiting for the previous answer.
+    // Most writes are lease renewals. They are sent without waiting for the previous answer.
     if (some[0]?.key.startsWith("/leases/")) {
       await Promise.all(
         some.map(({ key, object }) =>

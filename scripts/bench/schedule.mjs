@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * `npm run bench -- schedule`: pods that get a node per second, with simulated nodes and the Sagong
- * API server on a store with three members. Each component has its own process. As in
+ * `npm run bench -- schedule`: measures pods scheduled per second, with simulated nodes and the
+ * Sagong API server on a store with three members. Each component has its own process. As in
  * kube-scheduler's own benchmark, all pods exist before the scheduler starts. The time is measured
  * from the first binding to the last.
  */

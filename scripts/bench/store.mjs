@@ -44,8 +44,8 @@ const dataDir = flags.dataDir ?? tmpdir();
 mkdirSync(dataDir, { recursive: true });
 const folder = mkdtempSync(`${dataDir}/sagong-bench-`);
 const bench = new Bench(flags, kinds, folder);
-// Remove all processes and the folder, however the program ends. The reader of its output may end
-// first, too.
+// Remove all processes and the folder, however the program ends. This includes the case that the
+// reader of its output exits first.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
   process.once(signal, leave);
 }

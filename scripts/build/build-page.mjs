@@ -20,8 +20,8 @@ export async function buildPage() {
     cwd: root,
     input: { console: `${source}/main.tsx` },
     platform: "browser",
-    // Only the page's own modules do something when they are loaded. Of the others, the page gets
-    // the code that it uses.
+    // Only the page's own modules have side effects when loaded. From all other modules, only the
+    // used code is bundled.
     treeshake: {
       moduleSideEffects: (id) => !id.startsWith(`${root}packages/`) || id.startsWith(source),
     },

@@ -26,8 +26,9 @@ if (!isOnlyInstalledInto()) {
 }
 
 /**
- * Whether npm runs `prepare` only because of `npm ci` or `npm install` in a clone. Nothing there
- * needs the package, and a clone that does not compile must still get its dependencies.
+ * Whether npm runs `prepare` only because of `npm ci` or `npm install` in a clone. Such an
+ * installation does not need the bundled package, and a clone that does not compile must still get
+ * its dependencies.
  */
 function isOnlyInstalledInto() {
   const { npm_lifecycle_event: event, npm_command: command, INIT_CWD: startedIn } = process.env;

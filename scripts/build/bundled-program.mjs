@@ -1,8 +1,8 @@
 // @ts-check
 /**
  * Bundles the clone's program for `npm start`, without checking types. The processes of a bundle
- * need less memory than those of `npm run build`. `packages/cli/bin/sagong.mjs` runs the newer one
- * of both.
+ * need less memory than those of `npm run build`. `packages/cli/bin/sagong.mjs` runs whichever of
+ * the two is newer.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -15,8 +15,8 @@ export const BUNDLE_FOLDER = `${root}node_modules/.cache/sagong`;
 const BUILD_STAMP = `${root}node_modules/.cache/sagong-shapes`;
 
 /**
- * Bundles the program if a source has changed since the last time, or if a newer build would run in
- * its place. Rejects if it cannot be bundled.
+ * Bundles the program if a source has changed since the last bundle, or if a newer build would run
+ * instead of the bundle. Rejects if bundling fails.
  */
 export async function bundleProgram() {
   const program = `${BUNDLE_FOLDER}/program.js`;

@@ -1,5 +1,5 @@
 // @ts-check
-/** Tells when the sources were changed, to build only what is out of date. */
+/** Finds when the sources last changed, so that only outdated files are built. */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../lib/prepare.mjs";
@@ -18,14 +18,19 @@ export function isCurrent(file) {
   );
 }
 
-/** Time of the last change of a source file, or of any in a folder. @param {string} path @returns {number} */
+/**
+ * Returns the last modification time of a source file, or the latest one in a folder.
+ * @param {string} path
+ * @returns {number}
+ */
 export function lastChangeMs(path) {
   const stat = statSync(path);
   if (!stat.isDirectory()) return stat.mtimeMs;
   const names = readdirSync(path);
   const sources = names.filter((name) => !GENERATED.has(name) && name !== "test");
-  // The folder's own time tells that a file was deleted or renamed. But it also changes when a build
-  // creates its folder here, so it says nothing about the sources then.
+  // A folder's own modification time shows that a file was deleted or renamed. That time also
+  // changes when a build creates its output folder here, and then it says nothing about the
+  // sources.
   const ownMs = names.some((name) => GENERATED.has(name)) ? 0 : stat.mtimeMs;
   return Math.max(ownMs, ...sources.map((name) => lastChangeMs(join(path, name))));
 }

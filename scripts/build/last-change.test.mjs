@@ -23,7 +23,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-it("lastChangeMs() does not count a build, even the first one, which creates its folder", () => {
+it("lastChangeMs() ignores builds, even the first build, which creates the output folder", () => {
   mkdirSync(join(root, "raft/dist"));
   touch("raft", LATER);
   expect(lastChangeMs(root)).toBe(WRITTEN * 1_000);

@@ -18,8 +18,8 @@ import { commitOf, withCommit } from "./stamp-commit.mjs";
 
 const CACHE = `${root}node_modules/.cache`;
 /**
- * File whose modification time is the start of the last run that found changed files.
- * `packages/cli/bin/sagong.mjs` compares it with the time of the bundle.
+ * A stamp file. Its modification time is when the last run that found changed files started.
+ * `packages/cli/bin/sagong.mjs` compares that time with the bundle's.
  */
 const STAMP = `${CACHE}/sagong-shapes`;
 
@@ -37,7 +37,10 @@ if (isChanged) {
   utimesSync(STAMP, begun, begun);
 }
 
-/** Returns whether the file had another commit. It keeps its modification time, like the programs. */
+/**
+ * Stamps the commit, and returns whether it differed from the previous one. The file keeps its
+ * modification time, as the programs do.
+ */
 function stampCommit() {
   const file = `${root}packages/base/dist/versions.js`;
   if (!existsSync(file)) return false;

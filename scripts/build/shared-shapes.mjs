@@ -13,11 +13,11 @@ import { parseAst } from "rolldown/parseAst";
 const SPREAD = "...undefined, ";
 /** Folder of the web console's page, which runs in browsers with a newer V8. */
 const PAGE = "page/";
-/** Quick check, so that only programs with such an object are parsed. */
+/** A quick check, so that only programs with an object that begins with a spread are parsed. */
 const BEGINS_WITH_SPREAD = /\{\s*\.\.\./;
 
 /**
- * Returns the same program with the changed objects. Line numbers stay the same.
+ * Returns the program with its object literals rewritten. Line numbers stay the same.
  * @param {string} code JavaScript
  */
 export function withSharedShapes(code) {
@@ -31,8 +31,8 @@ export function withSharedShapes(code) {
 }
 
 /**
- * Does the same for code that the bundler has printed, in a hundredth of the time. The bundler puts each
- * property into a line of its own if there are several.
+ * Like `withSharedShapes()`, but for the bundler's output and a hundred times faster. It relies on
+ * the bundler putting each property on its own line if there are several.
  * @param {string} code JavaScript
  */
 export function withSharedShapesAsPrinted(code) {

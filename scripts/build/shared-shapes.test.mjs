@@ -29,7 +29,7 @@ test("rewrites the bundler's output in the same way, without a parser", () => {
   expect(withSharedShapesAsPrinted(better)).toBe(better);
 });
 
-test("objects that are made alike share their shape", () => {
+test("objects that are created the same way share a hidden class", () => {
   const make = withSharedShapes("const make = (one, b) => ({ ...one, b });");
   const code = `${make}
     const some = { a: 1 };

@@ -11,8 +11,8 @@ const FILES = ["kubernetes-1.36.json", "gateway-1.json", "snapshot-1.json"];
 const OUT = "packages/api/src/gen";
 
 /**
- * Packages that have a module, by name of the module. Add a package here together with its first
- * resource.
+ * The packages that get a generated module, by module name. Add a package here when you add its
+ * first resource.
  */
 const MODULES = {
   "core-v1": "io.k8s.api.core.v1",

@@ -333,7 +333,7 @@ function readText(name, members, context) {
   );
 }
 
-/** Name of a local variable that no field name can equal. */
+/** Returns a local variable name that cannot collide with a field name. */
 function localVariableName(member) {
   return `${member.name}_`;
 }

@@ -37,8 +37,9 @@ const PROGRAMS = {
 };
 
 /**
- * Package → the folder of its environment, whose libraries its program needs. These are not on the
- * PATH, so the machine's runc and Node stay the default. Their tests need Linux.
+ * Package → the folder of its conda environment, which has the libraries that the program needs.
+ * These programs are not on the PATH, so the machine's runc and Node stay the default. Their tests
+ * need Linux.
  */
 const ENVIRONMENTS = {
   "runc=1.4.1": "recent-runc",
@@ -79,7 +80,7 @@ if (missing.length > 0 && spawnSync("micromamba", ["--version"]).status !== 0) {
 }
 
 /**
- * Each program arrives by one rename, so a running test never sees a part of it.
+ * Installs each program with one rename, so that a running test never sees an incomplete file.
  * @param {string} name
  * @param {Readonly<Record<string, string>>} programs
  */

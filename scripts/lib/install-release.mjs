@@ -1,8 +1,8 @@
 // @ts-check
 /**
- * Builds the released versions from the repository's history, as the packages that their users
- * have. Upgrade tests run them beside the current version. A package uses the dependencies of the
- * clone, which are the same.
+ * Builds the released versions from the repository's history, as the same packages that users have
+ * installed. Upgrade tests run them beside the current version. Each package uses the clone's
+ * dependencies, because they are the same as the release's.
  */
 import { execFileSync } from "node:child_process";
 import {

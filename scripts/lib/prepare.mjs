@@ -28,7 +28,8 @@ export function prepare() {
 export function install({ tools = true } = {}) {
   checkNode();
   if (isInstalled(tools)) return;
-  // `npm ci` first deletes all packages, also those that a running cluster of this clone uses.
+  // `npm ci` first deletes all packages, including packages that a running cluster of this clone
+  // uses.
   const command = existsSync(installed) ? ["install", "--no-save"] : ["ci"];
   const quietly = ["--no-fund", "--no-audit", "--loglevel=error"];
   step("Installing dependencies", [

@@ -1,7 +1,8 @@
 // @ts-check
 /**
- * Lets tests import the compiler's output in place of the source. Node loads it without vitest's
- * transform, which saves the transform's time and its slow access to each imported name.
+ * Lets tests import the compiled code instead of the source. Node loads that code without vitest's
+ * transform. This saves the time to transform it, and avoids vitest's slow access to imported
+ * names.
  */
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";

@@ -3,7 +3,7 @@ import { formatReport } from "./format-report.mjs";
 
 const PASSED = { seconds: 1, passed: 2, failed: 0, skipped: 0, failures: [], retried: [] };
 
-it("formatReport() lists skips, retries, what was not run and failures, and ends with the counts", () => {
+it("formatReport() lists skips, retries, tests not run and failures, then the counts", () => {
   const files = [
     { ...PASSED, path: "a", skipped: 3, retried: ["a > waits: too early"] },
     { ...PASSED, path: "b", seconds: 7, failed: 1, failures: ["b > adds: expected 2"] },

@@ -32,7 +32,8 @@ class OwnNetworkWorker extends ForksPoolWorker {
 
   /** @override */
   start() {
-    // vitest has no option for a worker's program. It forks `process.execPath` before it first waits.
+    // vitest has no option to set a worker's program. It forks `process.execPath` before its first
+    // `await`.
     const { execPath } = process;
     process.execPath = NODE_IN_OWN_NETWORK;
     try {

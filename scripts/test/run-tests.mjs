@@ -9,7 +9,10 @@ import { root } from "../lib/prepare.mjs";
 import { formatReport } from "./format-report.mjs";
 import { linkStandardPrograms } from "./standard-programs.mjs";
 
-/** Maximum number of failed files that CI retries. One slow moment does not explain more failures. */
+/**
+ * Maximum number of failed files that CI retries. A brief slowdown cannot explain more failures
+ * than this.
+ */
 const RETRIED_FILES_MAX = 6;
 
 /**
@@ -50,8 +53,8 @@ export async function runTests(suite) {
 }
 
 /**
- * Runs the failed files once more. The setup of a file can fail because of a slow moment as well as
- * a test can.
+ * Runs the failed files once more. A brief slowdown can fail a file's setup, not only a single
+ * test.
  * @param {Suite} suite
  * @param {Run} first
  * @returns {Promise<Run>}

@@ -1,12 +1,12 @@
 // @ts-check
 /**
- * The only programs that the tests of `npm test` find. A test that needs another one fails on every
- * machine, not only on those without it.
+ * The only programs that the tests of `npm test` can find. A test that needs any other program then
+ * fails on every machine, not only where that program is missing.
  */
 import { existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 
-/** The shell and the utilities of every Unix, and git, which made the clone. */
+/** The shell, the standard Unix utilities, and git, which was needed to make the clone. */
 const PROGRAMS = `
   sh awk basename cat chmod cksum cmp cp cut date dd df diff dirname du echo env expr false find
   grep gzip head hostname id kill ln ls mkdir mkfifo mktemp mv od printenv printf ps pwd readlink rm

@@ -1,8 +1,8 @@
 // @ts-check
 /**
- * `npm run verify -- compare-kube-apiserver`: runs a real kube-apiserver and Sagong's API server on one
- * store. Each writes objects of many kinds, and both must return them alike. The script starts its
- * own processes on free loopback ports.
+ * `npm run verify -- compare-kube-apiserver`: runs a real kube-apiserver and Sagong's API server on
+ * one store. Each server writes objects of many kinds, and both servers must return the same
+ * objects. The script starts its own processes on free loopback ports.
  */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -103,7 +103,8 @@ async function importProject(path) {
 /** @param {string} reference path of kube-apiserver */
 async function checkWithServers(reference) {
   const options = { profile: undefined, checkout: undefined };
-  // Each server has its own store. The second one's own API server is not used.
+  // Each server has its own store. The Sagong API server that belongs to the second store is not
+  // used.
   const ours = await BenchedServer.start({ folder: `${folder}/ours`, ...options }, 1);
   try {
     createAll("Sagong", [`--kubeconfig=${folder}/ours/kubeconfig`]);

@@ -34,7 +34,7 @@ const rows = chooseRows();
 if (!canRunMatrix()) process.exit(2);
 const kit = await makeKit();
 let isInterrupted = false;
-// The row that runs cleans up its machine.
+// The running row still cleans up its machine.
 process.once("SIGINT", () => (isInterrupted = true));
 const counts = { passed: 0, failed: 0 };
 for (const row of rows) {

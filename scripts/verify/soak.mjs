@@ -38,7 +38,10 @@ const START_LIMIT_MS = 120_000;
 const POLL_MS = 250;
 const SAMPLE_EVERY_MS = 60_000;
 const MINUTE_MS = 60_000;
-/** History that the API server keeps, so that the disk reaches its steady size while learning. */
+/**
+ * The length of the API server's history. It is short, so that disk usage levels off during the
+ * learning phase.
+ */
 const HISTORY = "5m";
 const REFUSED_SHARE_MAX = 0.001;
 const FAILURES_SHOWN_MAX = 20;

@@ -1,6 +1,6 @@
 /**
  * Converts our model of a project and the output of `docker-compose config` to flat maps from field
- * to text, in which equal meanings have equal spellings. Pure.
+ * to text. Values with the same meaning get the same spelling. Pure.
  */
 import { posix } from "node:path";
 import { parseDurationMs } from "@sagong/base";
@@ -43,7 +43,7 @@ export function ourFlatModel({ model, workloads }: Imported): FlatModel {
       const isOld = typeof old === "object" && old !== null;
       const isExternal = isOld || old === "true";
       const name = objectOf(old)["name"] ?? (isExternal ? key : `${model?.name}_${key}`);
-      // Compose does not print a content that comes from a variable.
+      // Compose does not print content that comes from a variable.
       const hidden = entry["environment"] === undefined ? {} : { content: null };
       return { name, ...entry, ...hidden, external: isExternal, labels: pairsOf(entry["labels"]) };
     }),
@@ -152,9 +152,11 @@ function hostsOf(hosts: unknown): readonly string[] {
   return [...new Set(lines)].toSorted();
 }
 
-/** Maps of names that users choose. Their values are compared exactly, also empty ones. */
+/** Maps whose keys the user chooses. Their values are compared exactly, even if they are empty. */
 const FREE_TEXT = /\.(?:annotations|args|environment|labels|sysctls)$/;
-/** Lists in which an entry that occurs twice means nothing more. Compose accepts a text for some. */
+/**
+ * Lists in which duplicate entries have no effect. For some of them, Compose also accepts a string.
+ */
 const UNIQUE_TEXTS =
   /\.(?:aliases|cap_add|cap_drop|dns|dns_opt|dns_search|expose|ignore|include|links|profiles|tags|tmpfs)$/;
 const SIZE = /\.(?:mem_limit|mem_reservation|memswap_limit|memory|shm_size|size|rate)$/;

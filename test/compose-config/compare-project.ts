@@ -22,7 +22,10 @@ export interface Comparison {
   readonly details: readonly string[];
 }
 
-/** Fields that differ on purpose, and the warning that must say so. `NAME` is the end of the field. */
+/**
+ * Fields that differ on purpose, each with the warning that must report the difference. `NAME`
+ * stands for the end of the field's path.
+ */
 const EXPLAINED_FIELDS: readonly (readonly [RegExp, string])[] = [
   [
     /\.(?:annotations|args|environment|labels|options|sysctls)\./,
@@ -53,7 +56,7 @@ const EXPLAINED_ERRORS: readonly (readonly [RegExp, RegExp])[] = [
   [/failed to cast/, /which is not set/],
 ];
 
-/** Our errors for projects that `docker-compose config` prints, but `docker-compose up` refuses. */
+/** Our errors for projects that pass `docker-compose config` but fail at `docker-compose up`. */
 const REFUSED_LATER =
   /expected an absolute path in the container|expected a name or an id|has no services/;
 

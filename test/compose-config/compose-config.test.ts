@@ -8,12 +8,12 @@ const SEEDS = 40;
 const program = findTool("docker-compose") ?? "";
 
 describe.skipIf(program === "")("importFiles() beside docker-compose config", () => {
-  it("has the same model of generated projects", async () => {
+  it("builds the same model as Compose for generated projects", async () => {
     const results = [];
     for (let seed = 1; seed <= SEEDS; seed++)
       results.push({ seed, ...(await compareFiles(program, generateProject(seed))) });
     expect(results.filter(({ verdict }) => verdict === "different")).toEqual([]);
-    // Projects that both refuse would prove little.
+    // Projects that both programs refuse would prove little.
     expect(results.filter(({ verdict }) => verdict === "same").length).toBeGreaterThan(SEEDS / 2);
   });
 

@@ -1,9 +1,10 @@
 /**
  * Generates a Compose project from a seed: several files and documents, overrides, includes,
- * extended services, anchors, env files, and a way to choose among them. Most projects are valid. Pure.
+ * extended services, anchors, env files, and a way to choose among them. Most projects are valid.
+ * Pure.
  *
- * At most two services in a chain of `extends` set the same field. If a third one repeats a value of
- * the first, Compose 5.5 drops it, against the specification.
+ * At most two services in a chain of `extends` set the same field. If a third one repeats a value
+ * of the first, Compose 5.5 drops it, which violates the specification.
  */
 import { Dice } from "../fuzz/dice.js";
 import { serviceFields } from "./generate-service.js";

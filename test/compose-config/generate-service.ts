@@ -24,7 +24,10 @@ function some<T>(dice: Dice, items: readonly T[]): readonly T[] {
 const list = (items: readonly string[]): string => `[${items.join(", ")}]`;
 const map = (members: readonly string[]): string => `{${members.join(", ")}}`;
 
-/** The makers of a list with some of the items, of one of the values, and of a map with some of the members. */
+/**
+ * Generator factories: for a list with some of the items, for one of the values, and for a map with
+ * some of the members.
+ */
 const listOf =
   (...items: readonly string[]): FieldMaker =>
   (dice) =>
@@ -44,7 +47,10 @@ const either =
   (dice, others) =>
     dice.pick(makers)(dice, others);
 
-/** A list with one item of some of the groups. The items of a group have the same target. */
+/**
+ * Picks some of the groups, and lists one item from each. The items of a group have the same
+ * target.
+ */
 function mountsOf(...groups: readonly (readonly string[])[]): FieldMaker {
   return (dice) => list(some(dice, groups).map((group) => dice.pick(group)));
 }

@@ -1,7 +1,7 @@
 /** Generates texts with variables, and files with variables, in usual and in odd spellings. Pure. */
 import type { Dice } from "../fuzz/dice.js";
 
-/** Few names, so that files and fields often meet in one of them. */
+/** There are only a few names, so that files and fields often use the same variable. */
 export const NAMES = ["A", "B", "C", "D", "DB_PASSWORD"] as const;
 
 const WORDS = [
@@ -58,7 +58,7 @@ function envValue(dice: Dice): string {
   );
 }
 
-/** A YAML scalar with this text, in one of the styles that keep it. */
+/** Returns the text as a YAML scalar, in one of the styles that preserve it. */
 export function quoted(dice: Dice, text: string): string {
   if (/^[a-z/][\w/=.-]*$/i.test(text) && dice.oneIn(2)) return text;
   return text.includes("\n") || dice.oneIn(2)

@@ -20,7 +20,7 @@ if (missing !== undefined) console.log(`skipped: needs ${missing}`);
 const canRun = missing === undefined && hasTools && hasMachines();
 
 const STEP_FUNCTIONS = readFileSync(join(SUITE_FOLDER, "steps.sh"), "utf8");
-/** Words of Kubernetes that a user of Compose should not have to read. */
+/** Kubernetes terms that a Compose user should not have to read. */
 const FOREIGN_WORDS = /replica ?set|\b(?:deployment|statefulset|job)\//i;
 
 // A second attempt would find the containers and files of the first.

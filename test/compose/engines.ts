@@ -67,7 +67,7 @@ watch_files() {
   eventually grep -q "Watch enabled" watch.log
   cat watch.log >&2
 }`,
-  // The first attempt may fail to remove a container whose network another one uses.
+  // The first attempt may fail to remove a container while another container uses its network.
   close: (computer) =>
     computer.must(`${PODMAN_VARIABLES}\npodman rm -af --time=0 || podman rm -af --time=0`),
 };

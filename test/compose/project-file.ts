@@ -18,7 +18,7 @@ export interface Project {
   readonly differences: readonly Difference[];
 }
 
-/** A line that an engine is known to give differently from Docker. */
+/** An output line for which an engine is known to differ from Docker. */
 export interface Difference {
   /** `podman` or `sagong`, optionally with ` as root` or ` without root`. */
   readonly engine: string;

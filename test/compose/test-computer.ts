@@ -14,7 +14,10 @@ export const LIMIT_MS = 280_000;
 /** The image `shell:1`. /data belongs to the user `web`. */
 const DOCKERFILE = "FROM scratch\nCOPY root /\nCOPY --chown=101:102 data /data\n";
 
-/** Without root, `host-gateway` needs an address besides localhost. The cable leads nowhere. */
+/**
+ * Without root, `host-gateway` needs an address besides localhost. This interface is connected to
+ * nothing.
+ */
 const ADD_ADDRESS = `ip link add eth0 type veth peer name cable && ip address add 10.77.0.2/24 dev eth0 &&
   ip link set eth0 up && ip link set cable up`;
 
@@ -70,7 +73,7 @@ export class TestComputer {
     return folder;
   }
 
-  /** Runs a shell script as the user, and returns any exit code. */
+  /** Runs a shell script as the user. Does not throw for a non-zero exit code. */
   run(script: string, cwd: string = this.home): Promise<Outcome> {
     const env = {
       HOME: this.home,

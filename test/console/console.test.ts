@@ -1,4 +1,4 @@
-/** The web console in a real browser, as somebody uses it who runs `sagong console`. */
+/** Tests the web console in a real browser, the way a user of `sagong console` sees it. */
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { checkAccessibility } from "./support/check-accessibility.js";
@@ -55,7 +55,10 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     await cluster.stop();
   });
 
-  /** A new tab of the signed-in browser. It closes after the test, because it follows all changes. */
+  /**
+   * Opens a tab in the signed-in browser. The tab is closed after the test, because an open tab
+   * keeps following all changes.
+   */
   async function openPage(path: string): Promise<Page> {
     const page = await context.newPage();
     onTestFinished(() => page.close());

@@ -128,7 +128,7 @@ describe.skipIf(findTool("chromium") === undefined)("the console's YAML editor",
     const second = page.getByRole("option").nth(1);
     await page.keyboard.press("ArrowDown");
     await expect.poll(() => second.getAttribute("aria-selected")).toBe("true");
-    // A click on the old list, while the new one is being made, has no effect.
+    // A click on the old list has no effect while the new list is being built.
     await page.keyboard.press("Escape");
     await list.waitFor({ state: "detached" });
     await page.keyboard.type("imagePull");

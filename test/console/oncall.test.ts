@@ -1,7 +1,7 @@
 /**
- * Five cases of somebody on call, solved in the web console alone: a crash after a changed config
- * map, a hanging rollout, a deleted namespace, a missing node and a full disk. Each one begins on
- * the first page, and finds what is wrong, who changed it, and how to repair it.
+ * Five on-call incidents, each solved in the web console alone: a crash after a changed config map,
+ * a stuck rollout, a deleted namespace, a missing node and a full disk. Each test begins on the
+ * first page, and finds what is wrong, who changed it, and how to repair it.
  */
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -72,7 +72,7 @@ class Console {
     await this.#console?.close();
   }
 
-  /** Loads the first page. Returns the part about a type of objects that are in trouble. */
+  /** Loads the first page. Returns the section that lists one type of objects with problems. */
   async overview(part: string): Promise<Locator> {
     await this.page.getByRole("link", { name: "Sagong" }).click();
     await this.page.setViewportSize({ width: 1_440, height: 900 });
@@ -182,7 +182,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await shop.waitForRollouts("web");
   });
 
-  it("traces a rollout that a quota blocks to the quota's author", async () => {
+  it("traces a rollout blocked by a quota to the user who set the quota", async () => {
     const { page } = shop;
     await shop.as("cleo", "create", "quota", "team", "--hard=pods=1");
     await shop.as("ben", "set", "image", "deployment/mail", "main=shop:2");
@@ -230,7 +230,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await page.getByText("1 member, healthy").waitFor();
   });
 
-  it("shows since when a node is missing, what happens to its pods, and what to do", async () => {
+  it("shows how long a node has been missing, the effect on pods, and the fix", async () => {
     const { page } = shop;
     const nodes = await shop.overview("Nodes");
     await nodes.getByRole("link", { name: "node-2" }).click();

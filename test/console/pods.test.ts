@@ -135,7 +135,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await shellText(output, tab).first().waitFor();
   }
 
-  it("opens a shell in each container, which stays open on other pages", async () => {
+  it("opens a shell in each container, and keeps them open across pages", async () => {
     await goTo("deployments.apps/default/web");
     await page.getByRole("button", { name: "Open a shell in side" }).press("Enter");
     await run("here=$((6*7))", "here");

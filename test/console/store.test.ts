@@ -1,4 +1,7 @@
-/** The console's page of the store in a real browser: the store of a cluster, and an etcd with users. */
+/**
+ * Tests the console's store page in a real browser, with a cluster's store and with an etcd that
+ * has users.
+ */
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Browser, Page } from "playwright-core";

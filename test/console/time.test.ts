@@ -1,4 +1,7 @@
-/** The web console over time, in a browser: the timeline, an earlier state, and edits beside others. */
+/**
+ * Tests the console's history features in a browser: the timeline, earlier states, and concurrent
+ * edits.
+ */
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { checkAccessibility } from "./support/check-accessibility.js";
@@ -102,7 +105,7 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     await checkAccessibility(page);
   });
 
-  it("says why a pod was failing, also after it was replaced", async () => {
+  it("says why a pod was failing, even after the pod was replaced", async () => {
     const found = await kubectl(["get", "pods", "-l", "app=web", "-o", "json"]);
     const pods = JSON.parse(found) as PodList;
     const failing = pods.items.find(({ status }) => status.containerStatuses?.[0]?.restartCount);
@@ -165,7 +168,7 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     await page.getByRole("button", { name: "Back to now" }).click();
   });
 
-  it("shows the whole console as it was, and then the present again", async () => {
+  it("shows the whole console at an earlier time, and then returns to the present", async () => {
     await page.setViewportSize({ width: 1_440, height: 900 });
     await kubectl(["create", "configmap", "later"]);
     await visit("configmaps?namespace=default");

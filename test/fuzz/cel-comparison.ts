@@ -37,11 +37,12 @@ const NOT_COMPARED = [
   /\{.*\.map\(/s,
   // kube-apiserver has no limit for these sizes, and would run out of time or memory.
   /[.e]9{6}|lists\.range.*\d{7}/s,
-  // The inner form of a quantity decides.
+  // The result depends on Go's internal representation of the quantity.
   /\.(?:isInteger|asInteger|asApproximateFloat)\(/,
   // Go reads most quantities without digits as 0, such as `.` and `Ki`. We refuse them.
   /uantity\('(?!')[+-]?\.?(?:[numkMGTPE]|[KMGT]i|[eE][+-]?\d+)?'/,
-  // The checker takes items of an open type for ints. Only Go then refuses other items at run time.
+  // The checker assumes that items of an open type are ints. Only Go then refuses items of other
+  // types at run time.
   /dyn\(.*\.flatten\(\)\)*\.(?:max|min|sum|isSorted|sort)\(/s,
   // Go accepts other types than the declared ones, and an hour with one digit.
   /dyn\(.*\)\)\.or(?:Value)?\(|null|T\d:/,
@@ -56,7 +57,7 @@ export async function compareExpressions(inputs: readonly Buffer[]): Promise<Com
   const differences = judged.flatMap(({ input, rule, ours, detail }) => {
     const verdict = verdicts.get(rule) ?? "";
     const theirs = outcomeOf(verdict);
-    // Both sides may name different mistakes of one expression.
+    // The two implementations may report different mistakes in the same expression.
     const isKnown = /must evaluate to a bool/.test(verdict)
       ? /invalid \w+ argument/.test(detail)
       : theirs === "is refused" && THEIR_REFUSALS.some((reason) => reason.test(verdict));
@@ -77,7 +78,7 @@ function outcomeOf(verdict: string): Outcome {
   return /": does not hold$|must evaluate to a bool/.test(verdict) ? "has another value" : "fails";
 }
 
-/** Makes a rule that holds if the expression has our value. */
+/** Builds a rule that is true if the expression evaluates to the value that we computed. */
 function questionOf(input: Buffer): Question | undefined {
   const text = input.toString();
   if (input.length > TEXT_BYTES_MAX || NOT_COMPARED.some((form) => form.test(text)))
@@ -110,7 +111,10 @@ function questionOf(input: Buffer): Question | undefined {
   };
 }
 
-/** Undefined for values without a literal. Only their lack of an error is compared. */
+/**
+ * Returns undefined for values that have no literal. For those values, the comparison only checks
+ * that there is no error.
+ */
 function literalOf(value: Value): string | undefined {
   const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, "0");
   if (typeof value === "boolean" || typeof value === "bigint") return String(value);

@@ -57,7 +57,7 @@ export function expression(dice: Dice, type: string, depth: number): string {
           : `dyn(${of(dice.pick(CEL_TYPES))})`,
     );
   }
-  // Type parameters stand for one simple type, which is often the wanted one.
+  // Each type parameter is bound to one simple type, often the wanted type.
   const bound = dice.pick([type, /\((\w+)\)/.exec(type)?.[1] ?? "int", "int", "string"]);
   const bind = (text: string): string =>
     text.replaceAll(" ", "").replaceAll(/\b(?:[A-Z]|dyn)\b/g, bound);

@@ -1,6 +1,6 @@
 /**
- * Has a real kube-apiserver compile and evaluate CEL rules. It evaluates the rules of a custom resource
- * definition for the defaults of its fields, so a dry run of the definition is enough.
+ * Asks a real kube-apiserver to compile and evaluate CEL rules. The server evaluates a custom
+ * resource definition's rules against the field defaults, so a dry run of the definition is enough.
  */
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -51,7 +51,7 @@ export async function judgeRules(rules: readonly string[]): Promise<ReadonlyMap<
     await etcd.start(program);
     await server.start({ binary: BINARY, endpoints: [`http://${etcd.endpoint}`] });
     for (let at = 0; at < rules.length; at += RULES_PER_REQUEST) {
-      // Rules are only evaluated when all of them compile, so the refused ones are taken out.
+      // The server evaluates rules only if all of them compile, so the refused rules are removed.
       for (let rest = rules.slice(at, at + RULES_PER_REQUEST); rest.length > 0;) {
         const errors = await errorsOf(server, rest).catch(unlessHungUp);
         if (!errors) break;
@@ -74,7 +74,7 @@ function unlessHungUp(error: unknown): undefined {
   return undefined;
 }
 
-/** Undefined if the definition is refused for a reason that belongs to no rule. */
+/** Returns undefined if the definition is refused for a reason unrelated to any rule. */
 async function errorsOf(
   server: Server,
   rules: readonly string[],

@@ -12,7 +12,7 @@ export class Dice extends BasicDice {
     return Array.from({ length: min + this.below(max - min + 1) }, (_, index) => make(index));
   }
 
-  /** A number up to `max`, which is usually small. */
+  /** Returns a number up to `max`. The number is usually small. */
   size(max: number): number {
     return this.below(Math.min(max, this.pick([3, 20, 20, 300, max])) + 1);
   }

@@ -37,7 +37,7 @@ export function readWithLlhttp(bytes: Buffer, isRequest: boolean): Framing {
   parser.initialize(isRequest ? HTTPParser.REQUEST : HTTPParser.RESPONSE, {}, 2 ** 24);
   const messages: FramedMessage[] = [];
   let [url, start, body, isKept, isUpgrade] = ["", "", "", false, false];
-  // Long heads arrive in parts, and only the first one has the target.
+  // Long message heads arrive in parts, and only the first part has the request target.
   parser[HTTPParser.kOnHeaders] = (_fields: unknown, part: string) => (url += part);
   parser[HTTPParser.kOnHeadersComplete] = (...head: readonly unknown[]) => {
     const [, , , , target, status, , upgrade, keepAlive] = head;

@@ -1,7 +1,7 @@
 /** Damages valid input: single bytes, length fields, whole parts, and words of the format. */
 import type { Dice } from "./dice.js";
 
-/** Maximum size that repeating a part may give an input. */
+/** Repeating a part may grow an input to at most this size. */
 const GROWN_BYTES_MAX = 256 * 1024;
 const EDGE_BYTES = [0, 1, 0x7f, 0x80, 0xff];
 const EDGE_NUMBERS = [0, 1, 0xff, 0xffff, 0x10000, 0xffffff, 0x7fffffff, 0x80000000, 0xffffffff];
@@ -69,7 +69,9 @@ function repeatParts(dice: Dice, bytes: Buffer): Buffer {
   return Buffer.concat([...parts, bytes.subarray(d)]);
 }
 
-/** Puts `inner` into `before` and `after`, up to deeper than any stack can follow. */
+/**
+ * Nests `inner` between repeated `before` and `after`, at times deep enough to overflow any stack.
+ */
 export function nest(
   dice: Dice,
   [before, after]: readonly [string, string],

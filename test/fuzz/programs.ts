@@ -22,8 +22,8 @@ const TIMEOUT_MS = 60_000;
 const PATH = `${join(repositoryRoot(), ".tools")}:${process.env["PATH"]}`;
 
 /**
- * Makes the `compare` of a target. `check` throws a `Fault` for a difference. Without the program,
- * the comparison says so and compares nothing.
+ * Builds a target's `compare` function. `check` throws a `Fault` for a difference. If the program
+ * is missing, the function reports that and compares nothing.
  */
 export function compareWith(
   program: string,

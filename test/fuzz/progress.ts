@@ -2,7 +2,7 @@
 
 const [SEED, CASES, ACCEPTED, COMPARED, STEPS, LENGTH, IS_CHECKING] = [0, 1, 2, 3, 4, 5, 6];
 const NUMBERS = 7;
-/** Longer inputs are reported by their beginning. */
+/** Only this many bytes of a longer input are reported. */
 const INPUT_BYTES = 64 * 1024;
 
 export class Progress {
@@ -24,7 +24,10 @@ export class Progress {
     this.#add(STEPS, 1);
   }
 
-  /** No input is checked until the next `begin`, so time may pass. */
+  /**
+   * Marks that no input is being checked until the next `begin`, so that the pause does not count
+   * as a hang.
+   */
   pause(): void {
     this.#numbers[IS_CHECKING] = 0;
   }

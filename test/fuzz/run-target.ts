@@ -6,7 +6,7 @@ import { repositoryRoot } from "../support/repository-root.js";
 import { Progress } from "./progress.js";
 
 export interface RunOptions {
-  /** Seed of the first case. Each further case has the next one. */
+  /** Seed of the first case. Each further case uses the next seed. */
   readonly seed: number;
   readonly cases?: number | undefined;
   readonly minutes?: number | undefined;
@@ -95,7 +95,7 @@ export function cpuMs(): number {
   return (user + system) / 1_000;
 }
 
-/** Resolves with the reason if the worker did not reach its end. */
+/** Resolves with the reason if the worker stopped before it finished. */
 async function runWorker(
   workerData: WorkerData,
   { hangMs, add }: { readonly hangMs: number; readonly add: (finding: Finding) => void },

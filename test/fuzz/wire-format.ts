@@ -24,7 +24,7 @@ export function mutateMessage(dice: Dice, message: Uint8Array): Buffer {
       : dice.choose<Uint8Array>(
           () => Buffer.concat([bytes, bytes]),
           () => Buffer.alloc(0),
-          // The length is one too small, so the last inner field passes the end.
+          // The length is one byte too small, so the last inner field runs past the end.
           () =>
             content
               ? Buffer.concat([delimited(tag, content.subarray(0, -1)), content.subarray(-1)])

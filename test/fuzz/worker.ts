@@ -7,7 +7,9 @@ import { cpuMs, type Finding, type WorkerData } from "./run-target.js";
 import { shrink } from "./shrink.js";
 import { type Case, Fault, type Target } from "./target.js";
 
-/** Buffers that one case may allocate, for both implementations and all checks. */
+/**
+ * Bytes of buffers that one case may allocate, in total for both implementations and all checks.
+ */
 const BUFFER_BYTES_MAX = 128 * 1024 * 1024;
 /** CPU time that one case may take in a long run: a fixed part, and a part for each byte. */
 const SLOW_MS = 500;

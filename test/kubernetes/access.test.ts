@@ -1,6 +1,6 @@
 /**
- * Tries every cell of docs/operate/access.md on a cluster. Fails for a route, a listening port or a file of
- * the data folder that the page does not have.
+ * Tests every table cell of docs/operate/access.md on a cluster. Fails if the page omits a route, a
+ * listening port or a file in the data folder.
  */
 import { spawnSync } from "node:child_process";
 import { Resolver } from "node:dns/promises";
@@ -48,9 +48,12 @@ let admin = { cert: "", key: "" };
 
 type Attempt = (name: string, as: Credentials, row: TableRow) => Promise<Verdict | undefined>;
 
-/** The cells of a table that are not true. An attempt returns undefined for a link to another table. */
+/**
+ * Returns the cells of a table that are wrong. An attempt returns undefined for a cell that links
+ * to another table.
+ */
 async function wrongCells(heading: string, attempt: Attempt): Promise<readonly string[]> {
-  // The store's plain port gets no credentials, so one attempt stands for all.
+  // The store's plain port receives no credentials, so one attempt covers all actors.
   const tried = heading === "The store" ? [...actors].slice(0, 1) : actors;
   const wrong: string[] = [];
   for (const row of markdownTable(PAGE, heading)) {
@@ -150,7 +153,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(ports.filter((port) => ![...listed, ...ofServices].includes(port))).toEqual([]);
   });
 
-  it("is right about the ports", async () => {
+  it("describes access to the ports correctly", async () => {
     const metrics = (scheme: string) => (port: number, as: Credentials) =>
       tryHttp(requestOf("GET /metrics", at(scheme, port)), as);
     const ingress = (scheme: string) => async (port: number, as: Credentials) =>
@@ -185,7 +188,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     );
   });
 
-  it("is right about the API server, and lists all its custom routes", async () => {
+  it("describes access to the API server correctly, and lists all its custom routes", async () => {
     expect(findUnlistedRoutes("The API server", Object.values(OWN_PATHS))).toEqual([]);
     const wrong = await wrongCells("The API server", (name, as, row) => {
       const path = `/api/v1/namespaces/${namespaceOf(row)}/configmaps`;
@@ -200,7 +203,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(wrong).toEqual([]);
   });
 
-  it("is right about the object service, and lists all its methods", async () => {
+  it("describes access to the object service correctly, and lists all its methods", async () => {
     const methods = byName(Object.values(ObjectService.methods));
     expect(new Set(namesIn("The object service"))).toEqual(new Set(methods.keys()));
     const wrong = await wrongCells("The object service", async (name, as, row) => {
@@ -225,7 +228,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(wrong).toEqual([]);
   });
 
-  it("is right about the store, and lists all its methods", async () => {
+  it("describes access to the store correctly, and lists all its methods", async () => {
     const methods = byName(servedMethods());
     expect(new Set(namesIn("The store"))).toEqual(new Set(methods.keys()));
     const endpoint = at("http", 2379);
@@ -260,7 +263,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(overHttp).toEqual([]);
   });
 
-  it("is right about the node agent, and lists all its routes", async () => {
+  it("describes access to the node agent correctly, and lists all its routes", async () => {
     expect(findUnlistedRoutes("The node agent", AGENT_ROUTES)).toEqual([]);
     const agent = at("https", 10_250);
     expect(
@@ -268,7 +271,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     ).toEqual([]);
   });
 
-  it("is right about the web console, and lists all its routes", async () => {
+  it("describes access to the web console correctly, and lists all its routes", async () => {
     expect(
       findUnlistedRoutes("The web console", [
         ...CALL_NAMES.map((name) => `/call/${name}`),
@@ -287,7 +290,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(readdirSync(cluster.dataDir).toSorted()).toEqual(namesIn("Files").toSorted());
   });
 
-  it("is right about the files", ({ skip }) => {
+  it("describes access to the files correctly", ({ skip }) => {
     if (process.getuid?.() !== 0) skip("skipped: needs root");
     const may = (test: string, name: string): Verdict => {
       const as = { uid: OTHER_UID, gid: OTHER_UID };
@@ -307,7 +310,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect([may("-r", "."), may("-w", ".")]).toEqual(["no", "no"]);
   });
 
-  it("is right about websites", async () => {
+  it("describes access from websites correctly", async () => {
     for (const port of [2379, 9153, 10_249]) {
       const headers = { origin: "https://example.com" };
       expect((await fetch(`${at("http", port)}/metrics`, { headers })).status).toBe(403);

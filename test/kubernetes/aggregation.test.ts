@@ -1,6 +1,7 @@
 /**
  * An aggregated API from a user's point of view: it is registered by a manifest, read by kubectl,
- * and gone after its registration is deleted. Also a deployment that is scaled by resource metrics.
+ * and gone after its registration is deleted. The file also tests a deployment that is scaled by
+ * resource metrics.
  */
 import { readFileSync } from "node:fs";
 import { type ExtensionServer, extensionServer } from "@sagong/fixtures/extension-server";
@@ -130,7 +131,7 @@ describe.skipIf(findTool("kubectl") === undefined)("an aggregated API (kubectl)"
     );
   });
 
-  it("has its objects deleted with their namespace", { timeout: LIMIT_MS }, async () => {
+  it("deletes its objects when their namespace is deleted", { timeout: LIMIT_MS }, async () => {
     await ok(["create", "namespace", "going"]);
     await ok(["delete", "namespace", "going", "--timeout=50s"]);
     expect(left).toEqual([]);

@@ -1,7 +1,7 @@
 /**
- * Three API servers on one store, which is the original etcd with TLS and users. Changes at one
- * server take effect at the others, and clients of the others do not notice that one server is
- * killed.
+ * Three API servers share one store: the original etcd with TLS and users. Changes made through one
+ * server take effect at the other servers. When one server is killed, clients of the other servers
+ * do not notice.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -110,7 +110,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
     const write = (client: ClusterClient, name: string, dryRun = false): Promise<KubeObject> =>
       client.configMaps.create({ metadata: { name } }, { ...place, dryRun });
     await first.namespaces.create({ metadata: { name: place.namespace } });
-    // A controller counts the used resources, and it does not run with these servers.
+    // A controller normally counts the used resources, but no controller runs in this test.
     const quotas = first.resource<Quota>(QUOTAS);
     const hard = { "count/configmaps": "5" };
     let quota = await quotas.create({ metadata: { name: "few" }, spec: { hard } }, place);
@@ -135,7 +135,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
     expect(await first.configMaps.list(place)).toHaveLength(5);
   });
 
-  it("keep serving when one is killed, which catches up after its restart", async () => {
+  it("keep serving when one is killed, and it catches up after its restart", async () => {
     const [killed, second, third] = servers as [ApiServer, ApiServer, ApiServer];
     await stopProcess(killed.process, "SIGKILL");
     const made = await second.client.resource<Note>(NOTES).create({

@@ -1,7 +1,7 @@
 /**
- * Problems with the disk of `sagong start`, with and without `--single`: it becomes full, slowly or
- * at once; it is read-only; somebody removes the folder. The user sees a clear message, clients get
- * the cause with each refusal, and everything continues when there is space again.
+ * Disk problems under `sagong start`, with and without `--single`: the disk fills up slowly or at
+ * once, the disk is read-only, or somebody removes the folder. The user sees a clear message, each
+ * refused request names the cause, and everything continues when there is space again.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -52,7 +52,7 @@ describe.skipIf(!hasTools)("the disk of sagong start", () => {
       expect((await etcdctl(["get", "a", "--print-value-only"])).stdout).toBe("b\n");
       expect((await kubectl(["get", "namespaces"])).code).toBe(0);
 
-      // Even the writes that are never refused find no space, so the members must end.
+      // Now there is no space even for writes that are never refused, so the members must exit.
       fillDisk(cluster.dataDir, 0);
       await until("a member stops", LIMIT_MS, async () => {
         const deletions = [1, 2, 3, 4].map(() =>

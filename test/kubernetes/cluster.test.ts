@@ -15,7 +15,7 @@ const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
 const hasTools = findTool("kubectl") !== undefined && findTool("etcdctl") !== undefined;
 
 /**
- * Timeout for the return of a killed component. It takes a second, and twenty on a busy machine.
+ * Timeout for a killed component to come back. That takes a second, or twenty on a busy machine.
  */
 const BUSY_MS = 120_000;
 
@@ -204,7 +204,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     expect((await json(["get", "configmap", "kept"])).data).toEqual({ a: "b" });
   });
 
-  it("is ready after a crash only when the node's new agent listens", async () => {
+  it("reports ready after a crash only once the node's new agent listens", async () => {
     // The node's status stays Ready, as after a power loss.
     for (const pid of [cluster.pidOf("node"), cluster.pid]) process.kill(pid, "SIGKILL");
     await until("every component has ended", 40_000, async () => {
@@ -216,7 +216,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     agent.destroy();
   });
 
-  it("rejects a second start on its folder and a port in use, with a hint", async () => {
+  it("refuses to start twice in one folder or on a port in use, and gives a hint", async () => {
     const same = await cluster.sagong(["start", `--data-dir=${cluster.dataDir}`]);
     expect(same.code).toBe(1);
     expect(same.stderr).toContain("stop that process first, or choose another --data-dir");

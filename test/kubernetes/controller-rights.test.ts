@@ -22,8 +22,8 @@ describe.skipIf(findTool("kubectl") === undefined)("controllers with their own p
 
   /**
    * Replaces the controller manager of the cluster with one that has the same flags and a detailed
-   * log. The new one waits for leadership before the old one ends, because the cluster immediately
-   * starts another one that could be as quick.
+   * log. The new manager must be waiting for leadership before the old one exits. Otherwise the
+   * replacement that the cluster starts at once could win the election.
    */
   async function startTelling(): Promise<void> {
     const pid = cluster.pidOf("controller-manager\0");

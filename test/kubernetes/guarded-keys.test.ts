@@ -41,7 +41,7 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
     });
     afterAll(() => cluster.stop());
 
-    it("are denied to a plain etcdctl, which can read and delete all other keys", async () => {
+    it("are denied to etcdctl without a certificate, unlike all other keys", async () => {
       for (const args of [
         ["get", SECRET],
         ["get", "--prefix", "/registry"],

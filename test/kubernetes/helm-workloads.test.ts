@@ -32,7 +32,7 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
     expect(await write("ledger-0", "two")).toBe("one\ntwo\n");
   });
 
-  it("scales the database: each pod has its own storage, and gets it back", async () => {
+  it("gives each database pod its own storage, which survives a scale-down", async () => {
     await helm(["upgrade", "ledger", CHART, "--set=replicas=3", ...WAIT]);
     expect(await write("ledger-2", "third")).toBe("third\n");
     await helm(["upgrade", "ledger", CHART, "--set=replicas=1", ...WAIT]);
@@ -75,7 +75,7 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
     });
   });
 
-  /** Lets the pod store a line and returns all stored lines. */
+  /** Makes the pod store a line, and returns all stored lines. */
   function write(pod: string, line: string): Promise<string> {
     const program = `fetch("http://"+process.env.IP+":8080",{method:"POST",body:"${line}\\n"}).then((answer)=>answer.text()).then((text)=>process.stdout.write(text))`;
     return kubectl(["exec", pod, "--", "node", "-e", program]);

@@ -42,7 +42,7 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
     expect(told).toContain("hello");
   });
 
-  it("upgrades: removes what the chart has dropped, and keeps changes by others", async () => {
+  it("upgrades by removing dropped resources, and keeps others' changes", async () => {
     await kubectl(["annotate", "deployment", "shop", "example.com/note=mine"]);
     const values = ["--set=replicas=2,annotated=false,greeting=bye"];
     expect(await helm(["upgrade", "shop", CHART, ...values, ...WAIT])).toContain("REVISION: 2");
@@ -89,7 +89,7 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
   });
 
   const hasHelm3 = findTool("helm-3") !== undefined;
-  it.skipIf(!hasHelm3)("does the same with helm 3, which uses client-side apply", async () => {
+  it.skipIf(!hasHelm3)("manages a chart with helm 3, which uses client-side apply", async () => {
     const helm3 = (words: readonly string[]): Promise<string> => helm(words, "helm-3");
     await helm3(["install", "shop", CHART, ...WAIT]);
     await helm3(["upgrade", "shop", CHART, "--set=replicas=2,annotated=false", ...WAIT]);

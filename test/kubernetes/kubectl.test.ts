@@ -315,7 +315,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     await ok(["delete", "netpol/deny", "role/reader"]);
   });
 
-  it("apply takes a typed list", async () => {
+  it("apply accepts a typed list", async () => {
     const items = ["l1", "l2"].map((name) => ({
       apiVersion: "v1",
       kind: "ConfigMap",

@@ -1,6 +1,6 @@
 /**
- * The page docs/operate/monitoring.md as a user follows it, with a real Prometheus: its commands and scrape
- * configuration, the alerts, and the series that public dashboards select.
+ * Follows docs/operate/monitoring.md as a user would, with a real Prometheus. Tests the page's
+ * commands and scrape configuration, the alerts, and the series that public dashboards select.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -16,7 +16,7 @@ import { findTool, run } from "../support/tools.js";
 import { until } from "../support/until.js";
 
 const PORT_OFFSET = 4_000;
-/** Offset in the page's command that changes the ports. */
+/** The port offset that the page's command uses. */
 const OFFSET_OF_PAGE = "10000";
 const WAIT_MS = 60_000;
 const [prometheus, promtool, kubectl] = (["prometheus", "promtool", "kubectl"] as const).map(
@@ -71,9 +71,9 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
   it("has a value for every alert, and none fires in a healthy cluster", async () => {
     const { groups } = parse(readFileSync(`${folder}/sagong.rules.yml`, "utf8")) as RuleFile; // See rules.ts.
     const rules = groups.flatMap((group) => group.rules);
-    // Without its comparison, an alert's expression returns the value that it judges.
+    // With its comparison removed, an alert's expression returns the value that the alert checks.
     const values = rules.map(({ expr }) => expr.replace(/ (==|>|<) [\d* .]+$/, ""));
-    // Only machines with automatic backups have metrics of them.
+    // Backup metrics exist only on machines with automatic backups.
     await haveValues(values.filter((value) => !value.startsWith("sagong_backup_")));
     const { alerts } = await ask<Alerts>("alerts");
     const names = alerts.map(({ labels }) => labels["alertname"]);
@@ -122,7 +122,10 @@ async function typePage(folder: string, dataDir: string): Promise<void> {
   expect(typed).toMatchObject({ code: 0, stderr: "" });
 }
 
-/** The page's `sh` blocks, for the test's port offset, and for a Prometheus that looks every second. */
+/**
+ * Returns the page's `sh` blocks, changed to use the test's port offset and to make Prometheus poll
+ * every second.
+ */
 function commandsOfPage(): string {
   const page = readFileSync(`${repositoryRoot()}/docs/operate/monitoring.md`, "utf8");
   return [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)]

@@ -1,7 +1,7 @@
 /**
- * An operator as others write them (`support/operator`). It is installed as a platform team would
- * do it: two replicas with the rights of their service account, a definition with two versions, and
- * webhooks for both.
+ * Tests a typical third-party operator (`support/operator`). It is installed as a platform team
+ * would install it: two replicas with the rights of their service account, a definition with two
+ * versions, and webhooks for both versions.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -61,7 +61,7 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
     expect(await spec("v1")).toBe('{"language":"en","pages":{"index":"hello"}}');
     const text = (): Promise<string> => kubectl("get configmap home-pages -o jsonpath={.data}");
     expect(await text()).toBe('{"index":"hello"}');
-    // The operator reverts changes of its objects by others.
+    // The operator reverts changes that others make to its objects.
     await kubectl(`patch configmap home-pages -p {"data":{"index":"mine"}}`);
     await until("the page is as the site has it", LIMIT_MS, async () =>
       expect(await text()).toBe('{"index":"hello"}'),

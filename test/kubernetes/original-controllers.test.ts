@@ -23,7 +23,7 @@ const STORE_PEER = "http://127.0.0.1:34380";
 const API_PORT = 34_443;
 const LIMIT_MS = 60_000;
 
-/** A claim whose volume kube-scheduler awaits before it binds the pod. */
+/** A claim. kube-scheduler waits for its volume before it binds the pod. */
 const KEPT = {
   apiVersion: "v1",
   kind: "List",

@@ -41,7 +41,7 @@ const found = CLIENTS.flatMap((name) => {
   return path === undefined ? [] : [[name, path] as const];
 });
 
-/** Files in which the versions of kubectl differ most. */
+/** The scenario files in which kubectl versions differ most. */
 const FOR_OLDEST: ReadonlySet<string> = new Set(["kubectl/apply.txt", "kubectl/objects.txt"]);
 
 /**

@@ -73,7 +73,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl apply --server-side"
     );
   });
 
-  it("sagong apply --server-side does the same", async () => {
+  it("sagong apply --server-side works like kubectl's server-side apply", async () => {
     const { stdout } = await cluster.sagong(APPLY, { input: AFTER.replaceAll("applied", "ours") });
     expect(stdout).toContain("configmap/ours serverside-applied");
     expect(await managers("configmap/ours")).toBe("kubectl ");

@@ -73,7 +73,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     await podsRun();
   });
 
-  it("keeps the number of store members of its first start", async () => {
+  it("keeps the number of store members that it was first started with", async () => {
     const other = new LocalCluster(2_000, ["--single"]);
     try {
       await other.start(["--members=1"]);
@@ -87,7 +87,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     }
   });
 
-  it("is the default cluster of sagong kv and of a shell beside its folder", async () => {
+  it("is the default cluster for sagong kv and for a shell next to its folder", async () => {
     const home = mkdtempSync(`${tmpdir()}/sagong-beside-`);
     try {
       symlinkSync(cluster.dataDir, `${home}/.sagong`);
@@ -166,7 +166,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
         "jsonpath={.status.readyReplicas}",
       ]);
       expect(ready.stdout).toBe("3");
-      // Directly after a start, the status is still the one from before.
+      // Right after a start, the status still shows the state from before the start.
       expect(servers()).toHaveLength(3);
     });
   }

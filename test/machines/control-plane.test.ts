@@ -28,7 +28,7 @@ const KEPT = {
 };
 
 /**
- * Affinity that keeps pods off machine a. Kubernetes notices only after forty seconds that this
+ * Affinity that keeps pods off machine a. Kubernetes needs forty seconds to notice that this
  * machine is gone.
  */
 const ELSEWHERE = {
@@ -111,7 +111,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)(
         ["http://10.30.0.1:2381/metrics", "etcd_server_has_leader 1"],
         ["http://10.30.0.1:9153/metrics", "coredns_dns_request_duration_seconds"],
         ["http://10.30.0.1:10249/metrics", "kubeproxy_sync_proxy_rules_duration_seconds"],
-        // The metrics of these two need a token.
+        // The metrics of these two components need a token.
         ["https://10.30.0.1:10257/healthz", "ok"],
         ["https://10.30.0.1:10259/healthz", "ok"],
       ])

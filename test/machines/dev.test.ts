@@ -33,7 +33,7 @@ describe.skipIf(missing !== undefined || !hasMachines())(title, { timeout: LIMIT
   const write = (name: string, text: string): void => writeFileSync(join(app, name), text);
   const answer = async (port: number, path = "/"): Promise<string> =>
     (await fetch(`http://localhost:${port}${path}`)).text();
-  /** Runs to the end, with the arguments of a new cluster. */
+  /** Runs the command to completion, with the arguments for a new cluster. */
   const finish = (...words: readonly string[]): Promise<Outcome> =>
     run(process.execPath, [SAGONG, "dev", `--port-offset=${portOffset}`, ...words], {
       cwd: app,
@@ -98,7 +98,7 @@ services:
   }, LIMIT_MS);
 
   it("prints the address of each service, and their logs in one stream", async () => {
-    // Also without a default route, as in a test's own network.
+    // This also holds without a default route, as in a test's own network.
     expect(said).not.toContain("share this machine's network");
     expect(said).toContain(`web is ready  http://localhost:${webPort}\n`);
     expect(said).toContain(`api is ready  http://localhost:${apiPort}\n`);

@@ -24,11 +24,14 @@ interface BrokenMachine {
   readonly flags?: readonly string[];
   readonly check: string;
   readonly cause: RegExp;
-  /** The fix, if the test cannot run it, because it needs a package manager, a person or the real clock. */
+  /**
+   * The expected advice, for a fix that the test cannot run because it needs a package manager, a
+   * person or the real clock.
+   */
   readonly advice?: RegExp;
 }
 
-/** Leaves out the trial of a container, which takes the most time. */
+/** Skips the container check, which takes the most time. */
 const QUICK = ["--container-runtime=process"];
 const REGISTRY = `${OWN_ADDRESS}:5000`;
 const HIDE_RUNC =
@@ -152,7 +155,8 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
   it("finds no problem behind Docker's firewall, and changes nothing", () =>
     withMachine(async (machine) => {
       await machine.must("iptables -P FORWARD DROP");
-      // The machine has copies of the volumes of other tests' pods, which may end at any time.
+      // The machine has copies of volume mounts from other tests' pods, and those pods may end at
+      // any time.
       const mounts = "grep -v '/pods/.*/volume' /proc/mounts";
       const state = (): Promise<string> =>
         machine.must(`iptables -S; ip -o -4 address; ${mounts}; ls -A . ..`);

@@ -75,7 +75,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("adds a machine as a node, whose pods are reachable by a service from everywhere", async () => {
+  it("adds a node whose pods every machine can reach through a service", async () => {
     node = startB();
     await waitUntilReady("node/b");
     const container = { name: "c", image: "host", command: ["node", "-e", SERVER] };

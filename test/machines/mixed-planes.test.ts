@@ -65,7 +65,8 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         const { acknowledged, failures, repeated, longestGapMs } = await load.stop();
         const figures = `${acknowledged.length} writes acknowledged, ${repeated} after a retry, ${failures.length} failed`;
         console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
-        // The report of a retry would shorten the values of an assertion.
+        // The report of a retried test would truncate an assertion's values, so this throws a plain
+        // error.
         if (failures.length > 0) throw new Error(`Writes have failed: ${failures.join("\n")}`);
         const maps = await client.configMaps.list();
         await client.close();

@@ -1,6 +1,6 @@
 /**
- * A machine without a connection: packets to other machines get no answer. Pods run from images
- * that are there. Commands of the machine run in place of the others.
+ * Tests an offline machine, where packets to other machines get no answer. Pods run from images
+ * that are already present. If an image is missing, the pod's command runs as a host process.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -57,7 +57,7 @@ describe.skipIf(missing !== undefined || !canMakeNetworks() || kubectlPath === u
       await network.close();
     }, LIMIT_MS);
 
-    it("runs both kinds of pods, and names the setting for a missing image", async () => {
+    it("runs image and process pods, and names the setting for a missing image", async () => {
       expect(cluster.said).toContain("containers   from their images, by runc");
       const look = 'echo "$POD_IP $SAGONG_ROOT"; ls /home; exec sleep 1000';
       for (const [name, image] of [

@@ -1,6 +1,6 @@
 /**
- * A control plane on three machines loses two of them, then the last one, and is rebuilt from a
- * backup: with the commands of docs/operate/backups.md.
+ * A control plane on three machines loses two machines and then the last one. It is rebuilt from a
+ * backup with the commands in docs/operate/backups.md.
  */
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

@@ -12,7 +12,7 @@ import { type ReadableCheckout, readableCheckout } from "../support/readable-che
 import { findTool, run } from "../support/tools.js";
 
 const LIMIT_MS = 120_000;
-/** A user id that belongs to nobody and is in no user file, which is not necessary. */
+/** An unused user id. It is not listed in any user file, and does not need to be. */
 const USER = 54_321;
 const AS_USER = ["setpriv", `--reuid=${USER}`, `--regid=${USER}`, "--clear-groups"] as const;
 const missing = missingForImages(process.env);
@@ -56,7 +56,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
     rmSync(home, { recursive: true, force: true });
   }, LIMIT_MS);
 
-  it("start reports what image support is missing, and a pod runs from its image", async () => {
+  it("start reports what is missing for image support, and a pod runs from its image", async () => {
     expect(cluster.said).toContain("Without root: no limits of CPU and memory, no ports below");
     await kubectl("run", "shell", "--image=shell:1");
     await kubectl("wait", "--for=condition=Ready", "pod/shell", "--timeout=100s");
@@ -73,7 +73,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
     await kubectl("delete", "pod", "own-users", "--now");
   });
 
-  it("a new agent can enter and stop the containers of a killed agent", async () => {
+  it("a new agent can exec into and stop the containers of a killed agent", async () => {
     const killed = cluster.pidOf("node\0");
     process.kill(killed, "SIGKILL");
     await expect.poll(() => cluster.said, { timeout: LIMIT_MS }).toContain("node-1 restarted");

@@ -22,7 +22,7 @@ export function appObjects(image: string, port: number): readonly object[] {
 }
 
 export function pod(name: string, container: object, more: object = {}): object {
-  // The first process of a container ignores SIGTERM unless it asks for it.
+  // The first process of a container ignores SIGTERM unless it installs a handler.
   const spec = { terminationGracePeriodSeconds: 1, containers: [{ name, ...container }], ...more };
   return { apiVersion: "v1", kind: "Pod", metadata: { name, labels: { app: name } }, spec };
 }

@@ -62,7 +62,7 @@ async function addPrograms(kit: string): Promise<void> {
     ...ENVIRONMENTS.map((name) => [`${TOOLS}/${name}`, name]),
   ] as const;
   for (const [from = "", to = ""] of copies) {
-    // Hard links need no time and space, but do not work across disks.
+    // Hard links cost no time or space, but do not work across disks.
     await here
       .with({ FROM: from, TO: `${kit}/${to}` })
       .must('cp -aHT --link "$FROM" "$TO" || cp -aHT "$FROM" "$TO"');

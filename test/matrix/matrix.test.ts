@@ -25,7 +25,10 @@ describe.skipIf(!canRunMatrix())("the matrix", () => {
 });
 
 describe("the rows of the matrix", () => {
-  /** The cells of the first table below a heading of docs/reference/platforms.md, without its head. */
+  /**
+   * Returns the cells of the first table below a heading in docs/reference/platforms.md, without
+   * the header row.
+   */
   function tableBelow(heading: string): readonly (readonly string[])[] {
     const page = readFileSync(`${repositoryRoot()}/docs/reference/platforms.md`, "utf8");
     const [table = ""] = /^(?:\|.*\n)+/m.exec(page.split(`\n## ${heading}\n`)[1] ?? "") ?? [];
@@ -37,7 +40,7 @@ describe("the rows of the matrix", () => {
     expect(new Set(ROWS.flatMap(valuesOf))).toEqual(new Set(Object.values(DIMENSIONS).flat()));
   });
 
-  it("are those in docs/reference/platforms.md", () => {
+  it("match the rows in docs/reference/platforms.md", () => {
     expect(tableBelow("The matrix")).toEqual(ROWS.map(valuesOf));
     const runs = tableBelow("A freshly booted machine").map((cells) => cells.slice(0, 2));
     expect(runs).toEqual(Object.entries(RUNS));

@@ -1,6 +1,6 @@
 /**
- * The outside of a test machine: a second machine with a registry, at the other end of a cable. It is
- * also the default route, and forwards nothing.
+ * The world outside a test machine: a second machine with a registry, connected by a virtual cable.
+ * The second machine is also the default route, but forwards nothing.
  */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -14,7 +14,10 @@ import { COMMAND_MS, POLL_MS, Shell } from "./shell.js";
 export const OUTSIDE_ADDRESS = "198.51.100.1";
 export const MACHINE_ADDRESS = "198.51.100.7";
 export const REGISTRY_NAME = "registry.test";
-/** Lines of /etc/hosts. Like Docker Hub from many homes, the registry has an IPv6 address without a route. */
+/**
+ * Lines for /etc/hosts. The registry has an unreachable IPv6 address, as Docker Hub has on many
+ * home networks.
+ */
 export const HOSTS: string = `${OUTSIDE_ADDRESS} ${REGISTRY_NAME}\n2001:db8::1 ${REGISTRY_NAME}\n`;
 export const REGISTRY_PORT = 5_000;
 export const IMAGE_PATH = "web:1";
@@ -39,7 +42,8 @@ export async function openOutside(kit: string, row: Row, pid: number): Promise<O
   try {
     if (row.registry === "near") await machine.must("ip link add wan type veth peer name eth0");
     else await addSlowCable(machine, `${folder}/hub`);
-    // The outside does not know the process, so only its network is entered.
+    // The outside machine cannot see the process, so this command enters only that machine's
+    // network namespace.
     await new Shell(["nsenter", `--target=${machine.pid}`, "--net"]).must(`
       ip link set eth0 netns ${pid}
       ip link set wan up
@@ -69,7 +73,7 @@ export function listensAt(port: number): string {
  */
 export async function startDaemon(machine: Machine, line: string, isReady: string): Promise<void> {
   const [program, ...args] = [...machine.prefix, "sh", "-c", `exec ${line}`];
-  // The cable's programs end when their input does.
+  // The programs that form the cable exit when their input closes.
   const child = spawn(program, args, { stdio: ["pipe", "ignore", "pipe"] });
   let said = "";
   child.stderr.on("data", (text) => (said = `${said}${String(text)}`.slice(-SAID_LENGTH_MAX)));

@@ -26,7 +26,7 @@ const DROP = `
     $tool -P FORWARD DROP
   done`;
 
-/** Changes files only by mounts. The machine must have its cable to the outside. */
+/** Changes files only through mounts. The machine must already be connected to the outside. */
 export async function prepareMachine(root: Shell, kit: string, row: Row): Promise<void> {
   await root.must(`
     ip address add ${MACHINE_ADDRESS}/24 dev eth0
@@ -38,7 +38,8 @@ export async function prepareMachine(root: Shell, kit: string, row: Row): Promis
   );
   if (row.firewall === "drop") await root.must(DROP);
   if (row.runc === "recent") {
-    // This runc looks for its library in the clone, which may be out of reach, and then in the system.
+    // This runc looks for its library first in the clone, which may be inaccessible, and then in
+    // the system folders.
     await root.must(`
       library=$(ldd /usr/sbin/runc | awk '/libseccomp/ { print $3 }')
       mount --bind ${kit}/recent-runc/lib/libseccomp.so.2 $library`);

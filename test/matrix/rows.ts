@@ -26,7 +26,7 @@ export const MORE_ROWS: readonly Row[] = [
   "20,debian,ordinary,pods,drop,near",
 ].flatMap(selectRows);
 
-/** Time for a packet to the far registry and back. Node gives an address 250 ms by default. */
+/** Round-trip time to the distant registry. By default, Node tries each address for 250 ms. */
 export const FAR_ROUND_TRIP_MS = 300;
 
 /** The rows that have all of the comma-separated values. Throws if there is none. */
@@ -40,7 +40,10 @@ export function selectRows(values: string): readonly Row[] {
   );
 }
 
-/** Every combination, except for an ordinary user on the host's network, whose pods have no service names. */
+/**
+ * Returns every combination except an ordinary user on the host's network, because pods cannot
+ * resolve service names there.
+ */
 export function allRows(): readonly Row[] {
   let rows: readonly object[] = [{}];
   for (const [name, values] of Object.entries(DIMENSIONS))

@@ -34,7 +34,7 @@ export const REGISTRY: string = `${REGISTRY_NAME}:${REGISTRY_PORT}`;
 export const IMAGE: string = `${REGISTRY}/${IMAGE_PATH}`;
 /** Time for each condition. */
 export const WAIT_MS = 120_000;
-/** A trace of the running app. It shows that the traces are read. */
+/** A trace that the running app always leaves. Finding it proves that traces are collected. */
 const ALWAYS_THERE = /^process: .*httpd/m;
 
 /** Rejects with the first step that fails, and with the state of the cluster. */
@@ -60,7 +60,10 @@ export async function runScenario(stage: Stage, options: ScenarioOptions = {}): 
   });
 }
 
-/** Runs `use`, and checks that it leaves nothing. It must call `noteTraces` while its pods run. */
+/**
+ * Runs `use`, and checks that it leaves nothing behind. `use` must call `noteTraces` while its pods
+ * run.
+ */
 export async function expectNoLeftovers(
   { root, report }: Stage,
   use: (noteTraces: () => Promise<void>) => Promise<void>,
@@ -79,7 +82,7 @@ export async function expectNoLeftovers(
   });
 }
 
-/** Creates the pods `web` and `client`, and reaches the first in all ways. */
+/** Creates the pods `web` and `client`, and connects to `web` in every supported way. */
 export async function usePods(
   { row, user, report }: Stage,
   image: string,

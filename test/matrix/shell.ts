@@ -4,13 +4,16 @@ import { type Outcome, run, type RunOptions } from "../support/tools.js";
 /** Time for one command. An emulated machine needs minutes for some. */
 export const COMMAND_MS = 300_000;
 
-/** Pause between attempts. Each starts processes, which would starve an emulated machine. */
+/**
+ * Pause between attempts. Each attempt starts processes, so frequent attempts would starve an
+ * emulated machine.
+ */
 export const POLL_MS = 400;
 
 export class Shell {
   readonly #prefix: readonly string[];
 
-  /** `prefix` runs the words after it on the machine, as the user. */
+  /** `prefix` is a command that runs its arguments on the machine, as the user. */
   constructor(prefix: readonly string[]) {
     this.#prefix = prefix;
   }
@@ -21,7 +24,9 @@ export class Shell {
     return new Shell([...this.#prefix, "env", ...words]);
   }
 
-  /** Runs a command line to its first failure, and returns any exit code. */
+  /**
+   * Runs a command line and stops at its first failure. Does not throw for a non-zero exit code.
+   */
   run(line: string, options: RunOptions = {}): Promise<Outcome> {
     const [program, ...args] = [...this.#prefix, "sh", "-ec", line];
     return run(program, args, { timeoutMs: COMMAND_MS, ...options });

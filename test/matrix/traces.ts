@@ -1,4 +1,4 @@
-/** Finds what a cluster has left on a machine whose other programs keep still. */
+/** Finds what a cluster has left behind on an otherwise idle machine. */
 import assert from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,12 +10,13 @@ const LISTS = {
   // Zombies and the kernel's threads have no memory. The listing itself is in the shell's session.
   process: `ps -ewwo pid=,sid=,vsz=,args= |
     awk -v own=$$ -v parent=$PPID '$2 != own && $1 != parent && $3 > 0 { $2 = $3 = ""; print }'`,
-  // The folder of network namespaces stays a mount, as after `ip netns add`: other programs share it.
+  // The folder of network namespaces stays mounted, as after `ip netns add`, because other programs
+  // share it.
   mount: "findmnt --raw --noheadings --output TARGET,FSTYPE | grep -vx '/run/netns tmpfs'",
   link: "ip -oneline link | cut -d ' ' -f 2",
   address: "ip -oneline address show scope global | awk '{ print $2, $4 }'",
   route: "ip -4 route show table all; ip -6 route",
-  // The rules of iptables are among those of nftables, but may leave empty tables of the system's.
+  // iptables rules appear among the nftables rules, but may leave empty system tables behind.
   "firewall table": "nft list tables | grep -Ev '^table ip6? (filter|nat)$' || true",
   "firewall rule": "for tool in iptables ip6tables; do $tool -S; $tool -t nat -S; done",
 } as const;
@@ -33,11 +34,15 @@ export async function readTraces(root: Shell): Promise<Traces> {
   );
 }
 
-/** Throws if the machine has traces that it did not have `before`, or lacks some other than processes. */
+/**
+ * Throws if the machine has traces that it did not have `before`, or if an earlier trace is gone.
+ * Processes and other tests' mounts are allowed to be gone.
+ */
 export async function assertAsBefore(root: Shell, before: Traces): Promise<void> {
   const now = await readTraces(root);
   const left = now.filter((line) => !before.includes(line));
-  // A test machine begins with copies of the mounts of other tests, which end when those tests do.
+  // A test machine starts with copies of other tests' mounts. Those mounts disappear when their
+  // tests end.
   const mayEnd = (line: string): boolean =>
     line.startsWith("process:") || line.startsWith(`mount: ${tmpdir()}/sagong-`);
   const lost = before.filter((line) => !now.includes(line) && !mayEnd(line));
@@ -45,8 +50,9 @@ export async function assertAsBefore(root: Shell, before: Traces): Promise<void>
 }
 
 /**
- * The folders of the control groups of the machine's processes, with the groups above them. A list of
- * all groups would have those of other tests, because a test machine shares them with the real one.
+ * Returns the folders of the cgroups that the machine's processes use, with their parent groups.
+ * Listing all groups would include other tests' groups, because a test machine shares its cgroups
+ * with the real machine.
  */
 export async function groupsInUse(root: Shell): Promise<ReadonlySet<string>> {
   // A process may end before its file is read.

@@ -22,7 +22,10 @@ const HOST = "127.0.0.1";
 const WAIT_MS = 60_000;
 /** State of a listening socket in /proc/net/tcp. */
 const LISTEN = "0A";
-/** Pause of a client between two requests. More requests would keep the second process. */
+/**
+ * A client's pause between two requests. More frequent requests would keep the second process
+ * alive.
+ */
 const PAUSE_MS = 100;
 const CLIENTS = 4;
 
@@ -119,7 +122,7 @@ describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
     await until("the worker ends", WAIT_MS, async () => expect(workers()).toEqual([]));
   });
 
-  it("replaces a killed worker, and leaves none behind when it is killed itself", async () => {
+  it("replaces a killed worker, and leaves no worker if the ingress is killed", async () => {
     const clients = new KeptClients(port);
     ingress.kill("SIGUSR2"); // Makes the ingress busy.
     const first = await until("a worker answers", WAIT_MS, workerListens);

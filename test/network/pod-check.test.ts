@@ -1,4 +1,7 @@
-/** The check after a start, on a machine where somebody else's firewall rule drops the traffic of pods. */
+/**
+ * Tests the check that runs after a start, on a machine where another program's firewall rule drops
+ * pod traffic.
+ */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -54,7 +57,7 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
     await machine.close();
   });
 
-  it("reports it in its log and in sagong why, with the rule and its fix", async () => {
+  it("reports the problem in its log and in sagong why, with the rule and its fix", async () => {
     await expect.poll(log, WAIT).toContain("The cluster runs, but its pod check has failed:");
     expect(log()).toMatch(/^problem +pods +node-1: A pod cannot reach another pod/m);
     expect(log()).toContain(RULE);

@@ -1,4 +1,7 @@
-/** A workload without traffic goes to zero replicas. Its next client gets an answer, and no error. */
+/**
+ * A workload without traffic scales to zero replicas. Its next client gets an answer instead of an
+ * error.
+ */
 import { startCluster } from "@sagong/orchestrator/testing";
 import { expect, it } from "vitest";
 import { until } from "../support/until.js";

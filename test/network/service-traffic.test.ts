@@ -20,7 +20,8 @@ import { SAGONG } from "../support/sagong-program.js";
 const CLIENT = fileURLToPath(new URL("support/traffic-client.mjs", import.meta.url));
 const kubectlPath = findTool("kubectl");
 /**
- * Timeout for a cluster's start. It takes 15 s, but minutes on a machine with 15 programs per core.
+ * Timeout for a cluster's start. A start usually takes 15 s, but takes minutes if each core runs 15
+ * programs.
  */
 const WAIT_MS = 180_000;
 const HOSTS = {
@@ -36,7 +37,7 @@ const SERVER = `require("http").createServer((q, s) => s.end(process.env.HOSTNAM
 const CLIENTS = ["a pod", "a pod of the other machine", "the machine", "another machine"] as const;
 type Client = (typeof CLIENTS)[number];
 
-/** Pods that answer. `same` means any one of them, but always the same one. */
+/** Sets of pods that answer. `same` means that any pod may answer, but always the same pod. */
 const ANSWERS = {
   all: "on-node-1 on-node-2 on-two",
   first: "on-node-1 on-node-2",
@@ -61,7 +62,8 @@ const TABLE: Readonly<Record<string, readonly (Answer | "-")[]>> = {
   "sticky: cluster IP": ["same", "same", "same", "same"],
   "sticky: node port": ["same", "same", "same", "same"],
   "sticky: localhost": ["-", "-", "same", "-"],
-  // The service has only IPv4, but ::1 works as well, because programs use either for localhost.
+  // The service has only IPv4, but ::1 works too, because programs use either address for
+  // localhost.
   "plain: localhost": ["-", "-", "all", "-"],
   "inside-local: cluster IP": ["first", "second", "first", "first"],
   // Connections from a node are not external and reach all pods.
@@ -243,7 +245,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     }
   }
 
-  /** Answers by way and IP family, in the format of `wanted`. */
+  /** Returns the answers per access method and IP family, in the format of `wanted`. */
   async function ask(client: Client, places: object): Promise<Readonly<Record<string, string>>> {
     const command = (dns?: string): string =>
       `${process.execPath} ${CLIENT} '${JSON.stringify({ places, dns })}'`;

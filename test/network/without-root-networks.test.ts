@@ -113,7 +113,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     expect(found).not.toEqual([]);
     for (const { pid } of found) signalProcess(pid, "SIGKILL");
   };
-  /** Kills all processes of Sagong. Containers and their monitor go on. */
+  /** Kills all Sagong processes. Containers and their monitor keep running. */
   const killCluster = (): void => kill(user.program);
 
   async function startDev(awaited: string, ...flags: string[]): Promise<void> {
@@ -213,7 +213,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     await sagong("delete pod extra");
   });
 
-  it("pods resolve other names and reach other machines, by slirp4netns and by pasta", async () => {
+  it("pods resolve external names and reach other machines (slirp4netns, pasta)", async () => {
     await expect.poll(askNeighbour, PATIENT).toBe("hello from 10.10.0.1");
     await user.replaceFile(findTool("slirp4netns") ?? "", "");
     kill("/slirp4netns\0");
@@ -244,7 +244,10 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
   });
 });
 
-/** Other tests have a user with the same id, but only these processes have mounts from its folder. */
+/**
+ * Other tests have a user with the same id. Only this user's processes have mounts from its home
+ * folder.
+ */
 function isOfUser(pid: number, { home }: OrdinaryUser): boolean {
   try {
     const isRoot = /^Uid:\t0\t/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));

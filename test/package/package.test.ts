@@ -163,7 +163,7 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
     );
     expect(code === 0 ? "" : stdout + stderr).toBe("");
     expect(stdout).toMatch(/OK\n.*\nnode-1 +Ready/);
-    // Services and restarted components get these paths, which outlive each version.
+    // Services and restarted components use these paths, which stay valid across versions.
     const current = "/usr/local/lib/sagong/current";
     expect(stdout).toContain(`${current}/node ${current}/bin/sagong.mjs start --single`);
     expect(stdout).toMatch(/Removed Sagong from \/usr\/local\..*\n0\n$/);
@@ -202,8 +202,8 @@ async function runDeployment(user: FreshInstall): Promise<void> {
 }
 
 /**
- * Compiles every entry with both ways of module resolution. Also compiles for an older target
- * without Node's types, which would add declarations that the target lacks.
+ * Compiles every entry with both module resolution modes. Also compiles for an older target. That
+ * run omits Node's types, because they would add declarations that the target lacks.
  */
 async function compile(user: FreshInstall): Promise<void> {
   const source = ["sagong", "sagong/client", "sagong/operator", "sagong/testing"]

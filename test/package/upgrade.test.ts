@@ -75,7 +75,7 @@ describe.skipIf(isMissing).each(FOLDERS)(
       return Number(/"hash":(\d+)/.exec(await etcdctl(["endpoint", "hashkv", "-w", "json"]))?.[1]);
     }
 
-    /** The releases before ade8ad53 gave this hash to clients, too. */
+    /** Releases before ade8ad53 also returned the members' hash to clients. */
     async function hashForMembers(): Promise<number> {
       const channel = createChannel({ endpoint: String(member?.flags["listen-peer-urls"]) });
       const method = { ...MaintenanceService.methods.hashKv, path: "/sagong.store.PeerState/Hash" };

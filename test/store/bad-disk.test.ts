@@ -1,6 +1,7 @@
 /**
- * Faulty disks and data directories: of another member, in use, damaged, incomplete, full. The
- * member reports the problem and the solution, and loses no acknowledged data.
+ * Tests disks and data directories that belong to another member, or are in use, damaged,
+ * incomplete or full. The member reports the problem and the solution, and loses no acknowledged
+ * data.
  */
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -48,8 +49,8 @@ const CLEAR_SHARE = 1.5 / 8;
 const OPTIONS = { timeoutMs: 10_000 } as const;
 const LIMIT_MS = 30_000;
 /**
- * Number of equal readings of the free space in a row. This takes longer than the database delays
- * its writes.
+ * Number of consecutive equal readings of the free space. Together they take longer than the
+ * database's write delay.
  */
 const QUIET_LOOKS = 10;
 
@@ -111,16 +112,14 @@ async function writeAndKill(member: StoreProcess, count: number): Promise<readon
     .map((name) => join(log, name));
 }
 
-/**
- * End of the records in a log segment. After them are the zeros with which the file was allocated.
- */
+/** Returns the end of the records in a log segment. The rest of the file is preallocated zeros. */
 const endOfRecords = (segment: Buffer): number => segment.findLastIndex((byte) => byte !== 0) + 1;
 
 const numbers = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => decodeUtf8(keyOf(i)));
 
 describe("a data directory", () => {
-  it("is rejected and unchanged if it is in use or of another cluster or member", async () => {
+  it("is rejected unchanged if in use or owned by another cluster or member", async () => {
     const member = await startOneMember(join(root, "owned"));
     await writeAndKill(member, 3);
     const as = (name: string, flags: Readonly<Record<string, string>>): StoreProcess =>
@@ -170,7 +169,7 @@ describe("a data directory", () => {
     expect(readFileSync(segment).equals(bytes)).toBe(true);
   });
 
-  it("whose log ends in a torn record is accepted, as that was never acknowledged", async () => {
+  it("whose log ends in a torn, unacknowledged record is accepted", async () => {
     const member = await startOneMember(join(root, "torn"));
     const [segment = ""] = await writeAndKill(member, 30);
     const bytes = readFileSync(segment);
@@ -186,7 +185,7 @@ describe("a data directory", () => {
     expect(await member.end("SIGTERM")).toBe(0);
   });
 
-  it("whose log lost its last records is accepted, and continues from the rest", async () => {
+  it("whose log lost its last records is accepted with the remaining ones", async () => {
     const member = await startOneMember(join(root, "cut"));
     const [segment = ""] = await writeAndKill(member, 30);
     truncateSync(segment, endOfRecords(readFileSync(segment)) - 500);
@@ -218,7 +217,7 @@ describe("a data directory", () => {
 });
 
 describe("an emptied data directory", () => {
-  it("is rejected with instructions that refill it", async () => {
+  it("is rejected, with instructions that restore its data", async () => {
     const members = await storeCluster(join(root, "emptied"), { count: 3 });
     running.push(...members);
     await Promise.all(members.map((member) => member.start()));
@@ -267,7 +266,7 @@ describe("a store at its quota", () => {
         message: "etcdserver: mvcc: database space exceeded",
       });
       expect(acknowledged).toBeGreaterThan(3);
-      // Reads and writes that free space still work, and the alarm is visible.
+      // Reads still work, and so do writes that free space. The alarm is visible.
       expect(await keysOf(channel)).toEqual(numbers(acknowledged));
       const { alarms } = await channel.unary(maintenance.alarm, AlarmRequest.create(), OPTIONS);
       expect(alarms).toMatchObject([{ alarm: AlarmType.NOSPACE }]);
@@ -318,7 +317,7 @@ describe("a full disk", () => {
         });
         expect(acknowledged).toBeGreaterThan(50);
         await waitUntilQuiet(disk);
-        // Another program uses the remaining space. The member's own writes must not end it.
+        // Another program uses the remaining space. The member must survive its own writes.
         fill(join(disk, "rest"));
         expect(await keysOf(channel)).toEqual(numbers(acknowledged));
         await expect(putNumber(channel, acknowledged)).rejects.toThrow("space exceeded");
@@ -363,7 +362,8 @@ describe("a disk that the store's own data has filled", () => {
             await until("a put is taken", LIMIT_MS, () => putNumber(channel, 0, 100 * KIBIBYTE));
             const { acknowledged } = await putUntilRefused(channel, 100 * KIBIBYTE);
             written += acknowledged * 100 * KIBIBYTE;
-            // Two keys in five stay. Their blocks are copied before their files are removed.
+            // Two of every five keys stay. Their blocks are copied before the old files are
+            // removed.
             for (let i = 0; i < acknowledged; i += 5) {
               const range = { key: keyOf(i + 2), rangeEnd: keyOf(i + 5) };
               await channel.unary(kv.deleteRange, DeleteRangeRequest.create(range), OPTIONS);

@@ -75,8 +75,8 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
     expect([...violated]).toEqual(
       expect.arrayContaining(["linearizable", "no-acknowledged-write-lost"]),
     );
-    // Every disk is a copy of the same moment, so no member can notice the loss and all start
-    // again.
+    // All disks are copies from the same moment, so no member can notice the loss, and all members
+    // restart.
     expect([...violated]).not.toContain("no-crash");
     const [kept = ""] = /\/\S*sagong-chaos-\w+/.exec(stdout) ?? [];
     expect(readFileSync(join(kept, "history.jsonl"), "utf8")).toContain('{"operation":');

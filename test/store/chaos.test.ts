@@ -184,7 +184,7 @@ async function leaderOf(
   });
 }
 
-/** The events that follow from the history, in order. */
+/** Returns the events that the history implies, in order. */
 function eventsOf(history: History): readonly KvEvent[] {
   const { store } = sequenceOf(history);
   return Array.from({ length: store.lastRevision - 1 }, (_, i) => store.eventsOf(i + 2) ?? [])

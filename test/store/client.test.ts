@@ -1,6 +1,7 @@
 /**
- * Everyday use of `connectStore()` with a Sagong store and with the original etcd, which must look
- * the same to a program. Also with three members, when the member that the client uses fails.
+ * Everyday use of `connectStore()` with a Sagong store and with the original etcd. Both must look
+ * the same to a program. The file also tests failover among three members when the client's member
+ * fails.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -66,7 +67,7 @@ describe("connectStore() with three members", () => {
   });
   afterAll(() => Promise.all(members.map((member) => member.stop())));
 
-  it("discovers the other members, and fails over when its own is gone", async () => {
+  it("discovers the other members, and fails over when the connected member is gone", async () => {
     const [first] = members;
     await using store = connectStore({ endpoints: first?.endpoints });
     await until("members say where they are", 30_000, async () =>

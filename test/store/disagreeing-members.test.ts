@@ -1,6 +1,6 @@
 /**
  * The release ade8ad53 loads a key wrongly if one transaction has changed it twice. These tests let
- * it write such folders, and check what this version makes of them.
+ * that release write such data folders, and check how this version handles them.
  */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -86,7 +86,7 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 loaded inc
   it("are detected and repaired by default if one member has written to them since", async () => {
     const wrong = await startAndChangeKeysTwice(3);
     await restart(wrong, RELEASE);
-    // Only the member that has restarted has a key to delete, so it gets a revision of its own.
+    // Only the restarted member has a key to delete, so only that member gets a new revision.
     await etcdctl(wrong, ["del", "c"]);
     await etcdctl(wrong, ["put", "b", "newer"]);
     const versions = async () => {
@@ -106,7 +106,8 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 loaded inc
     for (const member of members.slice(1)) await restart(member, RELEASE);
     await etcdctl(right, ["put", "d", "later"]);
     await etcdctl(right, ["put", "d", "later"]);
-    // Only the member that is asked waits for its clean-up, which removes the right version of `b`.
+    // Only the member that receives the request waits for its clean-up. The clean-up removes the
+    // correct version of `b`.
     for (const [i, member] of members.slice(1).entries()) {
       await etcdctl(member, ["compact", String(4 + i), "--physical"]);
     }

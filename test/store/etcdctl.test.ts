@@ -1,7 +1,7 @@
 /**
  * Runs the same etcdctl commands against a Sagong member and against the original etcd. The output
- * and exit code must be equal. Commands that are not covered need no store (completion, help,
- * version), measure it (check perf, check datascale), or need two stores (make-mirror).
+ * and exit code must be equal. The commands that are not covered either need no store (completion,
+ * help, version), measure it (check perf, check datascale), or need two stores (make-mirror).
  *
  * The reference is the installed etcd, and also the etcd at the path in SAGONG_ETCD, which can have
  * another version. Its etcdctl and etcdutl must be in the same folder.
@@ -30,7 +30,8 @@ const QUEUE_KEYS = /"key":"[^"]+"/g;
 /** etcd forgets that a member is a learner when its addresses change. */
 const LEARNER = /,"isLearner":true|"IsLearner" : \w+/g;
 /**
- * Memory addresses. etcdctl 3.5 crashes at this command in the format fields, with every server.
+ * Memory addresses. etcdctl 3.5 crashes on this command with the output format `fields`, whichever
+ * server it talks to.
  */
 const ADDRESSES = /0x[0-9a-f]+/g;
 const TIMES = /\d[\d.]*(?:[mµn]|Âµ)?s\b/g;
@@ -42,7 +43,7 @@ interface Row {
   readonly own?: RegExp;
   /** Whether etcdctl supports a table for the command. */
   readonly hasTable?: true;
-  /** The command runs until it is interrupted, which happens after this output. */
+  /** The command runs until it is interrupted. The test interrupts it after this output. */
   readonly endsAt?: RegExp;
   /** The first minor release of etcd 3 with this behaviour. */
   readonly since?: number;
@@ -144,7 +145,7 @@ type Format = (typeof FORMATS)[number];
 const newer = process.env["SAGONG_ETCD"];
 const installed = findTool("etcd");
 const programs = [
-  // The client creates the formats, so for the installed etcd one format with all fields is enough.
+  // The client does the formatting, so for the installed etcd one format with all fields is enough.
   ...(installed === undefined || !findTool("etcdctl")
     ? []
     : [{ etcd: installed, formats: ["json"] as const }]),

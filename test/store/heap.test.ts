@@ -1,4 +1,7 @@
-/** More keys than V8's heap holds. The members refuse writes in time, and everything else still works. */
+/**
+ * Writes more keys than V8's heap can hold. The members refuse writes in time, and everything else
+ * still works.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -80,7 +83,7 @@ async function start(count: number): Promise<void> {
   );
 }
 
-/** Adds keys until the store refuses them for its heap. */
+/** Adds keys until the store refuses them because its heap is nearly full. */
 async function fill(client: EtcdClient, keyBytes: number): Promise<void> {
   let txn = 0;
   const write = async (): Promise<void> => {

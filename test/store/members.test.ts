@@ -18,8 +18,8 @@ import { WriteLoad } from "./support/write-load.js";
 const ETCDCTL = findTool("etcdctl");
 const LIMIT_MS = 200_000;
 /**
- * Timeout for a dozen process starts, and three times the five seconds until a member counts as
- * healthy.
+ * The timeout covers a dozen process starts, plus three waits of five seconds until a member counts
+ * as healthy.
  */
 const TEST_MS = 600_000;
 const kv = KvService.methods;

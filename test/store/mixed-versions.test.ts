@@ -61,7 +61,10 @@ describe.each(RELEASES)("a store with members of this version and of %s", (commi
   );
 });
 
-/** Resolves when the member answers a linearizable read, as `etcdctl endpoint health` asks for. */
+/**
+ * Resolves when the member answers a linearizable read, which is what `etcdctl endpoint health`
+ * checks.
+ */
 async function isHealthy({ endpoint }: StoreProcess): Promise<void> {
   const client = clientOf(endpoint);
   const ask = () => client.range({ key: encodeUtf8("health") }, { timeoutMs: LIMIT_MS });

@@ -1,7 +1,7 @@
 /**
- * Runs the same random programs on a Sagong member and on the original etcd, which must answer
- * alike, with each kind of rebuild in between. `npm run verify -- compare-etcd` runs more of them, and accepts
- * the flags of a difference that this test reports.
+ * Runs the same random programs on a Sagong member and on the original etcd. Both must answer
+ * alike, also after each kind of rebuild. `npm run verify -- compare-etcd` runs more programs, and
+ * accepts the flags that this test prints for a difference.
  */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { compareServers } from "./oracle/compare.js";

@@ -1,6 +1,7 @@
 /**
- * Debian's Patroni keeps two PostgreSQL servers, and elects their primary in a store of three members
- * with authentication. Most of the time passes while the lease of the crashed primary expires.
+ * Debian's Patroni runs two PostgreSQL servers, and elects their primary in a three-member store
+ * with authentication. The test spends most of its time waiting for the crashed primary's lease to
+ * expire.
  */
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -94,7 +95,10 @@ describe.skipIf(!patroni || !etcdctl || !bin)("Patroni on three members", () => 
   }, 240_000);
 });
 
-/** Asks both servers for their roles until the result is called. It returns each set of primaries once. */
+/**
+ * Polls both servers for their roles until the returned function is called. That function returns
+ * each observed set of primaries once.
+ */
 function sampleRoles(): () => Promise<readonly string[]> {
   const seen = new Set<string>();
   const stop = new AbortController();

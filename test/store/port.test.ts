@@ -1,6 +1,6 @@
 /**
- * The port of the store with every kind of input. Each request gets an answer with a known status,
- * and the members continue.
+ * Sends every kind of input to the store's port. Each request gets an answer with a known status,
+ * and the members keep running.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

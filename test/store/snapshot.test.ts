@@ -48,7 +48,7 @@ afterAll(async () => {
 });
 
 describe("a snapshot file", () => {
-  it("restores three members with all data, and one continues after two are lost", async () => {
+  it("restores three members with all data, and recovers after two are lost", async () => {
     const members = await storeCluster(join(dir, "restored"), { count: 3 });
     running.push(...members);
     await Promise.all(members.map(restore));

@@ -14,7 +14,7 @@ import { findTool } from "../support/tools.js";
 
 const program = findTool("etcd");
 const etcdctl = findTool("etcdctl") ?? "";
-/** The lowest cost. With the default, most of the time goes into hashing passwords. */
+/** The lowest bcrypt cost. With the default, most of the time goes into hashing passwords. */
 const BCRYPT_COST = 4;
 const ROOT = "--user=root:secret";
 const ALICE = "--user=alice:wonder";

@@ -30,8 +30,8 @@ http {
 `;
 /**
  * Start script like those of database images: it creates the database if it does not exist and then
- * becomes the server. PostgreSQL refuses a folder that its group may write to, which a pod's
- * fsGroup causes.
+ * becomes the server. A pod's fsGroup makes the folder group-writable, and PostgreSQL refuses such
+ * a folder.
  */
 const SERVE_DATABASE = `#!/bin/sh
 set -e

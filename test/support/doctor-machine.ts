@@ -1,6 +1,6 @@
 /**
- * A test machine that may be broken on purpose. It has its own /etc, and its default route leads to an
- * interface where nothing answers, so no request of the doctor leaves it.
+ * A test machine that may be broken on purpose. It has its own /etc, and its default route leads to
+ * an interface where nothing answers, so the doctor's requests never leave the machine.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -25,7 +25,7 @@ export interface Report {
 }
 
 export const OWN_ADDRESS = "198.51.100.7";
-/** An address of the machine's network that nobody has. */
+/** An unused address in the machine's network. */
 export const SILENT_ADDRESS = "198.51.100.53";
 
 /** Answers every query with "no such name". */
@@ -62,7 +62,7 @@ export class DoctorMachine {
     return self;
   }
 
-  /** Command prefix for programs of this machine's root. */
+  /** Command prefix that runs a program as root on this machine. */
   get prefix(): readonly string[] {
     const path = `PATH=${this.bin}:/usr/sbin:/usr/bin:/sbin:/bin`;
     return [

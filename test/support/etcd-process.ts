@@ -17,7 +17,7 @@ export class EtcdProcess {
   readonly #dir = mkdtempSync(join(tmpdir(), "sagong-etcd-"));
   #child: ChildProcess | undefined;
   endpoint = "";
-  /** Variables of the process, in addition to those of this one. */
+  /** Environment variables for etcd, in addition to those of the current process. */
   env: Readonly<Record<string, string>> = {};
 
   /** Starts etcd. `program` comes from `findTool`. Resolves when it answers. */

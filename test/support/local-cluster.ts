@@ -14,19 +14,19 @@ import { SAGONG } from "./sagong-program.js";
 const CLI = `${repositoryRoot()}/packages/cli`;
 const START_LIMIT_MS = 110_000;
 /**
- * Highest port offset of a test. The ports of `freePorts()` begin above the highest port of such a
- * cluster, then come node ports, and then those that the system gives to outgoing connections.
+ * Highest port offset that a test may use. Above such a cluster's ports come the ports of
+ * `freePorts()`, then node ports, and then the system's ports for outgoing connections.
  */
 const PORT_OFFSET_MAX = 9_000;
 
-/** Command of a user for `sagong`. Default: the program of the clone. */
+/** The command with which a user runs `sagong`. Default: the clone's program. */
 export interface SagongProgram {
   readonly command: readonly [string, ...string[]];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
   /**
-   * Whether other programs such as npx run in front of it. Ctrl-C then goes to the whole process
-   * group, as in a terminal.
+   * Whether a wrapper such as npx starts the program. Ctrl-C then goes to the whole process group,
+   * as in a terminal.
    */
   readonly isGroup: boolean;
 }
@@ -162,7 +162,7 @@ export class LocalCluster {
     const pids = listProcesses().filter(
       ({ command }) =>
         command.includes(this.dataDir) &&
-        // A component may run beside another one, after a plus sign.
+        // A component may share a process with another one. Its name then follows a plus sign.
         ["sagong.mjs", "+"].some((before) => command.includes(`${before}\0${part}`)),
     );
     const [found] = pids;

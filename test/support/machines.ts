@@ -65,7 +65,7 @@ export class Machine {
     return ["nsenter", `--target=${this.pid}`, "--net", "--mount", ...processes, "--"];
   }
 
-  /** Runs a command to its end and returns any exit code. */
+  /** Runs a command to completion. Does not throw for a non-zero exit code. */
   run(command: readonly string[], options?: RunOptions): Promise<Outcome> {
     const [program = "", ...args] = [...this.prefix, ...command];
     return run(program, args, options);
@@ -95,7 +95,10 @@ export class Machine {
 
 export interface Lan {
   readonly machines: readonly Machine[];
-  /** The switch between the machines. Its bridge is `br0`, and routes if it gets an address. */
+  /**
+   * The switch between the machines. Its bridge is `br0`, which acts as a router if it gets an
+   * address.
+   */
   readonly router: Machine;
   close(): Promise<void>;
 }

@@ -41,7 +41,7 @@ export function findMissingReferences(
   return [...missing];
 }
 
-/** The project, those that it references, and theirs. */
+/** Returns the project and all projects that it references, directly or indirectly. */
 function withReferences(project: Project, projects: readonly Project[]): ReadonlySet<Project> {
   const found = new Set([project]);
   for (const { references } of found) {
@@ -83,7 +83,7 @@ function patternOf(glob: string): RegExp {
   return new RegExp(`^${pattern}(?:/|$)`);
 }
 
-/** Source files of the names under which packages are imported. `*` stands for any file. */
+/** Maps the import names of packages to their source files. `*` stands for any file. */
 function readExports(tracked: readonly string[], read: ReadFile): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const path of tracked) {

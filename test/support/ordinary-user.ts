@@ -16,7 +16,7 @@ export interface UserOptions {
   readonly hasSubordinateIds?: boolean;
   /** Whether the machine has /dev/net/tun. Default: true. */
   readonly hasTun?: boolean;
-  /** Folders before those of the usual PATH. */
+  /** Folders to put in front of the usual PATH. */
   readonly path?: readonly string[];
 }
 
@@ -82,7 +82,10 @@ export class OrdinaryUser {
     return { command, cwd: this.home, env: {}, isGroup: false };
   }
 
-  /** Runs a command to its end and returns any exit code. Default folder: the home. */
+  /**
+   * Runs a command to completion. Does not throw for a non-zero exit code. Default folder: the
+   * home.
+   */
   run(command: readonly string[], options: RunOptions = {}): Promise<Outcome> {
     const [program, ...args] = [...this.prefix(options.cwd), ...command];
     return run(program, args, options);
@@ -95,7 +98,10 @@ export class OrdinaryUser {
     throw new Error(`${NAME}: ${line}: exit code ${code}: ${stderr}${stdout}`);
   }
 
-  /** Gives a file other content on the test machine only. Nobody can run it, so "" hides a program. */
+  /**
+   * Replaces a file's content on the test machine only. The replacement is not executable, so ""
+   * hides a program.
+   */
   async replaceFile(path: string, text: string): Promise<void> {
     const copy = `$(mktemp --tmpdir=${dirname(this.home)})`;
     const line = `copy=${copy} && cat >"$copy" && chmod 644 "$copy" && mount --bind "$copy" ${path}`;

@@ -24,7 +24,7 @@ export async function readableCheckout(asUser: readonly string[]): Promise<Reada
   const parts = ["package.json", "node_modules", "packages"].map((one) =>
     join(repositoryRoot(), one),
   );
-  // Hard links need no time and space, but do not work across disks.
+  // Hard links cost no time or space, but do not work across disks.
   const linked = await run("cp", ["-a", "--link", ...parts, copy]);
   const { code, stderr } = linked.code === 0 ? linked : await run("cp", ["-a", ...parts, copy]);
   if (code !== 0) throw new Error(stderr);

@@ -1,6 +1,6 @@
 /**
- * Fails a test file that leaves its worker in another working folder. Otherwise later files of that
- * worker would fail, and only in some orders.
+ * Fails a test file that changes its worker's working folder and does not change it back. Otherwise
+ * later files in that worker would fail, but only in some orders.
  */
 import { afterAll } from "vitest";
 

@@ -1,6 +1,6 @@
 /**
- * Gives all property tests one seed, so that a failure comes again in every run. `PROPERTY_SEED`
- * chooses other inputs.
+ * Gives all property tests one seed, so that a failure recurs in every run. Set `PROPERTY_SEED` to
+ * get other inputs.
  */
 import fc from "fast-check";
 

@@ -47,8 +47,8 @@ export function findModule(name: keyof typeof MODULES): string | undefined {
 export const RELEASES = ["9b27a4f2", "ade8ad53"] as const;
 
 /**
- * Program of a released version; undefined if it is not installed. That is no failure in CI, because
- * a clone without the full history cannot build it.
+ * Program of a released version; undefined if it is not installed. A missing release does not fail
+ * CI, because a clone without the full history cannot build it.
  */
 export function findRelease(commit: (typeof RELEASES)[number]): string | undefined {
   const program = `${TOOLS}released/${commit}/bin/sagong.mjs`;
@@ -89,7 +89,7 @@ export interface RunOptions {
   readonly cwd?: string;
 }
 
-/** Runs a program to its end and returns any exit code. */
+/** Runs a program to completion. Does not throw for a non-zero exit code. */
 export function run(
   program: string,
   args: readonly string[],

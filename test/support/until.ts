@@ -2,14 +2,14 @@
 
 const POLL_MS = 50;
 const PAUSE_MS_MAX = 2_000;
-/** A long wait pauses this many times as long as its last attempt took. */
+/** During a long wait, each pause is this many times as long as the last attempt. */
 const PAUSE_FACTOR = 3;
 
 /**
  * Retries until `attempt` no longer throws. Rejects with the last error and with `what`.
  *
- * Many attempts start a program such as kubectl. Without longer pauses after them, a waiting test
- * would take a whole core from the cluster that it waits for.
+ * Many attempts start a program such as kubectl. Without longer pauses after such attempts, a
+ * waiting test would take a whole core away from the cluster under test.
  */
 export async function until<T>(
   what: string,

@@ -119,7 +119,8 @@ export async function measureLists(bench, { pods, count }) {
 const MAX_WRITES_IN_FLIGHT = 100;
 
 /**
- * Writes config maps that contain their time of writing. The watchers read nothing else from them.
+ * Writes config maps that contain the time at which they were written. The watchers read only that
+ * time.
  * @param {Bench} bench
  * @param {{ watchers: number, perSecond: number, seconds: number }} load
  * @returns {Promise<Row>}
@@ -203,7 +204,8 @@ export async function fill({ server }, count) {
 /** @param {Bench} bench @param {{ objects: number, count: number }} load @returns {Promise<Row>} */
 export async function measureSmallObjects(bench, { objects, count }) {
   const path = "/api/v1/namespaces/many/configmaps/small-";
-  // The first read of so many objects is slow. That belongs to the server's start, not to a get.
+  // The first read of so many objects is slow. That cost belongs to the server's start, so it is
+  // not measured as a get.
   await bench.client.send(
     "/api/v1/configmaps?limit=1&resourceVersionMatch=NotOlderThan&resourceVersion=1",
   );

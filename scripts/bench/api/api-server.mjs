@@ -19,7 +19,7 @@ import {
 const MEMBERS = 3;
 const START_LIMIT_MS = 60_000;
 const POLL_MS = 50;
-/** The number that `sagong start` gives its store. */
+/** The limit on operations per transaction that `sagong start` sets for its store. */
 const TXN_OPERATIONS = 2_048;
 
 /**
@@ -82,8 +82,8 @@ export class BenchedServer {
   }
 
   /**
-   * Adds another API server on the same store. It starts with `startApi()` and ends no later than
-   * this one.
+   * Adds another API server on the same store. Start it with `startApi()`. It stops at the latest
+   * when this server stops.
    * @param {string} folder
    * @param {readonly string[]} flags
    */

@@ -21,7 +21,7 @@ const IN_FLIGHT = 50;
 const GETS_PER_POD = 5;
 /** Keeps the ports of `sagong start` free for a cluster that the user runs. */
 const PORT_OFFSET = 27_000;
-/** No scheduler answers to this name, so that no pod is written a second time. */
+/** No scheduler has this name, so no pod is written a second time. */
 const SCHEDULER = "none";
 
 /**

@@ -5,7 +5,10 @@
  * of its line, and creates no garbage.
  */
 
-/** Name of the object's last field, so that its distance from the end of each line is constant. */
+/**
+ * Name of the timestamp field. It is the object's last field, so its distance from the end of each
+ * line is constant.
+ */
 const STAMP_NAME = "written";
 const STAMP_CHARACTERS = 12;
 const BEFORE_STAMP = Buffer.from(`"${STAMP_NAME}":"`);

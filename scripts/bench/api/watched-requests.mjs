@@ -33,7 +33,7 @@ const CHECKS = [
   "ResourceQuota",
 ];
 const CONNECTIONS = 4;
-/** The number of warm-up pods, during whose creation V8 compiles. */
+/** The number of pods that are created first, while V8 compiles the code. */
 const WARM_UP_PODS = 5_000;
 
 /** @typedef {import("./api-loads.mjs").Row} Row */
@@ -51,7 +51,7 @@ export async function measureWatchedRequests({ server, folder }, { count, rounds
   /** @type {(load: string, act: (bench: Bench, namespace: string, isWarmUp: boolean) => Promise<Row>) => Promise<void>} */
   const takeTurns = async (load, act) => {
     for (let round = 0; round <= rounds; round++) {
-      // Each server is first equally often.
+      // The two servers take turns at going first.
       for (const [name, bench] of round % 2 === 0 ? benches : benches.toReversed()) {
         const row = await act(bench, `${name}-${round}`, round === 0);
         if (round > 0) (rows[`${load}, ${name}`] ??= []).push(row);

@@ -22,7 +22,7 @@ const podPath = (/** @type {number} */ i) => `/api/v1/namespaces/${namespaceOf(i
 const deploymentPath = (/** @type {number} */ i) =>
   `/apis/apps/v1/namespaces/${namespaceOf(i)}/deployments/web-${Math.floor(i / NAMESPACES)}`;
 
-/** Place of a pod that changes every second. */
+/** Namespace and name of a pod that changes every second. */
 export const WATCHED_POD = { namespace: namespaceOf(0), name: "web-0" };
 
 /** Creates everything. @param {ApiClient} client @param {number} pods */
@@ -58,15 +58,19 @@ function isTimeout(/** @type {unknown} */ error) {
   return String(error).includes(": 504 ");
 }
 
-/** Folder and name. @param {string} path @returns {[string, string]} */
+/**
+ * Splits a path into its folder and its name.
+ * @param {string} path
+ * @returns {[string, string]}
+ */
 function splitPath(path) {
   const end = path.lastIndexOf("/");
   return [path.slice(0, end), path.slice(end + 1)];
 }
 
 /**
- * Changes pods at a steady rate. Every second, one of the changes is that of the watched pod. One
- * deployment is changed besides, and has a warning.
+ * Changes pods at a steady rate. Every second, one change goes to the watched pod, and one
+ * deployment also changes and gets a warning.
  */
 export class Changes {
   #client;
@@ -104,7 +108,7 @@ export class Changes {
     const seconds = (performance.now() - this.#beganMs) / 1_000;
     while (this.#started < seconds * this.#perSecond && this.#inFlight < CHANGES_IN_FLIGHT) {
       const i = this.#started++;
-      // The step has no common factor with the number of pods, so all have their turn.
+      // The step has no common factor with the number of pods, so every pod gets its turn.
       const index = i % this.#perSecond === 0 ? 0 : (i * 7_919) % this.#pods;
       void this.#patch(`${podPath(index)}/status`, podStatus(i)).then((isDone) => {
         this.done += Number(isDone);

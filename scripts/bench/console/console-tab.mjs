@@ -11,7 +11,7 @@ const FIRST_ROW = "tr[data-index] a";
 /** Content of a loaded page: rows, lanes of the timeline, or the reason for a state. */
 const CONTENT = `${FIRST_ROW}, .timeline li, .causes li`;
 
-/** Counts frames, and those in which the middle of the table has no row yet. */
+/** Counts all frames, and the frames in which the middle of the table has no row yet. */
 const COUNT_FRAMES = `(() => {
   const counted = { times: [], empty: 0, stop: () => cancelAnimationFrame(request) };
   const table = document.querySelector(".table").getBoundingClientRect();
@@ -66,8 +66,8 @@ export class ConsoleTab {
   }
 
   /**
-   * Opens an address, and the table of pods. Resolves with the milliseconds until the first rows, and until all objects
-   * are counted.
+   * Opens an address and then the table of pods. Resolves with two times in milliseconds: until the
+   * first rows appear, and until all objects are counted.
    * @param {string} address
    */
   async firstTable(address) {
@@ -83,7 +83,7 @@ export class ConsoleTab {
     return { rowsMs, liveMs: performance.now() - beganMs };
   }
 
-  /** Loads the page again, as `firstTable()`. */
+  /** Reloads the page and measures the same times as `firstTable()`. */
   async reload() {
     const beganMs = performance.now();
     await this.#page.reload();

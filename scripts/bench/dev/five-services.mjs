@@ -50,7 +50,7 @@ export function writeProject(base) {
   writeFileSync(`${base}/storage.conf`, STORAGE);
   writeFileSync(`${base}/containers.conf`, CONTAINERS);
   mkdirSync("/var/lib/networks");
-  // With this variable of npm, a cluster in the background would end together with its command.
+  // If this npm variable were set, a background cluster would stop when its command exits.
   const { npm_command: _npm, ...shell } = process.env;
   const env = {
     ...shell,

@@ -36,7 +36,10 @@ export class Starts {
     if (!this.#hasPodman) console.error("skipped: the comparison needs podman-compose");
   }
 
-  /** The start that builds the images. The programs share the builder's store, so only ours counts. */
+  /**
+   * Times the first start, which builds the images. Both programs share the builder's store, so
+   * only Sagong's first start counts.
+   */
   async first() {
     /** @type {Row[]} */
     const rows = [

@@ -18,7 +18,7 @@ import {
 
 const LARGE_BYTES = 500_000;
 const LARGE = configMap({ large: "x".repeat(LARGE_BYTES) });
-/** The number of large objects in one answer. */
+/** The number of large objects that fit into one response. */
 const FITTING = Math.floor(limits.MAX_ANSWER_BYTES / (LARGE_BYTES + 1_000));
 
 /** @param {readonly unknown[]} requests */

@@ -49,7 +49,8 @@ function measure() {
   };
 }
 
-// A connection is one measurement. Its first byte starts it, and `g` collects garbage before that.
+// Each connection is one measurement, which starts with the first byte. If that byte is `g`,
+// garbage is collected first.
 if (isMainThread) {
   createServer({ allowHalfOpen: true }, (socket) => {
     socket.once("data", (command) => {

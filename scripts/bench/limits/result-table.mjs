@@ -1,9 +1,12 @@
 // @ts-check
-/** The results of the benchmark: which of them fail, and their table for the terminal and the docs. */
+/** Decides which benchmark results fail, and formats the table for the terminal and the docs. */
 
 /** The longest time for which one request may keep others waiting. */
 const MAX_WAIT_MS = 250;
-/** Ten times the size may take this many times the CPU. A quadratic algorithm needs 100. */
+/**
+ * A request of ten times the size may use this many times the CPU. A quadratic algorithm would use
+ * 100 times.
+ */
 const MAX_GROWTH = 30;
 /** Shorter times are mostly noise, so growth is computed from at least this time. */
 const NOISE_MS = 5;

@@ -17,7 +17,7 @@ import { MAX_MAP_ENTRIES, MAX_OBJECT_VALUES } from "@sagong/api/limits";
  *   The last one is measured. The others prepare it.
  */
 
-/** Values that are left for the fixed part of an object. */
+/** The number of JSON values reserved for the fixed part of an object. */
 const RESERVED_VALUES = 100;
 
 /** The sizes of a row whose items each have this number of JSON values. @param {number} each */
@@ -29,7 +29,10 @@ export function byValues(each) {
 /** The sizes of a row that fills one map, or one list with keys. */
 export const ENTRIES = { usual: 10, limit: MAX_MAP_ENTRIES - 100, past: MAX_MAP_ENTRIES + 2_000 };
 
-/** The size of a stored object, also if the request is past the limit. @param {number} size */
+/**
+ * Returns the size of a stored object. It stays within the limit even if the request exceeds it.
+ * @param {number} size
+ */
 export const storedSizeOf = (size) => Math.min(size, ENTRIES.limit);
 
 /** @template T @param {number} count @param {(index: number) => T} make */

@@ -52,8 +52,8 @@ export async function churn(bench, { mode, seconds }) {
   });
 
   /**
-   * Functions that return the delay of each removed endpoint. They are called at the end of its
-   * absence.
+   * Functions that return how long each removed endpoint still got connections. Each is called at
+   * the end of its endpoint's absence.
    * @type {(() => number)[]}
    */
   const departures = [];

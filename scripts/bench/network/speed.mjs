@@ -23,11 +23,11 @@ const HAPROXY_PORT = 10_081;
 const SAME_FIELDS_PORT = 10_084;
 const NGINX_PORT = 10_083;
 /**
- * Number of measurements of each proxy for ingresses. Many short ones are compared better than a few
- * long ones, because the speed of the machine changes.
+ * Number of measurements per ingress proxy. The machine's speed varies, so many short measurements
+ * compare better than a few long ones.
  */
 const TURNS = 25;
-/** Part of the requests that a proxy gets in one turn. */
+/** Fraction of the requests that a proxy gets in one turn. */
 const TURN_SHARE = 0.2;
 const CONNECTIONS = 32;
 const WARM_UP = 5_000;
@@ -35,8 +35,8 @@ const WARM_UP = 5_000;
 const GROWTH_MS = 10_000;
 
 /**
- * `cpuMicros` is the proxy's CPU time per request; undefined for a direct connection. `ofHaproxy` are
- * the requests per second as a part of those through haproxy alone, in the same turn.
+ * `cpuMicros` is the proxy's CPU time per request; undefined for a direct connection. `ofHaproxy`
+ * is the request rate divided by the rate through haproxy alone in the same turn.
  * @typedef {{ name: string, perSecond: number, p50Ms: number, p99Ms: number, cpuMicros?: number, ofHaproxy?: number }} SpeedRow
  */
 
@@ -138,7 +138,7 @@ async function compareProxies(bench, { folder, requests }) {
       perSecond: middle(({ perSecond }) => perSecond),
       p50Ms: middle(({ p50Ms }) => p50Ms),
       p99Ms: middle(({ p99Ms }) => p99Ms),
-      // The clock of CPU time is too coarse for one turn.
+      // The CPU clock is too coarse to measure a single turn.
       cpuMicros: own.reduce((sum, { cpuMicros = 0 }) => sum + cpuMicros, 0) / own.length,
       ofHaproxy: median(
         own.map(({ perSecond }, i) => perSecond / (alone[i]?.perSecond ?? Number.NaN)),

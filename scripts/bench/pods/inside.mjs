@@ -104,8 +104,8 @@ async function measureMemory() {
 }
 
 /**
- * Pulls an image with one large program of this machine from a Sagong registry, with each runtime
- * that unpacks images.
+ * Pulls an image from a Sagong registry with each runtime that unpacks images. The image contains
+ * one large program from this machine.
  */
 async function pull() {
   const root = join(folder, "large");

@@ -38,7 +38,7 @@ import { cloneStoredObject, numberedName, readStoredValue } from "./many-objects
  */
 
 const PROGRAM = fileURLToPath(new URL("scheduler-process.mjs", import.meta.url));
-/** Short interval until the first binding, which starts the measurement of CPU time. */
+/** Short polling interval, used until the first binding. CPU time is measured from that binding. */
 const POLL_FIRST_MS = 50;
 const POLL_MS = 500;
 /**

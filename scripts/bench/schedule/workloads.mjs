@@ -1,8 +1,8 @@
 // @ts-check
 /**
  * Workloads of `npm run bench -- schedule`: the shapes and sizes of kube-scheduler's own benchmark
- * (test/integration/scheduler_perf). `target` contains its published minimum rates, unless Sagong's
- * own goal is higher.
+ * (test/integration/scheduler_perf). `target` contains that benchmark's published minimum rates,
+ * unless Sagong's own goal is higher.
  */
 
 /** @typedef {import("@sagong/api/gen/core-v1").Pod} Pod */

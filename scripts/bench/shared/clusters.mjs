@@ -136,7 +136,7 @@ export class Cluster {
     return this.members.map((member) => this.#read(member, residentBytes));
   }
 
-  /** Resident memory without pages that are mapped from files, which the kernel can drop. */
+  /** Resident memory without file-mapped pages, because the kernel can drop those pages. */
   get anonymousBytes() {
     return this.members.map((member) => this.#read(member, anonymousBytes));
   }
@@ -176,8 +176,8 @@ export class Cluster {
 }
 
 /**
- * Spawn options for a Sagong process. It stops when this process is gone for any reason, because
- * its standard input ends.
+ * Spawn options for a Sagong child process. The child stops when this process exits for any reason,
+ * because the child's standard input closes.
  * @param {number} log file descriptor for its output
  * @returns {import("node:child_process").SpawnOptions}
  */

@@ -20,8 +20,8 @@ export function quantile(values, share) {
 }
 
 /**
- * Returns how much better `ours` is than `theirs`. A value above 1 is better, for both directions
- * of a figure.
+ * Returns how much better `ours` is than `theirs`. A result above 1 means that `ours` is better,
+ * whether the figure should be high or low.
  * @param {number} ours
  * @param {number} theirs
  * @param {"more" | "less"} better

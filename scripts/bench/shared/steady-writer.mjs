@@ -1,5 +1,5 @@
 // @ts-check
-/** Puts at a given rate to all keys in turn. */
+/** Writes to all keys in turn, at a given rate of puts. */
 
 const VALUE_BYTES = 256;
 /** gRPC's status code DEADLINE_EXCEEDED. */

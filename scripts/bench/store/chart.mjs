@@ -17,7 +17,7 @@ const BAR_HEIGHT = 14;
 const HEAD_HEIGHT = 64;
 const GROUP_HEIGHT = 40;
 const FOOT_HEIGHT = 34;
-/** The scale covers at least half to eight times, in powers of two. */
+/** The scale covers at least the ratios from 0.5 to 8, in powers of two. */
 const DOUBLINGS = { least: -1, most: 3 };
 /** Each colour has a contrast of at least 4 to 1 on white and on GitHub's dark page. */
 const COLOR = {

@@ -58,7 +58,10 @@ export async function whileProbing(cluster, endpoints, work) {
 class Reads {
   #connection;
   #times = new Histogram();
-  /** Times of sending of the unanswered reads. @type {Set<number>} */
+  /**
+   * Send times of the unanswered reads.
+   * @type {Set<number>}
+   */
   #underWay = new Set();
   #framed = withHead(
     RangeRequest.encode(

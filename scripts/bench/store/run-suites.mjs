@@ -100,7 +100,8 @@ export class Bench {
     const last = load.once ? 1 : this.#flags.rounds;
     const able = new Set(this.#clusters);
     for (let round = first; round <= last; round++) {
-      // The second product runs on the machine as the first one left it, so the order alternates.
+      // The order alternates, because the second product runs on the machine in the state that the
+      // first left it in.
       const order = round % 2 === 1 ? this.#clusters : this.#clusters.toReversed();
       for (const cluster of order.filter((one) => able.has(one))) {
         const what = `${load.name}, ${members} members of ${cluster.kind}`;
@@ -116,8 +117,8 @@ export class Bench {
   }
 
   /**
-   * Runs the load until the time of the warm-up has passed. A run that begins cold is shorter than
-   * planned, because the number of its requests is planned at the speed of its beginning.
+   * Runs the load until the time of the warm-up has passed. A cold run ends early, because its
+   * number of requests is computed from its slow initial speed.
    * @param {Load} load
    * @param {Cluster} cluster
    * @param {Context} context

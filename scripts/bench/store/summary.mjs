@@ -1,7 +1,8 @@
 // @ts-check
 /**
- * The figures of a record. For each cluster size, load and figure they contain the medians of the
- * rounds, the ratio to etcd, and the goal. The table, the chart and the JSON file use them.
+ * Computes the figures of a record. For each cluster size, load and figure, the summary has the
+ * median of the rounds, the ratio to etcd, and the goal. The table, the chart and the JSON file use
+ * this summary.
  */
 import { hasGoals } from "./loads/load.mjs";
 import { median, ratioOf } from "../shared/statistics.mjs";
@@ -87,7 +88,8 @@ function isReached(value, limit, ratio, goal) {
 }
 
 /**
- * The median of the ratios of each round, because other work on the machine changes between rounds.
+ * Computes a ratio per round and returns the median, because the machine's other load changes
+ * between rounds.
  * @param {string} other
  * @param {readonly Result[]} runs
  * @param {import("./loads/load.mjs").Figure} figure

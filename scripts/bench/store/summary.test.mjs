@@ -72,7 +72,7 @@ describe("summarize()", () => {
     });
   });
 
-  it("sets goals for three members, and for one if a load runs only with one", () => {
+  it("sets goals for three members, or for one member if the load runs only on one", () => {
     const results = [run("sagong", 1, 1, { perSecond: 9 }), run("etcd", 1, 1, { perSecond: 1 })];
     expect(summarize(results, [load({})])[0]).toMatchObject({ goal: undefined });
     expect(summarize(results, [load({ members: [1] })])[0]).toMatchObject({ isReached: true });
@@ -158,7 +158,7 @@ describe("chartSvg()", () => {
     expect(new Set(bars.map(({ fill }) => fill)).size).toBe(2);
   });
 
-  it("escapes what it writes, and marks the goal", () => {
+  it("escapes text, and marks the goal", () => {
     expect(svg).toContain("put &lt;&amp;&gt;");
     expect(svg).toContain("A &lt;CPU&gt;");
     expect(svg).toContain("<title>goal: 3×</title>");

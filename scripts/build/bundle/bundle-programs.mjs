@@ -32,8 +32,8 @@ export async function bundlePrograms({ root, folder, external }) {
     platform: "node",
     external: [...external],
     // Sagong's modules have no side effects when they are loaded. Therefore a command loads only
-    // the code that it uses, not everything in the same `index.ts`. This halves the code for
-    // `sagong node` and reduces it to a sixth for `sagong kv`.
+    // the code that it uses, not everything in the same `index.ts`. As a result, `sagong node`
+    // loads half as much code, and `sagong kv` a sixth.
     treeshake: { moduleSideEffects: (id) => !id.startsWith(`${root}packages/`) },
     resolve: { conditionNames: ["sagong-source", "node", "import", "default"] },
     // Copies files that are read with `new URL("…", import.meta.url)` and corrects their paths.
@@ -49,7 +49,8 @@ export async function bundlePrograms({ root, folder, external }) {
   /** @type {import("rolldown").OutputOptions} */
   const options = {
     format: "es",
-    // V8 keeps the text of loaded modules, with two bytes per character if one of them is not Latin.
+    // V8 keeps the source text of loaded modules. A single non-Latin character makes it use two
+    // bytes per character.
     charset: "ascii",
     comments: { legal: true, annotation: false, jsdoc: false },
     entryFileNames: "[name].js",
@@ -67,7 +68,8 @@ export async function bundlePrograms({ root, folder, external }) {
   );
   const { output } = await bundle.write({
     ...options,
-    // A process may load a chunk after its package was replaced. With the hash it cannot get one of another version.
+    // A process may load a chunk after its package was replaced. The hash keeps it from loading a
+    // chunk of another version.
     chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}-[hash:8].js`,
     hashCharacters: "hex",
     dir: folder,
@@ -124,8 +126,8 @@ function lazyEntriesPlugin(root) {
 }
 
 /**
- * Improves the printed code. Removes imports without a name: they only run the other chunk's code, and loading our modules
- * has no effects.
+ * Improves the printed code. Removes imports that bind no name. They only run the other chunk's
+ * code, and our modules have no side effects when loaded.
  * @returns {import("rolldown").Plugin}
  */
 function printedPlugin() {

@@ -1,16 +1,16 @@
 // @ts-check
 /**
- * Copies the type declarations that the compiler wrote for the workspace, as far as the entries
- * need them. Each import leads directly to the file that declares the name. An `index.ts` only
- * re-exports names, so only those of the entries are shipped. Declarations that only other
- * `index.ts` files need are not shipped either.
+ * Copies the workspace's compiled type declarations that the package's entries need. Each import
+ * points directly to the file that declares the name. An `index.ts` only re-exports names, so only
+ * the entries' own `index.ts` files are shipped. Declarations that only other `index.ts` files need
+ * are left out, too.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
 /** Matches `import type { A, B as C } from "x";` on one or several lines. */
 const STATEMENT = /^(import|export)( type)? \{([^}]*)\} from "([^"]+)";$/gm;
-/** Matches the one statement of a module that exports all names of another module. */
+/** Matches a module whose only statement re-exports all names of another module. */
 const WHOLE = /^export \* from "([^"]+)";$/m;
 /** Matches all other references to modules outside of comments. */
 const OTHER = /^(?:import|export \*)[^{\n]*"[^"]+";$|^[^*\n]*\bimport\("[^"]+"\)/m;

@@ -1,13 +1,16 @@
 // @ts-check
 /**
- * Decides which modules of the package share a file. The bundler alone makes a chunk for each set of
- * entries that use the same modules, which are hundreds. A process reads one file faster than a
- * hundred, but V8 also parses the code that the process never calls. Therefore two chunks become
- * one if all entries together load faster with it.
+ * Decides which modules of the package share a file. By default, the bundler makes a chunk for each
+ * set of entries that share modules, which gives hundreds of chunks. A process reads one file
+ * faster than a hundred, but V8 also parses the code that the process never calls. Therefore two
+ * chunks are merged if that lowers the total load time of all entries.
  */
 import { posix } from "node:path";
 
-/** Time to find, read and link one more file, as the number of characters that V8 parses meanwhile. */
+/**
+ * The time to find, read and link one more file, measured in characters that V8 could parse in that
+ * time.
+ */
 const FILE_COST = 20_000;
 
 /** Matches the commands that `sagong start` runs, all at the same time. */
@@ -31,8 +34,8 @@ const IMPORT = /^(?:import|export) [^"\n]+ from "(\.[^"]+)";$/gm;
  */
 
 /**
- * Returns the chunks of each file, for a second run of the bundler. `chunks` is the result of the
- * first one. Entries keep their own files.
+ * Returns the chunks that belong in each file, for the bundler's second run. `chunks` is the result
+ * of its first run. Entries keep their own files.
  * @param {readonly Chunk[]} chunks
  * @returns {readonly (readonly Chunk[])[]}
  */
@@ -50,8 +53,8 @@ export function mergeChunks(chunks) {
   for (let best = pairs.takeBest(); best; best = pairs.takeBest()) {
     const { one, other } = best;
     if (!parts.has(one) || !parts.has(other)) continue;
-    // Most gains are estimates that are too high. The best pair is merged only if its gain is still
-    // exact.
+    // Most stored gains are overestimates. The best pair is merged only if recomputing its gain
+    // gives the same value.
     const gain = importsItself(one, other) ? 0 : gainOf(one, other);
     if (gain === best.gain) {
       const merged = merge(one, other, parts);
@@ -66,7 +69,10 @@ export function mergeChunks(chunks) {
 
 /** A binary heap that finds the best pair quickly, because there are tens of thousands of pairs. */
 class PairHeap {
-  /** No pair has a larger gain than its parent, which is at half of its position. @type {Pair[]} */
+  /**
+   * No pair has a larger gain than its parent. The parent's index is half of the pair's index.
+   * @type {Pair[]}
+   */
   #pairs = [];
 
   /** @param {readonly Pair[]} added */
@@ -127,7 +133,8 @@ function gainOf(one, other) {
 }
 
 /**
- * Time that the users of `part` lose if they also load `added`, with its imports but in no file of its own.
+ * The time that the users of `part` lose if they also load `added` and its imports. `added` itself
+ * costs no extra file.
  * @param {Part} part
  * @param {Part} added
  */

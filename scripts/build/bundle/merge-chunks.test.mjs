@@ -21,7 +21,7 @@ function mergeForTest(chunks) {
   return mergeChunks(chunks).map((part) => part.map(({ moduleIds: [id] }) => id).join(" "));
 }
 
-it("mergeChunks() merges small chunks and those that the same entries load", () => {
+it("mergeChunks() merges small chunks, and chunks that the same entries load", () => {
   const chunks = [
     chunk("get", { isEntry: true, imports: ["table", "kinds", "bytes"] }),
     chunk("apply", { isEntry: true, imports: ["kinds", "bytes"] }),

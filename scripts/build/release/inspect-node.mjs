@@ -1,21 +1,26 @@
 // @ts-check
-/** Checks that a Node runs on a machine on which nothing else is installed, and finds its licence. */
+/**
+ * Checks that a Node binary runs on a machine with nothing else installed, and finds the binary's
+ * licence.
+ */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { NODE_MAJOR_MIN } from "../../lib/prepare.mjs";
 import { readElf } from "./read-elf.mjs";
 
-/** glibc and GCC's runtime, which the smallest installation of Debian has. */
+/** glibc and GCC's runtime. Even a minimal Debian installation has these libraries. */
 const BARE_LIBRARY = /^(?:lib(?:c|m|dl|pthread|rt|gcc_s|stdc\+\+)|ld-linux[-\w]*)\.so\.\d+$/;
-/** Places of the licence below Node's prefix: that of nodejs.org, and those of packages. */
+/**
+ * Paths of the licence below Node's prefix, in builds from nodejs.org and in distribution packages.
+ */
 const LICENCES = ["LICENSE", "share/doc/nodejs/LICENSE", "share/doc/node/LICENSE"];
 const ADVICE = "set --node to bin/node of a Linux archive from nodejs.org";
 
 /** @typedef {{ path: string, arch: string, version: string, licence: string }} ReleaseNode */
 
 /**
- * Throws an error with a sentence for the user.
+ * Throws an error with a message for the user if the Node binary is unsuitable.
  * @param {string} given Path of the program.
  * @param {string} [licence] Path of its licence. Default: the one that is installed with it.
  * @returns {ReleaseNode}

@@ -8,7 +8,10 @@ import { inspectNode } from "./inspect-node.mjs";
 const OTHER = process.arch === "x64" ? { arch: "arm64", code: 183 } : { arch: "x64", code: 62 };
 const [HEADERS, DYNAMIC, NAMES, ADDRESS] = [64, 256, 512, 0x40_00_00];
 
-/** Writes a Node for another processor, of which only the headers exist. @param {string[]} libraries */
+/**
+ * Writes a fake Node binary for another processor. The file contains only headers.
+ * @param {string[]} libraries
+ */
 function writeNode(libraries, major = 24) {
   const dir = mkdtempSync(join(tmpdir(), "sagong-node-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
@@ -45,7 +48,7 @@ describe("inspectNode()", () => {
     expect(() => inspectNode(node)).toThrow("needs libnode.so.115, libatomic.so.1, which a bare");
   });
 
-  it("rejects an old Node, one without a licence, and other files", () => {
+  it("rejects an old Node, a Node without a licence, and files that are not Node", () => {
     expect(() => inspectNode(writeNode([], 18))).toThrow("version 18.1.2, expected 20 or later");
     const node = writeNode([]);
     expect(() => inspectNode(join(node, "../../LICENSE"))).toThrow("no program for Linux");

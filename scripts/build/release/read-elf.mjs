@@ -16,7 +16,7 @@ const [DT_NEEDED, DT_STRTAB] = [1, 5];
 const DYNAMIC_ENTRY_BYTES = 16;
 
 /**
- * Undefined if the file is no program for Linux on x64 or arm64.
+ * Returns undefined if the file is not a Linux program for x64 or arm64.
  * @param {Buffer} file
  * @returns {{ arch: string, libraries: string[] } | undefined}
  */

@@ -30,7 +30,7 @@ const PROGRAMS = ["sagong", "node", "install.sh"];
 
 /**
  * Returns the path of the archive. Archives of the same version for other processors stay in the
- * folder, and in its checksums.
+ * folder and in its checksum file.
  * @param {{ node: import("./inspect-node.mjs").ReleaseNode, folder: string }} options
  */
 export function writeRelease({ node, folder }) {

@@ -74,8 +74,8 @@ function exportsOf({ checker, program }, file) {
 }
 
 /**
- * The top-level statement of a declaration, with its last doc comment. Earlier comments are about
- * the file.
+ * Returns the top-level statement of a declaration with its last doc comment. Earlier comments
+ * describe the file.
  * @param {import("typescript/unstable/ast").Node} declaration
  */
 function statementText(declaration) {

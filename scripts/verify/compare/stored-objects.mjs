@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Objects of kinds that every kube-apiserver since 1.20 has in these versions. Each object has
+ * Sample objects whose kinds and versions every kube-apiserver since 1.20 serves. Each object has
  * fields of many types.
  */
 

@@ -142,8 +142,9 @@ export async function buildImages(store, names, programs) {
 }
 
 /**
- * Gives the image BusyBox's shell, whose messages a test reads. Debian's BusyBox hides variables
- * such as `data-1` from the programs that it starts, so one from another source can replace it.
+ * Adds BusyBox's shell to the image, because a test reads that shell's messages. Debian's BusyBox
+ * hides variables such as `data-1` from the programs that it starts, so a BusyBox from another
+ * source can be used instead.
  * @param {string} folder @param {string} programs
  */
 function writeShell(folder, programs) {

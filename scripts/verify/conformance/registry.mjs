@@ -16,7 +16,7 @@ const FOLDER = "e2e-test-images";
 export const REPO_LIST = `promoterE2eRegistry: ${HOST}/${FOLDER}\n`;
 
 /**
- * Gives the images of the store their names in this registry, and returns these.
+ * Tags the store's images with their names in this registry, and returns those names.
  * @param {string} store folder of the images
  * @param {readonly string[]} names
  * @returns {Promise<readonly string[]>}
@@ -36,7 +36,7 @@ export async function nameForRegistry(store, names) {
 }
 
 /**
- * Starts the registry and uploads the images. It ends with the returned function.
+ * Starts the registry and uploads the images. Returns a function that stops the registry.
  * @param {readonly string[]} sagong command of the program in the cluster's network
  * @param {readonly string[]} names
  * @returns {Promise<() => Promise<void>>}

@@ -88,8 +88,7 @@ export async function runTests({ prefix, kubeconfig }, run) {
 }
 
 /**
- * Reads the reports of all workers. In each report, the tests of the other workers are marked as
- * skipped.
+ * Reads the reports of all workers. In each report, the other workers' tests are marked as skipped.
  * @param {string} folder
  */
 function readReports(folder) {

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * The program of `verify leaks` on a machine of its own, where every process, mount and control
- * group belongs to the cluster.
+ * The program behind `verify leaks`. It runs on a machine of its own, where every process, mount
+ * and control group belongs to the cluster.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -26,7 +26,7 @@ const LIMIT_MS = 120_000;
 /** Time for connections, caches and processes to disappear. */
 const SETTLE_MS = 60_000;
 const POLL_MS = 50;
-/** Time that starting a pod's sandbox, volumes and containers takes. */
+/** The time needed to start a pod's sandbox, volumes and containers. */
 const BEGINNING_MS = 1_500;
 const FOUND_BYTES = 64 * 1024 * 1024;
 
@@ -138,7 +138,7 @@ async function runOne() {
     metadata: { name, namespace },
     spec: {
       restartPolicy: "Never",
-      // With 0, the API server removes the pod before its node has stopped it.
+      // With a grace period of 0, the API server removes the pod before its node has stopped it.
       terminationGracePeriodSeconds: made % 2,
       containers: [
         {
@@ -172,8 +172,8 @@ async function runOne() {
 }
 
 /**
- * Waits until nothing exceeds `wanted`. Without `wanted`, it waits until nothing changes any more.
- * It gives up after `SETTLE_MS`.
+ * Waits until no resource exceeds `wanted`, or until nothing changes any more if `wanted` is not
+ * given. Gives up after `SETTLE_MS`.
  * @param {Found} [wanted]
  */
 async function waitUntilSettled(wanted) {
@@ -226,8 +226,8 @@ function processes() {
 }
 
 /**
- * Returns the first matching process. A child that the agent has just forked briefly has the same
- * command line.
+ * Returns the first matching process. A child that the agent has just forked has the same command
+ * line for a moment.
  * @param {readonly string[]} running
  */
 function agentAmong(running) {

@@ -1,15 +1,19 @@
 // @ts-check
 /**
- * Tells growth from ordinary ups and downs. The first part of a run teaches how much each resource
- * needs. From that follows a bound that the end of the run must not exceed.
+ * Distinguishes growth from ordinary fluctuation. The first part of a run, the learning phase,
+ * measures the usage of each resource. That usage gives a bound, which the end of the run must not
+ * exceed.
  */
 import { median } from "../../bench/shared/statistics.mjs";
 
 /** Share of the learning time that is ignored, because caches fill during it. */
 const WARM_UP = 0.25;
-/** Growth above the highest learned value that is allowed, because load and timing vary. */
+/** Allowed growth above the highest learned value, because load and timing vary. */
 const SLACK = 0.2;
-/** Share of the whole run that is compared with the bound. A single high sample does not count. */
+/**
+ * The final fraction of the run that is compared with the bound. A single high sample does not
+ * count.
+ */
 const END = 0.1;
 
 /**

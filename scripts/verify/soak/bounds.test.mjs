@@ -26,7 +26,7 @@ describe("judge", () => {
     expect(verdict).toMatchObject({ learned: 190, bound: 238, hasGrown: true });
   });
 
-  it("ignores a single high sample and the start", () => {
+  it("ignores a single high sample and the warm-up", () => {
     const [verdict] = judge(
       run((minute) => (minute === 119 || minute === 2 ? 900 : 100)),
       options,

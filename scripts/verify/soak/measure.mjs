@@ -28,7 +28,7 @@ export function measure(pid, dataDir) {
   for (const process of components) {
     const name = componentOf(process);
     const memory = read(`/proc/${process}/smaps_rollup`);
-    // The process ended since its parent was asked.
+    // The process has exited since its parent listed it.
     if (name === undefined || memory === undefined) continue;
     // Proportional set size: a page that several processes share counts once in the sum.
     values[`${name} memory MiB`] = (Number(/^Pss:\s+(\d+) kB/m.exec(memory)?.[1]) * KIB) / MIB;
@@ -42,8 +42,8 @@ export function measure(pid, dataDir) {
 }
 
 /**
- * Name of a component from its command line, the first one if several share the process; undefined
- * for a process that is none.
+ * Returns the component's name from a process's command line, or the first name if several
+ * components share the process. Returns undefined if the process is not a component.
  * @param {number} pid
  */
 function componentOf(pid) {
@@ -74,7 +74,10 @@ function bytesIn(path) {
   return entries(path).reduce((sum, name) => sum + bytesIn(join(path, name)), 0);
 }
 
-/** Names in a folder; none if it was removed meanwhile. @param {string} folder */
+/**
+ * Returns the names in a folder, or an empty list if the folder was removed meanwhile.
+ * @param {string} folder
+ */
 function entries(folder) {
   try {
     return readdirSync(folder);

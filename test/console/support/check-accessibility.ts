@@ -8,7 +8,10 @@ const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 /** The colour scheme changes only colours, so the other rules would repeat their results. */
 const OPTIONS = { light: {}, dark: { runOnly: ["color-contrast", "link-in-text-block"] } };
 
-/** Expects nothing that a screen reader or a keyboard cannot use, on large and small screens, light and dark. */
+/**
+ * Expects that everything is usable with a screen reader and a keyboard, on large and small
+ * screens, in light and dark mode.
+ */
 export async function checkAccessibility(page: Page): Promise<void> {
   await page.evaluate(readFileSync(AXE, "utf8"));
   for (const colorScheme of ["light", "dark"] as const) {

@@ -43,7 +43,8 @@ export const target: Target = {
       },
     };
   },
-  // Values have no checksums, so damage may change them. But etcd must then read the same.
+  // Values have no checksums, so damage may change them. etcd must then read the same changed
+  // values.
   compare: compareWith("etcdctl", (input, run) => {
     const buckets = unlessRefused(DamagedFileError, () => readBuckets(input));
     if (!buckets) return;
@@ -98,7 +99,7 @@ function damagePages(dice: Dice, bytes: Buffer): Buffer {
   return bytes;
 }
 
-/** Turns pages into branches whose children are all the page before. */
+/** Turns pages into branch pages in which every child points to the previous page. */
 function linkPages(dice: Dice, bytes: Buffer): void {
   const children = 1 + dice.below(200);
   for (let id = FIRST_PAGE; id < bytes.length / PAGE_BYTES - 1; id++) {

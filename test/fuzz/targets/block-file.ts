@@ -1,4 +1,7 @@
-/** Block files of the database, and the references to them. A version is read as it was written, or refused. */
+/**
+ * Block files of the database, and the references to them. Each version must either be read back
+ * unchanged or be refused.
+ */
 import {
   BackendError,
   BlockArena,

@@ -92,7 +92,7 @@ function check(text: string): boolean {
   const result = unlessRefused(CostExceeded, () => program.evaluate({}, COST_MAX));
   if (!result) return true;
   if (!(result.cost <= COST_MAX)) throw new Fault("passes its cost limit", result.cost);
-  // Callers convert results. The cost must limit this work, too.
+  // Callers convert the results to JSON. The cost limit must bound that work, too.
   jsonOf(result.value);
   // A value of type dyn may be anything, also where the checker has assumed a type.
   if (!text.includes("dyn")) checkType(result.value, typeText(program.checked.type));

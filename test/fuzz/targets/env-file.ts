@@ -13,7 +13,7 @@ const WORDS = [..."\"'\\$#={}: \t\n\r".split(""), "export ", "${", ":-", "\ufeff
  */
 const COMPARED_DOLLARS_MAX = 20;
 const COMPOSE = "services: { a: { image: a, env_file: [vars] } }";
-/** Maximum size of all values, as a multiple of the file's size plus this many characters. */
+/** Limit on the total size of all values: `factor` times the file's size, plus `characters`. */
 const GROWTH = { factor: 100, characters: 64 * 1024 * 1024 };
 
 export const target: Target = {

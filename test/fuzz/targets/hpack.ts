@@ -19,7 +19,8 @@ export const target: Target = {
       return Buffer.from(encoder.encode(list));
     });
     const valid = blocks.pop() ?? Buffer.alloc(0);
-    // A request with one field of the dynamic table, which shows what the blocks have done to it.
+    // A request that uses one field of the dynamic table. It shows how the earlier blocks have
+    // changed the table.
     const probe = Buffer.of(0x83, 0x86, 0x84, 0x01, 0x01, 0x62, 0xbe + dice.below(8));
     return {
       input: mutate(dice, valid),

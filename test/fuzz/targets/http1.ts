@@ -58,7 +58,7 @@ const WORDS = [
   "0\r\n\r\n",
   "identity",
 ];
-/** Reasons of llhttp to stop that have nothing to do with the end of a message. */
+/** Reasons for which llhttp stops that are unrelated to where a message ends. */
 const HARMLESS_STOPS = ["upgrade", "HPE_INVALID_METHOD", "HPE_INVALID_URL", "HPE_INVALID_CONSTANT"];
 /**
  * Input at which llhttp stops although RFC 9112 lets a recipient go on: blanks in a chunk extension,

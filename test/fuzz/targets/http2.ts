@@ -52,7 +52,7 @@ async function check(frames: Buffer, dice: Dice, isServer: boolean): Promise<boo
       plainFields(own.fields),
       plainFields(other.fields),
     );
-    // The body of nghttp2 may be shorter, because Node drops unread data at an error.
+    // nghttp2's body may be shorter, because Node drops unread data after an error.
     if (!own.body.startsWith(other.body))
       throw new Fault("reads another body than nghttp2", own, other);
   }

@@ -1,4 +1,7 @@
-/** JSON of the API server and its clients. Compared with `JSON.parse`, and the fast path with the slow one. */
+/**
+ * JSON parsing in the API server and its clients. Results are compared with `JSON.parse`, and the
+ * fast path is compared with the slow path.
+ */
 import {
   compactJson,
   duplicateFields,
@@ -82,7 +85,7 @@ function attempt<T>(parse: () => T): T | string {
   }
 }
 
-/** A text of the value with all numbers as doubles. Unlike JSON, it keeps an infinite number. */
+/** Formats the value with all numbers as doubles. Unlike JSON, the text keeps infinite numbers. */
 function rounded(value: unknown): string {
   return JSON.stringify(value, (_key, item: unknown) =>
     typeof item === "bigint" || typeof item === "number" ? `number ${Number(item)}` : item,

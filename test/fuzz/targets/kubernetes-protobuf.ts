@@ -100,7 +100,10 @@ function value(dice: Dice, type: TypeRef, depth: number): unknown {
 const root = new protobuf.Root();
 const otherTypes = new Map<MessageLayout | undefined, protobuf.Type>();
 
-/** A type of protobufjs with only the nested messages. It skips all other fields, and checks their lengths. */
+/**
+ * Builds a protobufjs type that has only the nested messages. The type skips all other fields, but
+ * checks their lengths.
+ */
 function otherType(from: string | MessageLayout): protobuf.Type {
   const layout = typeof from === "string" ? layoutOf(schema, from) : from;
   const known = otherTypes.get(layout);

@@ -1,6 +1,6 @@
 /**
- * Files of the Raft log. A damaged log is refused, or it opens with a state that it once had. Only
- * damage that looks like a crash may cost records: a cut or zeros in the last file.
+ * Files of the Raft log. A damaged log must be refused, or open with a state that it once had.
+ * Records may be lost only if the damage looks like a crash: truncation or zeros in the last file.
  */
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -26,7 +26,7 @@ export const target: Target = {
     const valid = files.get(name) ?? Buffer.alloc(0);
     const { payloads, end } = scanRecords(valid);
     const sector = SECTOR_BYTES * dice.below(Math.ceil(end / SECTOR_BYTES));
-    // Records with correct checksums reach the decoder. They may mean anything.
+    // Records with correct checksums reach the decoder, and their content can be anything.
     const isForged = dice.oneIn(4);
     const forged = (): Buffer =>
       Buffer.concat(

@@ -1,4 +1,7 @@
-/** The generated codecs of the store. protobufjs writes the messages, and reads them beside ours. */
+/**
+ * The generated codecs of the store. protobufjs writes the messages, and both implementations read
+ * them.
+ */
 import { join } from "node:path";
 import { hasCode } from "@sagong/base";
 import { authMessages, kvMessages, rpcMessages, storeMessages } from "@sagong/kv/parsers";
@@ -65,7 +68,10 @@ function readUnlessRefused(read: () => unknown): unknown {
   }
 }
 
-/** Whether a single nested message comes twice. We keep the last one, but protobufjs merges them. */
+/**
+ * Whether a non-repeated nested message occurs twice. We keep the last one, but protobufjs merges
+ * them.
+ */
 function repeatsMessage(type: protobuf.Type, bytes: Uint8Array): boolean {
   const seen = new Set<number>();
   return split(bytes).some(({ tag, content }) => {

@@ -68,7 +68,7 @@ export const target: Target = {
   compare: compareWith("tar", async (input, run) => {
     const ours = await read([input]);
     if (!ours || isAmbiguous(input)) return;
-    // GNU tar takes a file for a folder if its name ends with a slash. We follow Go.
+    // GNU tar treats a file as a folder if its name ends with a slash. We follow Go.
     if (ours.some(({ name }) => name.endsWith("/"))) return;
     const { isOk, output } = run(
       [
@@ -176,7 +176,7 @@ function item(dice: Dice): Item {
   };
 }
 
-/** An extended header of POSIX, or a long name of GNU. */
+/** Generates a POSIX extended header or a GNU long name. */
 function description(dice: Dice): Buffer {
   const flag = dice.pick("xxgLK".split(""));
   const record = (text: string): string => `${text.length + (text.length < 7 ? 3 : 4)} ${text}\n`;

@@ -194,7 +194,7 @@ describe.concurrent("admission", () => {
 
   const NOT_SKIPPED = { name: "not-skipped", expression: "object.metadata.name != 'skip-me'" };
 
-  /** A configuration of one webhook that is asked about config maps of the namespaces with this label. */
+  /** Configures one webhook that is called for config maps in namespaces with this label. */
   const configuration = (name: string, expression: string): AnyObject & { webhooks: object[] } => ({
     metadata: { name },
     webhooks: [

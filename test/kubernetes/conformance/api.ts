@@ -19,7 +19,7 @@ export type Method = "DELETE" | "GET" | "HEAD" | "OPTIONS" | "PATCH" | "POST" | 
 
 export interface ApiRequest {
   readonly method?: Method;
-  /** An object is sent as JSON, a text as it is. */
+  /** An object is sent as JSON. A string is sent unchanged. */
   readonly body?: object | string;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -31,7 +31,7 @@ export interface Answer {
   readonly text: string;
 }
 
-/** Any object, with the fields that tests look at without a type of their own. */
+/** Any object, with the fields that tests read when they declare no specific type. */
 export type AnyObject = KubeObject & {
   readonly spec?: Readonly<Record<string, unknown>>;
   readonly status?: Readonly<Record<string, unknown>>;
@@ -70,7 +70,7 @@ export class Api {
     });
   }
 
-  /** The whole answer, whatever its code. */
+  /** Returns the whole response, whatever its status code. */
   async ask(path: string, question: ApiRequest = {}): Promise<Answer> {
     const response = await this.#send(path, question);
     const chunks: Buffer[] = [];
@@ -102,13 +102,15 @@ export class Api {
     return this.#object(path, { method: "PUT", body });
   }
 
-  /** A merge patch, unless `type` names another, as `strategic-merge-patch`. */
+  /**
+   * Sends a merge patch, unless `type` names another patch type, such as `strategic-merge-patch`.
+   */
   async patch<T = AnyObject>(path: string, body: object, type = "merge-patch"): Promise<T> {
     const headers = { "content-type": `application/${type}+json` };
     return this.#object(path, { method: "PATCH", body, headers });
   }
 
-  /** Server-side apply, which takes fields from their managers. */
+  /** Sends a server-side apply, which takes over fields from their current managers. */
   async apply<T = AnyObject>(path: string, body: object): Promise<T> {
     const headers = { "content-type": "application/apply-patch+yaml" };
     const question = { method: "PATCH", body, headers } as const;

@@ -10,7 +10,7 @@ interface Review {
 describe.concurrent("service accounts and reviews", () => {
   const cluster = testCluster();
 
-  /** A token of a new service account, and the name that its bearer has. */
+  /** Returns a token for a new service account, and the user name that the token authenticates. */
   async function newToken(): Promise<{ readonly token: string; readonly user: string }> {
     const { api } = cluster;
     const { name, path } = await api.namespace();

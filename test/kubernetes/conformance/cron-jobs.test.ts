@@ -23,13 +23,13 @@ describe.concurrent("cron jobs", () => {
   interface Cron {
     /** Path of the cron job. */
     readonly path: string;
-    /** Lets the controller see the time that it has missed. */
+    /** Resumes the cron job, so that the controller sees the missed run. */
     resume(): Promise<void>;
     /** Waits for this number of jobs and returns their names. */
     jobs(count: number): Promise<readonly (string | undefined)[]>;
   }
 
-  /** Creates a suspended cron job that has missed one time. One of its jobs is running: `first`. */
+  /** Creates a suspended cron job that has missed one scheduled run. Its job `first` is running. */
   async function createCron(concurrencyPolicy: string): Promise<Cron> {
     const { api } = cluster;
     const { name: namespace } = await api.namespace();

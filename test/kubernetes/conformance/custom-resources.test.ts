@@ -165,7 +165,7 @@ ${lines}
     expect(JSON.parse(answer.text).message).toContain('line 7: key "odd" already set in map');
   });
 
-  /** Creates a deployment from text, since an object has no duplicate fields. */
+  /** Creates a deployment from text, because a JavaScript object cannot have duplicate fields. */
   async function createDeployment(metadata: string, spec: string): Promise<string> {
     const { name } = await cluster.api.namespace();
     const path = `/apis/apps/v1/namespaces/${name}/deployments?fieldValidation=Strict`;

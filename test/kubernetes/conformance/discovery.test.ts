@@ -155,7 +155,7 @@ describe.concurrent("discovery", () => {
   });
 
   // Kubernetes: Servers with support for API chunking should support continue listing from the last key if the original version has been compacted away, though the list is inconsistent [Slow]
-  it("a list whose version is compacted can continue after its last key", async () => {
+  it("a list can continue after its last key when its version has been compacted", async () => {
     const path = await createParts();
     const first = await cluster.api.get<Part>(path);
     const revision = await cluster.store.put("later", "x");

@@ -68,7 +68,7 @@ export async function expectLifecycle(api: Api, kind: Kind): Promise<void> {
   watch.close();
 }
 
-/** Every form of a patch changes the object: each adds an annotation. */
+/** Checks that every patch type changes the object. Each patch adds an annotation. */
 async function expectPatchTypes(api: Api, path: string): Promise<void> {
   const { apiVersion, kind } = await api.get(path);
   const annotationPatch = (name: string): object => ({
@@ -141,7 +141,7 @@ function statusContaining(status: object): object {
   return Object.fromEntries(fields);
 }
 
-/** Discovery names the resource with the verbs that are used here. */
+/** Checks that discovery lists the resource with the verbs that this file uses. */
 async function expectServed(api: Api, path: string): Promise<void> {
   const [, version = "", resource] =
     /^(\/api\/v1|\/apis\/[^/]+\/[^/]+)(?:\/namespaces\/[^/]+)?\/(\w+)$/.exec(path) ?? [];

@@ -301,7 +301,10 @@ describe.concurrent("services and their endpoints", () => {
     });
   });
 
-  /** Sends these methods through the API server to the pod `east`, itself and as a service. */
+  /**
+   * Sends these methods through the API server to the pod `east`, both directly and through its
+   * service.
+   */
   async function expectProxies(
     service: string,
     path: string,

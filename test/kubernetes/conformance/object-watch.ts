@@ -13,7 +13,7 @@ const WAIT_MS = 30_000;
 export class ObjectWatch {
   readonly #response: IncomingMessage;
   readonly #events: WatchedEvent[] = [];
-  /** Number of events that were given out or skipped. */
+  /** Number of events that were returned or skipped. */
   #seen = 0;
   #wake: () => void = () => undefined;
 

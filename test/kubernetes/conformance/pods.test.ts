@@ -84,7 +84,7 @@ describe.concurrent("pods", () => {
   });
 
   // Kubernetes: Pods Extended (pod generation) Pod Generation issue 500 podspec updates and verify generation and observedGeneration eventually converge [MinimumKubeletVersion:1.34]
-  it("the node observes the last of many changes", async () => {
+  it("the node observes the last of many spec changes", async () => {
     const path = await createPod(podSpec());
     await inPhase(path, "Running");
     for (let i = 0; i < 500; i++) {

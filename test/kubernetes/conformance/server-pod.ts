@@ -1,7 +1,7 @@
 /** A pod that returns its name over HTTP and UDP. */
 import { podSpec } from "./pod-spec.js";
 
-/** Answers at both ports over TCP, and at the first one over UDP. */
+/** The pod answers on both ports over TCP, and on the first port over UDP. */
 export const PORTS = { main: 8080, other: 8081 };
 
 const SERVE = `

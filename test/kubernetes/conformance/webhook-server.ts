@@ -9,8 +9,8 @@ import { afterAll, beforeAll } from "vitest";
 import { writeSelfSignedCertificate } from "../../support/self-signed.js";
 
 /**
- * Takes the request of a review and returns the response. The server adds the fields that both
- * kinds of review have in common.
+ * Takes the request of a review and returns the response. The server adds the fields that admission
+ * and conversion reviews have in common.
  */
 export type Reviewer = (request: Readonly<Record<string, unknown>>) => object;
 

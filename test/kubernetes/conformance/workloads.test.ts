@@ -139,7 +139,7 @@ describe.concurrent("workloads", () => {
   });
 
   // Kubernetes: ReplicaSet Replace and Patch tests
-  it("a replica set's pods follow a scale and a patch", async () => {
+  it("a replica set updates its pods after it is scaled and patched", async () => {
     const { api } = cluster;
     const path = await collection("replicasets");
     const set = await createReady(path, workloadSpec("web"), "readyReplicas");

@@ -46,7 +46,10 @@ interface RefusingAnswer {
   readonly answers?: readonly { readonly status: Uint8Array }[];
 }
 
-/** Sends `fields` as far as the request has them. An error about the request itself counts as "yes". */
+/**
+ * Sends those `fields` that the request type has. An error about the request itself counts as
+ * "yes".
+ */
 export async function tryGrpc(
   options: Parameters<typeof createChannel>[0],
   method: AnyMethod,
@@ -55,7 +58,7 @@ export async function tryGrpc(
   const channel = createChannel(options);
   try {
     const answer = await firstAnswer(channel, method, fields);
-    // Watches and batches of writes have their refusals in the answer.
+    // Watches and write batches report a refusal inside the response.
     const { cancelReason = "", answers = [] } = answer as RefusingAnswer;
     const text = cancelReason + answers.map(({ status }) => decodeUtf8(status)).join();
     return /permission denied|forbidden/.test(text) ? "no" : "yes";
@@ -72,7 +75,7 @@ async function firstAnswer(
   method: AnyMethod,
   fields: object,
 ): Promise<unknown> {
-  // Each branch uses the descriptor only as the kind that it has.
+  // Each branch casts the descriptor only to its actual kind.
   const as = <K extends AnyMethod["kind"]>() => method as MethodDescriptor<object, unknown, K>;
   const type = method.request as unknown as { create(fields?: object): object };
   const known = Object.entries(type.create()).flatMap(([name, usual]) => {

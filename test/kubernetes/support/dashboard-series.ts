@@ -1,7 +1,7 @@
 /**
- * Series that the public dashboards and recording rules of kube-prometheus, kubernetes-mixin and
- * etcd's mixin select, with the labels by which they select and group. Series of failures and of
- * networks are not listed, because a cluster may have none.
+ * Series used by the public dashboards and recording rules of kube-prometheus, kubernetes-mixin and
+ * etcd's mixin. Each is listed with the labels used to select and group it. Failure and network
+ * series are not listed, because a cluster may have none.
  */
 const CADVISOR = 'job="kubelet",metrics_path="/metrics/cadvisor"';
 const KUBELET = 'job="kubelet",metrics_path="/metrics"';

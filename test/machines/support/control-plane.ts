@@ -64,8 +64,8 @@ export class ControlPlane {
   }
 
   /**
-   * Resolves with the output of a command that is ready. If a busy machine does not answer in time,
-   * the command ends with a message, and running it again continues the work.
+   * Resolves with the command's output once it is ready. If a busy machine does not answer in time,
+   * the command exits with a message. Running the command again continues the work.
    */
   async start(name: string, line: string): Promise<string> {
     let one = this.#spawn(name, line);
@@ -108,7 +108,8 @@ export class ControlPlane {
 
   async close(): Promise<void> {
     const running = [...this.running.values()].map(({ child }) => child);
-    // All at once: without a majority, the last machine waits for the store at each step of its stop.
+    // Stop all machines at once. Without a majority, the last machine would wait for the store at
+    // each step of its shutdown.
     await Promise.all(
       running.map(async (child) => {
         if (child.exitCode !== null || child.signalCode !== null) return;

@@ -18,7 +18,7 @@ export interface WrittenObjects {
   readonly acknowledged: readonly string[];
   readonly failures: readonly string[];
   /**
-   * Writes whose connection ended without an answer. Clients send them once more, as controllers do.
+   * Writes whose connection ended without an answer. Clients retry them once, as controllers do.
    * The released version closes connections in this way when it stops.
    */
   readonly repeated: number;

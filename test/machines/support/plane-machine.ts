@@ -80,7 +80,9 @@ export class PlaneMachine {
     return `https://${LOOPBACK}:${this.#port}`;
   }
 
-  /** Starts all parts with a program. Others are the machines that the balancer also uses. */
+  /**
+   * Starts all components with the given program. The balancer also uses the machines in `others`.
+   */
   async start(program: string, others: readonly PlaneMachine[]): Promise<void> {
     this.#spawn("apiserver", program);
     const text = await until(`${this.name} has a kubeconfig`, LIMIT_MS, async () =>
@@ -101,8 +103,8 @@ export class PlaneMachine {
   }
 
   /**
-   * Restarts one part after the other with a program, as `sagong upgrade` does: the node agent is
-   * killed, so that its pods go on.
+   * Restarts the components one by one with the given program, as `sagong upgrade` does. The node
+   * agent is killed, so that its pods keep running.
    */
   async change(program: string): Promise<void> {
     for (const part of Object.keys(this.#flags)) {
@@ -117,14 +119,14 @@ export class PlaneMachine {
     await this.#balancer?.close();
   }
 
-  /** Parts that have ended by themselves. */
+  /** Components that have exited by themselves. */
   get ended(): readonly string[] {
     return [...this.#running]
       .filter(([, child]) => child.exitCode !== null || child.signalCode !== null)
       .map(([part]) => `${part} of ${this.name}`);
   }
 
-  /** Output of all parts, of all versions. */
+  /** Output of all components, across all versions. */
   get output(): string {
     return Object.keys(this.#flags)
       .map((part) => this.#logOf(part))

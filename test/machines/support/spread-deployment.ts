@@ -1,4 +1,4 @@
-/** The deployment `web`, whose pods are on different nodes and end at once. */
+/** The deployment `web`. Its pods run on different nodes and terminate immediately when deleted. */
 export function spreadDeployment(replicas: number, container: object): object {
   const labels = { app: "web" };
   return {

@@ -9,8 +9,8 @@ import { KIT, PASSED, type RunName } from "./guest-names.js";
 const MEMORY_MIB = 3_072;
 const KIT_DISK_SIZE = "2G";
 /**
- * Settings of the kernel that save an emulator much work. Without random addresses, it translates
- * Node's code once, and not for each process.
+ * Kernel settings that save an emulator much work. Without address randomization, the emulator
+ * translates Node's code once instead of once per process.
  */
 const QUICKER =
   "norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests systemd.condition-needs-update=no";
@@ -65,9 +65,9 @@ export async function boot(
 }
 
 /**
- * Some virtual machines have /dev/kvm without the processor's support, and a guest hangs there.
- * Emulation is tens of times slower. With `-icount`, the guest's clock counts instructions, so the
- * timeouts of a cluster still fit.
+ * Some virtual machines have /dev/kvm although their processor lacks virtualization support, and a
+ * guest hangs there. Emulation is tens of times slower. With `-icount`, the guest's clock counts
+ * instructions, so the timeouts of a cluster still fit.
  */
 function processor(): readonly string[] {
   const hasKvm =

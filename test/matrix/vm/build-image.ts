@@ -20,7 +20,7 @@ const PACKAGES = [
 
 /** Files that must exist before the packages are installed. */
 const FILES = {
-  // The first file system has only the drivers for the disk. All other modules load on demand.
+  // The initramfs has only the disk drivers. All other modules load on demand.
   "etc/initramfs-tools/conf.d/small": "MODULES=list\nCOMPRESS=gzip\n",
   "usr/share/initramfs-tools/modules.d/disk": "virtio_pci\nvirtio_blk\next4\ncrc32c\n",
   "etc/fstab": `/dev/vda / ext4 defaults 0 0\n/dev/vdb ${KIT} ext4 defaults 0 0\n`,
@@ -64,7 +64,7 @@ export function buildImage(): string {
       mkdirSync(dirname(`${folder}/files/${path}`), { recursive: true });
       writeFileSync(`${folder}/files/${path}`, text);
     }
-    // The mounts of an interrupted build end with their namespace, before the folder is removed.
+    // An interrupted build's mounts disappear with their namespace, before the folder is removed.
     execFileSync("unshare", ["--mount", "sh", "-ec", BUILD], {
       cwd: folder,
       env: { ...process.env, CUSTOMIZE },

@@ -1,6 +1,6 @@
 /**
- * `sagong init --service` under a real systemd. The data is on a disk of its own, and the image comes
- * from a registry that needs the login and the certificate authority of root's shell.
+ * Tests `sagong init --service` under a real systemd. The data is on its own disk. The image comes
+ * from a registry that needs a login and a certificate authority, both configured in root's shell.
  */
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -27,7 +27,10 @@ export async function useOutsideDns(root: Shell, outside: Machine): Promise<void
   assert.match(await root.must("cat /etc/resolv.conf"), /^nameserver 127\.0\.0\.53$/m);
 }
 
-/** Pods resolve foreign names through the cluster's DNS, and with `dnsPolicy: Default` without it. */
+/**
+ * Checks that pods resolve external names through the cluster's DNS, and bypass it with `dnsPolicy:
+ * Default`.
+ */
 export async function checkResolved({ user, report }: Stage): Promise<void> {
   report("names behind systemd-resolved");
   const look = `cat /etc/resolv.conf; nslookup -type=a ${FOREIGN.name}.`;
@@ -38,7 +41,10 @@ export async function checkResolved({ user, report }: Stage): Promise<void> {
   }
 }
 
-/** A container's group has its limits, and the kernel kills a container that needs more memory. */
+/**
+ * Checks that a container's cgroup has the container's limits, and that the kernel kills a
+ * container that needs more memory.
+ */
 export async function checkLimits({ user, report }: Stage): Promise<void> {
   report("limits");
   const files = "/sys/fs/cgroup/memory.max /sys/fs/cgroup/cpu.max";
@@ -54,7 +60,10 @@ export async function checkLimits({ user, report }: Stage): Promise<void> {
   );
 }
 
-/** Debian's AppArmor profile stops pasta. The doctor says so while slirp4netns is missing. */
+/**
+ * Debian's AppArmor profile blocks pasta. The doctor reports this as long as slirp4netns is
+ * missing.
+ */
 export async function checkConfinedPasta({ root, user, report }: Stage): Promise<void> {
   report("doctor without slirp4netns");
   await root.must("mv /usr/bin/slirp4netns /root");

@@ -1,4 +1,4 @@
-/** Names on which the virtual machine and the program that boots it agree. */
+/** Names shared by the virtual machine and the program that boots it. */
 
 /** The place of the kit in the virtual machine. */
 export const KIT = "/opt/matrix";

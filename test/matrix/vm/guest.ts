@@ -53,7 +53,7 @@ async function runChecks(name: string): Promise<void> {
       objects: [limitedPod(IMAGE)],
       whileRunning: async () => {
         await checkResolved(stage);
-        // A login's own control group is not delegated to its user.
+        // The cgroup of a login session is not delegated to its user.
         if (name !== "user") await checkLimits(stage);
         await checkDoctor(stage);
       },

@@ -1,8 +1,8 @@
 // @ts-check
 /**
  * An ingress whose event loop is busy on request. Arguments: kubeconfig file, `sagong` program.
- * Prints its HTTP port. SIGUSR2 makes it busy, and idle again. It decides about
- * further processes in seconds instead of minutes.
+ * Prints its HTTP port. SIGUSR2 toggles between busy and idle. The ingress adds and removes worker
+ * processes in seconds instead of minutes.
  */
 import { seededRandom } from "@sagong/base";
 import { realClock, streamLogger } from "@sagong/base/real";
@@ -53,7 +53,7 @@ process.once("SIGTERM", async () => {
 });
 console.log(ingress.ports.http);
 
-/** Uses nine tenths of the time. */
+/** Keeps the event loop busy for nine tenths of the time. */
 function work() {
   if (!isBusy) return;
   const endMs = performance.now() + 9;

@@ -18,7 +18,10 @@ import { isIP } from "node:net";
  * of three is 1 in 10 ** 10.
  */
 const REQUESTS_MAX = 60;
-/** Number of requests if some pods must not answer. By then one of them would have answered. */
+/**
+ * Number of requests when some pods must not answer. If such a pod were reachable, it would answer
+ * within this many requests.
+ */
 const REQUESTS = 20;
 const PATIENCE_MS = 5_000;
 

@@ -11,7 +11,7 @@ export async function commandFacts(version: Version): Promise<readonly Fact[]> {
   const facts: Fact[] = [];
   const visit = async (words: readonly string[], parentText: string): Promise<void> => {
     const { code, stdout: text } = await version.type([...words, "--help"]);
-    // The word is no command, if the help is still that of the words before it.
+    // If the help text equals the parent command's help, the word is not a command.
     if (code !== 0 || text === parentText) return;
     const command = ["sagong", ...words].join(" ");
     facts.push([command, "command"], ...flagFacts(command, text));
@@ -38,7 +38,7 @@ function flagFacts(command: string, help: string): readonly Fact[] {
     const flag = `${command} ${long}`;
     const text = about.replaceAll(/\s+/g, " ").replaceAll('"', "");
     const choices = /\(choices: (.*?)(?:[,;] (?:default|preset): |\))/.exec(text)?.[1]?.split(", ");
-    // Defaults of several words are descriptions, which may be reworded.
+    // A default of several words is a description, which may be reworded.
     const byDefault = /^'(.+)'$/.exec(value ?? "")?.[1] ?? /default: ([^\s()]+)\)/.exec(text)?.[1];
     const facts: readonly (Fact | undefined)[] = [
       [flag, value === undefined ? "switch" : "takes a value"],

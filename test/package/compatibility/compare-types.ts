@@ -1,4 +1,7 @@
-/** Finds the changes of types that can stop a program of an older version from compiling. Pure. */
+/**
+ * Finds type changes that can break the compilation of a program written for an older version.
+ * Pure.
+ */
 import {
   COMPUTED,
   type Shape,
@@ -8,8 +11,9 @@ import {
 } from "./type-graph.js";
 
 /**
- * `gives`: the program gives such values to Sagong. `gets`: it gets them.
- * `names`: it only names the type. The functions that use the type decide about the rest.
+ * `gives`: the program passes such values to Sagong. `gets`: the program receives such values.
+ * `names`: the program only names the type, and the functions that use the type determine the
+ * direction.
  */
 type Use = "gives" | "gets" | "names";
 
@@ -50,13 +54,13 @@ class Comparison {
         lost,
       );
     });
-    // A program must expect new literals, such as further reasons of errors, but no other new cases.
+    // A program must expect new literals, such as new error reasons, but no other new union cases.
     const added = nows.filter((one) => !olds.some((other) => familyOf(other) === familyOf(one)));
     const surprises = use === "gets" ? added : [];
     return [...kept, ...surprises.map((one) => `${place} can also be ${textOf(one)}`)];
   }
 
-  /** Undefined if the two cases are not of one kind. */
+  /** Returns undefined if the two union cases are of different kinds. */
   #case(old: TypeNode, now: TypeNode, use: Use, place: string): readonly string[] | undefined {
     if (typeof old === "string" && typeof now === "string") {
       if (old.startsWith("#") && now.startsWith("#")) return this.#shapes(old, now, use);
@@ -138,7 +142,7 @@ function isAbsent(type: TypeNode): boolean {
   return type === "undefined" || type === "null";
 }
 
-/** The primitive of a literal, `#` for all shapes, and otherwise the type's name. */
+/** Returns the primitive type for a literal, `#` for any shape, and the type's name otherwise. */
 function familyOf(type: TypeNode): string {
   const text = textOf(type);
   if (text.startsWith('"')) return "string";
@@ -152,7 +156,10 @@ function textOf(type: TypeNode): string {
   return "union" in type ? type.union.map(textOf).join(" | ") : type.generic;
 }
 
-/** The breaks of the candidate that fits best. A changed candidate goes before one of another kind. */
+/**
+ * Returns the breaking changes of the candidate that fits best. A changed candidate of the same
+ * kind is preferred to a candidate of another kind.
+ */
 function shortest(
   lists: readonly (readonly string[])[],
   none: readonly string[],

@@ -1,4 +1,7 @@
-/** The changes since a release that correct a wrong result, each with its reason. Others fail the test. */
+/**
+ * Changes since a release that correct a wrong result, each with its reason. Any other change fails
+ * the test.
+ */
 
 export interface Correction {
   /** The releases that had the wrong result. */

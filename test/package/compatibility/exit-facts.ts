@@ -1,4 +1,7 @@
-/** Types commands against a running cluster, and notes their exit codes and the fields of their JSON. */
+/**
+ * Runs commands against a running cluster, and records their exit codes and the fields of their
+ * JSON output.
+ */
 import { writeFileSync } from "node:fs";
 import type { LocalCluster } from "../../support/local-cluster.js";
 import { type Fact, jsonFacts } from "./facts.js";
@@ -25,7 +28,10 @@ const FILES = {
   "compose.yaml": { services: { web: { image: "nginx:1", ports: ["8080:80"] } } },
 };
 
-/** The lines run in this order. Success, failure and wrong usage are there for each group of commands. */
+/**
+ * The lines run in this order. They cover success, failure and wrong usage for each group of
+ * commands.
+ */
 const LINES = `
   --version
   no-such-command

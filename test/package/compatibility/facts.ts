@@ -4,7 +4,7 @@ export type Facts = ReadonlyMap<string, string>;
 export type Fact = readonly [subject: string, value: string];
 
 const SEPARATOR = " → ";
-/** Deeper fields mostly belong to objects of Kubernetes, which its own tests cover. */
+/** Deeper fields mostly belong to Kubernetes objects, which Kubernetes' own tests cover. */
 const JSON_DEPTH = 3;
 
 /** One sentence for each fact of `old` that no longer holds. */

@@ -11,7 +11,7 @@ type Route = readonly [path: string, body?: object];
 
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 const KEY = { key: btoa("key") };
-/** These routes show which component has a port. */
+/** These routes identify the component that listens on a port. */
 export const BASIC_ROUTES: readonly Route[] = [
   ["/healthz"],
   ["/health"],
@@ -38,9 +38,9 @@ export const ALL_ROUTES: readonly Route[] = [
     ),
   ),
 ];
-/** Documents whose fields are names of other things. */
+/** Documents whose keys are names of other things, not fixed field names. */
 const UNSTRUCTURED = /^\/(?:openapi|debug|pods|stats|flagz|statusz)/;
-/** Ports from here on are chosen at random, for services and connections. */
+/** Ports from this number upward are chosen at random, for services and connections. */
 const FIRST_NODE_PORT = 30_000;
 const TIMEOUT_MS = 20_000;
 const GRPC_UNIMPLEMENTED = 12;

@@ -126,7 +126,8 @@ class GraphReader {
     const checker = this.#checker;
     const members: Record<string, TypeNode> = {};
     for (const member of checker.getPropertiesOfType(type)) {
-      // Private members, and those that a class has from the platform, such as `stack`.
+      // Skips private members, and members that a class inherits from the platform, such as
+      // `stack`.
       if (/^(?:__)?#/.test(member.name) || member.name === "prototype") continue;
       if (member.declarations.length > 0 && !this.#isOurs(member)) continue;
       const name = member.name.replace(/^__@(\w+)@\d+$/, "[Symbol.$1]");

@@ -19,7 +19,10 @@ export function versionAt(program: string): Version {
   };
 }
 
-/** Its commands run in this process: hundreds of starts without a bundle would take minutes. */
+/**
+ * The clone's commands run in this process, because hundreds of starts without a bundle would take
+ * minutes.
+ */
 export async function versionOfClone(): Promise<Version> {
   const cli = `${repositoryRoot()}/packages/cli`;
   const { program, type } = versionAt(`${cli}/bin/sagong.mjs`);

@@ -1,6 +1,7 @@
 /**
- * Compares how the cache of compiled code loads the package's modules with how Node.js does. Scripts differ from modules in
- * their imports, exports, `import()` and `import.meta`.
+ * Compares two ways to load the package's modules: as scripts from the compiled-code cache, and
+ * with Node.js' own loader. Scripts differ from modules in their imports, exports, `import()` and
+ * `import.meta`.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
@@ -13,10 +14,15 @@ import { ScriptLoader } from "../../../packages/cli/src/code-cache/script-loader
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** Loads modules of users with Node's own `import()`, and is therefore never a script. */
+/**
+ * This module loads users' modules with Node's own `import()`, so it is never loaded as a script.
+ */
 const ONLY_A_MODULE = /operator-command/;
 
-/** `folder`: the modules' program. `modules`: their paths in it. Returns a line for each difference. */
+/**
+ * `folder` is the program's folder, and `modules` are paths inside it. Returns a line for each
+ * difference.
+ */
 export async function differencesAsScripts(
   folder: string,
   modules: readonly string[],
@@ -27,7 +33,7 @@ export async function differencesAsScripts(
     const [asScript = {}, asModule = {}] = both.map((loaded) => loaded[module]);
     const names = new Set([...Object.keys(asScript), ...Object.keys(asModule)]);
     const differences = [...names].filter(
-      // A variable without a value gets it later, which importing scripts do not notice.
+      // An undefined export gets its value later, and scripts that import it do not see the change.
       (name) => asModule[name] === undefined || textOf(asScript[name]) !== textOf(asModule[name]),
     );
     return [
@@ -68,7 +74,7 @@ async function loadInBothWays(
   return [scripts, Object.fromEntries(await Promise.all(modules.map(load)))];
 }
 
-/** Functions as their code, and other values as text. */
+/** Returns the source code for a function, and plain text for any other value. */
 function textOf(value: unknown): string {
   if (typeof value !== "function") return inspect(value, { depth: 4, maxArrayLength: null });
   return String(value).replaceAll("$import(", "import(").replaceAll("$url", "import.meta.url");

@@ -110,7 +110,7 @@ export class ExampleProject {
     const tmp = join(this.#folder, "tmp");
     const outcome = await run(process.execPath, args, {
       cwd: join(this.#folder, "work"),
-      // On a busy machine, a waiting example says what it waits for.
+      // On a busy machine, a waiting example would print what it is waiting for.
       env: { TMPDIR: tmp, NODE_OPTIONS: "--disable-warning=SagongWarning" },
       timeoutMs: EXAMPLE_LIMIT_MS,
     });
@@ -133,7 +133,10 @@ export class ExampleProject {
   }
 }
 
-/** A manifest with the entries of the published package, which lead to the clone's bundle and types. */
+/**
+ * Returns a manifest with the published package's entries. The entries point to the clone's bundle
+ * and types.
+ */
 function workspaceManifest(): object {
   const manifest: { exports: Record<string, { types: string; default: string }> } = JSON.parse(
     readFileSync(join(root, "package.json"), "utf8"),

@@ -1,4 +1,7 @@
-/** Reads the lists of keys and objects that belong to the data folders of releases, in their two formats. */
+/**
+ * Reads the lists of keys and objects that describe the releases' data folders. The lists come in
+ * two formats.
+ */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 

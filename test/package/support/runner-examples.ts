@@ -11,7 +11,7 @@ const LIMIT_MS = 120_000;
 const PATIENTLY = "--testTimeout=30000";
 
 interface Runner {
-  /** Module that the examples import. It identifies them. */
+  /** The module that the examples import. The examples are identified by this import. */
   readonly module: string;
   readonly file: string;
   /** Shell command from the page. */

@@ -1,6 +1,6 @@
 /**
  * Reads the final data of all members for the history checkers (packages/robustness). Also checks
- * what these cannot see: whether HashKV is equal at the same revision.
+ * one thing that those checkers cannot see: whether HashKV is equal at the same revision.
  */
 import { HashKVRequest, MaintenanceService } from "@sagong/kv/testing";
 import {
@@ -20,11 +20,11 @@ import type { ChaosCluster } from "./cluster.js";
 
 type UnsettledPeriods = NonNullable<LeaseBounds["unsettled"]>;
 
-/** The longest election timeout with which faults start members (faults/version-faults.ts). */
+/** The longest election timeout that any fault gives a member (faults/version-faults.ts). */
 const ELECTION_MS_MAX = 2_000;
 const LIMIT_MS = 30_000;
 const CALL_TIMEOUT_MS = 10_000;
-/** Used as key and as range end, it selects all keys (etcd's API). */
+/** Selects all keys when used as both key and range end (etcd's API). */
 const ALL_KEYS = "\0";
 
 export interface FinalCheck {
@@ -61,7 +61,7 @@ export async function lookAtMembers(cluster: ChaosCluster, revision: number): Pr
 
 /**
  * Checks everything that clients were told against the final data of the members. `unsettled`
- * contains the times from the start of each fault until all members made progress again.
+ * contains the periods from the start of each fault until all members made progress again.
  */
 export function judge(
   history: History,

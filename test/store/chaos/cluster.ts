@@ -1,6 +1,6 @@
 /**
- * The members of a run and the network between them, as the faults use them. It also knows the
- * leader.
+ * The members of a run and the network between them, for use by the faults. The cluster also tracks
+ * the leader.
  */
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";

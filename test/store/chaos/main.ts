@@ -36,7 +36,8 @@ async function main(): Promise<number> {
   }
   const folder = mkdtempSync(join(tmpdir(), "sagong-chaos-"));
   const stopping = new AbortController();
-  // Ctrl-C in a terminal reaches this process directly. The end of the parent closes the channel.
+  // Ctrl-C in a terminal reaches this process directly. When the parent exits, the IPC channel
+  // closes.
   for (const signal of ["SIGINT", "SIGTERM", "disconnect"]) {
     process.on(signal, () => stopping.abort());
   }

@@ -8,11 +8,11 @@ export interface OutageOptions extends Pick<Traffic, "recorder"> {
   readonly cluster: ChaosCluster;
   /** Minimum time of the measurement. A leader may resign after the first writes have succeeded. */
   readonly leastMs: number;
-  /** The measurement ends when an outage has lasted so long. */
+  /** The measurement ends when an outage has lasted this long. */
   readonly limitMs: number;
 }
 
-/** A write does not wait for the one before, which may be lost with its leader. */
+/** A write does not wait for the previous write, which may be lost together with the leader. */
 const WRITE_EVERY_MS = 100;
 const WRITE_TIMEOUT_MS = 5_000;
 

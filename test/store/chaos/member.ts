@@ -70,11 +70,11 @@ export interface ChaosMemberOptions {
   /** Memory cgroup; undefined if the machine does not support it. The member removes it. */
   readonly memory: MemoryGroup | undefined;
   readonly onStart: (member: ChaosMember) => void;
-  /** `why` is the reason that excuses the end; undefined if there is none. */
+  /** `why` is the reason that excuses the process's exit, or undefined if there is none. */
   readonly onEnd: (member: ChaosMember, how: number | string, why: string | undefined) => void;
 }
 
-/** A process from its start until its end was judged. */
+/** A process, from its start until its exit has been classified as expected or unexpected. */
 interface RunningProcess {
   readonly process: StoreProcess;
   readonly launchedMs: number;
@@ -82,7 +82,10 @@ interface RunningProcess {
   readonly asked: Set<NodeJS.Signals>;
   /** Number of out-of-memory kills before the start. */
   readonly memoryKills: number;
-  /** Whether the member has reported that it serves. Only the end of its output is kept. */
+  /**
+   * Whether the member has reported that it serves. Stored here because only the end of its output
+   * is kept.
+   */
   isReady: boolean;
   /** Whether the member did not stop after it was asked to. */
   isOverdue: boolean;
@@ -126,7 +129,7 @@ export class ChaosMember {
     return this.#options.memory !== undefined;
   }
 
-  /** True until the process' end was judged. */
+  /** True until the process's exit has been classified as expected or unexpected. */
   get isRunning(): boolean {
     return this.#running !== undefined;
   }
@@ -184,13 +187,14 @@ export class ChaosMember {
     if (!isReady) throw new Error(`${this.name} ended:\n${this.output.slice(-2000)}`);
   }
 
-  /** Registers a cause that excuses an end of the process until the heal. */
+  /** Registers a cause that excuses an exit of the process until the fault is healed. */
   suffer(cause: Cause): void {
     this.#troubles.push({ cause, healedMs: undefined });
   }
 
   /**
-   * Heals the surroundings. A process that met a trouble may still end because of it afterwards.
+   * Turns off the injected faults. A process that was affected by a fault may still exit because of
+   * it afterwards.
    */
   heal(): void {
     this.surroundings.heal();
@@ -270,7 +274,7 @@ export class ChaosMember {
     clearTimeout(late);
   }
 
-  /** Ends the member. `keepsData` copies the data of its disk into the folder of the log. */
+  /** Stops the member. With `keepsData`, its disk's data is copied into the log folder. */
   async close({ keepsData }: { readonly keepsData: boolean }): Promise<void> {
     this.#isClosing = true;
     await this.kill();
@@ -321,7 +325,7 @@ export class ChaosMember {
     return join(this.#disk, "..", "saved");
   }
 
-  /** Resolves after `#judgeEnd`, which was the first to wait for the exit. */
+  /** Resolves after `#judgeEnd` has run, because that method started waiting for the exit first. */
   async #judged({ process }: RunningProcess): Promise<void> {
     await process.exited;
   }
@@ -347,7 +351,7 @@ export class ChaosMember {
 const OVERDUE = `SIGKILL, ${STOP_LIMIT_MS} ms behind a SIGTERM`;
 
 /**
- * Reason for an end that was requested. A process dies of SIGTERM if it has not installed its
+ * Returns the reason for a requested exit. A process dies of SIGTERM if it has not installed its
  * handler yet.
  */
 function wordsOfAsked(asked: ReadonlySet<string>, how: number | string): string | undefined {

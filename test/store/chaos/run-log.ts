@@ -2,7 +2,7 @@
 import type { TraceEvent, Violation } from "@sagong/robustness";
 import type { Progress } from "./progress.js";
 
-/** Maximum number of violations that are printed. Only the number of further ones is reported. */
+/** Maximum number of violations that are printed. Further violations are only counted. */
 const VIOLATIONS_TOLD_MAX = 20;
 
 export class RunLog {

@@ -35,15 +35,18 @@ export interface ChaosOptions {
   readonly seed: number;
   readonly memberCount: number;
   /**
-   * Duration of the faults after the members serve. The last fault is completed, and at least one
-   * fault strikes.
+   * The time for which faults keep striking once the members serve. The last fault runs to
+   * completion, and at least one fault strikes.
    */
   readonly durationMs: number;
   /** Alternative to the duration: runs until each fault has struck this number of times. */
   readonly rounds: number | undefined;
   readonly faults: readonly ChaosFault[];
   readonly operationsPerSecond: number;
-  /** Whether an outage must end within three election timeouts. Otherwise it only must end during the fault. */
+  /**
+   * Whether an outage must end within three election timeouts. If false, the outage only has to end
+   * while the fault lasts.
+   */
   readonly isTimed: boolean;
   /** Folder for the members' logs and disks. */
   readonly folder: string;
@@ -87,7 +90,7 @@ class ChaosRun {
   /** The name of the fault that has struck last. */
   #striking = "";
   readonly #cluster: ChaosCluster;
-  /** Times in the clock of the history. */
+  /** The periods use the same clock as the history. */
   readonly #unsettled: { readonly fromMs: number; readonly toMs: number }[] = [];
   #hasPassed = false;
 
@@ -272,8 +275,8 @@ class ChaosRun {
   }
 
   /**
-   * Stops the clients after a last write that all watches have seen, and reads the final data of
-   * the members.
+   * Makes a last write, waits until all watches have seen it, and stops the clients. Then reads the
+   * members' final data.
    */
   async #settle(traffic: Traffic): Promise<readonly FinalState[]> {
     const wasWell = this.#isWell;

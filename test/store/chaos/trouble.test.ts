@@ -23,7 +23,7 @@ describe("excuseOf()", () => {
     expect(excuseOf(END, [trouble])).toBe(trouble);
   });
 
-  it("excuses such a stop only for a short time after the fault is healed", () => {
+  it("excuses a disk-related stop only for a short time after the fault is healed", () => {
     expect(excuseOf(END, [diskTrouble(1_000)])).toBeDefined();
     expect(excuseOf({ ...END, endedMs: 1_001 + CLOSING_MS }, [diskTrouble(1_000)])).toBeUndefined();
   });

@@ -1,6 +1,6 @@
 /**
- * Alarms that a program has raised. etcd before 3.6 obeys only one alarm: the last one that began,
- * until any alarm ends.
+ * Alarms that a program has raised. Before 3.6, etcd obeys only the most recently raised alarm, and
+ * only until any alarm is cleared.
  */
 import { AlarmAction, type AlarmRequest, type AlarmType } from "@sagong/kv/testing";
 

@@ -1,7 +1,7 @@
 /**
- * Steps with users, roles and permissions, including unknown names. Also programs that run with
- * authentication, each step as one of the users. The password of root never changes, because the
- * run needs it to reset the server.
+ * Steps with users, roles and permissions, including unknown names. Also generates programs that
+ * run with authentication, where each step runs as one of the users. The password of root never
+ * changes, because the run needs it to reset the server.
  */
 
 import { AuthService, Permission, PermissionType, UserAddOptions } from "@sagong/kv/testing";

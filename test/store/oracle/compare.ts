@@ -15,7 +15,7 @@ const LOOK_MS = 100;
 
 export interface Choice {
   readonly seed: number;
-  /** One of this many programs has a rebuild. 0 for none. */
+  /** One in this many programs has a rebuild. Use 0 for no rebuilds. */
   readonly rebuildEvery: number;
   /** The number of the first program. Default: 0. */
   readonly first?: number | undefined;
@@ -100,7 +100,7 @@ export async function compareServers(pairs: readonly Pair[], choice: Choice): Pr
   return { difference: (await Promise.all(working)).find(Boolean), totals };
 }
 
-/** Leaves out ever smaller runs of steps as long as a difference remains. */
+/** Removes ever shorter sequences of steps as long as the difference remains. */
 async function shorten(
   pair: Pair,
   found: FoundDifference,

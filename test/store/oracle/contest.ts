@@ -1,6 +1,6 @@
 /**
- * One step in which a lease requests a lock or leadership that another lease holds, and waits for
- * it. The queue is empty at the end.
+ * One step in which a lease waits for a lock or leadership that another lease holds. The queue is
+ * empty at the end.
  */
 import { encodeUtf8 } from "@sagong/base";
 import { RangeRequest } from "@sagong/kv/client";
@@ -110,7 +110,7 @@ async function hold(
     },
   };
   const ended = await endings[ending]();
-  // If the user may not end the holder, the second lease stops waiting.
+  // If the user is not allowed to remove the holder, the second lease stops waiting.
   const left = await leave(first);
   if (typeof left === "string") giving.abort();
   return { held, ended, left, gained: await waiting, after: await leave(second) };

@@ -1,6 +1,6 @@
 /**
- * Replaces our member by a new one that gets the state from it. The new member joins as a learner,
- * becomes a voter and then the leader, and removes the old member.
+ * Replaces our member with a new member that gets its state from the old one. The new member joins
+ * as a learner, becomes a voter and then the leader, and removes the old member.
  */
 import { ClusterService, KvService, MaintenanceService } from "@sagong/kv/testing";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -11,9 +11,9 @@ import { LOG_ENTRIES } from "./our-store.js";
 import type { Pair } from "./pair.js";
 
 const LIMIT_MS = 60_000;
-/** Distance of the damaged bytes in each file of the database. */
+/** Distance between the damaged bytes in each database file. */
 const DAMAGE_STEP_BYTES = 64;
-/** A reversed range. Its deletion is an entry in the log, but changes nothing. */
+/** A reversed range. Deleting it adds a log entry but changes nothing. */
 const NOTHING = { key: Uint8Array.of(2), rangeEnd: Uint8Array.of(1) };
 
 /**
@@ -25,7 +25,7 @@ export async function handOver(
   { isDamaged }: { readonly isDamaged: boolean },
 ): Promise<void> {
   const { memberAdd, memberPromote, memberRemove } = ClusterService.methods;
-  // With these entries the old member has truncated its log, however new it is.
+  // These entries make the old member truncate its log, even if that member has only just started.
   const { raftIndex } = await ours.askAsRoot(MaintenanceService.methods.status, {});
   for (let index = raftIndex; index < 2 * LOG_ENTRIES; index++)
     await ours.askAsRoot(KvService.methods.deleteRange, NOTHING);

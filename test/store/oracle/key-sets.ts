@@ -28,7 +28,7 @@ export function keySets(): readonly KeySet[] {
   return [
     of("plain", ["a", "a/1", "a/2", "b", "b\0", "ba", "d/x", "z"]),
     of("binary", ["\0", "\0\0", "\0\xff", "a", "a\xff", "\x80", "\xff", "\xff\xff"]),
-    // The lengths cross the limits of one and two bytes, also in a varint.
+    // The lengths cross the limits of one-byte and two-byte length fields, including varints.
     of("long", [
       "l",
       long(127),

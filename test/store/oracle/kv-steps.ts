@@ -128,7 +128,7 @@ function aKeyOf({ keys }: KeySet): Arbitrary<Uint8Array> {
   return fc.constantFrom(...keys);
 }
 
-/** Generates the value in one of several cases, and `otherwise` in the others. */
+/** Uses `arbitrary` in one of several cases, and `otherwise` in all other cases. */
 function rarely<T>(arbitrary: Arbitrary<T>, otherwise: T, times = 6): Arbitrary<T> {
   return fc.oneof({ weight: times, arbitrary: fc.constant(otherwise) }, { weight: 1, arbitrary });
 }
@@ -164,8 +164,8 @@ function arbitraryPut(set: KeySet): Arbitrary<PutRequest> {
 }
 
 /**
- * Keeps the value or lease of a key. Sometimes it also contains a new one, which the server
- * refuses.
+ * A put that keeps the key's value or lease. Sometimes the put also sets a new value or lease,
+ * which the server refuses.
  */
 function aPutThatKeeps(set: KeySet): Arbitrary<PutRequest> {
   return fc
@@ -208,8 +208,8 @@ function arbitraryCompare(set: KeySet): Arbitrary<Compare> {
 }
 
 /**
- * A transaction with `special` operations in addition to ranges and puts. They are either deletions
- * or puts that keep something.
+ * A transaction with `special` operations in addition to ranges and puts. The special operations
+ * are either deletions, or puts that keep a value or lease.
  */
 function arbitraryTxn(
   set: KeySet,
@@ -238,8 +238,8 @@ function arbitraryTxn(
 
 /**
  * A transaction that is likely to change a key several times. Validation accepts this if the
- * deletion has an open end, or if it is nested and follows a nested put. It refuses a second put of
- * a key.
+ * deletion has an open end, or if the deletion is nested and follows a nested put. Validation
+ * refuses a second put of a key.
  */
 function arbitraryRewrite(set: KeySet): Arbitrary<TxnRequest> {
   const nestInTxn = (op: RequestOp): RequestOp => txnOp(TxnRequest.create({ success: [op] }));

@@ -45,7 +45,7 @@ export const aMaintenanceStep: Arbitrary<CallStep> = fc.oneof(
       })),
     ),
   },
-  // etcd sends no header in this response and in the response of a leadership transfer.
+  // etcd sends no header in this response, nor in the response to a leadership transfer.
   { weight: 1, arbitrary: fc.constant(comparedStep(maintenance.defragment, {}, () => ({}))) },
   {
     weight: 1,

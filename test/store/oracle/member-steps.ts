@@ -56,8 +56,8 @@ function memberStep<Request, Response extends { readonly members: readonly Membe
 }
 
 /**
- * Sorts members by their URLs, because servers sort them by generated ids. The name is omitted if
- * it only shows that the member has started.
+ * Sorts members by URL, because servers sort them by their generated ids. A member's name is
+ * omitted if it only shows that the member has started.
  */
 function inOrder(members: readonly Member[], names: Names): readonly unknown[] {
   const places = members.map(({ name, ...member }) => ({

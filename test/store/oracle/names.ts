@@ -50,7 +50,7 @@ export class Names {
     this.#peerUrls = peerUrls;
   }
 
-  /** The revision of the program for a revision of the server. */
+  /** Converts a server revision to the program's revision. */
   revisionOf(revision: number): number {
     return revision - this.#base;
   }
@@ -110,7 +110,7 @@ export class Names {
     if (value instanceof Uint8Array) return by.bytes?.(value) ?? value;
     if (Array.isArray(value)) return value.map((item) => this.#mapped(item, name, by));
     if (typeof value !== "object" || value === null) return value;
-    // The kind of a union determines the meaning of its value.
+    // A union's `kind` determines the meaning of its value.
     const kind = "kind" in value && typeof value.kind === "string" ? value.kind : "";
     if (
       "lease" in value &&

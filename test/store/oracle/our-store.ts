@@ -20,7 +20,7 @@ const OUTPUT_CHARACTERS = 3_000;
 export interface OurStoreOptions {
   readonly dir: string;
   readonly flags: Flags;
-  /** The name of a mistake that each member loads into its code. */
+  /** The name of a deliberate bug (mutant) that each member loads into its code. */
   readonly mutant: string | undefined;
 }
 
@@ -92,7 +92,8 @@ export class OurStore {
         .map((one) => `${one["name"]}=${one["listen-peer-urls"]}`)
         .join(","),
       "initial-cluster-state": "existing",
-      // The strict check would keep the old member for five seconds after the new one has joined.
+      // The strict check would refuse to remove the old member for five seconds after the new one
+      // has joined.
       "strict-reconfig-check": "false",
     }));
   }

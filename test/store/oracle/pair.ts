@@ -34,7 +34,7 @@ const MEMORY = "/dev/shm";
  */
 const PEERS_STARTED = 32 * PEERS.length;
 
-/** The lowest cost, because the passwords need no protection. */
+/** The lowest bcrypt cost, because the passwords need no protection. */
 const FLAGS = { "bcrypt-cost": 4 };
 
 /** `etcd` is the path of the original. `mutant` names a mistake to put into our store. */

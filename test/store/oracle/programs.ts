@@ -2,8 +2,9 @@
  * Generates the programs of a comparison. A program depends only on the settings and on its number,
  * so it can run again alone.
  *
- * Every program has requests of KV and Lease. Each other group of steps is in some programs only.
- * The others are then faster, and get further without an alarm or a known bug of etcd.
+ * Every program has requests of KV and Lease. Every other group of steps appears only in some
+ * programs. The remaining programs are then faster, and run longer before they hit an alarm or a
+ * known bug of etcd.
  */
 import { type Random, randomBelow, seededRandom } from "@sagong/base";
 import { AuthService, LeaseService } from "@sagong/kv/testing";
@@ -20,7 +21,10 @@ import { aWatchStep } from "./watch-steps.js";
 
 export interface ProgramSettings {
   readonly seed: number;
-  /** One of this many programs has a rebuild. The kinds of rebuilds take turns. 0 for none. */
+  /**
+   * One in this many programs has a rebuild. The kinds of rebuilds take turns. Use 0 for no
+   * rebuilds.
+   */
   readonly rebuildEvery: number;
   /** Minor release of the original etcd. */
   readonly minor: number;
@@ -28,7 +32,7 @@ export interface ProgramSettings {
 
 const STEPS_MIN = 20;
 const STEPS_MAX = 400;
-/** One of this many programs runs with authentication. */
+/** One in this many programs runs with authentication. */
 const GUARDED_EVERY = 6;
 /** The largest number of programs in one run. Seeds of different runs then share no program. */
 const PROGRAMS_MAX = 2 ** 22;
@@ -36,7 +40,7 @@ const PROGRAMS_MAX = 2 ** 22;
 interface Group {
   readonly weight: number;
   readonly arbitrary: Arbitrary<RequestStep>;
-  /** One of this many programs has the group. */
+  /** One in this many programs contains the group. */
   readonly every: number;
 }
 
@@ -112,8 +116,8 @@ function withRebuild(steps: readonly RequestStep[], turn: number, random: Random
 }
 
 /**
- * Whether a continuous backup records the step's effect among its changes. Changes of users and
- * the ends of leases reach it only with its next snapshot.
+ * Whether a continuous backup records the step's effect as a change. User changes and lease endings
+ * reach the backup only with its next snapshot.
  */
 function isInChanges(step: RequestStep): boolean {
   if (step.kind !== "call") return true;

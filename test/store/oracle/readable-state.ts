@@ -91,7 +91,10 @@ export async function readState(server: OracleServer, extent: Extent): Promise<R
   return { ...range, pairsAt, hashAt, events, leases, ...auth };
 }
 
-/** The part of a state that a compaction must leave readable. The hashes change. */
+/**
+ * The part of a state that must stay readable after a compaction. Hashes are excluded, because they
+ * change.
+ */
 export function afterCompaction(state: ReadableState, compactRevision: number): ReadableState {
   const pairs = Object.entries(state.pairsAt).filter(([at]) => Number(at) >= compactRevision);
   const events = state.events

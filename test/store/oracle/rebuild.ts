@@ -1,7 +1,8 @@
 /**
- * The property "what is rebuilt equals what was served". Everything readable is read from our store
- * before and after it rebuilds its state, and must be equal. etcd keeps running meanwhile, so the
- * later steps of the program compare the rebuilt store with one that was never rebuilt.
+ * Checks that a rebuilt store has the same state that it served before. Everything readable is read
+ * from our store before and after it rebuilds its state, and must be equal. etcd keeps running
+ * meanwhile, so the later steps of the program compare the rebuilt store with one that was never
+ * rebuilt.
  */
 import { KvService, LeaseService } from "@sagong/kv/testing";
 import { restoreSnapshot, RunningBackup } from "./backups.js";
@@ -13,7 +14,10 @@ import type { Rebuild } from "./step.js";
 
 const SIDES = ["rebuilt", "served"] as const;
 
-/** These rebuilds keep the members that a program has added. The others begin with one member. */
+/**
+ * These rebuilds keep the members that a program has added. After any other rebuild, the store has
+ * one member.
+ */
 export const RESTARTS: ReadonlySet<Rebuild> = new Set([
   "restart",
   "kill -9",
@@ -70,8 +74,8 @@ export async function compactOurs({ ours }: Pair, revision: number): Promise<voi
 }
 
 /**
- * Repeats what a watch does not report, so that a continuous backup has it only from its next
- * snapshot on: compactions, and grants of leases that never had a key.
+ * Repeats compactions, and grants of leases that never had a key. A watch does not report these
+ * operations, so a continuous backup has them only from its next snapshot on.
  */
 async function completeFromBackup({ ours }: Pair, served: ReadableState): Promise<void> {
   const restored = await readState(ours, { revisionsMax: 1, events: "none" });

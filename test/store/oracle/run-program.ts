@@ -36,7 +36,7 @@ export interface Outcome {
   /** Number of requests whose answers were compared. */
   readonly calls: number;
   readonly rebuilds: readonly Rebuild[];
-  /** A name for each time that the program met a known bug. */
+  /** The name of each known bug that the program hit, once per occurrence. */
   readonly knownBugs: readonly string[];
   /** Whether a known bug has ended the program early. */
   readonly isCut: boolean;
@@ -114,7 +114,8 @@ class ProgramRun {
 
   /**
    * The part of the state in which etcd is the reference. etcd 3.4 drops the deletions of the
-   * compacted revision, and has other hashes than later releases where a key is deleted and put.
+   * compacted revision, and its hashes differ from those of later releases if a key is deleted and
+   * put.
    */
   get #shared(): Extent {
     if (this.#pair.minor >= 5) return { events: "all" };
@@ -133,7 +134,7 @@ class ProgramRun {
     const [answer, wanted] = await this.#onBoth((server) => server.run(step));
     this.#calls++;
     this.#compare(step, answer, wanted);
-    // A known bug of etcd shows in the roles at once, and only much later in a refusal.
+    // One known etcd bug is visible in the roles at once, but causes a refusal only much later.
     if (step.kind === "call" && step.path === AuthService.methods.roleGrantPermission.path) {
       await this.#compareStates({ revisionsMax: 0, events: "none" });
     }
@@ -176,8 +177,8 @@ class ProgramRun {
   async #pause(): Promise<void> {
     const [told, wanted] = await this.#onBoth((server) => server.pause());
     this.#compare(undefined, told, wanted);
-    // etcd's hashes can change while it cleans up after a compaction. It refuses this request, but
-    // only when that work is done.
+    // etcd's hashes can change while it cleans up after a compaction. etcd refuses this second
+    // request, but answers only after the clean-up, so sending it waits for the clean-up.
     const again = { revision: 1, physical: true };
     await answerOf(this.#pair.theirs.askAsRoot(KvService.methods.compact, again));
   }

@@ -37,7 +37,10 @@ const TIMEOUT_MS = 20_000;
 export const EVERYTHING: KeyRange = { key: encodeUtf8("\u0000"), rangeEnd: encodeUtf8("\u0000") };
 /** A key that no program uses. */
 const MARK = encodeUtf8("mark");
-/** A compaction closes the streams if they have more watches, so that long programs stay fast. */
+/**
+ * A compaction closes the streams if they have more watches than this, so that long programs stay
+ * fast.
+ */
 const WATCHES_MAX = 6;
 export const ROOT = "root";
 const OPTIONS: CallOptions = { timeoutMs: TIMEOUT_MS };
@@ -64,8 +67,8 @@ export class OracleServer {
   #revision = 1;
 
   /**
-   * `peerUrls` are the URLs for members that never start, with one set of `PEERS` for each of
-   * several programs.
+   * `peerUrls` are URLs for members that never start. They contain one set of `PEERS` per program,
+   * for several programs.
    */
   constructor(channel: Channel, peerUrls: readonly string[]) {
     this.#channel = channel;
@@ -128,8 +131,9 @@ export class OracleServer {
   }
 
   /**
-   * Compacts at a new revision, and returns it. It holds one deletion, so that watches from there
-   * return the same on both servers, regardless of earlier revisions.
+   * Compacts at a new revision, and returns that revision. The revision contains one deletion, so
+   * watches that start there return the same events on both servers, regardless of earlier
+   * revisions.
    */
   async compactAll(): Promise<number> {
     const { deleted: revision } = await this.#write([MARK]);
@@ -197,7 +201,10 @@ export class OracleServer {
     this.#forgetLogins();
   }
 
-  /** Called when a member with another id and other URLs has replaced the only one. */
+  /**
+   * Called when the only member has been replaced by a member with a different id and different
+   * URLs.
+   */
   async adoptMember(): Promise<void> {
     const member = await getOnlyMember(this.#channel, await this.rootOptions());
     this.#names.replaceMember(this.#member?.id ?? 0n, member.id);

@@ -1,6 +1,7 @@
 /**
- * The program of our members in a comparison: `sagong`, with the mutant that SAGONG_MUTANT names.
- * Its key table has a known seed, because no program could contain colliding keys otherwise.
+ * The program that our members run in a comparison: `sagong`, with the mutant named by
+ * SAGONG_MUTANT. Its key table has a known seed. Otherwise test programs could not contain
+ * colliding keys.
  */
 import { register } from "node:module";
 import { join } from "node:path";

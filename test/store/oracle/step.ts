@@ -12,11 +12,12 @@ import type { Names } from "./names.js";
 /** Password of every user. */
 export const PASSWORD = "secret";
 /**
- * Once the store has passed this revision, the revisions in steps move along with it: this number
- * then means the latest revision. So the requests of a long program still name recent revisions.
+ * Once the store has passed this revision, the revisions in steps shift with the store, and this
+ * number stands for the latest revision. This way, the requests of a long program still name recent
+ * revisions.
  */
 export const PRESENT_REVISION = 16;
-/** Long keys, which repeat one letter, are abbreviated in reports above this length. */
+/** Reports abbreviate keys above this length. Such long keys repeat one letter. */
 const TEXT_LENGTH_MAX = 40;
 
 /** The ways in which our store rebuilds its state. */

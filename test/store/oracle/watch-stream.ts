@@ -53,8 +53,8 @@ export class WatchStream {
   }
 
   /**
-   * Requests of all watches that were open at the last report, because servers differ in how soon a
-   * watch ends.
+   * Requests of all watches that were open at the last report. That moment is used because servers
+   * differ in how soon a watch ends.
    */
   get requests(): readonly WatchCreateRequest[] {
     return [...this.#watches.values()].map(({ request }) => request);
@@ -75,8 +75,8 @@ export class WatchStream {
   }
 
   /**
-   * Requests progress. Servers do not answer if the stream has no watch. etcd does not answer either
-   * while it still knows a compacted watch, which it takes for one that is behind.
+   * Requests progress. Servers do not answer if the stream has no watch. etcd also stays silent
+   * while it still has a compacted watch, because it treats that watch as lagging.
    */
   async progress(): Promise<unknown> {
     if (this.#watches.size === 0 || this.#compacted.size > 0) return undefined;

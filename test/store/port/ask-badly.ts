@@ -8,7 +8,7 @@ import { grpcFrame, RawGrpcConnection, type RawStatus } from "../../support/raw-
 import { badMessages } from "./bad-messages.js";
 import type { DescribedMethod, DescribedPort } from "./described-methods.js";
 
-/** Deadline that ends watches and requests for locks that others hold. */
+/** A deadline that ends watches, and lock requests that wait for another holder. */
 const DEADLINE_MS = 1_000;
 const TOLD_BYTES = 64;
 /** Texts of etcd's own errors that have no gRPC code. */

@@ -1,6 +1,6 @@
 /**
- * Floods of HTTP/2 frames from published security advisories. They cause work without being
- * requests, and are sent without end on one connection.
+ * Floods of HTTP/2 frames from published security advisories. The frames cause work but are not
+ * requests. They are sent endlessly on one connection.
  */
 import { connect } from "node:net";
 

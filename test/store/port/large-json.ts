@@ -1,6 +1,6 @@
 /**
- * Sends a huge JSON message to the gateway. Returns the status, and the number of bytes that were
- * sent before it.
+ * Sends a huge JSON message to the gateway. Returns the status, and the number of bytes sent before
+ * the status arrived.
  */
 import { once } from "node:events";
 import { request } from "node:http";

@@ -1,6 +1,6 @@
 /**
- * The main program of `npm run verify -- stress-port`: starts a Sagong store, sends everything to it that may
- * reach its port, and measures the cost.
+ * The main program of `npm run verify -- stress-port`: starts a Sagong store, sends it every kind
+ * of input that may reach its port, and measures the cost.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

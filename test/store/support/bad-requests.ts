@@ -56,8 +56,8 @@ const rawRequestCheck =
 const { invalidArgument, outOfRange, notFound, resourceExhausted, unimplemented, internal } =
   StatusCode;
 /**
- * Requests to a store that contains the key "k", which was put three times, and is compacted at
- * revision 3.
+ * Requests for a store in which the key "k" was put three times. The store is compacted at revision
+ * 3.
  */
 export const BAD_REQUESTS: readonly BadRequest[] = [
   {

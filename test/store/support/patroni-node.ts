@@ -12,7 +12,10 @@ export interface PatroniSettings {
   readonly program: string;
   /** Folder with PostgreSQL's programs. */
   readonly postgresBin: string;
-  /** The node creates its own folder in this one, which all users must be able to enter. */
+  /**
+   * The node creates its own folder inside this folder. All users must be able to enter this
+   * folder.
+   */
   readonly dir: string;
   /** The section `etcd3` of Patroni's configuration. */
   readonly etcd3: Readonly<Record<string, unknown>>;
@@ -74,7 +77,8 @@ export class PatroniNode {
     // PostgreSQL has its own process group. It removes this file when it ends.
     const pidFile = join(this.#home, "data", "postmaster.pid");
     if (!existsSync(pidFile)) return;
-    // The id is negative during initdb and crash recovery, which have ended with Patroni.
+    // The id is negative during initdb and crash recovery. Those processes have already ended with
+    // Patroni.
     const pid = Number.parseInt(readFileSync(pidFile, "utf8"), 10);
     if (!(pid > 0)) return;
     process.kill(pid, "SIGQUIT");

@@ -1,6 +1,6 @@
 /**
- * Clients of a store that write while a test changes its members, as programs of users do: each
- * has the endpoints of all members, and starts with a different one.
+ * Clients that write to a store while a test changes its members. Like users' programs, each client
+ * has the endpoints of all members and starts with a different one.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { encodeUtf8 } from "@sagong/base";
@@ -11,7 +11,7 @@ import { until } from "../../support/until.js";
 
 /** Timeout until all clients know a new member. */
 const LIMIT_MS = 200_000;
-/** Maximum duration of a write. A slower write shows an election that failed. */
+/** Maximum duration of a write. A slower write indicates a failed election. */
 const WRITE_LIMIT_MS = 10_000;
 /** Pause between writes, so that the members get enough CPU time. */
 const PAUSE_MS = 15;

@@ -79,7 +79,7 @@ export class Connection {
   #nextStream = 1;
   #isReading = false;
   #isFlushDue = false;
-  /** Bytes that the client may still send on the connection, and initially on a new stream. */
+  /** The send window of the connection in bytes, and the initial send window of a new stream. */
   #sendWindow = INITIAL_WINDOW_BYTES;
   #streamWindow = INITIAL_WINDOW_BYTES;
   #streamsMax = Infinity;

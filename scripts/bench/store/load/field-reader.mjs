@@ -26,7 +26,10 @@ export class FieldReader {
     return this.at < this.end ? this.varint() : 0;
   }
 
-  /** Exact below 2^53. Larger numbers (random ids) are only skipped correctly. */
+  /**
+   * Reads a varint, which is exact below 2^53. Larger numbers (random ids) are skipped correctly,
+   * but their value is inexact.
+   */
   varint() {
     let value = 0;
     let factor = 1;
@@ -39,7 +42,7 @@ export class FieldReader {
     }
   }
 
-  /** Length of the following bytes. `at` is then their start. */
+  /** Reads the length of a bytes field. Afterwards, `at` points to the first of those bytes. */
   length() {
     const length = this.varint();
     if (length > this.end - this.at) throw new Error("Cannot read a message: it is cut off");

@@ -165,9 +165,9 @@ function countKeys(reader) {
 }
 
 /**
- * Puts a key if its mod revision is the one that this client saw, like every update in Kubernetes.
- * Each key belongs to one object of this class, so that every compare succeeds and every
- * transaction writes.
+ * Puts a key if its mod revision is the one that this client last saw, as every Kubernetes update
+ * does. Each key is used by only one instance of this class, so that every compare succeeds and
+ * every transaction writes.
  * @implements {Requests}
  */
 export class Txns {

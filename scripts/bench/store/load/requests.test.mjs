@@ -51,7 +51,7 @@ describe("Ranges", () => {
 });
 
 describe("LargeRanges", () => {
-  it("requests exactly the keys, and rejects a response with fewer", () => {
+  it("requests exactly the given keys, and rejects a response with fewer keys", () => {
     const ranges = new LargeRanges(KEYS, { count: 3 });
     const { key, rangeEnd } = RangeRequest.decode(messageOf(ranges.next()));
     expect([text(key), text(rangeEnd)]).toEqual(["k/000000", "k/000003"]);

@@ -82,7 +82,7 @@ class Loop {
   constructor(job, connections) {
     this.#job = job;
     this.#connections = connections;
-    // A list of ten kinds represents weights such as 80/20.
+    // Each kind appears in a list of ten as often as its weight says, for example 80/20.
     this.#kinds = Object.entries(job.mix).flatMap(([kind, weight]) =>
       Array.from({ length: weight }, () => /** @type {CallKind} */ (kind)),
     );
@@ -152,7 +152,10 @@ class Loop {
   }
 }
 
-/** One of the concurrent calls. @implements {CallHandler} */
+/**
+ * A caller that keeps one call in flight.
+ * @implements {CallHandler}
+ */
 class Caller {
   #loop;
   #index;

@@ -1,8 +1,8 @@
 // @ts-check
 /**
- * Lease renewals on streams. A constant number of renewals is in flight, each for another of many
- * leases. The job grants the leases first. An answer counts only if it has the right lease and a
- * remaining TTL.
+ * Lease renewals on streams. A constant number of renewals is in flight, each for a different
+ * lease. The job grants the leases first. An answer counts only if it has the right lease and a
+ * positive TTL.
  */
 import { LeaseGrantRequest, LeaseKeepAliveRequest } from "@sagong/kv/client";
 import { openConnection } from "./connection.mjs";

@@ -1,10 +1,10 @@
 // @ts-check
 /**
- * Many watchers, and one writer. Every put is seen by some of the watchers. The value contains its
- * number and its time of sending, so that each event shows its delivery time. The job fails if an
- * event is lost, duplicated or unknown.
+ * Many watchers, and one writer. Every put is seen by some of the watchers. The value contains the
+ * put's number and send time, so that each event shows its delivery time. The job fails if an event
+ * is lost, duplicated or unknown.
  *
- * Unpaced: a new put starts while fewer than `window` puts are incompletely delivered. This shows
+ * Unpaced: a new put starts while fewer than `window` puts are still being delivered. This shows
  * how fast the store can deliver without a growing backlog. Paced: puts start at a fixed rate,
  * independent of the deliveries.
  */
@@ -114,7 +114,10 @@ class Deliveries {
   /** @type {(error: Error) => void} */
   onFail = () => {};
   #watchers;
-  /** Number of missing events by the put's number. @type {number[]} */
+  /**
+   * Number of events that each put still lacks, by the put's number.
+   * @type {number[]}
+   */
   #missing = [];
 
   /** @param {number} watchersPerKey */
@@ -157,7 +160,7 @@ const RESPONSE = {
   fragment: varintField(7),
   event: bytesField(11),
 };
-/** Layout of the value's beginning: time of sending (float64) and number (uint32). */
+/** Layout of the first bytes of a value: the send time (float64) and the put's number (uint32). */
 const STAMP = { sentAt: 0, number: 8, bytes: 12 };
 
 /** The watchers of one stream. @implements {CallHandler} */

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Unary calls by Sagong's own generator, for everything that h2load cannot do. h2load repeats one
- * request to one address.
+ * Unary calls sent by Sagong's own generator, for loads that h2load cannot produce. h2load can only
+ * repeat one request to one address.
  */
 import { keyOf } from "../load/requests.mjs";
 import { check, checkNoneRefused, leaderOf, runWithStableLeader, withStore } from "../measure.mjs";
@@ -161,7 +161,7 @@ export async function putAll(cluster, { generator, valueBytes, say }, keys) {
   check(cluster, "keys were put", { asked: keys.count, done: acknowledged["put"] ?? 0 });
 }
 
-/** Number of keys from which progress is shown, because the operation takes long. */
+/** Progress is shown for at least this many keys, because writing them takes long. */
 const TOLD_KEYS = 50_000;
 /** Timeout for filling. A million keys take one or two minutes on a slow disk. */
 const FILL_LIMIT_MS = 900_000;

@@ -1,8 +1,8 @@
 // @ts-check
 /**
  * Kills the leader with `kill -9` and measures the time until a put that was sent after the kill is
- * acknowledged. The client tries every endpoint every few milliseconds. Heartbeat and election
- * timeouts are those of all benchmarks and equal in both products. Afterwards the member is started
+ * acknowledged. The client tries every endpoint every few milliseconds. Both products use the same
+ * heartbeat and election timeouts as in all other benchmarks. Afterwards the member is started
  * again, and the next kill waits until all members are healthy.
  */
 import { PutRequest } from "@sagong/kv/client";
@@ -144,7 +144,7 @@ class Probe {
   }
 
   /**
-   * Time at which the first put that was sent after `at` was acknowledged.
+   * Returns the acknowledgement time of the first put that was sent after `at`.
    * @param {number} at
    * @returns {Promise<number>}
    */

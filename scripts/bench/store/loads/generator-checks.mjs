@@ -43,7 +43,7 @@ function checkOf(name, kind, inFlight) {
           keys: ONE_KEY,
           order: "random",
         });
-      // The order cancels a drift of the machine's speed.
+      // This order cancels out a drift in the machine's speed.
       const figures = [
         await own(),
         await reference.run(cluster, context),

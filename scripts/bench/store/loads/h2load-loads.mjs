@@ -11,7 +11,10 @@ import { valueOf } from "../load/requests.mjs";
 
 /** A single key, because h2load repeats one request. */
 export const KEY = new TextEncoder().encode("bench/key-0001");
-/** Requests of a short trial run, which determines how many requests fill the time. */
+/**
+ * The number of requests in a short trial run. The trial determines how many requests the real run
+ * needs to fill its time.
+ */
 const TRIAL_REQUESTS = 400;
 
 /**

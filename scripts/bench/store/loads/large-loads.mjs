@@ -74,7 +74,7 @@ function memoryOf({ residentBytes, anonymousBytes }) {
   return {
     residentMiB: sum(residentBytes),
     largestMemberMiB: Math.max(...residentBytes) / MIB,
-    // Without pages that are mapped from files, such as etcd's database.
+    // Excludes file-mapped pages, such as etcd's database.
     anonymousMiB: sum(anonymousBytes),
   };
 }

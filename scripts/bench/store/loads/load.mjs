@@ -43,14 +43,13 @@
  * @typedef {import("../../shared/clusters.mjs").Cluster} Cluster
  */
 
-/**
- * The cluster size to which the goals apply. Loads that do not run on this size are an exception.
- */
+/** The cluster size to which the goals apply, except for loads that do not run on this size. */
 export const GOAL_MEMBERS = 3;
 
 /**
  * Member flags that differ between suites. `snapshotCount` is the number of log entries between two
- * snapshots of the store: the default of etcd 3.4, and less in the suite that measures snapshots.
+ * snapshots of the store. It has etcd 3.4's default, but is lower in the suite that measures
+ * snapshots.
  * @typedef {{ snapshotCount: number, logLevel: "error" | "info" }} SuiteFlags
  * @type {{ standard: SuiteFlags, stalls: SuiteFlags }}
  */

@@ -2,8 +2,8 @@
 /**
  * Operations that may block other clients: compaction, a snapshot for a member that was away, large
  * ranges, and ten thousand watchers. For Sagong, the event loop delay of the members is read. For
- * both products, small reads run beside the operation. The figures are the worst of all members
- * that run during the whole load.
+ * both products, small reads run beside the operation. Each figure is the worst value among the
+ * members that run throughout the load.
  */
 import { readFileSync } from "node:fs";
 import { leaderOf, withStore } from "../measure.mjs";
@@ -18,8 +18,8 @@ import { largeKeys } from "./large-loads.mjs";
 /** Number of old revisions that one compaction removes, and number of keys in one large range. */
 const PART_KEYS = 100_000;
 /**
- * Writes that a member misses. They are more entries than etcd keeps after a snapshot, and more
- * bytes (96 MiB) than Sagong keeps. Therefore log entries cannot bring the member up to date.
+ * The writes that a member misses. They exceed both the entries that etcd keeps after a snapshot
+ * and the bytes (96 MiB) that Sagong keeps. Therefore the member cannot catch up from the log.
  */
 const MISSED = { keys: { prefix: "bench/missed/", count: 12_000, bytes: 32 }, valueBytes: 8_192 };
 /** Log messages of Sagong and of etcd about an installed snapshot. */

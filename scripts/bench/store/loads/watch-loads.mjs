@@ -43,7 +43,8 @@ const SHAPES = [
 /** Connections of the watchers: ten clients with ten streams each. */
 const CONNECTIONS = { connections: 10, streams: 10 };
 /**
- * The search for the rate starts at this share of the slowest product's unpaced rate and goes down.
+ * The search for a sustainable rate starts at this fraction of the slowest product's unpaced rate,
+ * and then lowers the rate.
  */
 const FIRST_SHARE = 0.9;
 const NEXT_SHARE = 0.8;

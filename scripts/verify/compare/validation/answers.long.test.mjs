@@ -10,8 +10,9 @@ import { casesOf, nameOf, SAMPLES } from "./cases.mjs";
 import { differencesOf, isExplained } from "./differences.mjs";
 
 /**
- * The test sends every seventh request, because all of them take half a minute.
- * `npm run verify -- compare-validation` sends all. The number has no common factor with the number of ways.
+ * The test sends every seventh request, because all of them take half a minute. `npm run verify --
+ * compare-validation` sends all. Seven has no common factor with the number of `WAYS`, so every way
+ * is tested.
  */
 const EACH = 7;
 

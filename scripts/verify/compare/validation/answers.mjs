@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * The answer of a server as a short text: "ok", or the status code and the fields that it names. A
- * file of answers contains the numbers of the cases by answer.
+ * The answer of a server as a short text: "ok", or the status code and the fields that it names. An
+ * answers file lists the case numbers for each answer.
  */
 
 /**

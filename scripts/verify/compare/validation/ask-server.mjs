@@ -90,7 +90,7 @@ export class RunningServer {
   }
 
   /**
-   * Sends a request, and once more if a controller has changed the object in the meantime.
+   * Sends a request. Sends it once more if a controller has changed the object in the meantime.
    * @param {Case} one
    */
   async #ask(one) {

@@ -78,7 +78,10 @@ function patchOf(object, { field, value }, way) {
   return { [step]: inner };
 }
 
-/** Each change is sent with a new object, and also in one of these ways to an existing object. */
+/**
+ * Each change is sent as a new object. It is also applied to an existing object in one of these
+ * ways.
+ */
 const WAYS = /** @type {const} */ ([
   "update",
   "merge",

@@ -23,7 +23,10 @@ export function isVerdict(difference) {
   return /: ok, ours \d|, ours ok$/.test(difference);
 }
 
-/** No rule explains a server error of Sagong. @param {string} difference */
+/**
+ * A server error from Sagong never counts as explained.
+ * @param {string} difference
+ */
 export function isExplained(difference) {
   if (/, ours 5\d\d$/.test(difference)) return false;
   return KNOWN_DIFFERENCES.some(({ explains }) => explains.test(difference));

@@ -1,8 +1,8 @@
 // @ts-check
 /**
- * Differences from kube-apiserver 1.34 that are correct: rules that a later release has changed, and
- * faults of kube-apiserver. Each pattern is compared with a line of the comparison:
- * `VERSION RESOURCE WAY FIELD = VALUE: ANSWER, ours ANSWER`.
+ * Expected differences from kube-apiserver 1.34: rules that a later release has changed, and bugs
+ * in kube-apiserver. Each pattern is matched against a line of the comparison: `VERSION RESOURCE
+ * WAY FIELD = VALUE: ANSWER, ours ANSWER`.
  */
 
 /** @type {readonly { readonly why: string, readonly explains: RegExp }[]} */

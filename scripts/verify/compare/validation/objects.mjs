@@ -813,7 +813,8 @@ const FLOW_CONTROL = [
     {
       spec: {
         type: "Limited",
-        // The shares have another name in each version, so both servers set the default.
+        // The field for the shares has a different name in each version, so it is left out and both
+        // servers set the default.
         limited: {
           limitResponse: {
             type: "Queue",

@@ -20,7 +20,10 @@ export function leading(client, config, holderIdentity) {
   /** @type {any} as it was last written by this replica */
   let held;
   let isOver = false;
-  /** Version of another holder's lease, and the time at which this replica saw it first. */
+  /**
+   * The version of another holder's lease, and the time at which this replica first saw that
+   * version.
+   */
   let seen = { version: "", atMs: 0 };
 
   async function take() {
@@ -53,8 +56,8 @@ export function leading(client, config, holderIdentity) {
       held = await take().catch(conflict);
       if (!held) await setTimeout(RETRY_MS);
     }
-    // A replica that cannot renew its lease is no longer the leader, and ends. Its next container
-    // starts again.
+    // A replica that cannot renew its lease is no longer the leader, and exits. Its container is
+    // then restarted.
     void renew();
   })();
 

@@ -14,7 +14,7 @@ export function shuffle<T>(random: Random, items: readonly T[]): T[] {
   const rest = [...items];
   return items.map(() => {
     const [item] = rest.splice(randomBelow(random, rest.length), 1);
-    // `rest` still has as many items as `items` has left.
+    // `rest` is not empty: it has one item for each remaining step.
     return item as T;
   });
 }

@@ -21,7 +21,7 @@ export class Deck {
     this.#faults = faults;
   }
 
-  /** Number of times that every fault has been drawn at least. */
+  /** The number of complete rounds. Every fault has been drawn at least this often. */
   get rounds(): number {
     return this.#left.length === 0 ? this.#rounds : this.#rounds - 1;
   }

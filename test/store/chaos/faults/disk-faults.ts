@@ -128,8 +128,8 @@ async function losePower(scene: FaultContext, members: readonly ChaosMember[]): 
 
 /**
  * The disk of one follower lies and then loses power, while all other members are healthy and have
- * the acknowledged data. Together with another fault the only copy could be lost, and that would be
- * correct.
+ * the acknowledged data. Combined with another fault, this one could destroy the only copy without
+ * any bug in the store.
  */
 async function fakeSyncOnFollower(scene: FaultContext): Promise<void> {
   const member = await pickFollower(scene);
@@ -162,12 +162,12 @@ async function deletedDataDir(scene: FaultContext): Promise<void> {
 }
 
 /**
- * A fault that no store can survive, because acknowledged data exists nowhere. All disks lie from
- * one moment on, at which all members are paused. Afterwards the disks return to their state at
- * that moment, as after a kill -9 of all members. All members start again, and only the clients
- * that received an acknowledgement can notice the loss. (If a disk loses only some of its writes,
- * and no file names, its own member detects the damage and refuses to start, so no client gets a
- * wrong answer. `lying-sync` does this to one member.)
+ * A fault that no store can survive, because acknowledged data exists nowhere. All members are
+ * paused at one moment, and from then on all disks fake their syncs. Afterwards the disks return to
+ * their state at that moment, as after a kill -9 of all members. All members start again, and only
+ * the clients that received an acknowledgement can notice the loss. (If a disk loses only some
+ * writes and keeps all file names, its member detects the damage and refuses to start, so no client
+ * gets a wrong answer. `lying-sync` does this to one member.)
  */
 async function fakeSyncEverywhere(scene: FaultContext): Promise<void> {
   const { members } = scene.cluster;

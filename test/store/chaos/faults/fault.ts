@@ -13,15 +13,18 @@ export interface ChaosFault {
   /** Whether members must run in memory cgroups, which not every machine supports. */
   readonly needsMemoryLimits?: boolean;
   /**
-   * Whether no other fault may strike at the same time, because the store could then lose
-   * acknowledged data without being wrong.
+   * Whether the fault must strike alone. Combined with another fault, it could make even a correct
+   * store lose acknowledged data.
    */
   readonly isAlone?: boolean;
-  /** Timeout until all members make progress after the heal, if it is longer than usual. */
+  /**
+   * Timeout for all members to make progress after the fault is healed. Set it only if it is longer
+   * than usual.
+   */
   readonly progressLimitMs?: number;
   /**
-   * Whether no store can survive the fault. It shows that a run detects violations, and runs only
-   * if it is selected by name.
+   * Whether the fault is one that no store can survive. Such a fault shows that a run detects
+   * violations, and runs only if selected by name.
    */
   readonly isFatal?: boolean;
   /**

@@ -50,7 +50,7 @@ async function asymmetricCut(scene: FaultContext): Promise<void> {
   await cutFor(scene, randomBelow(random, 2) === 0 ? links : reverseLinks(links));
 }
 
-/** Cuts the link between two members. The members between them see both. */
+/** Cuts the link between two members. The remaining members still reach both. */
 async function partialCut(scene: FaultContext): Promise<void> {
   const leader = await scene.cluster.leader();
   await cutFor(
@@ -65,8 +65,8 @@ async function partialCut(scene: FaultContext): Promise<void> {
 }
 
 /**
- * Each member sees a majority, but no two see the same one: each loses the two members across the
- * ring.
+ * Each member reaches a majority, but no two members reach the same majority. Each is cut off from
+ * the two members opposite it in the ring.
  */
 async function majoritiesRing(scene: FaultContext): Promise<void> {
   const ring = shuffle(scene.random, scene.cluster.members);

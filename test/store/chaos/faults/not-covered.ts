@@ -1,4 +1,6 @@
-/** Faults of the fault matrix that runs with real processes do not cover, with the reason. */
+/**
+ * The faults of the fault matrix that are not covered with real processes, each with the reason.
+ */
 import type { FaultGroup } from "./fault.js";
 
 export interface UncoveredFault {

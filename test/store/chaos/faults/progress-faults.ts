@@ -8,7 +8,7 @@ import type { ChaosFault, FaultContext } from "./fault.js";
 
 /** Longer than any run waits. */
 const HANG_US = 3_600_000_000;
-/** Less than the disk's reserve, and enough for the member to keep running. */
+/** Less than the disk's reserve, but enough for the member to keep running. */
 const LEFT_BYTES = 8 * 1024 * 1024;
 const REPORT_LIMIT_MS = 30_000;
 

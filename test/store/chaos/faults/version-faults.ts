@@ -24,9 +24,9 @@ export const VERSION_FAULTS: readonly ChaosFault[] = [
 ];
 
 /**
- * Sends SIGTERM to the members one after another. Each next one stops when the previous one serves
- * again. Together with another fault a member may not serve in time. The heal then shows whether
- * something is wrong.
+ * Sends SIGTERM to the members one by one. Each member stops once the previous one serves again. If
+ * another fault is active, a member may not serve in time. The check after the heal then shows
+ * whether something is wrong.
  */
 async function rollingRestart(scene: FaultContext): Promise<void> {
   const change = pick(scene.random, CHANGES);

@@ -1,6 +1,6 @@
 /**
- * Simulates a power loss for a process that was killed. Writes that were never synced are removed,
- * all of them or the last ones. File names stay as they are.
+ * Simulates a power loss for a process that was killed. Either all unsynced writes are removed, or
+ * only the most recent ones. File names stay as they are.
  */
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

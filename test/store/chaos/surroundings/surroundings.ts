@@ -1,6 +1,7 @@
 /**
- * The run's side of surroundings.c. It builds the library, switches a member's faults through a
- * page of shared memory, and reads there whether they took effect. Needs Linux with glibc.
+ * The TypeScript side of surroundings.c. It builds the library and controls a member's faults
+ * through a page of shared memory. The same page shows whether the faults took effect. Needs Linux
+ * with glibc.
  */
 import { execFileSync } from "node:child_process";
 import { closeSync, openSync, readFileSync, truncateSync, writeFileSync, writeSync } from "node:fs";
@@ -59,7 +60,9 @@ export class Surroundings {
     writeFileSync(this.journal, "");
   }
 
-  /** Command prefix. `env` sets the library for the program that it becomes, not for itself. */
+  /**
+   * Command prefix. `env` preloads the library for the program that it executes, not for itself.
+   */
   get launchPrefix(): readonly string[] {
     return [
       "env",

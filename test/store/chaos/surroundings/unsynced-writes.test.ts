@@ -34,7 +34,7 @@ class JournaledFile {
   /** Content after each write since the last sync. */
   since: Uint8Array[] = [];
   /**
-   * Bytes that a synchronous write has made durable since the last sync and that were not changed
+   * Bytes that a synchronous write has made durable since the last sync, unless they were changed
    * afterwards.
    */
   durable = new Map<number, number>();

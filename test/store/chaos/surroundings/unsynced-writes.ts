@@ -82,8 +82,8 @@ export function withoutUnsynced(
 
 function* recordsOf(journal: Buffer): Generator<JournalRecord> {
   let at = 0;
-  // A process that died while it wrote its last record had not started the write that the record
-  // describes.
+  // If a process died while writing its last record, it had not yet started the write that the
+  // record describes.
   while (at + RECORD_BYTES <= journal.length) {
     const field = (index: number): bigint => journal.readBigUInt64LE(at + 8 * index);
     const kind = Object.entries(KINDS).find(([number]) => BigInt(number) === field(0))?.[1];

@@ -36,11 +36,11 @@ export const ALARM_BUGS: readonly KnownBug[] = [
     name: "etcd reports its alarms to a writer without a login",
     goneIn: Number.POSITIVE_INFINITY,
     isMet: ({ ours, theirs }) => {
-      // The end of a stream that observes a leader is a known bug of its own.
+      // The way in which an Observe stream ends is a separate known bug.
       const parts = differingParts(ours, theirs).filter(
         (part) => !(part.path === "answer.refusal" && part.ours === NO_USER && !part.theirs),
       );
-      // Locks and elections pass the text on with another code.
+      // Locks and elections return the same text with a different code.
       const isNoUser = (answer: unknown): boolean => String(answer).endsWith(NO_USER.slice(1));
       return (
         parts.length > 0 &&

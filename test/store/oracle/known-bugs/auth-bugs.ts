@@ -104,7 +104,7 @@ export const AUTH_BUGS: readonly KnownBug[] = [
     // Sagong follows the release that it reports, 3.6.0. docs/store/security.md gives the reason.
     name: "etcd since 3.6.9 lists its members only after a login",
     goneIn: Number.POSITIVE_INFINITY,
-    // The program has learnt the ids of our members, but not those of etcd's.
+    // The program has learnt our members' ids, but not the ids of etcd's members.
     endsProgram: true,
     isMet: ({ step, ours, theirs }) =>
       step?.kind === "call" &&

@@ -22,7 +22,7 @@ const EXPIRED: Readonly<Record<Contest["service"], string>> = {
 
 export const KEY_BUGS: readonly KnownBug[] = [
   {
-    // etcd deletes the key without the caller's login, and is refused.
+    // etcd tries to delete the key without the caller's login, so the deletion is refused.
     name: "etcd keeps a user in the queue who has given up waiting",
     goneIn: Number.POSITIVE_INFINITY,
     endsProgram: true,

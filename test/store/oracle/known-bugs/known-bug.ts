@@ -1,4 +1,4 @@
-/** The form of a known bug, and the answers that several kinds of them look for. */
+/** The type of a known bug, and answers that several kinds of known bugs match. */
 import type { AlarmHistory } from "../alarm-history.js";
 import type { RequestStep } from "../step.js";
 

@@ -1,6 +1,6 @@
 /**
- * A known bug excuses exactly the difference in its name, and no other difference of the same
- * method.
+ * A known bug excuses only the difference that its name describes, and no other difference in the
+ * same method.
  */
 import {
   AlarmAction,

@@ -13,7 +13,7 @@ export const WATCH_BUGS: readonly KnownBug[] = [
     isMet: ({ step }) => step?.kind === "watch" && step.request.startRevision < 0,
   },
   {
-    // etcd starts the watch before it notes `prev_kv`. Only a busy machine shows this.
+    // etcd starts the watch before it records `prev_kv`. This race shows only on a busy machine.
     name: "etcd sends the first events of a new watch without their previous pairs",
     goneIn: Number.POSITIVE_INFINITY,
     isMet: ({ ours, theirs }) => lacksAllPreviousPairs(ours, theirs),
@@ -31,7 +31,10 @@ export const WATCH_BUGS: readonly KnownBug[] = [
   },
 ];
 
-/** Whether two readable states differ only in that etcd's events have no previous pairs at all. */
+/**
+ * Whether the only difference between two readable states is that all of etcd's events lack their
+ * previous key-value pairs.
+ */
 function lacksAllPreviousPairs(ours: unknown, theirs: unknown): boolean {
   if (!isComposed(ours) || !Array.isArray(ours["events"])) return false;
   const state = ours as unknown as ReadableState;
@@ -78,7 +81,10 @@ function isDeletion(event: unknown): boolean {
   return isComposed(event) && event["type"] === EventType.DELETE;
 }
 
-/** Whether a put's own revision deletes its key. A watch that filters deletions cannot tell. */
+/**
+ * Whether a put's key is deleted in the same revision. A watch that filters out deletions cannot
+ * show this.
+ */
 function isUndonePut(event: unknown, all: readonly unknown[]): boolean {
   const deletions = all.filter(isDeletion).map(pairOf);
   const { key, modRevision } = pairOf(event) ?? {};
