@@ -26,8 +26,6 @@ import { copyTree, withFolder } from "./copy-tree.js";
 import { fillVolume } from "./fill-volume.js";
 import { NewVolumes } from "./new-volumes.js";
 
-vi.mock("./fill-volume.js", { spy: true });
-
 const canRun = process.getuid?.() === 0 || process.env["CI"] === "true";
 const FILES = ["index", "link", "sub"];
 const VOLUMES = ["/www/sub/", "/www/sub", "/www/missing"];
@@ -35,6 +33,7 @@ const VOLUMES = ["/www/sub/", "/www/sub", "/www/missing"];
 describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, () => {
   let dir: string;
   let volumes: NewVolumes;
+  const fillSpy = vi.fn(fillVolume);
 
   const write = (path: string, text = ""): void => {
     mkdirSync(dirname(path), { recursive: true });
@@ -67,7 +66,7 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
   beforeAll(() => {
     dir = mkdtempSync(join(tmpdir(), "sagong-new-volumes-"));
     const lifetime = { clock: realClock(), signal: new AbortController().signal };
-    volumes = new NewVolumes(join(dir, "node"), lifetime);
+    volumes = new NewVolumes(join(dir, "node"), lifetime, fillSpy);
     for (const name of ["index", "gone", "sub/program"]) write(join(dir, "base/www", name), "old");
     chmodSync(join(dir, "base/www/sub/program"), 0o4755);
     write(join(dir, "top/www/index"), "new");
@@ -164,14 +163,12 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     const [slow, quick] = [newVolume(), newVolume()];
     const hold = new AbortController();
     const held = once(hold.signal, "abort");
-    vi.mocked(fillVolume)
-      .mockClear()
-      .mockImplementationOnce(() => held.then(() => false));
+    fillSpy.mockClear().mockImplementationOnce(() => held.then(() => false));
     const copied = fill(slow);
     try {
-      await expect.poll(() => vi.mocked(fillVolume).mock.calls.length, { timeout: 5_000 }).toBe(1);
+      await expect.poll(() => fillSpy.mock.calls.length).toBe(1);
       const other = fill(quick);
-      await expect.poll(() => list(quick), { timeout: 5_000 }).toEqual(FILES);
+      await expect.poll(() => list(quick)).toEqual(FILES);
       await other;
       // A pod that shares the slow volume stops waiting when it is deleted.
       const mount = { hostPath: slow, containerPath: "/www", readOnly: false };

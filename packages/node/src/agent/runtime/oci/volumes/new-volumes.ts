@@ -29,6 +29,7 @@ export class NewVolumes {
   readonly #records: VolumeRecords;
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
+  readonly #fillVolume: typeof fillVolume;
   /** Containers that share a volume must not start before its copy is complete. */
   readonly #mutex = new KeyMutex();
   /** Numbers of the folders in `views` that are in use. */
@@ -37,7 +38,9 @@ export class NewVolumes {
   constructor(
     dir: string,
     { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+    fill: typeof fillVolume = fillVolume,
   ) {
+    this.#fillVolume = fill;
     this.#dir = dir;
     this.#nodeMark = shortHash(`${hostname()} ${dir}`);
     this.#records = new VolumeRecords(join(dir, "records"));
@@ -140,7 +143,7 @@ export class NewVolumes {
       dropsSetuid: config.security?.noNewPrivileges === true,
     };
     const isFilled = await withFolder(realpathSync(hostPath), (volume) =>
-      fillVolume(volume, source, options),
+      this.#fillVolume(volume, source, options),
     );
     if (isFilled && isDurable) this.#records.write(hostPath, "filled");
   }
