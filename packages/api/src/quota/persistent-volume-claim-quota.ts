@@ -1,3 +1,4 @@
+/** Computes how much of a resource quota a persistent volume claim uses. */
 import type { PersistentVolumeClaim } from "../gen/core-v1.js";
 import { unitsOf } from "../meta/quantity.js";
 import { matchesLabels } from "../selectors/label-selector.js";
