@@ -33,7 +33,7 @@ const VOLUMES = ["/www/sub/", "/www/sub", "/www/missing"];
 describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, () => {
   let dir: string;
   let volumes: NewVolumes;
-  const fillSpy = vi.fn(fillVolume);
+  const fillSpy = vi.fn<typeof fillVolume>(fillVolume);
 
   const write = (path: string, text = ""): void => {
     mkdirSync(dirname(path), { recursive: true });
