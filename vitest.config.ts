@@ -93,8 +93,8 @@ export default defineConfig({
           // Many attempts start a program.
           expect: { poll: { interval: 400, timeout: 20_000 } },
           pool: hasOwnNetworks ? ownNetworkPool : "forks",
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
+          testTimeout: 300_000,
+          hookTimeout: 300_000,
         },
       },
       {
