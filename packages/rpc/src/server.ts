@@ -113,7 +113,7 @@ export interface ListenRequest extends ListenAddress {
    */
   readonly reusesPort?: boolean;
   /**
-   * Which connections are accepted. "either" detects TLS by the first byte. Default: "tls" if the
+   * The kind of connection to accept. "either" detects TLS by the first byte. Default: "tls" if the
    * server has a certificate, otherwise "plain".
    */
   readonly security?: "plain" | "tls" | "either";

@@ -284,7 +284,7 @@ function jwtOf(program: Program, flags: Flags): AuthenticationOptions["jwt"] {
       "oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set",
     );
   const { oidcUsernameClaim: claim, oidcUsernamePrefix: given, oidcGroupsClaim } = flags;
-  // These are kube-apiserver's defaults. User names get the issuer URL as a prefix, so that a
+  // The defaults are kube-apiserver's. User names get the issuer URL as a prefix, so that a
   // provider's user "admin" is not the cluster's "admin".
   const prefix = given === "-" ? "" : given || (claim === "email" ? "" : `${url}#`);
   const groups = { claim: oidcGroupsClaim, prefix: flags.oidcGroupsPrefix ?? "" };

@@ -97,8 +97,8 @@ export class BlockCleaner {
   #begin(): void {
     if (this.#at !== undefined) return;
     // This sweep also covers dead versions in open blocks, so those blocks are handed over first.
-    // They need their own batch: if the sweep fails, the applied mark may still be written, and the
-    // mark depends on those blocks.
+    // The blocks need their own batch: if the sweep fails, the applied mark may still be written,
+    // and the mark depends on those blocks.
     if (this.#dying > 0) {
       this.#log.flushToBackend();
       this.#backend.commit();

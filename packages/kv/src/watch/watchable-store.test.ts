@@ -84,7 +84,7 @@ describe("WatchableStore", () => {
 
   it("handles ranges that would unbalance the tree under a different seed", () => {
     const fixture = new StateFixture(undefined, 12_345);
-    // These are the priorities for seed 0. With that seed, the ranges form a chain deep enough to
+    // The priorities come from seed 0. With that seed, the ranges form a chain deep enough to
     // overflow the stack.
     let priority = 0x9e3779b9;
     const sinks = Array.from({ length: 20_000 }, () => {

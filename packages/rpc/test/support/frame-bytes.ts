@@ -1,6 +1,6 @@
 /**
  * Builds valid and invalid frames as bytes, including those that `FrameWriter` would never write.
- * It shares no code with the engine, so that the same bug cannot hide in both.
+ * This file shares no code with the engine, so that the same bug cannot hide in both.
  */
 import { concatBytes } from "@sagong/base";
 

@@ -65,7 +65,7 @@ describe("parseCompare", () => {
     expect(compare.targetUnion?.value).toEqual(isBytes ? encodeUtf8("1") : isLease ? 1n : 1);
   });
 
-  // These are etcdctl 3.4.23's messages, except for the missing operator: there etcdctl panics.
+  // The messages are etcdctl 3.4.23's, except for the missing operator: there etcdctl panics.
   it.each([
     ['value "t" = 1', 'malformed comparison: value "t" = 1'],
     ['value("t" = "1"', 'malformed comparison: value("t" = "1"; got value("t")  ""'],

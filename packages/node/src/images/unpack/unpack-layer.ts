@@ -282,7 +282,7 @@ class LayerUnpacker {
       return;
     }
     const hidden = file.slice(WHITEOUT.length);
-    // These are internal markers of aufs. Other file systems do not use them.
+    // Only aufs uses these internal markers.
     if (hidden.startsWith(WHITEOUT)) return;
     if (hidden === "" || hidden === "." || hidden === "..")
       throw unpackError(name, "it removes no file");
