@@ -8,7 +8,8 @@ import { delay, errorText, type Logger } from "@sagong/base";
 import type { ComponentDependencies } from "@sagong/client/controller";
 import { type RunningNetworkPolicies, startNetworkPolicies } from "@sagong/network/network-policy";
 import { Nftables } from "@sagong/network/nftables";
-import type { ContainerRuntime, PodSandboxConfig } from "../runtime/runtime.js";
+import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.js";
+import type { ContainerRuntime } from "../runtime/runtime.js";
 
 export interface NodePoliciesOptions {
   readonly nodeName: string;

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { ContainerRuntime, PodSandbox, PodSandboxConfig } from "../runtime/runtime.js";
+import type { PodSandbox, PodSandboxConfig } from "../runtime/model/pod-sandbox.js";
+import type { ContainerRuntime } from "../runtime/runtime.js";
 import { PodCheck } from "./pod-check.js";
 
 describe("PodCheck with a runtime that starts no container", () => {

@@ -7,15 +7,16 @@ import { join } from "node:path";
 import type { Container } from "@sagong/api/gen/core-v1";
 import { IMAGE_VOLUMES, parseImageVolumes } from "@sagong/api/types";
 import type { RuntimeImage } from "../runtime/image-service.js";
-import type { ContainerConfig, ContainerState } from "../runtime/runtime.js";
+import type { ContainerConfig } from "../runtime/model/container-config.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import { writeAccountKubeconfig } from "./account-kubeconfig.js";
 import { containerEnvironment, environmentReferences } from "./container-environment.js";
 import { dockerRestartAnnotations } from "./docker-restart.js";
 import { expandVariables } from "./expand-variables.js";
 import { hostsFile } from "./names/hosts-file.js";
 import { podDomain, podHostname } from "./pod-hostname.js";
-import { readContainerAnnotation } from "./read-annotation.js";
 import { healthAnnotations } from "./probes/health-check.js";
+import { readContainerAnnotation } from "./read-annotation.js";
 import { resourceAnnotations } from "./resize/container-resources.js";
 import { containerLimits } from "./resize/resource-limits.js";
 import {

@@ -8,12 +8,8 @@ import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { COPY_FROM_IMAGE, HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
-import {
-  type ContainerRuntime,
-  type ResourceLimits,
-  RuntimeError,
-  type RuntimeHandler,
-} from "../runtime/runtime.js";
+import type { ResourceLimits } from "../runtime/model/resource-limits.js";
+import { type ContainerRuntime, RuntimeError, type RuntimeHandler } from "../runtime/runtime.js";
 import { containerConfig } from "./container-config.js";
 import { MIN_GRACE_MS, MIN_STOP_MS, ownGraceMs } from "./grace-period.js";
 import { ensureImage } from "./images/ensure-image.js";

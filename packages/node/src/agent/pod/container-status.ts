@@ -8,7 +8,7 @@ import type {
   ContainerStatus,
 } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import type { ContainerState } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import { dockerPolicyOf } from "./docker-restart.js";
 import { delayMsAfter, initFailure, willRestart } from "./plan-pod-actions.js";
 import {

@@ -1,7 +1,7 @@
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { RESTART_POLICY, serviceState, serviceStateText } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import { dockerDelayMs, dockerRestartAnnotations, findInterrupted } from "./docker-restart.js";
 import type { NodeContext } from "./node-context.js";
 import { planPod } from "./plan-pod-actions.js";

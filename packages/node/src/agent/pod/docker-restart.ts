@@ -9,7 +9,8 @@ import {
   type RestartPolicy,
   restartPolicyOf,
 } from "@sagong/api/types";
-import { type ContainerState, RuntimeError } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
+import { RuntimeError } from "../runtime/runtime.js";
 import type { NodeContext } from "./node-context.js";
 import { BACKOFF_ANNOTATION } from "./restart-backoff.js";
 

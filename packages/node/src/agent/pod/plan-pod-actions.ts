@@ -13,7 +13,7 @@
 import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import type { ContainerState } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import {
   dockerDelayMs,
   dockerPolicyOf,

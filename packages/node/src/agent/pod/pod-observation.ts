@@ -1,7 +1,8 @@
 /** The observed state of one pod. Planning and status reports are based on this state. */
 import type { Container, Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import type { Health } from "@sagong/api/types";
-import { type ContainerState, type ResourceLimits, START_ERROR } from "../runtime/runtime.js";
+import { type ContainerState, START_ERROR } from "../runtime/model/container-state.js";
+import type { ResourceLimits } from "../runtime/model/resource-limits.js";
 import type { PendingResize } from "./resize/pod-allocation.js";
 
 export interface PodObservation {

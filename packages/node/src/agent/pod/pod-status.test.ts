@@ -1,6 +1,6 @@
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import { planPod } from "./plan-pod-actions.js";
 import type { PodObservation } from "./pod-observation.js";
 import { podStatus } from "./pod-status.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import {
   BACKOFF_ANNOTATION,
   CRASHING_SINCE_ANNOTATION,

@@ -6,12 +6,12 @@ import { join } from "node:path";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { GROUP_ADD, parseGroupAdd, parseRunAs, RUN_AS } from "@sagong/api/types";
 import type { RuntimeImage } from "../runtime/image-service.js";
-import {
-  type ContainerSecurity,
-  type ContainerUser,
-  RuntimeError,
-  type SecurityProfile,
-} from "../runtime/runtime.js";
+import type {
+  ContainerSecurity,
+  ContainerUser,
+  SecurityProfile,
+} from "../runtime/model/container-config.js";
+import { RuntimeError } from "../runtime/runtime.js";
 import type { PodEvent } from "./pod-event.js";
 import { readContainerAnnotation } from "./read-annotation.js";
 

@@ -6,12 +6,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ImageService } from "../runtime/image-service.js";
-import type {
-  ContainerRuntime,
-  PodSandboxConfig,
-  RuntimeFeatures,
-  RuntimeHandler,
-} from "../runtime/runtime.js";
+import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.js";
+import type { ContainerRuntime, RuntimeFeatures, RuntimeHandler } from "../runtime/runtime.js";
 import type { HostProcessVerdict } from "./node-context.js";
 import type { PodEvent } from "./pod-event.js";
 import { startPodSandbox } from "./start-pod-sandbox.js";

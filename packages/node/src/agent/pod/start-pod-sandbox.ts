@@ -3,13 +3,8 @@ import { allContainers, qosClass, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { HOST_GATEWAY, HOSTNAME, JOIN_NETWORK, NAMES, OFFER_NETWORK } from "@sagong/api/types";
 import { handlerOf } from "../runtime/combined-runtime.js";
-import {
-  type ContainerRuntime,
-  type PodSandboxConfig,
-  type PortMapping,
-  RuntimeError,
-  type RuntimeFeatures,
-} from "../runtime/runtime.js";
+import type { PodSandboxConfig, PortMapping } from "../runtime/model/pod-sandbox.js";
+import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime/runtime.js";
 import { findHandler, type FoundHandler, type HandlerSources } from "./find-handler.js";
 import { machineDns } from "./names/machine-dns.js";
 import { podDns } from "./names/pod-dns.js";

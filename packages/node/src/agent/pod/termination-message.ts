@@ -8,7 +8,8 @@ import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { makeOpenFolder } from "../folder-access.js";
-import type { ContainerState, Mount } from "../runtime/runtime.js";
+import type { Mount } from "../runtime/model/container-config.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import { lastLogLines, readEnd } from "./last-log-lines.js";
 
 export interface TerminationPlace {

@@ -2,9 +2,9 @@
 import type { Container, Pod, PodSecurityContext } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { chooseUser } from "../runtime/cri/choose-user.js";
+import type { ContainerConfig, ContainerUser } from "../runtime/model/container-config.js";
 import { imageUser } from "../runtime/oci/spec/image-user.js";
 import { refuseUserNames } from "../runtime/process/process-user.js";
-import type { ContainerConfig, ContainerUser } from "../runtime/runtime.js";
 import { containerUser } from "./security-context.js";
 
 const FILES = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { IdRange, PodSandbox } from "../runtime/runtime.js";
+import type { IdRange, PodSandbox } from "../runtime/model/pod-sandbox.js";
 import { UserRanges } from "./user-ranges.js";
 
 const sandbox = (uid: string, userNamespace: IdRange): PodSandbox => ({

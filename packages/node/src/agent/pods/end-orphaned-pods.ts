@@ -16,9 +16,11 @@ import { PortWatch } from "../pod/ports/port-watch.js";
 import { ProbeMetrics } from "../pod/probes/probe-metrics.js";
 import { UserRanges } from "../pod/user-ranges.js";
 import { VolumeError } from "../pod/volumes/volume-context.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
+import type { PodSandbox } from "../runtime/model/pod-sandbox.js";
 import type { PodNetworkOptions } from "../runtime/network/open-network.js";
 import { openNodeRuntime } from "../runtime/open-runtime.js";
-import type { ContainerRuntime, ContainerState, PodSandbox } from "../runtime/runtime.js";
+import type { ContainerRuntime } from "../runtime/runtime.js";
 import { unmountVolumes } from "./unmount-volumes.js";
 
 export interface OrphanedPodsOptions {

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { readRecordFile, writeRecordFile } from "../record-file.js";
-import type { ContainerState } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 
 const FILE = "stopped-containers.json";
 

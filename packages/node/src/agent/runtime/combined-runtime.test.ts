@@ -6,8 +6,9 @@ import { randomSeed, realClock } from "@sagong/base/real";
 import { PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { chooseRuntime, handlerOf } from "./combined-runtime.js";
+import type { PodSandboxConfig } from "./model/pod-sandbox.js";
 import { openProcessRuntime } from "./process/process-runtime.js";
-import type { ContainerRuntime, PodSandboxConfig } from "./runtime.js";
+import type { ContainerRuntime } from "./runtime.js";
 
 const pod = (uid: string, runtimeHandler?: string): PodSandboxConfig => ({
   namespace: "default",

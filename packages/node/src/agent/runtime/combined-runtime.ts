@@ -4,28 +4,25 @@
  * handler that runs them, even if an older agent with a different first runtime created them.
  */
 import type { Duplex } from "node:stream";
+import type { ImageService } from "./image-service.js";
+import type { ContainerChange, ContainerConfig } from "./model/container-config.js";
+import type { ContainerState, ContainerUsage } from "./model/container-state.js";
+import type {
+  ContainerStreams,
+  ExecRequest,
+  ExecResult,
+  RemoteProcess,
+} from "./model/container-streams.js";
+import type { PodSandbox, PodSandboxConfig } from "./model/pod-sandbox.js";
+import type { Listener, PortHolder, PortPlace } from "./model/port-holders.js";
+import type { ResourceLimits } from "./model/resource-limits.js";
 import {
-  type ContainerChange,
-  type ContainerConfig,
   type ContainerRuntime,
-  type ContainerState,
-  type ContainerStreams,
-  type ContainerUsage,
-  type ExecRequest,
-  type ExecResult,
-  type Listener,
   type PodAdmission,
-  type PodSandbox,
-  type PodSandboxConfig,
-  type PortHolder,
-  type PortPlace,
-  type RemoteProcess,
-  type ResourceLimits,
   RuntimeError,
   type RuntimeFeatures,
   type RuntimeHandler,
 } from "./runtime.js";
-import type { ImageService } from "./image-service.js";
 
 export interface CombinedRuntime {
   /** Handler name for this runtime, in addition to the runtime's own handlers. */

@@ -1,6 +1,9 @@
 /** Container runtimes, and what they need from a machine. */
 export { groupsObstacle, hasUnifiedGroups, listCgroupMounts } from "./cgroups/find-cgroups.js";
 export { readHostUser } from "./host-user.js";
+export type { ContainerConfig } from "./model/container-config.js";
+export type { ContainerState } from "./model/container-state.js";
+export type { PodSandboxConfig } from "./model/pod-sandbox.js";
 export { removeMountedFolder, unmountBelow } from "./mounts.js";
 export { readNetworkList } from "./network/cni-config.js";
 export { CNI_BIN_DIRS } from "./network/cni-network.js";
@@ -34,17 +37,11 @@ export {
   type RootlessObstacle,
   rootlessObstacles,
 } from "./rootless/rootless-obstacles.js";
-export {
-  type ContainerConfig,
-  type ContainerRuntime,
-  type ContainerState,
-  type PodSandboxConfig,
-  RuntimeError,
-} from "./runtime.js";
+export { type ContainerRuntime, RuntimeError } from "./runtime.js";
 export {
   HOST_PROCESS_POLICIES,
   type HostProcessPolicy,
+  type RequestedRuntime,
   RUNTIME_KINDS,
   type RuntimeKind,
-  type RequestedRuntime,
 } from "./runtime-kind.js";

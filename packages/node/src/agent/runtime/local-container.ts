@@ -4,13 +4,10 @@
  * folder.
  */
 import { readGroup } from "./cgroups/pod-cgroups.js";
+import type { ContainerChange, ContainerConfig } from "./model/container-config.js";
+import type { ContainerState } from "./model/container-state.js";
+import type { ContainerStreams } from "./model/container-streams.js";
 import { type ContainerRecord, phaseOf, saveRecord } from "./records/container-record.js";
-import type {
-  ContainerChange,
-  ContainerConfig,
-  ContainerState,
-  ContainerStreams,
-} from "./runtime.js";
 
 export type ContainerEnd = Pick<ContainerRecord, "exitCode" | "reason" | "message">;
 

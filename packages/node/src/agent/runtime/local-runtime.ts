@@ -12,19 +12,15 @@ import type { Clock, Logger, Random, Timer } from "@sagong/base";
 import { type PodCgroups, readGroup } from "./cgroups/pod-cgroups.js";
 import { ContainerTable, newRuntimeId } from "./container-table.js";
 import type { LocalContainer } from "./local-container.js";
+import type { ContainerChange } from "./model/container-config.js";
+import type { ContainerState } from "./model/container-state.js";
+import type { ContainerStreams } from "./model/container-streams.js";
+import type { PodSandbox } from "./model/pod-sandbox.js";
+import type { ResourceLimits } from "./model/resource-limits.js";
 import type { PodNetwork } from "./network/pod-network.js";
 import { connectToPod } from "./process/connect-to-pod.js";
 import { portFinders, type SandboxProcesses } from "./process/ports/port-holders.js";
-import {
-  type ContainerChange,
-  type ContainerRuntime,
-  type ContainerState,
-  type ContainerStreams,
-  type PodAdmission,
-  type PodSandbox,
-  type ResourceLimits,
-  RuntimeError,
-} from "./runtime.js";
+import { type ContainerRuntime, type PodAdmission, RuntimeError } from "./runtime.js";
 import { PodSandboxes } from "./sandboxes/pod-sandboxes.js";
 
 export interface LocalRuntimeOptions {

@@ -11,11 +11,12 @@ import { openPodNetwork, type PodNetworkOptions } from "./network/open-network.j
 import { shareNetwork } from "./network/shared-network.js";
 import { ociObstacle } from "./oci/requirements.js";
 
+import { chooseRuntime } from "./combined-runtime.js";
+import type { ProcessUser } from "./model/container-state.js";
 import { openProcessRuntime } from "./process/process-runtime.js";
 import type { HostSecrets } from "./process/view/host-secrets.js";
-import { chooseRuntime } from "./combined-runtime.js";
+import type { ContainerRuntime } from "./runtime.js";
 import type { RequestedRuntime } from "./runtime-kind.js";
-import type { ContainerRuntime, ProcessUser } from "./runtime.js";
 
 export interface NodeRuntimeOptions extends RequestedRuntime {
   readonly rootDir: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { ContainerState } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import { cadvisorMetrics } from "./cadvisor-metrics.js";
 
 const usage = { startedAtMs: 1_000, atMs: 61_000, cores: 0.5, cpuSeconds: 30, memoryBytes: 5_000 };

@@ -4,8 +4,8 @@
  * that the runtime does not measure. Pure.
  */
 import { type Labels, MetricsRegistry } from "@sagong/base";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import type { InterfaceCounters } from "../runtime/network-stats.js";
-import type { ContainerState } from "../runtime/runtime.js";
 import { interfacesOf, type StatsInput } from "./stats-summary.js";
 import type { Usage } from "./usage-sampler.js";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { ContainerState } from "../runtime/runtime.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import { statsSummary } from "./stats-summary.js";
 
 const counts = { rxBytes: 10, rxErrors: 0, txBytes: 20, txErrors: 1 };

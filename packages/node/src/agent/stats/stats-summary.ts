@@ -13,8 +13,8 @@ import type {
   StatsSummary,
 } from "@sagong/client/agent";
 import type { FolderUsage } from "../runtime/folder-usage.js";
+import type { ContainerState } from "../runtime/model/container-state.js";
 import type { InterfaceCounters } from "../runtime/network-stats.js";
-import type { ContainerState } from "../runtime/runtime.js";
 import type { PodDisk } from "./pod-disks.js";
 import type { Amount, Signals } from "./signals.js";
 import type { Usage } from "./usage-sampler.js";

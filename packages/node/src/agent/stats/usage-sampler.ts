@@ -3,7 +3,7 @@
  * seconds ago. Samples are taken periodically, so that requests need not wait.
  */
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
-import type { ContainerUsage } from "../runtime/runtime.js";
+import type { ContainerUsage } from "../runtime/model/container-state.js";
 
 export interface Usage extends Omit<ContainerUsage, "id"> {
   readonly atMs: number;

@@ -1,6 +1,6 @@
 /** Reads the machine's DNS settings in a form that pods can use. */
 import { existsSync, readFileSync } from "node:fs";
-import type { DnsConfig } from "../../runtime/runtime.js";
+import type { DnsConfig } from "../../runtime/model/pod-sandbox.js";
 import { parseResolvConf } from "../../runtime/sandboxes/resolv-conf.js";
 
 const RESOLV_CONF = "/etc/resolv.conf";

@@ -4,7 +4,7 @@
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { NAMES, PEERS_SUBDOMAIN } from "@sagong/api/types";
-import type { DnsConfig } from "../../runtime/runtime.js";
+import type { DnsConfig } from "../../runtime/model/pod-sandbox.js";
 
 export interface ClusterNames {
   /** DNS servers of the cluster. If empty, pods use those of the machine. */

@@ -4,7 +4,7 @@
  * answers for every pod. Pure.
  */
 import { hostAndPort } from "@sagong/base";
-import type { PortHolder } from "../../runtime/runtime.js";
+import type { PortHolder } from "../../runtime/model/port-holders.js";
 import type { WatchedPort } from "./watched-ports.js";
 
 export interface PodAddress {

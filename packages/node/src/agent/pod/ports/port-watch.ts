@@ -9,7 +9,8 @@
 import type { Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
-import type { ContainerRuntime, PortHolder } from "../../runtime/runtime.js";
+import type { PortHolder } from "../../runtime/model/port-holders.js";
+import type { ContainerRuntime } from "../../runtime/runtime.js";
 import {
   checkPort,
   holderText,

@@ -7,7 +7,8 @@ import { realClock } from "@sagong/base/real";
 import { elapse } from "@sagong/insight/fork";
 import { createHealthService, createServer } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
-import type { ContainerRuntime, ExecResult } from "../../runtime/runtime.js";
+import type { ExecResult } from "../../runtime/model/container-streams.js";
+import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { type ProbeDependencies, ContainerProbes } from "./container-probes.js";
 
 /** A fake container whose commands can be made to fail. Records when each command ran. */

@@ -11,7 +11,7 @@ import {
   parseHealthCheck,
 } from "@sagong/api/types";
 import type { ImageHealthCheck, RuntimeImage } from "../../runtime/image-service.js";
-import type { ContainerState } from "../../runtime/runtime.js";
+import type { ContainerState } from "../../runtime/model/container-state.js";
 import { readContainerAnnotation } from "../read-annotation.js";
 import { type Outcome, probeCommand } from "./run-probe.js";
 

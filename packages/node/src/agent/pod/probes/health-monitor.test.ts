@@ -3,8 +3,9 @@ import { type Health, HEALTH_CHECK, HEALTH_DEFAULTS } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
 import { elapse } from "@sagong/insight/fork";
 import { describe, expect, it } from "vitest";
+import type { ContainerState } from "../../runtime/model/container-state.js";
 import { imageHealthCheck } from "../../runtime/oci/images/image-health-check.js";
-import type { ContainerRuntime, ContainerState } from "../../runtime/runtime.js";
+import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { healthAnnotations, type HealthCheck, healthCheckOf } from "./health-check.js";
 import { HealthMonitor } from "./health-monitor.js";
 

@@ -2,7 +2,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import type { ContainerRuntime, ContainerState } from "../../runtime/runtime.js";
+import type { ContainerState } from "../../runtime/model/container-state.js";
+import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { PodProbes } from "./pod-probes.js";
 import { ProbeMetrics } from "./probe-metrics.js";
 

@@ -1,13 +1,13 @@
 /** The probes of one pod, with one runner per running container, and their results. */
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { healthOf } from "@sagong/api/types";
-import type { ContainerState } from "../../runtime/runtime.js";
+import type { ContainerState } from "../../runtime/model/container-state.js";
 import type { PodEvent } from "../pod-event.js";
 import type { PodObservation, ProbeResults } from "../pod-observation.js";
-import type { ProbeMetrics } from "./probe-metrics.js";
 import { ContainerProbes, type ProbeDependencies } from "./container-probes.js";
 import { healthCheckOf, isHealthy } from "./health-check.js";
 import { HealthMonitor } from "./health-monitor.js";
+import type { ProbeMetrics } from "./probe-metrics.js";
 import { startedInMs } from "./started-delay.js";
 
 export interface PodProbesDependencies extends Omit<

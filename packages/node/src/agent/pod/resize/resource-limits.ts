@@ -6,7 +6,7 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-v1";
 import { milliOf, unitsOf } from "@sagong/api/meta";
 import { podRequests } from "@sagong/scheduler/framework";
-import type { ResourceLimits } from "../../runtime/runtime.js";
+import type { ResourceLimits } from "../../runtime/model/resource-limits.js";
 import type { NodeContext } from "../node-context.js";
 import { enforcedResources } from "./container-resources.js";
 import { oomScoreAdjust } from "./oom-score.js";

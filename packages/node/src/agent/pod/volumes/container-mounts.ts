@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
 import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/types";
 import { makeOpenFolder } from "../../folder-access.js";
-import type { Device, Mount } from "../../runtime/runtime.js";
+import type { Device, Mount } from "../../runtime/model/container-config.js";
 import { readContainerAnnotation } from "../read-annotation.js";
 import { type MountSource, mountSource } from "./prepare-volumes.js";
 import { hasSecrets, isInMemory } from "./secret-volume.js";

@@ -3,7 +3,7 @@
  * controller (Documentation/admin-guide/cgroup-v1). Version 2 has one folder for all controllers
  * (cgroup-v2.rst). Pure.
  */
-import type { ResourceLimits } from "../runtime.js";
+import type { ResourceLimits } from "../model/resource-limits.js";
 import {
   type GroupFile,
   limitsOfVersion1,

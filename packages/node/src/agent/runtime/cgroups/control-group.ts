@@ -14,7 +14,8 @@ import {
 import { basename, join } from "node:path";
 import { type Clock, delay, hasCode } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
-import type { ContainerUsage, CpuThrottling, ResourceLimits } from "../runtime.js";
+import type { ContainerUsage, CpuThrottling } from "../model/container-state.js";
+import type { ResourceLimits } from "../model/resource-limits.js";
 import { CGROUP_VERSIONS, type CgroupVersion } from "./cgroup-files.js";
 
 /** Total usage of the group's processes. */

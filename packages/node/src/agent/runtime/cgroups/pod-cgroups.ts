@@ -14,7 +14,8 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@sagong/base";
-import type { PodSandboxConfig, ResourceLimits } from "../runtime.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.js";
+import type { ResourceLimits } from "../model/resource-limits.js";
 import { ControlGroup } from "./control-group.js";
 import { type CgroupFacts, makeTopGroup, ownFolders } from "./find-cgroups.js";
 

@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import { identifyProcess, realClock } from "@sagong/base/real";
 import { eventually } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { RemoteProcess } from "../runtime.js";
+import type { RemoteProcess } from "../model/container-streams.js";
 import { type ExecOptions, startExec } from "./exec-process.js";
 import { hasTerminals } from "./terminal.js";
 

@@ -8,9 +8,11 @@ import { closeSync } from "node:fs";
 import { constants } from "node:os";
 import type { Clock } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
-import { childrenOf } from "../proc-files.js";
-import { type ProcessUser, type RemoteProcess, RuntimeError } from "../runtime.js";
 import type { ControlGroup } from "../cgroups/control-group.js";
+import type { ProcessUser } from "../model/container-state.js";
+import type { RemoteProcess } from "../model/container-streams.js";
+import { childrenOf } from "../proc-files.js";
+import { RuntimeError } from "../runtime.js";
 import { admitLateReaders, openPipes, type PipeName } from "./named-pipes.js";
 import { onTerminal, resizeTerminal, terminalEnvironment } from "./terminal.js";
 

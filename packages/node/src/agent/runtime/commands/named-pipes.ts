@@ -7,7 +7,7 @@ import { chownSync, closeSync, constants, mkdtempSync, openSync, rmSync } from "
 import { Socket } from "node:net";
 import { promisify } from "node:util";
 import type { Clock, Timer } from "@sagong/base";
-import type { ProcessUser } from "../runtime.js";
+import type { ProcessUser } from "../model/container-state.js";
 
 const makeFifos = promisify(execFile);
 

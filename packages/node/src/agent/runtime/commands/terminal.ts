@@ -6,8 +6,8 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { type Clock, delay, shellQuoted } from "@sagong/base";
+import type { TerminalSize } from "../model/container-streams.js";
 import { childrenOf, readProcLink } from "../proc-files.js";
-import type { TerminalSize } from "../runtime.js";
 
 const SCRIPT = "/usr/bin/script";
 /** Maximum time until `script` has started its command on the terminal. */

@@ -9,7 +9,8 @@ import { join, relative } from "node:path";
 import { ControlGroup } from "../cgroups/control-group.js";
 import { type CgroupFacts, listCgroupMounts } from "../cgroups/find-cgroups.js";
 import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
-import type { PodSandboxConfig, ResourceLimits } from "../runtime.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.js";
+import type { ResourceLimits } from "../model/resource-limits.js";
 
 export interface CgroupParentsOptions {
   /** The agent's data folder. */

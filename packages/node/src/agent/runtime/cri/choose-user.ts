@@ -3,12 +3,8 @@
  * runtime the same way as the kubelet.
  */
 import type { ImageService, RuntimeImage } from "../image-service.js";
-import {
-  type ContainerConfig,
-  type ContainerUser,
-  RuntimeError,
-  type UserNames,
-} from "../runtime.js";
+import type { ContainerConfig, ContainerUser, UserNames } from "../model/container-config.js";
+import { RuntimeError } from "../runtime.js";
 
 export interface ChosenUser {
   readonly user: ContainerUser | undefined;

@@ -11,16 +11,16 @@ import {
   Signal,
   SupplementalGroupsPolicy,
 } from "@sagong/api/gen/grpc/cri";
+import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { MASKED_PATHS, READ_ONLY_PATHS } from "../masked-paths.js";
 import type {
   ContainerConfig,
   ContainerUser,
   Mount,
-  PodSandboxConfig,
-  ResourceLimits,
   SecurityProfile,
-} from "../runtime.js";
-import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
+} from "../model/container-config.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.js";
+import type { ResourceLimits } from "../model/resource-limits.js";
 import { keyValues } from "./key-values.js";
 import { podLabels } from "./pod-labels.js";
 import { idMappings, namespacesOf } from "./sandbox-config.js";

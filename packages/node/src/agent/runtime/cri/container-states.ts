@@ -9,7 +9,7 @@ import {
   type ContainerStatus,
   RuntimeService,
 } from "@sagong/api/gen/grpc/cri";
-import type { ContainerState } from "../runtime.js";
+import type { ContainerState } from "../model/container-state.js";
 import { type ContainerFacts, FACTS_ANNOTATION } from "./container-config.js";
 import type { CriConnection } from "./cri-connection.js";
 import { valueOf } from "./key-values.js";

@@ -6,7 +6,9 @@ import { realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { runtimeSuite } from "@sagong/fixtures/runtime-suite";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import type { ContainerConfig, ContainerRuntime, PodSandboxConfig } from "../runtime.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.js";
+import type { ContainerRuntime } from "../runtime.js";
 import { openCriRuntime } from "./cri-runtime.js";
 import {
   findMissingContainerdRequirements,

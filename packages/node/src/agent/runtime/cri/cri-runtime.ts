@@ -15,35 +15,34 @@ import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { StatusCode } from "@sagong/rpc";
 import { type CgroupFacts, readCgroupFacts } from "../cgroups/find-cgroups.js";
 import type { ImageService } from "../image-service.js";
+import type { ContainerChange, ContainerConfig } from "../model/container-config.js";
+import type { ContainerState, ContainerUsage } from "../model/container-state.js";
+import type {
+  ContainerStreams,
+  ExecRequest,
+  ExecResult,
+  RemoteProcess,
+} from "../model/container-streams.js";
+import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
+import type { ResourceLimits } from "../model/resource-limits.js";
 import { type NetworkList, writeCniConfig } from "../network/cni-config.js";
 import {
-  type ContainerChange,
-  type ContainerConfig,
   type ContainerRuntime,
-  type ContainerState,
-  type ContainerStreams,
-  type ContainerUsage,
-  type ExecRequest,
-  type ExecResult,
   type PodAdmission,
-  type PodSandbox,
-  type PodSandboxConfig,
-  type RemoteProcess,
-  type ResourceLimits,
   RuntimeError,
   type RuntimeFeatures,
   type RuntimeHandler,
 } from "../runtime.js";
-import { criContainerConfig, criResources } from "./container-config.js";
-import { ContainerAnnotations } from "./container-annotations.js";
-import { ContainerStates, type KnownContainer } from "./container-states.js";
+import { CgroupParents } from "./cgroup-parents.js";
 import { chooseUser } from "./choose-user.js";
+import { ContainerAnnotations } from "./container-annotations.js";
+import { criContainerConfig, criResources } from "./container-config.js";
+import { ContainerStates, type KnownContainer } from "./container-states.js";
 import { CriConnection, isStatus } from "./cri-connection.js";
 import { CriImageService } from "./cri-images.js";
 import { CriSandboxes } from "./cri-sandboxes.js";
 import { rotateLogs } from "./log-rotation.js";
 import { ofAgent } from "./pod-labels.js";
-import { CgroupParents } from "./cgroup-parents.js";
 import { obstacleOf, readRuntimeStatus, type RuntimeStatus } from "./runtime-status.js";
 import { RuntimeWatch } from "./runtime-watch.js";
 import { openCommand, openPort, type StreamDialler } from "./streaming-client.js";

@@ -9,15 +9,11 @@ import {
   PodSandboxState,
   RuntimeService,
 } from "@sagong/api/gen/grpc/cri";
-import {
-  type PodAdmission,
-  type PodSandbox,
-  type PodSandboxConfig,
-  RuntimeError,
-} from "../runtime.js";
+import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
+import { type PodAdmission, RuntimeError } from "../runtime.js";
+import type { CgroupParents } from "./cgroup-parents.js";
 import type { CriConnection } from "./cri-connection.js";
 import { ofAgent } from "./pod-labels.js";
-import type { CgroupParents } from "./cgroup-parents.js";
 import { criSandboxConfig, sandboxConfigOf } from "./sandbox-config.js";
 
 export interface CriSandboxesOptions {

@@ -10,7 +10,8 @@ import {
   Protocol,
   UserNamespace,
 } from "@sagong/api/gen/grpc/cri";
-import { type IdRange, type PodSandboxConfig, RuntimeError } from "../runtime.js";
+import type { IdRange, PodSandboxConfig } from "../model/pod-sandbox.js";
+import { RuntimeError } from "../runtime.js";
 import { keyValues, valueOf } from "./key-values.js";
 import { podLabels } from "./pod-labels.js";
 

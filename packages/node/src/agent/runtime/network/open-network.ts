@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { ProcessUser } from "../runtime.js";
+import type { ProcessUser } from "../model/container-state.js";
 import { CniNetwork, type CniNetworkDependencies, type CniNetworkOptions } from "./cni-network.js";
 import { LoopbackNetwork } from "./loopback-network.js";
 import type { PodNetwork } from "./pod-network.js";

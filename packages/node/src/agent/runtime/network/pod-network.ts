@@ -3,7 +3,7 @@
  * (`loopback-network.ts`), or a network namespace with its own addresses (`cni-network.ts`).
  */
 import type { Duplex } from "node:stream";
-import type { PodSandboxConfig } from "../runtime.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.js";
 
 export interface SandboxNetworkRequest {
   /** Id of the pod's sandbox. */

@@ -9,7 +9,7 @@ import { waitForDrain } from "@sagong/base/real";
 import { parseCriLine } from "../../logs/log-query.js";
 import { type Position, recordsFrom } from "../../logs/log-records.js";
 import { type LogFile, openNewest, openNext } from "../../logs/open-log-files.js";
-import type { ContainerStreams, TerminalSize } from "../runtime.js";
+import type { ContainerStreams, TerminalSize } from "../model/container-streams.js";
 
 export interface AttachTarget {
   readonly logPath: string;

@@ -11,14 +11,10 @@ import { signalProcess } from "@sagong/base/real";
 import { startExec } from "../commands/exec-process.js";
 import { runCommand } from "../commands/run-command.js";
 import { setTerminalSize } from "../commands/terminal.js";
+import type { ProcessUser } from "../model/container-state.js";
+import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.js";
 import { findDescendants } from "../proc-files.js";
-import {
-  type ExecRequest,
-  type ExecResult,
-  type ProcessUser,
-  type RemoteProcess,
-  RuntimeError,
-} from "../runtime.js";
+import { RuntimeError } from "../runtime.js";
 import { plainText, type Runc, TOOL_ENVIRONMENT } from "./runc.js";
 import type { ProcessSpec, RuntimeSpec } from "./spec/runtime-spec.js";
 

@@ -1,7 +1,8 @@
 /** Describes device files of the machine for runc. */
 import { readdirSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
-import { type Device, RuntimeError } from "../runtime.js";
+import type { Device } from "../model/container-config.js";
+import { RuntimeError } from "../runtime.js";
 import type { DeviceSpec } from "./spec/runtime-spec.js";
 
 /** Entries in /dev of which each container has its own copy. */

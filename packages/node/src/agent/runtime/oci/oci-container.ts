@@ -21,7 +21,8 @@ import {
   START_INTERRUPTED,
   STOPPED_BEFORE_START,
 } from "../local-container.js";
-import { rotateLog } from "../records/rotate-log.js";
+import { type ContainerState, START_ERROR, START_ERROR_CODE } from "../model/container-state.js";
+import type { ContainerStreams, TerminalSize } from "../model/container-streams.js";
 import {
   type ContainerRecord,
   phaseOf,
@@ -29,14 +30,8 @@ import {
   saveRecord,
   stateOf,
 } from "../records/container-record.js";
-import {
-  type ContainerState,
-  type ContainerStreams,
-  RuntimeError,
-  START_ERROR,
-  START_ERROR_CODE,
-  type TerminalSize,
-} from "../runtime.js";
+import { rotateLog } from "../records/rotate-log.js";
+import { RuntimeError } from "../runtime.js";
 import { attachOci } from "./attach-oci.js";
 import { hasConmon } from "./monitor/conmon.js";
 import type { ContainerMonitor, StartedContainer } from "./monitor/container-monitor.js";

@@ -11,9 +11,11 @@ import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-clus
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { buildImage } from "../../../images/archive/build-image.js";
 import { ImageStore } from "../../../images/store/image-store.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { ContainerState } from "../model/container-state.js";
 import { LoopbackNetwork } from "../network/loopback-network.js";
 import type { PodNetwork } from "../network/pod-network.js";
-import type { ContainerConfig, ContainerRuntime, ContainerState } from "../runtime.js";
+import type { ContainerRuntime } from "../runtime.js";
 import { readAppArmor } from "./app-armor.js";
 import { openOciRuntime } from "./oci-runtime.js";
 import { missingForImages, writeShellRoot } from "./testing/shell-image.js";

@@ -28,19 +28,13 @@ import {
 } from "../cgroups/pod-cgroups.js";
 import { newRuntimeId } from "../container-table.js";
 import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { ContainerUsage } from "../model/container-state.js";
+import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.js";
 import { podInterfaces } from "../network-stats.js";
 import type { PodNetwork } from "../network/pod-network.js";
-import {
-  type ContainerConfig,
-  type ContainerRuntime,
-  type ContainerUsage,
-  type ExecRequest,
-  type ExecResult,
-  type PodSandboxConfig,
-  type RemoteProcess,
-  RuntimeError,
-  type RuntimeFeatures,
-} from "../runtime.js";
+import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime.js";
 import { loadDefaultProfile, readAppArmor } from "./app-armor.js";
 import { execInOci, type ExecTarget, execSyncInOci } from "./exec-oci.js";
 import { EMPTY_IMAGE, prepareEmptyImage } from "./images/empty-image.js";

@@ -10,8 +10,9 @@ import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-clus
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { buildImage } from "../../../images/archive/build-image.js";
 import { ImageStore } from "../../../images/store/image-store.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.js";
 import { LoopbackNetwork } from "../network/loopback-network.js";
-import type { ContainerConfig, PodSandboxConfig } from "../runtime.js";
 import { openOciRuntime } from "./oci-runtime.js";
 import { missingForImages, writeShellRoot } from "./testing/shell-image.js";
 

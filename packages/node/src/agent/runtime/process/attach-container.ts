@@ -3,9 +3,11 @@ import { closeSync, constants, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { type Clock, hasCode } from "@sagong/base";
 import { isSameProcess, type ProcessIdentity, signalProcess } from "@sagong/base/real";
-import { type ContainerConfig, type ContainerStreams, RuntimeError } from "../runtime.js";
-import type { OutputTap } from "./output-pump.js";
 import { hasTerminals, resizeTerminal } from "../commands/terminal.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { ContainerStreams } from "../model/container-streams.js";
+import { RuntimeError } from "../runtime.js";
+import type { OutputTap } from "./output-pump.js";
 
 export interface AttachedContainer {
   readonly folder: string;

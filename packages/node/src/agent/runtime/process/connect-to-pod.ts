@@ -7,7 +7,9 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { connectError } from "../dial-error.js";
-import type { ContainerRuntime, PodSandbox, PortHolder } from "../runtime.js";
+import type { PodSandbox } from "../model/pod-sandbox.js";
+import type { PortHolder } from "../model/port-holders.js";
+import type { ContainerRuntime } from "../runtime.js";
 
 export interface PodPort {
   readonly sandbox: PodSandbox;

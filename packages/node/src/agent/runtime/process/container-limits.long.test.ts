@@ -9,12 +9,10 @@ import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-clus
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { readCgroupFacts } from "../cgroups/find-cgroups.js";
 import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
-import type {
-  ContainerConfig,
-  ContainerRuntime,
-  ContainerState,
-  ResourceLimits,
-} from "../runtime.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { ContainerState } from "../model/container-state.js";
+import type { ResourceLimits } from "../model/resource-limits.js";
+import type { ContainerRuntime } from "../runtime.js";
 import { openProcessRuntime } from "./process-runtime.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

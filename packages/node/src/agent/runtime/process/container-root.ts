@@ -6,7 +6,8 @@
 import { existsSync, lstatSync, readlinkSync, realpathSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { makeOpenFolder } from "../../folder-access.js";
-import { type ContainerConfig, type Mount, RuntimeError } from "../runtime.js";
+import type { ContainerConfig, Mount } from "../model/container-config.js";
+import { RuntimeError } from "../runtime.js";
 
 /** Creates the root folder and its links. Throws `RuntimeError` if another file is at the path of a mount. */
 export function linkMounts(root: string, mounts: readonly Mount[]): void {

@@ -5,7 +5,8 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { ContainerConfig, ProcessUser } from "../runtime.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { ProcessUser } from "../model/container-state.js";
 import {
   needsRoot,
   POD_USER,

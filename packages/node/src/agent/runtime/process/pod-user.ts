@@ -7,7 +7,8 @@
  */
 import { lchownSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { ContainerConfig, Mount, ProcessUser } from "../runtime.js";
+import type { ContainerConfig, Mount } from "../model/container-config.js";
+import type { ProcessUser } from "../model/container-state.js";
 
 /**
  * Id of the shared user. No system assigns ids from 0x70000000 on. The ids just below this one are

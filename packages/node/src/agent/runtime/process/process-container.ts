@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { isSameProcess, signalProcess } from "@sagong/base/real";
+import { readGroup } from "../cgroups/pod-cgroups.js";
 import {
   type ContainerEnd,
   toContainerEnd,
@@ -17,20 +18,19 @@ import {
   START_INTERRUPTED,
   STOPPED_BEFORE_START,
 } from "../local-container.js";
-import { attachContainer } from "./attach-container.js";
-import { readGroup } from "../cgroups/pod-cgroups.js";
+import {
+  type ContainerState,
+  type ProcessUser,
+  START_ERROR,
+  START_ERROR_CODE,
+} from "../model/container-state.js";
+import type { ContainerStreams } from "../model/container-streams.js";
 import { type ContainerRecord, phaseOf, readRecord, stateOf } from "../records/container-record.js";
+import { RuntimeError } from "../runtime.js";
+import { attachContainer } from "./attach-container.js";
 import { CONTAINER_NAME, CONTAINER_WRAPPER } from "./container-wrapper.js";
 import { OutputPump, type OutputPumpOptions, recoverOutput } from "./output-pump.js";
 import { toShellVariables } from "./shell-variables.js";
-import {
-  type ContainerState,
-  type ContainerStreams,
-  type ProcessUser,
-  RuntimeError,
-  START_ERROR,
-  START_ERROR_CODE,
-} from "../runtime.js";
 import { WrapperFiles, type WrapperProcesses } from "./wrapper-files.js";
 
 interface ProcessRecord extends ContainerRecord, Partial<WrapperProcesses> {}

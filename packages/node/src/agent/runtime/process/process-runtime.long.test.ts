@@ -4,7 +4,9 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { identifyProcess, realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS, processesIn } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { ContainerConfig, ContainerRuntime, ContainerState } from "../runtime.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { ContainerState } from "../model/container-state.js";
+import type { ContainerRuntime } from "../runtime.js";
 import { openProcessRuntime } from "./process-runtime.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

@@ -29,21 +29,14 @@ import {
 } from "../commands/terminal.js";
 import { newRuntimeId } from "../container-table.js";
 import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { ContainerUsage, ProcessUser } from "../model/container-state.js";
+import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.js";
 import { podInterfaces } from "../network-stats.js";
 import { openPodNetwork, type PodNetworkOptions } from "../network/open-network.js";
 import type { PodNetwork } from "../network/pod-network.js";
-import {
-  type ContainerConfig,
-  type ContainerRuntime,
-  type ContainerUsage,
-  type ExecRequest,
-  type ExecResult,
-  type PodSandboxConfig,
-  type ProcessUser,
-  type RemoteProcess,
-  RuntimeError,
-  type RuntimeFeatures,
-} from "../runtime.js";
+import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime.js";
 import { resolvConfOf } from "../sandboxes/resolv-file.js";
 import { linkMounts, workingDirOf } from "./container-root.js";
 import { killOrphanedContainers } from "./end-strays.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import type { ContainerUser } from "../model/container-config.js";
 import { commandAs, processUser } from "./process-user.js";
-import type { ContainerUser } from "../runtime.js";
 
 const PASSWD = "root:x:0:0:root:/root:/bin/sh\nwww-data:x:33:34:www:/var/www:/bin/false\n";
 const asRoot = { ownUid: 0, ownGid: 0, podGroup: 7, passwd: PASSWD };

@@ -5,13 +5,10 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { asHostUser } from "../host-user.js";
+import type { ContainerSecurity, ContainerUser } from "../model/container-config.js";
+import type { ProcessUser } from "../model/container-state.js";
 import { readOwnCapabilities } from "../proc-files.js";
-import {
-  type ContainerSecurity,
-  type ContainerUser,
-  type ProcessUser,
-  RuntimeError,
-} from "../runtime.js";
+import { RuntimeError } from "../runtime.js";
 import { POD_USER } from "./pod-user.js";
 
 export interface ProcessUserContext {

@@ -4,7 +4,8 @@
  */
 import { join } from "node:path";
 import { readRecordFile, writeRecordFile } from "../../record-file.js";
-import type { ContainerConfig, ContainerState, ProcessUser } from "../runtime.js";
+import type { ContainerConfig } from "../model/container-config.js";
+import type { ContainerState, ProcessUser } from "../model/container-state.js";
 
 export interface ContainerRecord {
   readonly id: string;

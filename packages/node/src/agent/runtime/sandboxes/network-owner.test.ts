@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { PodSandbox, PodSandboxConfig } from "../runtime.js";
+import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
 import { networkOwner } from "./network-owner.js";
 
 function sandbox(config: Partial<PodSandboxConfig>, more: Partial<PodSandbox> = {}): PodSandbox {

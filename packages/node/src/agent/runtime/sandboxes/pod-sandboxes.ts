@@ -5,16 +5,12 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import type { Duplex } from "node:stream";
 import { type Clock, KeyMutex } from "@sagong/base";
-import { readRecordFile, writeRecordFile } from "../../record-file.js";
-import {
-  type PodAdmission,
-  type PodSandbox,
-  type PodSandboxConfig,
-  RuntimeError,
-} from "../runtime.js";
-import { type PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import { readIdMaps } from "@sagong/base/real";
+import { readRecordFile, writeRecordFile } from "../../record-file.js";
+import { type PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
+import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
 import type { PodNetwork, SandboxNetworkRequest } from "../network/pod-network.js";
+import { type PodAdmission, RuntimeError } from "../runtime.js";
 import { writeHostnameFile } from "./hostname-file.js";
 import { networkOwner } from "./network-owner.js";
 import { writeResolvConf } from "./resolv-file.js";

@@ -1,7 +1,7 @@
 /** A pod's own /etc/resolv.conf, stored in its sandbox's folder. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { DnsConfig } from "../runtime.js";
+import type { DnsConfig } from "../model/pod-sandbox.js";
 import { resolvConfText } from "./resolv-conf.js";
 
 const RESOLV_CONF = "resolv.conf";

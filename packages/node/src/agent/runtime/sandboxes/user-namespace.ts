@@ -4,8 +4,8 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { IdRange } from "../model/pod-sandbox.js";
 import { isNamespace, keepNamespace, removeNamespace } from "../network/keep-namespace.js";
-import type { IdRange } from "../runtime.js";
 
 /** Accessible to everybody, because a pod's own users must pass through it to reach their mounts. */
 const FOLDER = "/run/sagong-users";

@@ -6,7 +6,8 @@ import type { Duplex, Readable, Writable } from "node:stream";
 import { ApiError } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { type Clock, errorText } from "@sagong/base";
-import { type RemoteProcess, RuntimeError, type TerminalSize } from "../../runtime/runtime.js";
+import type { RemoteProcess, TerminalSize } from "../../runtime/model/container-streams.js";
+import { RuntimeError } from "../../runtime/runtime.js";
 
 export interface CommandStreams {
   readonly stdin: Readable | undefined;

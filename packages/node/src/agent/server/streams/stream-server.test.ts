@@ -7,7 +7,8 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import type { ContainerRuntime, RemoteProcess } from "../../runtime/runtime.js";
+import type { RemoteProcess } from "../../runtime/model/container-streams.js";
+import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { StreamServer } from "./stream-server.js";
 
 /** Connects to a port of the pod. Tests may replace it. */

@@ -12,12 +12,10 @@ import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { RequestedStreams } from "@sagong/client/streaming";
 import { findPod, type PodLookup, type PodRequest } from "../../find-pod.js";
-import type {
-  ContainerRuntime,
-  ContainerState,
-  PodSandbox,
-  RemoteProcess,
-} from "../../runtime/runtime.js";
+import type { ContainerState } from "../../runtime/model/container-state.js";
+import type { RemoteProcess } from "../../runtime/model/container-streams.js";
+import type { PodSandbox } from "../../runtime/model/pod-sandbox.js";
+import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { serveCommand } from "./command-streams.js";
 import { forwardPorts } from "./forward-ports.js";
 import { openCommandStreams } from "./open-command-streams.js";

@@ -9,7 +9,8 @@ import { join } from "node:path";
 import type { Writable } from "node:stream";
 import { type Clock, delay } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
-import { RuntimeError, type TerminalSize } from "../../runtime.js";
+import type { TerminalSize } from "../../model/container-streams.js";
+import { RuntimeError } from "../../runtime.js";
 import { findTool, type Runc, startError, TOOL_ENVIRONMENT } from "../runc.js";
 import type { ContainerMonitor, StartedContainer, StartOptions } from "./container-monitor.js";
 

@@ -4,7 +4,7 @@
  */
 import type { Writable } from "node:stream";
 import type { ProcessIdentity } from "@sagong/base/real";
-import type { TerminalSize } from "../../runtime.js";
+import type { TerminalSize } from "../../model/container-streams.js";
 import type { NewContainer } from "../runc.js";
 
 export interface StartOptions extends NewContainer {

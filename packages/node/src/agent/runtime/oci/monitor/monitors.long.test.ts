@@ -18,8 +18,10 @@ import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-clus
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { buildImage } from "../../../../images/archive/build-image.js";
 import { ImageStore } from "../../../../images/store/image-store.js";
+import type { ContainerConfig } from "../../model/container-config.js";
+import type { ContainerState } from "../../model/container-state.js";
 import { LoopbackNetwork } from "../../network/loopback-network.js";
-import type { ContainerConfig, ContainerRuntime, ContainerState } from "../../runtime.js";
+import type { ContainerRuntime } from "../../runtime.js";
 import { emitAgent, runAndKill } from "../../testing/kill-agent.js";
 import { type OciRuntimeOptions, openOciRuntime } from "../oci-runtime.js";
 import { findTool } from "../runc.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerSecurity } from "../../runtime.js";
+import type { ContainerSecurity } from "../../model/container-config.js";
 import { appArmorProfile, DEFAULT_PROFILE, defaultProfileText } from "./app-armor-profile.js";
 
 const LOADED = { profiles: new Set([DEFAULT_PROFILE, "deny-write"]) };

@@ -1,5 +1,5 @@
 /** Capabilities of a container (capabilities(7)). Pure. */
-import type { ContainerSecurity } from "../../runtime.js";
+import type { ContainerSecurity } from "../../model/container-config.js";
 import type { CapabilitySet } from "./runtime-spec.js";
 
 /** Default capabilities, as in containerd and Docker. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerConfig, ContainerSecurity } from "../../runtime.js";
+import type { ContainerConfig, ContainerSecurity } from "../../model/container-config.js";
 import { type SpecContext, containerSpec } from "./container-spec.js";
 
 const config = (more: Partial<ContainerConfig> = {}): ContainerConfig => ({

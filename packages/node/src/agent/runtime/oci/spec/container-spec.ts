@@ -9,15 +9,10 @@
  */
 import type { ImageConfig } from "../../../../images/format/manifest.js";
 import { MASKED_PATHS, READ_ONLY_PATHS } from "../../masked-paths.js";
-import {
-  type ContainerConfig,
-  type ContainerSecurity,
-  type IdRange,
-  type Mount,
-  type PodSandboxConfig,
-  type ProcessUser,
-  RuntimeError,
-} from "../../runtime.js";
+import type { ContainerConfig, ContainerSecurity, Mount } from "../../model/container-config.js";
+import type { ProcessUser } from "../../model/container-state.js";
+import type { IdRange, PodSandboxConfig } from "../../model/pod-sandbox.js";
+import { RuntimeError } from "../../runtime.js";
 import { type AppArmor, appArmorProfile } from "./app-armor-profile.js";
 import { capabilitySets, containerCapabilities } from "./capabilities.js";
 import type {

@@ -21,7 +21,7 @@ import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import type { ContainerConfig, Mount } from "../../runtime.js";
+import type { ContainerConfig, Mount } from "../../model/container-config.js";
 import { copyTree, withFolder } from "./copy-tree.js";
 import { fillVolume } from "./fill-volume.js";
 import { NewVolumes } from "./new-volumes.js";

@@ -11,17 +11,12 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { findAcceptingSockets, readSockets, type ListeningSocket } from "@sagong/network/proxy";
 import { readRecordFile } from "../../../record-file.js";
+import type { PodSandbox, PodSandboxConfig } from "../../model/pod-sandbox.js";
+import type { Listener, PortHolder, PortPlace } from "../../model/port-holders.js";
 import type { PodNetwork } from "../../network/pod-network.js";
 import { findDescendants, hasOwnNetwork } from "../../proc-files.js";
 import { readRecord } from "../../records/container-record.js";
-import type {
-  ContainerRuntime,
-  Listener,
-  PodSandbox,
-  PodSandboxConfig,
-  PortHolder,
-  PortPlace,
-} from "../../runtime.js";
+import type { ContainerRuntime } from "../../runtime.js";
 import { findAnywhere, findInDescendants, type SocketProcess } from "../container-processes.js";
 
 type Protocol = PortPlace["protocol"];
