@@ -93,6 +93,12 @@ export {
   restartPolicyText,
 } from "./restart-policy-annotation.js";
 export {
+  isStopRequested,
+  RUN_REQUEST,
+  runRequestOf,
+  STOP_REQUEST,
+} from "./run-request-annotation.js";
+export {
   IDLE_TIMEOUT,
   ON_DEMAND,
   parseIdleTimeoutMs,
@@ -128,6 +134,7 @@ export {
   type UserAndGroup,
 } from "./user-annotations.js";
 export {
+  ANONYMOUS_VOLUMES,
   COPY_FROM_IMAGE,
   type FileOwner,
   IMAGE_VOLUMES,

@@ -8,6 +8,11 @@ import { parseIdOrName } from "./user-annotations.js";
 export const COPY_FROM_IMAGE = "sagong.dev/copy-from-image";
 /** If "true", the files in a `VOLUME` of the first container's image stay visible below a mount. */
 export const IMAGE_VOLUMES = "sagong.dev/image-volumes";
+/**
+ * Names a hostPath volume that stores the first container's anonymous volumes for later pods: its
+ * emptyDir volumes on disk, and each `VOLUME` of its image.
+ */
+export const ANONYMOUS_VOLUMES = "sagong.dev/anonymous-volumes";
 /** Owners of the files in configMap and secret volumes, by volume name: `key=101:102`. */
 export const VOLUME_OWNERS = "sagong.dev/volume-owners";
 

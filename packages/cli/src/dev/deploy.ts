@@ -13,10 +13,11 @@ import {
   PODS,
   qualifiedResource,
 } from "@sagong/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { loadSchema } from "@sagong/api/load-schema";
-import { configNames, SERVICE_REVISION, serviceState } from "@sagong/api/types";
+import { configNames, isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/api/types";
 import {
   applyManifest,
   discover,
@@ -144,17 +145,34 @@ async function applyService(
   const selection = { namespace, labelSelector: `app=${name}` };
   const { items = [] } = runsAgain ? await calls.list(PODS, selection) : {};
   const pods = items as readonly Pod[]; // The resource determines the type.
-  const ended = pods.filter((pod) => isCurrent(pod) && serviceState(pod, []).kind === "exited");
+  const ended = pods.filter(
+    (pod) => isCurrent(pod) && (isStopRequested(pod) || serviceState(pod, []).kind === "exited"),
+  );
   const isJob = resource.resource === "jobs";
   // A Job's status lags a moment behind its pod's status.
   const isReplaced = (existing: KubeObject): boolean =>
     runsAgain && isJob && (ended.length > 0 || hasEnded(target, existing));
-  const app = appOf(resource, await applyOwn(session, target, { ...options, isReplaced }));
+  const applied = await applyOwn(session, target, { ...options, isReplaced });
+  const app = appOf(resource, runsAgain ? await resetScale(session, target, applied) : applied);
   // The controllers of the other kinds replace a deleted pod.
   for (const { metadata } of isJob ? [] : ended)
     await ifFound(calls.delete(PODS, { namespace, name: metadata.name ?? "" }, {}));
   const replaced = new Set(ended.map(({ metadata }) => metadata.uid));
   return { ...app, isCurrent: (pod) => app.isCurrent(pod) && !replaced.has(pod.metadata.uid) };
+}
+
+/** Undoes manual scaling. Applying a manifest without `replicas` leaves their number unchanged. */
+async function resetScale(
+  { calls }: Session,
+  { resource, name, namespace = "", object }: ManifestTarget,
+  applied: KubeObject,
+): Promise<KubeObject> {
+  const [replicas, actual] = [object, applied].map(
+    (one) => (one as Deployment).spec?.replicas ?? 1, // Other kinds have the same field, or none.
+  );
+  if (replicas === actual) return applied;
+  const patch = { spec: { replicas } };
+  return calls.patch(resource, keyIn(namespace, { resource, name }), { type: "merge", patch });
 }
 
 /** `isReplaced` tells whether an existing object of this project is deleted first. */

@@ -3,8 +3,8 @@ import { typeCommand } from "../testing/type-command.js";
 import { devCommand } from "./dev-command.js";
 
 it.each([
-  ["stop worker", "stop", "sagong dev down"],
-  ["start worker", "start", "sagong dev up -d"],
+  ["kill worker", "kill", "sagong dev stop"],
+  ["create worker", "create", "sagong dev up -d"],
   ["-f a.yaml build", "build", "sagong dev up -d --build"],
   ["config --services", "config", "sagong import ."],
 ])("sagong dev %s names the replacement in one line", async (line, verb, advice) => {

@@ -26,9 +26,17 @@ export const DEV_VERBS: ReadonlyMap<
       about: "run a command in a new container with a service's settings",
       load: async () => (await import("./verbs/run.js")).runVerb,
     },
+    stop: {
+      about: "stop services and keep their containers",
+      load: async () => (await import("./verbs/stop-and-start.js")).stopVerb,
+    },
+    start: {
+      about: "start stopped services again",
+      load: async () => (await import("./verbs/stop-and-start.js")).startVerb,
+    },
     restart: {
       about: "restart services",
-      load: async () => (await import("./verbs/restart.js")).restartVerb,
+      load: async () => (await import("./verbs/stop-and-start.js")).restartVerb,
     },
     down: {
       about: "stop the app and remove its containers",

@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Container, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
-import { UPDATED_FILES } from "@sagong/api/types";
+import { ANONYMOUS_VOLUMES, UPDATED_FILES } from "@sagong/api/types";
 import type { StagedFiles } from "./watch/copy-path.js";
 
 export interface Development {
@@ -14,12 +14,15 @@ export interface Development {
   readonly restartedAt?: string | undefined;
   /** Value of the annotation with the files that were copied before the restart. */
   readonly updatedFiles?: string | undefined;
+  /** Folder for the anonymous volumes. Default: they end with the pod. */
+  readonly anonymousFolder?: string | undefined;
   readonly staged: readonly StagedFiles[];
 }
 
 /** Annotation with which `kubectl rollout restart` replaces pods. */
 export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 const IMAGE = "sagong.dev/image";
+const ANONYMOUS_NAME = "sagong-anonymous-volumes";
 /** Compose's default grace period for stopping a container. */
 const STOP_SECONDS = 10;
 /** Grace period for the project's own images. Programs under development rarely handle SIGTERM. */
@@ -30,12 +33,13 @@ export function developmentObject(object: KubeObject, development: Development):
   const { spec } = object as { spec?: { template?: PodTemplateSpec } }; // Only workloads have a template.
   if (!spec?.template) return object;
   const { metadata = {}, spec: pod = { containers: [] } } = spec.template;
-  const { image, isBuilt, restartedAt, updatedFiles, staged } = development;
+  const { image, isBuilt, restartedAt, updatedFiles, anonymousFolder, staged } = development;
   const annotations = {
     ...metadata.annotations,
     ...(image === undefined ? {} : { [IMAGE]: image }),
     ...(restartedAt === undefined ? {} : { [RESTARTED_AT]: restartedAt }),
     ...(updatedFiles === undefined ? {} : { [UPDATED_FILES]: updatedFiles }),
+    ...(anonymousFolder === undefined ? {} : { [ANONYMOUS_VOLUMES]: ANONYMOUS_NAME }),
   };
   const [container = { name: "" }, ...others] = pod.containers;
   const isReadOnly = (path: string): boolean =>
@@ -53,6 +57,9 @@ export function developmentObject(object: KubeObject, development: Development):
   const volumes: readonly Volume[] = [
     ...(pod.volumes ?? []).filter(({ name }) => used.has(name)),
     ...staged.map(({ source }, at) => ({ name: `live-${at}`, hostPath: { path: source } })),
+    ...(anonymousFolder === undefined
+      ? []
+      : [{ name: ANONYMOUS_NAME, hostPath: { path: anonymousFolder, type: "DirectoryOrCreate" } }]),
   ];
   const template: PodTemplateSpec = {
     metadata: { ...metadata, ...(Object.keys(annotations).length > 0 ? { annotations } : {}) },

@@ -4,29 +4,22 @@
  */
 import { basename, dirname, join } from "node:path";
 import { isApiError, PODS } from "@sagong/api";
-import {
-  type FileUpdate,
-  isHostImage,
-  UPDATED_FILES,
-  updatedFilesText,
-  UPDATES_MAX,
-} from "@sagong/api/types";
+import { type FileUpdate, UPDATED_FILES, updatedFilesText, UPDATES_MAX } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { execInPod, type Manifest } from "@sagong/client/objects";
 import type { WatchRule, Workload } from "@sagong/compose";
-import { defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
+import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import { hasManyIds } from "@sagong/node/runtime";
 import { claimDevFolder, emptyDevFolder } from "@sagong/orchestrator/parts";
 import { aborted } from "../aborted.js";
 import type { CommandContext } from "../command-context.js";
 import { needsNamespace } from "../daemon/pod-networks.js";
-import { pullCommand } from "../images/pull.js";
-import { fullName } from "../images/run-builder.js";
 import { ignoreFiles } from "../images/services/build-files.js";
 import { BuildError } from "../images/services/run-build.js";
 import { ServiceBuilds } from "../images/services/service-builds.js";
 import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
+import { planAnonymousVolumes } from "./anonymous-volumes.js";
 import type { DevCluster } from "./dev-cluster.js";
 import { type Development, developmentObject } from "./development-object.js";
 import { type DevProject, VOLUMES } from "./load-project.js";
@@ -34,6 +27,7 @@ import { namesObstacle } from "./names-obstacle.js";
 import { portWishes } from "./port-wishes.js";
 import type { App } from "./project-apps.js";
 import type { RunningApp } from "./running-app.js";
+import { findOrPullImage, readImageVolumes } from "./service-image.js";
 import { stageFiles } from "./watch/prepare-shared-folders.js";
 import { recordStagedFiles, stagingKey, takeUnchangedFiles } from "./watch/reuse-staged-files.js";
 import { effectOf } from "./watch/sync-or-rebuild.js";
@@ -49,6 +43,8 @@ export interface LiveProjectOptions extends CommandContext {
   readonly podsWork: Promise<void>;
   readonly namespace: string;
   readonly watchesFiles: boolean;
+  /** If false, each container begins with new anonymous volumes. */
+  readonly keepsAnonymousVolumes: boolean;
   /** Called when the app is ready for the first time. `state` is a sentence without a full stop. */
   readonly announce: (state: string) => void;
   readonly shareImage?: DevCluster["shareImage"] | undefined;
@@ -256,12 +252,16 @@ export class LiveProject {
     const { io, clock, dataDir, shareImage, namespace } = this.#options;
     const { name, build } = workload;
     const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
-    const image = await (build ? builds.imageOf(workload) : this.#pull(workload, store));
+    const image = await (build
+      ? builds.imageOf(workload)
+      : findOrPullImage(workload.container.image ?? "", store, this.#options));
     const digest = image?.target.digest;
     const known = this.#developments.get(name);
     const preparation = preparationOf(workload);
     const isSame = !this.#toMountAgain.delete(name) && this.#prepared.get(name) === preparation;
     if (isSame && known?.image === digest) return;
+    const ofImage = await readImageVolumes(image, store);
+    const anonymousFolder = this.#placeAnonymousVolumes(workload, ofImage);
     const withoutRoot = !shareImage && needsNamespace() && hasManyIds();
     const context = { store, image, signal: io.signal, withoutRoot };
     if (image) await shareImage?.(image, context);
@@ -271,7 +271,12 @@ export class LiveProject {
     // Running containers keep their old folder. The new folder makes the cluster replace them.
     const folder = join(parent, String(this.#shared++));
     const staged = kept ?? (await stageFiles(workload, { ...context, folder }));
-    this.#developments.set(name, { image: digest, isBuilt: build !== undefined, staged });
+    this.#developments.set(name, {
+      image: digest,
+      isBuilt: build !== undefined,
+      anonymousFolder,
+      staged,
+    });
     this.#prepared.set(name, preparation);
     if (kept) return;
     for (const rule of workload.watch ?? []) {
@@ -280,19 +285,15 @@ export class LiveProject {
     recordStagedFiles(folder, key, staged);
   }
 
-  /**
-   * Shows the download of an image. If the download fails, the node tries again and explains the
-   * failure.
-   */
-  async #pull(workload: Workload, store: ImageStore): Promise<NamedImage | undefined> {
-    const { image = "" } = workload.container;
-    if (isHostImage(image)) return undefined;
-    const { io, progress } = this.#options;
-    const found = await store.find(fullName(image));
-    if (found) return found;
-    const quiet = { ...io, out: () => {}, err: () => {} };
-    await progress.step(`Pulling ${image}`, () => pullCommand(["--quiet", image], quiet));
-    return store.find(fullName(image));
+  /** Returns the folder for the service's anonymous volumes, or warns that they are not kept. */
+  #placeAnonymousVolumes(
+    workload: Workload,
+    ofImage: readonly string[] | undefined,
+  ): string | undefined {
+    if (!this.#options.keepsAnonymousVolumes) return undefined;
+    const { folder, warning } = planAnonymousVolumes(workload, ofImage, this.#options);
+    if (warning !== undefined) this.#options.progress.say(warning);
+    return folder;
   }
 
   async #deploy(): Promise<void> {
@@ -404,6 +405,6 @@ export class LiveProject {
   }
 }
 
-function preparationOf({ build, watch, mounts }: Workload): string {
-  return JSON.stringify([build, watch, mounts]);
+function preparationOf({ build, watch, mounts, container, replicas = 1 }: Workload): string {
+  return JSON.stringify([build, watch, mounts, container.image, replicas > 1]);
 }

@@ -1,6 +1,6 @@
 /** Recognizes pods that will not become ready without the user's help. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { healthOf } from "@sagong/api/types";
+import { healthOf, isStopRequested } from "@sagong/api/types";
 
 /** Waiting reasons of containers that are starting normally. */
 const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];
@@ -10,6 +10,7 @@ const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];
  * time. A problem keeps the same name while the node retries.
  */
 export function podTrouble(pod: Pod): string | undefined {
+  if (isStopRequested(pod)) return undefined;
   const { status = {}, spec } = pod;
   const { conditions = [], containerStatuses = [], initContainerStatuses = [] } = status;
   const scheduled = conditions.find(({ type }) => type === "PodScheduled");

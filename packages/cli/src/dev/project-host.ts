@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
+import { ANONYMOUS_VOLUMES } from "@sagong/api/types";
 import type { Manifest } from "@sagong/client/objects";
 import { Progress } from "@sagong/orchestrator/parts";
 import type { CommandContext } from "../command-context.js";
@@ -57,7 +58,7 @@ export interface HostOptions extends CommandContext {
   readonly dataDir: string;
   readonly record: ProjectRecord;
   readonly cluster: Pick<DevCluster, "isOwn" | "shareImage">;
-  /** `test` watches no files, and `background` shows no logs. */
+  /** `test` watches no files and keeps no anonymous volumes. `background` shows no logs. */
   readonly mode: "foreground" | "test" | "background";
   /** Services whose logs are shown. Empty: all. */
   readonly shown: readonly string[];
@@ -203,6 +204,7 @@ export class ProjectHost {
       timeoutMs: request.timeoutMs,
       shareImage: cluster.shareImage,
       watchesFiles: mode !== "test",
+      keepsAnonymousVolumes: mode !== "test",
       announce: (state) => mode === "foreground" && progress.say(`${state}. Ctrl-C stops it.`),
       load: () => this.#load(),
       deploy: (manifests) => this.#deploy(manifests),
@@ -269,6 +271,7 @@ export class ProjectHost {
       // A container of an earlier request may still run.
       mounted: [...new Set([...(this.#record.mounted ?? []), ...mountedVolumes(dataDir, project)])],
       isCompose: services.size > 0,
+      hasAnonymousVolumes: this.#record.hasAnonymousVolumes || manifests.some(hasAnonymousVolumes),
     });
     const toRerun = this.#toRerun;
     this.#toRerun = [];
@@ -296,6 +299,10 @@ export class ProjectHost {
     this.#record = { ...this.#record, ...changes };
     writeProject(this.#options.dataDir, this.#record);
   }
+}
+
+function hasAnonymousVolumes({ object }: Manifest): boolean {
+  return templateOf(object)?.metadata?.annotations?.[ANONYMOUS_VOLUMES] !== undefined;
 }
 
 interface Started {

@@ -1,6 +1,11 @@
 /** Decides whether the start of a compose service has succeeded or failed. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type ServiceState, serviceState, serviceStateText } from "@sagong/api/types";
+import {
+  isStopRequested,
+  type ServiceState,
+  serviceState,
+  serviceStateText,
+} from "@sagong/api/types";
 import type { Clock } from "@sagong/base";
 
 export interface Verdict {
@@ -76,6 +81,7 @@ export function settledPods(clock: Clock): Observation["hasSettled"] {
 }
 
 function podVerdict(pod: Pod, seen: Observation, patience: Patience): Verdict | undefined {
+  if (isStopRequested(pod)) return { text: "is stopped", isFailure: false };
   const state = serviceState(pod, seen.all);
   const [status] = pod.status?.containerStatuses ?? [];
   switch (state.kind) {

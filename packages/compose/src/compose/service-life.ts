@@ -5,7 +5,7 @@ import type { Workload } from "../workload.js";
 import type { NamedService } from "./compose-context.js";
 
 /**
- * Alternative names for restart policies. Nobody stops a container by hand here, so
+ * Alternative names for restart policies. A stopped container stays stopped under every policy, so
  * `unless-stopped` means `always`.
  */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([

@@ -48,6 +48,8 @@ export interface ProjectRecord {
   readonly inherited?: readonly string[] | undefined;
   /** The folders of all volumes that were mounted since the project's start, external ones included. */
   readonly mounted?: readonly string[] | undefined;
+  /** Whether the project may have stored anonymous volumes since its last `down`. */
+  readonly hasAnonymousVolumes?: boolean | undefined;
   /** The way the project was started. Undefined if it has no objects in the cluster. */
   readonly runs?: "foreground" | "background" | undefined;
   readonly isCompose?: boolean | undefined;

@@ -13,7 +13,7 @@ import { withProjectSession } from "../projects/project-session.js";
 import { clusterOpener, isClusterRunning, leaveCluster } from "../projects/shared-cluster.js";
 import { removeApp } from "../remove-app.js";
 import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
-import { removeVolumes } from "./remove-volumes.js";
+import { removeAnonymousVolumes, removeVolumes } from "./remove-volumes.js";
 import { findRecord } from "./running-project.js";
 
 interface Flags extends ProjectFlags {
@@ -23,7 +23,7 @@ interface Flags extends ProjectFlags {
 export function downVerb(args: readonly string[], io: Io): Promise<number> {
   const program = createProgram("sagong dev down", io)
     .description(
-      "Stop the app and remove its containers. Also stops a cluster that sagong dev has started, if no other project runs in it.",
+      "Stop the app, and remove its containers and anonymous volumes. Also stops a cluster that sagong dev has started, if no other project runs in it.",
     )
     .option("-v, --volumes", "also delete the app's named volumes, except external ones", false)
     .option("--remove-orphans", "has no effect: all containers of the app are removed");
@@ -46,14 +46,16 @@ async function down(
   const { dataDir } = choice;
   const place = { dataDir, namespace };
   await endProjectProcess(place, { clock, signal: io.signal });
-  const { name, runs, label, isCompose } = readProject(dataDir, namespace);
+  const { name, runs, label, isCompose, hasAnonymousVolumes } = readProject(dataDir, namespace);
   // A stopped cluster would bring the app back at its next start, so start the cluster to remove
   // the app.
   const hasVolumesInCluster = !isCompose || ContainerCluster.find(dataDir, context) !== undefined;
-  const needsCluster = runs !== undefined || (volumes && hasVolumesInCluster);
+  const needsCluster =
+    runs !== undefined || ((volumes || hasAnonymousVolumes) && hasVolumesInCluster);
   if (!needsCluster && !(await isClusterRunning(dataDir, context))) {
     if (volumes) await removeVolumes(choice, namespace, context);
     else progress.say(`${name} does not run.`);
+    await removeAnonymousVolumes(place, context);
     return;
   }
   const open = await clusterOpener({ dataDir, isDetached: false }, { workloads: [] }, context);
@@ -66,6 +68,7 @@ async function down(
       );
       if (volumes) await removeClaims(session, label);
     });
+    await removeAnonymousVolumes(place, context);
     if (volumes) await removeVolumes(choice, namespace, context);
   } finally {
     await leaveCluster(cluster, place, context);

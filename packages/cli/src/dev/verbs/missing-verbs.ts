@@ -1,7 +1,6 @@
 /** The verbs of `docker compose` that `sagong dev` does not have. */
 
-const STOP = "sagong dev down, then sagong dev up -d SERVICE… for the services that you need";
-const START = "sagong dev up -d [SERVICE…]";
+const STOP = "sagong dev stop [SERVICE…]";
 const COPY = "sagong cp with a pod from sagong get pods";
 const PUSH = "sagong image push IMAGE";
 
@@ -15,7 +14,7 @@ export const MISSING_VERBS: ReadonlyMap<string, string> = new Map(
     config: "sagong import . to check the files, or sagong dev ps -a --services",
     convert: "sagong import .",
     cp: COPY,
-    create: START,
+    create: "sagong dev up -d [SERVICE…]",
     events: "sagong get events --watch",
     export: COPY,
     images: "sagong dev ps, or sagong image ls",
@@ -28,11 +27,9 @@ export const MISSING_VERBS: ReadonlyMap<string, string> = new Map(
     push: PUSH,
     rm: "sagong dev down",
     scale: "deploy.replicas in the Compose file",
-    start: START,
     stats: "sagong top pods",
-    stop: STOP,
     top: "sagong dev exec SERVICE ps",
-    unpause: START,
+    unpause: "sagong dev start [SERVICE…]",
     version: "sagong --version",
     volumes: "ls .sagong/volumes",
     wait: "sagong dev run SERVICE, which returns the exit code",

@@ -1,6 +1,7 @@
 /** The pod of `sagong dev run`. Pure. */
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import {
+  ANONYMOUS_VOLUMES,
   HEALTH_CHECK,
   NAMES,
   namesText,
@@ -25,7 +26,12 @@ export interface OneOff {
 }
 
 /** Annotations that only make sense for the service's own containers. */
-const LEFT_OUT: readonly string[] = [HEALTH_CHECK, OFFER_NETWORK, RESTART_POLICY];
+const LEFT_OUT: readonly string[] = [
+  ANONYMOUS_VOLUMES,
+  HEALTH_CHECK,
+  OFFER_NETWORK,
+  RESTART_POLICY,
+];
 /** Leaves room for the end of a generated name. */
 const NAME_LENGTH_MAX = 50;
 

@@ -1,4 +1,4 @@
-/** Deletes the named volumes of a project, for `sagong dev down -v`. */
+/** Deletes the volumes of a project, for `sagong dev down`. */
 import { join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { removeFolder } from "@sagong/orchestrator/parts";
@@ -6,13 +6,15 @@ import type { CommandContext } from "../../command-context.js";
 import { ContainerCluster } from "../../in-container/container-cluster.js";
 import { CommandError } from "../../objects/session/errors.js";
 import type { Io } from "../../terminal.js";
+import { anonymousVolumesRoot } from "../anonymous-volumes.js";
 import { loadProject, type ProjectChoice, VOLUMES } from "../load-project.js";
+import type { ProjectPlace } from "../projects/project-process.js";
 import { type ProjectRecord, readProject, writeProject } from "../projects/project-records.js";
 import { knownFolder, reasonToKeep, withMember } from "../projects/project-volumes.js";
 
 const NOT_DECLARED = "it is external, or no service of the active profiles has it";
 
-/** Reports each volume that is kept, and says why. */
+/** Deletes the named volumes. Reports each one that is kept, and says why. */
 export async function removeVolumes(
   choice: ProjectChoice,
   namespace: string,
@@ -28,21 +30,38 @@ export async function removeVolumes(
       `no volume was deleted, because the files of ${record.name} cannot be read: ${errorText(error)}`,
     );
   });
-  const inContainer = ContainerCluster.find(dataDir, context);
   for (const [volume, folder] of volumes) {
     const reason = declared.has(folder) ? reasonToKeep(choice, record, folder) : NOT_DECLARED;
     if (reason !== undefined) {
       progress.say(`The volume ${volume} stays, because ${reason}.`);
       continue;
     }
-    const path = join(dataDir, VOLUMES, folder);
-    if (inContainer)
-      await inContainer.engine.run(["exec", inContainer.name, "rm", "-rf", "--", path], io);
-    else removeFolder(path);
+    await removeVolumeFolder(dataDir, join(dataDir, VOLUMES, folder), context);
     record = { ...record, inherited: withMember(record.inherited, volume, false) };
     writeProject(dataDir, record);
     progress.say(`Deleted the volume ${volume}.`);
   }
+}
+
+export async function removeAnonymousVolumes(
+  place: ProjectPlace,
+  context: CommandContext,
+): Promise<void> {
+  const record = readProject(place.dataDir, place.namespace);
+  if (!record.hasAnonymousVolumes) return;
+  await removeVolumeFolder(place.dataDir, anonymousVolumesRoot(place), context);
+  writeProject(place.dataDir, { ...record, hasAnonymousVolumes: false });
+  context.progress.say("Deleted the anonymous volumes.");
+}
+
+async function removeVolumeFolder(
+  dataDir: string,
+  path: string,
+  context: CommandContext,
+): Promise<void> {
+  const inContainer = ContainerCluster.find(dataDir, context);
+  if (!inContainer) return removeFolder(path);
+  await inContainer.engine.run(["exec", inContainer.name, "rm", "-rf", "--", path], context.io);
 }
 
 /** The folders of the volumes that the current files declare, except external volumes. */

@@ -8,7 +8,12 @@ import type {
   Pod,
 } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import { HOST_PROCESS_FORBIDDEN, restartPolicyOf } from "@sagong/api/types";
+import {
+  HOST_PROCESS_FORBIDDEN,
+  isStopRequested,
+  restartPolicyOf,
+  RUN_REQUEST,
+} from "@sagong/api/types";
 import { causeLines } from "@sagong/base";
 import { withNamespace, type Answer, nameOf, problemAnswer, withoutHelp } from "../answer.js";
 import type { Facts, LogRun } from "../facts.js";
@@ -71,6 +76,11 @@ export function explainContainer(facts: Facts, placed: PlacedContainer): Answer 
   const { waiting, terminated } = status?.state ?? {};
   const last = terminated ?? status?.lastState?.terminated;
   const { reason = "" } = waiting ?? {};
+  if (isStopRequested(placed.pod) && !status?.state?.running) {
+    return problemAnswer(nameOf("pod", placed.pod), "is stopped on request", {
+      field: `metadata.annotations[${RUN_REQUEST}]`,
+    });
+  }
   if (IMAGE_REASONS.includes(reason)) return imageTrouble(facts, placed, waiting?.message);
   if (last?.reason === "StartError" && !status?.state?.running) {
     return explainNotStarted(facts, placed, { reason: "RunContainerError", message: last.message });

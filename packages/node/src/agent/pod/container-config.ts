@@ -11,7 +11,7 @@ import type { ContainerConfig } from "../runtime/model/container-config.js";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import { writeAccountKubeconfig } from "./account-kubeconfig.js";
 import { containerEnvironment, environmentReferences } from "./container-environment.js";
-import { dockerRestartAnnotations } from "./docker-restart.js";
+import { dockerPolicyOf, dockerRestartAnnotations } from "./docker-restart.js";
 import { expandVariables } from "./expand-variables.js";
 import { hostsFile } from "./names/hosts-file.js";
 import { podDomain, podHostname } from "./pod-hostname.js";
@@ -28,6 +28,7 @@ import {
 import { containerSecurity, containerUser } from "./security-context.js";
 import { serviceVariables } from "./service-variables.js";
 import { terminationMount } from "./termination-message.js";
+import { anonymousVolumesFolder } from "./volumes/anonymous-volumes.js";
 import { containerDevices, containerMounts } from "./volumes/container-mounts.js";
 import type { VolumeContext } from "./volumes/volume-context.js";
 
@@ -52,6 +53,7 @@ export async function containerConfig(
   // same location as other volumes.
   const linked = place.isIsolated ? [] : devices.map((one) => ({ ...one, readOnly: false }));
   const mounts = [...(await containerMounts(container, place, expand)), ...linked];
+  const anonymous = anonymousVolumesFolder(place.pod, container);
   const lastWords = terminationMount(place, container);
   // A changed image resets the backoff.
   const before = previous?.image === container.image ? previous : undefined;
@@ -70,6 +72,8 @@ export async function containerConfig(
     ...(readContainerAnnotation(place.pod, container, IMAGE_VOLUMES, parseImageVolumes)
       ? { keepsImageVolumes: true }
       : {}),
+    ...(anonymous === undefined ? {} : { anonymousVolumesFolder: anonymous }),
+    ...(dockerPolicyOf(place.pod, container) ? { keepsFiles: true } : {}),
     ...(mounts.some((mount) => "copyFromImage" in mount)
       ? { podCreatedAtMs: Date.parse(place.pod.metadata.creationTimestamp ?? "") }
       : {}),

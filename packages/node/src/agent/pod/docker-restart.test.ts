@@ -1,5 +1,5 @@
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { RESTART_POLICY, serviceState, serviceStateText } from "@sagong/api/types";
+import { RESTART_POLICY, RUN_REQUEST, serviceState, serviceStateText } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import { dockerDelayMs, dockerRestartAnnotations, findInterrupted } from "./docker-restart.js";
@@ -85,6 +85,48 @@ describe("Docker's restart policies", () => {
     expect(() => endedRun(podWith("never"), 0)).toThrow(
       `${RESTART_POLICY}: "never" is invalid, expected no`,
     );
+  });
+});
+
+describe("the annotation sagong.dev/run-request", () => {
+  const requested = (policy: string, request: string): Pod => ({
+    ...podWith(policy),
+    metadata: { annotations: { [RESTART_POLICY]: policy, [RUN_REQUEST]: request } },
+  });
+  const actionsFor = (pod: Pod, ...containers: readonly ContainerState[]): readonly string[] =>
+    planPod(observePod(pod, { containers, nowMs: 2 })).actions.map(({ kind }) => kind);
+  const runningIn = (pod: Pod): ContainerState => ({
+    ...endedRun(pod, 0),
+    phase: "running",
+    image: "i",
+  });
+
+  it("stops a container, and keeps it stopped under the policy always", () => {
+    const [before, pod] = [podWith("always"), requested("always", "stop")];
+    expect(actionsFor(pod, runningIn(before))).toEqual(["stop-container"]);
+    expect(planPod(observePod(pod, { containers: [endedRun(before, 143)] }))).toEqual({
+      actions: [],
+    });
+    expect(actionsFor(pod)).toEqual([]);
+  });
+
+  it("restarts a container once for each new value, without a delay", () => {
+    const [before, pod] = [requested("no", "1"), requested("no", "2")];
+    expect(actionsFor(pod, runningIn(before))).toEqual(["stop-container"]);
+    expect(actionsFor(pod, endedRun(before, 143))).toEqual(["start-container"]);
+    expect(actionsFor(pod, runningIn(pod))).toEqual([]);
+    expect(runsOf(pod, 1)).toHaveLength(1);
+  });
+
+  it("resets the delay and the retries", () => {
+    const pod = requested("on-failure:2", "1");
+    const last = runsOf(podWith("on-failure:2"), 1).at(-1);
+    expect(endedRun(pod, 1, last).annotations).toEqual(endedRun(pod, 1).annotations);
+  });
+
+  it("has no effect without one of Docker's policies", () => {
+    const pod = { ...podWith("no"), metadata: { annotations: { [RUN_REQUEST]: "stop" } } };
+    expect(actionsFor(pod)).toEqual(["start-container"]);
   });
 });
 

@@ -8,6 +8,9 @@ import {
   RESTART_POLICY_FORMS,
   type RestartPolicy,
   restartPolicyOf,
+  RUN_REQUEST,
+  runRequestOf,
+  STOP_REQUEST,
 } from "@sagong/api/types";
 import type { ContainerState } from "../runtime/model/container-state.js";
 import { RuntimeError } from "../runtime/runtime.js";
@@ -58,6 +61,21 @@ export function staysAfterEnd(pod: Pod): boolean {
   return restartPolicyOf(pod) !== undefined && (pod.spec?.restartPolicy ?? "Always") === "Always";
 }
 
+/**
+ * Returns what the pod's `sagong.dev/run-request` demands of a container's current attempt. Each
+ * attempt records the request under which it started, so a restart happens only once.
+ */
+export function openRequestOf(
+  pod: Pod,
+  container: Container,
+  current: Pick<ContainerState, "annotations"> | undefined,
+): "stop" | "restart" | undefined {
+  const request = dockerPolicyOf(pod, container) && runRequestOf(pod);
+  if (request === STOP_REQUEST) return "stop";
+  const isNew = request !== undefined && current && current.annotations[RUN_REQUEST] !== request;
+  return isNew ? "restart" : undefined;
+}
+
 export function restartsByDocker(
   { when, retries = Infinity }: RestartPolicy,
   ended: ContainerState,
@@ -88,12 +106,16 @@ export function dockerRestartAnnotations(
     throw new RuntimeError("CreateContainerConfigError", message);
   }
   if (!dockerPolicyOf(pod, container)) return {};
-  const delayMs = previous ? Math.min(2 * dockerDelayMs(previous), DELAY_MS_MAX) : DELAY_MS_MIN;
-  const spare = previous ? spareRetriesOf(previous) : 0;
+  // A requested start resets the delay and the counts.
+  const last = openRequestOf(pod, container, previous) ? undefined : previous;
+  const delayMs = last ? Math.min(2 * dockerDelayMs(last), DELAY_MS_MAX) : DELAY_MS_MIN;
+  const spare = last ? spareRetriesOf(last) : 0;
+  const request = runRequestOf(pod);
   return {
+    ...(request === undefined ? {} : { [RUN_REQUEST]: request }),
     [SPARE_ANNOTATION]: String(isBack ? SPARE_RETRIES : Math.max(0, spare - 1)),
     [BACKOFF_ANNOTATION]: String(delayMs),
-    [RETRIES_ANNOTATION]: String(previous && spare === 0 ? retriesOf(previous) + 1 : 0),
+    [RETRIES_ANNOTATION]: String(last && spare === 0 ? retriesOf(last) + 1 : 0),
     [BOOT_ANNOTATION]: node.bootId ?? "",
   };
 }

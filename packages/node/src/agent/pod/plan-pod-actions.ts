@@ -17,6 +17,7 @@ import type { ContainerState } from "../runtime/model/container-state.js";
 import {
   dockerDelayMs,
   dockerPolicyOf,
+  openRequestOf,
   restartsByDocker,
   staysAfterEnd,
 } from "./docker-restart.js";
@@ -141,6 +142,8 @@ export function willRestart(
 ): boolean {
   const { pod, replaced, reset } = observation;
   if (isEphemeral(pod, container)) return false;
+  const request = openRequestOf(pod, container, ended);
+  if (request) return request === "restart";
   if (isSidecar(pod, container) || replaced.has(ended.id) || reset.has(ended.id)) return true;
   if (restartCause(observation)) return true;
   if (isInit(pod, container) && ended.exitCode === 0) return false;
@@ -157,7 +160,7 @@ export function delayMsAfter(
 ): number {
   const isEndedByAgent =
     observation.replaced.has(ended.id) || isRestartedByOther(observation, container, ended);
-  if (isEndedByAgent) return 0;
+  if (isEndedByAgent || openRequestOf(observation.pod, container, ended)) return 0;
   return dockerPolicyOf(observation.pod, container) ? dockerDelayMs(ended) : restartDelayMs(ended);
 }
 
@@ -270,7 +273,7 @@ function planContainer(
       return [];
     }
   }
-  if (!current) return start(0);
+  if (!current) return openRequestOf(observation.pod, container, current) ? [] : start(0);
   if (isEphemeral(observation.pod, container)) return [];
   if (current.phase === "running") return planRunning(observation, container, current);
   return planRestart(observation, { container, ended: current, wakes });
@@ -285,6 +288,11 @@ function planRunning(
   container: Container,
   { id: containerId, image, annotations }: ContainerState,
 ): PodAction[] {
+  const request = openRequestOf(pod, container, { annotations });
+  if (request) {
+    const message = `Stopping container ${container.name}: a ${request} was requested`;
+    return [stop(pod, container, { containerId, message })];
+  }
   const isLasting = !isInit(pod, container) || isSidecar(pod, container);
   const resize = neededResize(pod, container, { annotations });
   if (isLasting && resize === "restart") {

@@ -4,8 +4,10 @@ import { dirname, join } from "node:path";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
 import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/types";
 import { makeOpenFolder } from "../../folder-access.js";
+import { openAnonymousVolume } from "../../runtime/anonymous-volume.js";
 import type { Device, Mount } from "../../runtime/model/container-config.js";
 import { readContainerAnnotation } from "../read-annotation.js";
+import { anonymousVolumesFolder } from "./anonymous-volumes.js";
 import { type MountSource, mountSource } from "./prepare-volumes.js";
 import { hasSecrets, isInMemory } from "./secret-volume.js";
 import { bindSubPath } from "./sub-path.js";
@@ -25,21 +27,24 @@ export async function containerMounts(
 ): Promise<readonly Mount[]> {
   const { name, volumeMounts = [] } = container;
   const filled = filledPaths(container, context);
+  const folder = context.isIsolated ? anonymousVolumesFolder(context.pod, container) : undefined;
   const mounts: Mount[] = [];
   for (const [i, mount] of volumeMounts.entries()) {
     const volume = volumeOf(context, mount.name);
     const subPath = mount.subPathExpr === undefined ? mount.subPath : expand(mount.subPathExpr);
     const readOnly = (mount.readOnly ?? false) || isReadOnly(volume);
+    const isKept = folder !== undefined && volume.emptyDir && !volume.emptyDir.medium && !subPath;
     const source = mountSource(context, volume, subPath);
+    const whole = isKept ? openAnonymousVolume(folder, mount.mountPath) : source.path;
     const place = join(context.podDir, "volume-subpaths", volume.name, name, String(i));
     mounts.push({
       containerPath: mount.mountPath,
-      hostPath: subPath ? await subPathSource(source, { place, volume, context }) : source.path,
+      hostPath: subPath ? await subPathSource(source, { place, volume, context }) : whole,
       readOnly,
       propagation: PROPAGATIONS[mount.mountPropagation ?? ""],
       ...(isRecursive(mount, context) ? { isRecursivelyReadOnly: true } : {}),
       ...(filled.has(mount.mountPath)
-        ? { copyFromImage: volume.emptyDir ? "if-empty" : "once" }
+        ? { copyFromImage: volume.emptyDir && !isKept ? "if-empty" : "once" }
         : {}),
     });
   }

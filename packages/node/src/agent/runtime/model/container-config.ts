@@ -20,6 +20,16 @@ export interface ContainerConfig {
   readonly mounts: readonly Mount[];
   /** Whether the files in a `VOLUME` of the image stay visible below a mount. Needs `fillsVolumes`. */
   readonly keepsImageVolumes?: boolean;
+  /**
+   * Folder of the machine that stores each `VOLUME` of the image. Default: the volumes are part of
+   * the container or its pod. Needs `fillsVolumes`.
+   */
+  readonly anonymousVolumesFolder?: string | undefined;
+  /**
+   * Whether the container begins with the files that its previous attempt wrote outside of volumes.
+   * Only the `oci` runtime supports this.
+   */
+  readonly keepsFiles?: boolean;
   /** Creation time of the pod. Only set if a mount has `copyFromImage`. */
   readonly podCreatedAtMs?: number;
   /** The pod's /etc/hosts, which replaces the machine's if the runtime has `hasOwnNames`. */

@@ -14,6 +14,7 @@ import { readAppArmor } from "./app-armor.js";
 import { mapMounts, mappedMountsEntrance } from "./idmapped-mounts.js";
 import { readUserFiles } from "./image-files.js";
 import type { PreparedImage } from "./images/oci-images.js";
+import { openKeptFiles } from "./kept-files.js";
 import { allDevices, readDeviceSpec } from "./machine-devices.js";
 import type { Bundle } from "./oci-container.js";
 import { sharedNamespaces } from "./shared-processes.js";
@@ -87,6 +88,9 @@ export function makeBundle(config: ContainerConfig, place: BundleContext): Bundl
     logPath: join(sandbox.config.logDirectory, config.logPath),
     imageRef: image.ref,
     layers: image.layers,
+    ...(config.keepsFiles
+      ? { keptFiles: openKeptFiles(podFolder, config.name, image.layers) }
+      : {}),
     stopSignal: signalOf(config.stopSignal ?? image.config.config?.StopSignal),
   };
   if (userNamespace === undefined) return { record, spec };

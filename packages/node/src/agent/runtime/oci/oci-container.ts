@@ -4,6 +4,7 @@
  *   container.json   the record
  *   layers/N         links to the image's layers, 0 is the topmost
  *   upper, work      written files, managed by overlayfs; `rootfs` is only a mount point
+ *                    These are links if the container has `keptFiles`.
  *   config.json      for runc, which writes `pid`
  *   stdout, stderr   pipes to the container's monitor
  *
@@ -42,6 +43,8 @@ export interface OciRecord extends ContainerRecord {
   readonly imageRef: string;
   /** Folders of the layers, the topmost first. */
   readonly layers: readonly string[];
+  /** Folder with `upper` and `work`, if they outlive the container. */
+  readonly keptFiles?: string | undefined;
   readonly stopSignal: NodeJS.Signals;
   /**
    * The process that monitors the container. Sagong 0.1 ends a container if it does not find this
@@ -98,8 +101,13 @@ export class OciContainer extends LocalContainer<OciRecord> {
     { record, spec, entrance = [] }: Bundle,
     dependencies: OciContainerDependencies,
   ): OciContainer {
-    for (const name of ["layers", "upper", "work", "rootfs"]) {
+    for (const name of ["layers", "rootfs"]) {
       mkdirSync(join(folder, name), { recursive: true, mode: 0o755 });
+    }
+    for (const name of ["upper", "work"]) {
+      const path = join(record.keptFiles ?? folder, name);
+      mkdirSync(path, { recursive: true, mode: 0o755 });
+      if (record.keptFiles !== undefined) symlinkSync(path, join(folder, name));
     }
     for (const [at, layer] of record.layers.entries()) {
       symlinkSync(layer, join(folder, "layers", String(at)));
@@ -124,8 +132,8 @@ export class OciContainer extends LocalContainer<OciRecord> {
   }
 
   get state(): ContainerState {
-    const { imageRef } = this.record;
-    return { ...stateOf(this.record), imageRef, writableFolder: join(this.folder, "upper") };
+    const { imageRef, keptFiles = this.folder } = this.record;
+    return { ...stateOf(this.record), imageRef, writableFolder: join(keptFiles, "upper") };
   }
 
   get layers(): readonly string[] {

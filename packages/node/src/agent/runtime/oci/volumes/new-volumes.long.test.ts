@@ -200,6 +200,20 @@ describe.skipIf(!canRun)(`NewVolumes${canRun ? "" : " (skipped: needs root)"}`, 
     );
   });
 
+  it("stores the image's volumes in the folder for anonymous volumes, unless a mount has them", async () => {
+    const mount = { hostPath: newVolume(), containerPath: "/data", readOnly: false };
+    const more = { anonymousVolumesFolder: newVolume() };
+    const [, added, ...rest] = await prepare(mount, more, ["/www/sub/", "/data", "/data/db"]);
+    const folder = added?.hostPath ?? "";
+    expect([added?.containerPath, list(folder), rest]).toEqual(["/www/sub", ["program"], []]);
+    rmSync(join(folder, "program"));
+    expect(await prepare(mount, more, ["/www/sub"])).toEqual([mount, added]);
+    expect(list(folder)).toEqual([]);
+    rmSync(folder, { recursive: true });
+    symlinkSync(newVolume(), folder);
+    await expect(prepare(mount, more, ["/www/sub"])).rejects.toThrow("is a file or a link");
+  });
+
   it("lets other work run while it copies folders", async () => {
     const [source, volume] = [newVolume(), newVolume()];
     mkdirSync(join(source, "a/b/c/d"), { recursive: true });

@@ -9,6 +9,7 @@ import { mkdirSync, realpathSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, posix } from "node:path";
 import { type Clock, errorText, KeyMutex } from "@sagong/base";
+import { openAnonymousVolume } from "../../anonymous-volume.js";
 import type { ContainerConfig, Mount } from "../../model/container-config.js";
 import { RuntimeError } from "../../runtime.js";
 import type { PreparedImage } from "../images/oci-images.js";
@@ -51,8 +52,8 @@ export class NewVolumes {
 
   /**
    * Fills the container's new volumes. Resolves with the container's mounts, plus mounts for the
-   * image's own volumes, which are kept in `podFolder`. `podSignal` aborts the copy. Rejects with
-   * `RuntimeError`, or with the signal's reason.
+   * image's own volumes, which are in `anonymousVolumesFolder` or else in `podFolder`. `podSignal`
+   * aborts the copy. Rejects with `RuntimeError`, or with the signal's reason.
    */
   async prepare(
     config: ContainerConfig,
@@ -63,7 +64,8 @@ export class NewVolumes {
     const signal = podSignal ? AbortSignal.any([this.#signal, podSignal]) : this.#signal;
     const mounts = [...config.mounts];
     try {
-      const hidden = config.keepsImageVolumes ? hiddenVolumes(image, config.mounts) : [];
+      const { hidden, unmounted } = findImageVolumes(image, config);
+      mounts.push(...unmounted.map((path) => makeVolume(config, podFolder, path)));
       if (hidden.length === 0 && !mounts.some((mount) => this.#needsFiles(mount, config)))
         return mounts;
       await this.#withView(image, async (findFolder) => {
@@ -71,7 +73,7 @@ export class NewVolumes {
           const source = findFolder(path);
           // An empty folder is meant for data, and data is safer in the enclosing mount.
           if (source !== undefined && listNames(source).length > 0)
-            mounts.push(makePodVolume(podFolder, path));
+            mounts.push(makeVolume(config, podFolder, path));
         }
         for (const mount of mounts) {
           if (!this.#needsFiles(mount, config)) continue;
@@ -160,24 +162,42 @@ function isNewFor(record: EmptyVolume | undefined, { podCreatedAtMs }: Container
   return podCreatedAtMs <= record.emptyAtMs + DEPLOYMENT_MS;
 }
 
-/** Returns the image's volumes that are hidden below a mount that lacks the image's files. */
-function hiddenVolumes({ config }: Image, mounts: readonly Mount[]): readonly string[] {
+/**
+ * Returns the paths of the image's volumes that may need a mount. A `hidden` volume is below a mount
+ * that lacks the image's files. An `unmounted` volume is outside of all mounts.
+ */
+function findImageVolumes(
+  image: Image,
+  { mounts, keepsImageVolumes, anonymousVolumesFolder }: ContainerConfig,
+): { readonly hidden: readonly string[]; readonly unmounted: readonly string[] } {
+  const [hidden, unmounted]: [string[], string[]] = [[], []];
+  const hasFolder = anonymousVolumesFolder !== undefined;
   const withSlash = (path: string): string => posix.join("/", path, "/");
-  const paths = Object.keys(config.config?.Volumes ?? {});
+  const paths =
+    keepsImageVolumes || hasFolder ? Object.keys(image.config.config?.Volumes ?? {}) : [];
   if (paths.length > IMAGE_VOLUMES_MAX)
     throw new Error(`the image has ${paths.length} volumes, expected at most ${IMAGE_VOLUMES_MAX}`);
-  return [...new Set(paths.map(withSlash))]
-    .filter((path) => {
-      const around = mounts
-        .filter(({ containerPath }) => path.startsWith(withSlash(containerPath)))
-        .toSorted((one, other) => one.containerPath.length - other.containerPath.length)
-        .at(-1);
-      return around && !around.copyFromImage && withSlash(around.containerPath) !== path;
-    })
-    .map((path) => path.slice(0, -1));
+  for (const path of new Set(paths.map(withSlash))) {
+    const around = mounts
+      .filter(({ containerPath }) => path.startsWith(withSlash(containerPath)))
+      .toSorted((one, other) => one.containerPath.length - other.containerPath.length)
+      .at(-1);
+    if (!around && hasFolder && path !== "/") unmounted.push(path.slice(0, -1));
+    const isHidden = around && !around.copyFromImage && withSlash(around.containerPath) !== path;
+    if (isHidden && keepsImageVolumes) hidden.push(path.slice(0, -1));
+  }
+  return { hidden, unmounted };
 }
 
-function makePodVolume(podFolder: string, containerPath: string): Mount {
+function makeVolume(
+  { anonymousVolumesFolder }: ContainerConfig,
+  podFolder: string,
+  containerPath: string,
+): Mount {
+  if (anonymousVolumesFolder !== undefined) {
+    const hostPath = openAnonymousVolume(anonymousVolumesFolder, containerPath);
+    return { containerPath, hostPath, readOnly: false, copyFromImage: "once" };
+  }
   const name = shortHash(containerPath);
   const folder = join(podFolder, "image-volumes");
   mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -1,0 +1,27 @@
+import { ANONYMOUS_VOLUMES } from "@sagong/api/types";
+import { describe, expect, it } from "vitest";
+import { anonymousVolumesFolder } from "./anonymous-volumes.js";
+
+const container = { name: "db", volumeMounts: [{ name: "mounted", mountPath: "/data" }] };
+const volumes = [
+  { name: "kept", hostPath: { path: "/kept" } },
+  { name: "mounted", hostPath: { path: "/mounted" } },
+  { name: "scratch", emptyDir: {} },
+];
+const folderFor = (name: string): string | undefined => {
+  const metadata = { annotations: { [ANONYMOUS_VOLUMES]: name } };
+  return anonymousVolumesFolder(
+    { metadata, spec: { containers: [container], volumes } },
+    container,
+  );
+};
+
+describe("anonymousVolumesFolder()", () => {
+  it("returns the path of the named volume", () => {
+    expect(folderFor("kept")).toBe("/kept");
+  });
+
+  it.each(["mounted", "scratch", "missing"])("refuses the volume %s", (name) => {
+    expect(() => folderFor(name)).toThrow(`"${name}" is invalid, expected a hostPath volume`);
+  });
+});
